@@ -549,6 +549,10 @@ pub(super) struct ReplayArgs {
     #[arg(long, value_name = "TIME", conflicts_with_all = ["columns", "only", "ignore", "server", "from", "to"])]
     pub(super) until: Option<Instant>,
 
+    /// Add a line whenever the state of a server changes: its role, vote, log, indices or timer.
+    #[arg(long, conflicts_with = "until")]
+    pub(super) states: bool,
+
     // This is the last field, because clap puts all later options below its heading.
     #[command(flatten)]
     pub(super) view: ViewArgs,

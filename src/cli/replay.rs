@@ -14,7 +14,7 @@ use crate::api::install_logger;
 use crate::cluster::Figures;
 use crate::report::{ReplayCommand, View, beside, explained_block};
 use crate::runner::{Explanation, RunResult};
-use crate::trace::{Destination, Scene, TextSink};
+use crate::trace::{Destination, Scene, TextSink, WithStates};
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
     let single = SingleRun::find(&args.test, &mut args.run, own)?;
@@ -36,9 +36,9 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         }
         None => {
             // Write line by line. If a run never ends, its last lines matter most.
-            let sink = Rc::new(RefCell::new(TextSink::line_by_line(output)));
+            let sink = Rc::new(RefCell::new(WithStates::new(TextSink::line_by_line(output), args.states)));
             let run = play(sink.clone());
-            let finished = sink.borrow_mut().finish();
+            let finished = sink.borrow_mut().sink.finish();
             (run, finished.and_then(|output| output.map_or(Ok(()), Output::close)))
         }
     };

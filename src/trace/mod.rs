@@ -14,6 +14,7 @@
 //! | `forward` | Several clusters in one trace |
 //! | `text`, `topic` | The text form of a trace |
 //! | `scene` | The state of all servers at one instant |
+//! | `states` | Lines about the internal state of servers |
 //! | `subject` | Whom an event is about |
 
 mod description;
@@ -22,6 +23,7 @@ mod event;
 mod forward;
 mod inspection;
 mod scene;
+mod states;
 mod stream;
 mod subject;
 mod text;
@@ -33,6 +35,7 @@ pub use event::{Call, ClientCall, ClientMessage, Computed, Event, Loss, Operatio
 pub use forward::{Disturbed, Forward, server_in_run};
 pub use inspection::{Inspection, LogChange, Progress, Role, SavedState};
 pub use scene::{Condition, Scene, ServerState, ShownState};
+pub use states::WithStates;
 pub use stream::{Sink, Trace, Wants};
 pub use subject::Subject;
 pub use text::{Destination, FINDING, Lines, TextSink};
