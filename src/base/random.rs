@@ -42,9 +42,14 @@ impl Random {
         Random { turn, ..self }
     }
 
+    /// Returns whether the stream changes with the next draw.
+    pub fn is_at_turn(&self) -> bool {
+        self.turn.as_ref().is_some_and(|turn| turn.has_come())
+    }
+
     /// Returns the next 64 random bits.
     pub fn bits(&mut self) -> u64 {
-        if self.turn.as_ref().is_some_and(|turn| turn.has_come())
+        if self.is_at_turn()
             && let Some(turn) = self.turn.take()
         {
             *self = turn.replacement(self.generator.next_u64()).stream("turn");

@@ -40,6 +40,8 @@ pub(super) enum Kind {
     Kill,
     /// A question for the stacks of all goroutines, because the server is stuck.
     Stacks,
+    /// How many numbers of `math/rand` to skip, so that the run continues differently.
+    Skip,
     /// The first frame of a clerk.
     Clerk,
     /// An operation for a clerk.
@@ -283,6 +285,13 @@ impl Mailbox {
             output: Output::default(),
             exit: None,
         }
+    }
+
+    /// Gives the server other random numbers from now on. Generators that it has created itself do not change.
+    pub(super) fn reseed(&mut self, seeds: [u64; 2]) {
+        [self.entropy, self.overshoot] = seeds.map(Random::new);
+        let count = self.entropy.between(1..=256) as u32;
+        self.frames.push_back(Frame { numbers: [count, 0, 0], ..Frame::new(Kind::Skip) });
     }
 
     /// Lets the server work from `now` on, and receive one frame.

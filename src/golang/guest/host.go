@@ -21,6 +21,7 @@ const (
 	Applied
 	Kill
 	Stacks
+	Skip
 )
 
 // Frame is one message from raftlab to the server.

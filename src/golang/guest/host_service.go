@@ -4,7 +4,7 @@ import "unsafe"
 
 // The additional kinds of frames for services, which follow those in `host.go`.
 const (
-	Clerk = Stacks + 1 + iota
+	Clerk = Skip + 1 + iota
 	Operate
 )
 

@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"math/rand"
 	"runtime"
 
 	raftapi "API"
@@ -57,6 +58,11 @@ func handle(server server, frame host.Frame) {
 	case host.Stacks:
 		text := make([]byte, 1<<20)
 		host.TellStacks(text[:runtime.Stack(text, true)])
+	case host.Skip:
+		// Since Go 1.24, rand.Seed can have no effect.
+		for i := uint32(0); i < frame.ID; i++ {
+			rand.Int63()
+		}
 	case host.Kill:
 		if mortal, ok := server.(interface{ Kill() }); ok {
 			go mortal.Kill()
