@@ -77,7 +77,11 @@ pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience
     let explained = within(patience, move |_| replay(&again, player, seed, &first))??;
     let (again, first) = (test.clone(), run.clone());
     let inevitable = within(patience, move |alive| inevitable(&again, player, seed, &first, alive)).flatten();
-    Some(Explanation { inevitable, ..explained })
+    // A run that continues after a broken rule can take very long. The rest of the explanation is useful without it.
+    let (again, rule) = (test.clone(), finding.rule.clone());
+    let was_ended = run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));
+    let later = was_ended.then(|| within(patience, move |_| play_on(&again, player, seed, &rule))).flatten();
+    Some(Explanation { inevitable, later, ..explained })
 }
 
 /// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block
@@ -106,10 +110,7 @@ fn replay(test: &Test, player: Player, seed: Seed, first: &Run) -> Option<Explan
     let witness = Rc::new(RefCell::new(Witness::of(finding, at)));
     let again = play(test, player, seed, Some(witness.clone()), None);
     let otherwise = (again.digest != first.digest).then(|| again.outcome.name().to_owned());
-    let explanation = witness.take().explanation(finding, otherwise);
-    let was_ended = first.checks_met.is_none() && matches!(first.outcome, Outcome::Violated(_));
-    let later = was_ended.then(|| play_on(test, player, seed, &finding.rule));
-    Some(Explanation { later, ..explanation })
+    Some(witness.take().explanation(finding, otherwise))
 }
 
 /// Plays a run that was ended by `rule`, but continues after broken rules.
