@@ -80,7 +80,23 @@ fn formatting_of_the_file_does_not_change_runs() {
 }
 
 /// Scenarios with faults of every kind. Correct implementations pass them.
-const FAULTS: [&str; 11] = [
+const FAULTS: [&str; 13] = [
+    "repeat 4 times {
+       delay the next RequestVote request by 1 to 9 s
+       delay the reply to the 2nd AppendEntries request by 1 to 9 s
+       duplicate the 3rd request after 0 to 3 s
+       lose the 4th request
+       lose the reply to the 5th request
+       restart leader
+       one
+     }
+     sleep 12 s
+     one",
+    "slow services to 1 s
+     start 30 commands on leader
+     sleep 35 s
+     slow services to 0 ms
+     one",
     "repeat 20 times {
        either { crash a server } or { disconnect a server } or { pause a server } or { resume all } or { restart a server }
        start 0 to 4 commands on all
@@ -280,4 +296,69 @@ fn steps_can_use_the_shard_controller_and_check_indices() {
     play(steps, &["-n", "20"]).says(0, &["20 runs passed"]);
     play("one 7\none 8 at index 2", &["-n", "20"]).says(0, &["20 runs passed"]);
     play("one 7\none 8 at index 3", &["-n", "1"]).says(1, &["FAILED mine/own", "expected 3"]);
+}
+
+/// Plays steps with three servers and a latency of 50 µs. Returns the trace.
+fn trace(steps: &str, more: &[&str]) -> String {
+    let bench = Bench::new();
+    let settings = "servers = 3\nlatency_us = [50, 50]\nsnapshots = true";
+    bench.write("mine.toml", &file("own", steps).replace("servers = 5", settings));
+    let ended = bench.run(&[&["replay", "mine.toml", "--seed", "1"], more].concat());
+    ended.says(0, &[]);
+    ended.text().to_owned()
+}
+
+/// Returns the microseconds from the first request of a trace to each line that contains `text`.
+fn times(trace: &str, text: &str) -> Vec<u64> {
+    let all = |text: &str| -> Vec<u64> {
+        let lines = trace.lines().filter(|line| line.contains(text));
+        lines.map(|line| line[..10].replace('.', "").parse().expect("it is an instant")).collect()
+    };
+    all(text).iter().map(|at| at - all("#1 ")[0]).collect()
+}
+
+#[test]
+fn mishaps_affect_only_their_message() {
+    for (step, line, expected) in [
+        ("lose the 2nd request", "#2 request lost", &[50][..]),
+        ("lose the reply to the 2nd request", "#2 reply lost", &[50]),
+        ("delay the 2nd request by 7 ms", "#2 delivered", &[7_050]),
+        ("delay the reply to the 2nd request by 7 ms", "#2 reply delivered", &[7_100]),
+        ("duplicate the 2nd request after 7 ms", "#2 delivered", &[50, 7_050]),
+    ] {
+        let trace = trace(&format!("{step}\nsleep 1 s"), &[]);
+        assert_eq!(times(&trace, line), expected, "{trace}");
+        assert_eq!([times(&trace, "#1 reply delivered"), times(&trace, "#3 reply delivered")], [[100], [200]]);
+        let last = trace.lines().rfind(|line| line.contains("TEST network"));
+        assert!(last.is_some_and(|line| line.ends_with("network reliable") && line < "001"), "the fault ends: {trace}");
+    }
+}
+
+#[test]
+fn kept_messages_can_be_released_in_any_order() {
+    let trace = trace("hold requests as held\nsleep 1 s\nclose held\nrelease 2nd of held\none", &[]);
+    assert!(trace.contains("#2 delivered") && !trace.contains("#1 delivered"), "{trace}");
+}
+
+#[test]
+fn services_can_be_slow_and_keep_their_log() {
+    let trace = trace("stop snapshots on S1\nslow services to 5 ms\nstart 12 commands on leader\nsleep 1 s", &[]);
+    assert!(trace.contains("S0.1 T1 service took") && !trace.contains("S1.1 T1 service took"), "{trace}");
+    let applied = times(&trace, "S1.1 T1 applied index");
+    assert!(applied[11] - applied[0] > 5_000, "{applied:?}");
+}
+
+#[test]
+fn states_only_add_lines_to_a_trace() {
+    let (plain, full) = (trace("one", &[]), trace("one", &["--states"]));
+    assert!(full.contains("next 2 match 1") && full.contains("on disk: term=1 vote=S"), "{full}");
+    let others = full.lines().filter(|line| !line.contains(" state of S") && !line.contains(" on disk: "));
+    assert!(others.eq(plain.lines()), "{full}");
+}
+
+#[test]
+fn operations_of_a_busy_client_keep_their_order() {
+    let appends =
+        ["a", "b", "c", "d"].map(|value| format!("background {{ append \"k\" \"{value}\" }}\nsleep 100 us\n"));
+    play(&format!("{}get \"k\" expecting \"abcd\"", appends.concat()), &["-n", "20"]).says(0, &["20 runs passed"]);
 }

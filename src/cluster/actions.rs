@@ -1,5 +1,7 @@
 //! What a scenario does, as data. Other code can turn a recording into steps that do the same again.
 
+use std::time::Duration;
+
 use super::Retry;
 use crate::base::{ClientId, Command, ControllerRequest, Instant, ServerId};
 use crate::disk::Moment;
@@ -37,8 +39,16 @@ pub enum Action {
     },
     /// Begins a fault with this number.
     Begin(u64, Fault),
-    /// Releases as many messages that a fault has kept. If there is no number, releases all.
-    Release(u64, Option<usize>),
+    /// The network has drawn a mishap. This fault causes it again if it begins together with the recording.
+    Drawn(Fault),
+    /// Releases the n-th oldest message that a fault keeps, counted from 1. If there is no number, releases all.
+    Release(u64, Option<u64>),
+    /// Lets the fault with this number keep no further messages.
+    Close(u64),
+    /// Lets services take up to this time for each message.
+    SlowServices(Duration),
+    /// Lets the service of a server take no more snapshots.
+    StopSnapshots(ServerId),
     /// Ends the fault with this number.
     End(u64),
     /// Submits a command to a server that accepts it.

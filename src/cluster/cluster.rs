@@ -69,6 +69,8 @@ pub struct Cluster {
     pub(super) faults_begun: Cell<u64>,
     /// What the scenario has done, if this is recorded.
     pub(super) actions: RefCell<Option<Actions>>,
+    /// The rule that adds the network's random decisions to this recording.
+    recorder: OnceCell<RuleGuard>,
     /// Whether there has been any fault so far.
     pub(super) was_disturbed: Cell<bool>,
     pub(super) servers: RefCell<Vec<Server>>,
@@ -114,6 +116,7 @@ impl Cluster {
             faults: Cell::new(0),
             faults_begun: Cell::new(0),
             actions: RefCell::new(None),
+            recorder: OnceCell::new(),
             was_disturbed: Cell::new(false),
             servers: RefCell::new((0..setup.servers).map(|_| Server::default()).collect()),
             record: RefCell::new(Record::new(setup.servers)),
@@ -221,9 +224,16 @@ impl Cluster {
         }
     }
 
-    /// Records the scenario's actions from now on.
-    pub fn record_actions(&self) {
+    /// Records the scenario's actions and the network's random decisions from now on.
+    pub fn record_actions(self: &Rc<Cluster>) {
         self.actions.replace(Some(vec![]));
+        let cluster = Rc::downgrade(self);
+        let record = move |fault| {
+            if let Some(cluster) = cluster.upgrade() {
+                cluster.record(|| Action::Drawn(fault));
+            }
+        };
+        self.recorder.get_or_init(|| self.network.install(rules::MishapRecorder::new(record)));
     }
 
     /// Returns the recorded actions.
@@ -276,10 +286,15 @@ impl Cluster {
         self.trace.emit(&Event::Step { text });
     }
 
-    /// Writes to the trace which step of the scenario begins. Unlike [`Cluster::note`], this is not part of the run, so
+    /// Writes to the trace what a step has found. Unlike [`Cluster::note`], this is not part of the run, so
     /// that the same actions give the same digest.
     pub fn announce(&self, text: std::fmt::Arguments<'_>) {
         self.trace.show(&Event::Step { text });
+    }
+
+    /// Writes to the trace that the step in this line of the test's file begins. This is not part of the run either.
+    pub fn announce_step(&self, line: usize, text: std::fmt::Arguments<'_>) {
+        self.trace.show(&Event::StepBegan { line, text });
     }
 }
 

@@ -7,7 +7,7 @@ use super::actions::Action;
 use super::cluster::{Cluster, Running};
 use crate::base::{Incarnation, ServerId};
 use crate::disk::{Fuse, Moment};
-use crate::net::{Message, Messages, NetworkRule, RuleGuard, Shelf, rules};
+use crate::net::{Message, Messages, Mishap, NetworkRule, RuleGuard, Shelf, rules};
 use crate::sim::GroupId;
 use crate::trace::{Event, server_in_run};
 
@@ -35,7 +35,20 @@ impl Cluster {
         let (sim, ending) = (self.sim.clone(), Rc::downgrade(&slot));
         let end = move || drop(ending.upgrade().and_then(|slot| slot.take()));
         let wire = rules::Tripwire::new(messages, count, move || sim.after_step(end));
-        slot.replace(Some((fault, self.network.install(wire))));
+        slot.replace(Some((fault, Some(self.network.install(wire)))));
+        Temporary { _slot: slot }
+    }
+
+    /// Lets a mishap happen to the call of the `number`-th of these requests. The fault ends when the messages of this
+    /// call have arrived, so that the rules watch the consequences.
+    pub fn spoil_call(self: &Rc<Cluster>, requests: Messages, number: u64, mishap: Mishap) -> Temporary {
+        let slot = Rc::new(RefCell::new(None));
+        let (sim, ending) = (self.sim.clone(), Rc::downgrade(&slot));
+        let end_after = move |time| {
+            let ending = ending.clone();
+            sim.schedule(sim.now() + time, move || drop(ending.upgrade().and_then(|slot| slot.take())));
+        };
+        slot.replace(Some((self.inject(rules::SingleCall::new(requests, number, mishap, end_after)), None)));
         Temporary { _slot: slot }
     }
 
@@ -211,8 +224,11 @@ pub struct FaultGuard {
 /// A fault that ends by itself, or when this is dropped.
 #[must_use = "the fault is taken away when this is dropped"]
 pub struct Temporary {
-    _slot: Rc<RefCell<Option<(FaultGuard, RuleGuard)>>>,
+    _slot: Rc<RefCell<Option<Guards>>>,
 }
+
+/// A fault, and the rule that ends it, if this is another one.
+type Guards = (FaultGuard, Option<RuleGuard>);
 
 /// Messages, or copies of messages, that a scenario holds back. When this is dropped, it stops holding messages back,
 /// and releases all that are left.
@@ -240,21 +256,34 @@ impl Held {
     }
 
     /// Releases the messages for which `wanted` returns true.
-    pub fn release(&self, wanted: impl FnMut(&Message) -> bool) {
-        let kept = self.len();
+    pub fn release(&self, mut wanted: impl FnMut(&Message) -> bool) {
         let Fault { cluster, number } = &self.fault;
-        cluster.network.release(&self.shelf, wanted);
-        // Messages that leave again can be kept again.
-        let released = kept.saturating_sub(self.len());
-        if released > 0 {
-            cluster.record(|| Action::Release(*number, (released < kept).then_some(released)));
+        // The place of each released message, after the ones before it have left.
+        let (mut places, mut left) = (Vec::new(), 0);
+        cluster.network.release(&self.shelf, |message| {
+            let is_wanted = wanted(message);
+            if is_wanted {
+                places.push(left + 1)
+            } else {
+                left += 1
+            }
+            is_wanted
+        });
+        if left == 0 && !places.is_empty() {
+            return cluster.record(|| Action::Release(*number, None));
         }
+        places.into_iter().for_each(|place| cluster.record(|| Action::Release(*number, Some(place))));
     }
 
     /// Releases the oldest message.
     pub fn release_first(&self) {
-        let mut first = true;
-        self.release(|_| std::mem::take(&mut first));
+        self.release_nth(1);
+    }
+
+    /// Releases the message at this place, if there is one. The oldest one has place 1.
+    pub fn release_nth(&self, place: u64) {
+        let mut places = 1..;
+        self.release(|_| places.next() == Some(place));
     }
 
     /// Releases all messages that are held back now.
@@ -264,6 +293,7 @@ impl Held {
 
     /// Stops holding back further messages, but keeps those that are held back already.
     pub fn stop(&mut self) {
+        self.fault.cluster.record(|| Action::Close(self.fault.number));
         self.rule = None;
     }
 }

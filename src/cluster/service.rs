@@ -3,6 +3,7 @@
 use std::rc::{Rc, Weak};
 use std::time::Duration;
 
+use super::actions::Action;
 use super::cluster::Cluster;
 use super::record::ApplyError;
 use super::sampler::Sampler;
@@ -59,11 +60,13 @@ impl Cluster {
     /// Lets every service take up to `most` for each message from now on, so that Raft has to wait. Initially,
     /// services take no time.
     pub fn slow_services(&self, most: Duration) {
+        self.record(|| Action::SlowServices(most));
         self.service_time.borrow_mut().0 = most;
     }
 
     /// Lets the service of this server take no more snapshots. Other services are not affected.
     pub fn stop_snapshots(&self, server: ServerId) {
+        self.record(|| Action::StopSnapshots(server));
         self.keeps_log.borrow_mut().insert(server);
     }
 

@@ -203,9 +203,9 @@ impl Flight {
         Link { from: self.call.from(), to: self.call.to() }
     }
 
-    /// Returns the message as rules see it.
-    fn message(&self, reply: Option<ReplyDescription>) -> Message {
-        Message { call: self.call, request: self.description, reply }
+    /// Returns the reply as rules see it.
+    fn message(&self, reply: ReplyDescription) -> Message {
+        Message { call: self.call, request: self.description, reply: Some(reply) }
     }
 
     /// Returns a copy of the request. Its outcome is ignored.
@@ -277,12 +277,8 @@ impl Fabric {
 
     /// Steps 5.1 and 5.2: the request travels and may be lost.
     fn send(self: &Rc<Fabric>, call: Wire, key: usize, caller: &Caller, target: Rc<Service>, request: &Outgoing<'_>) {
-        let mut fate = Fate::default();
-        {
-            let link = Link { from: call.from(), to: call.to() };
-            let mut dice = self.dice.borrow_mut();
-            self.rules.borrow().iter().for_each(|(_, rule)| rule.shape(link, &mut fate, &mut dice));
-        }
+        let message = Message { call, request: *request.description, reply: None };
+        let fate = self.fate(&message);
         let arrival = self.sim.now() + fate.request_delay;
         let fabric = self.clone();
         if fate.request_lost {
@@ -295,7 +291,6 @@ impl Fabric {
         if let Some(later) = fate.request_again {
             self.arrive(flight.copy(request.bytes), arrival + later);
         }
-        let message = flight.message(None);
         match self.course(&message) {
             Course::On => self.arrive(flight, arrival),
             Course::Lost => {
@@ -308,6 +303,15 @@ impl Fabric {
                 self.arrive(flight, arrival);
             }
         }
+    }
+
+    /// Asks the rules what will happen to the call that a request begins.
+    fn fate(&self, request: &Message) -> Fate {
+        let link = Link { from: request.call.from(), to: request.call.to() };
+        let (rules, mut dice, mut fate) = (self.rules.borrow(), self.dice.borrow_mut(), Fate::default());
+        rules.iter().for_each(|(_, rule)| rule.shape(link, &mut fate, &mut dice));
+        rules.iter().for_each(|(_, rule)| rule.revise(request, &mut fate));
+        fate
     }
 
     fn arrive(self: &Rc<Fabric>, flight: Flight, arrival: Instant) {
@@ -406,7 +410,7 @@ impl Fabric {
             return self.lose(call, key, Loss::ReplyLost);
         }
         let bytes = Bytes::copy_from_slice(bytes);
-        let message = flight.message(Some(description));
+        let message = flight.message(description);
         match self.course(&message) {
             Course::Kept(shelf) => return self.keep(&shelf, message, Kept::Reply { flight, description, bytes }),
             Course::Lost => return self.lose(call, key, Loss::ReplyLost),

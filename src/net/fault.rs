@@ -1,5 +1,7 @@
 //! Faults as data.
 
+use std::time::Duration;
+
 use super::Messages;
 use super::rules::OneWay;
 use crate::base::ServerId;
@@ -21,4 +23,21 @@ pub enum Fault {
     Duplicate(u64),
     /// Delivers this many of 1000 requests late.
     Delay(u64),
+    /// Lets a mishap happen to the call of the n-th of these requests.
+    SingleCall(Messages, u64, Mishap),
+}
+
+/// What can go wrong with one call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Mishap {
+    /// The request is lost.
+    RequestLost,
+    /// The reply is lost.
+    ReplyLost,
+    /// The request arrives this much later.
+    RequestLate(Duration),
+    /// The reply arrives this much later.
+    ReplyLate(Duration),
+    /// The request arrives again after this time.
+    RequestTwice(Duration),
 }

@@ -138,6 +138,14 @@ impl Messages {
     /// All requests of clients.
     pub const CLIENT_REQUESTS: Messages = Messages { of_clients: true, ..Messages::REQUESTS };
 
+    /// Selects the requests of the same kind between the same servers. Does not distinguish between clients.
+    pub(super) fn like(request: &Message) -> Messages {
+        if request.is_of_client() {
+            return Messages::CLIENT_REQUESTS.to(request.to());
+        }
+        Messages::REQUESTS.of(request.kind()).from(request.from()).to(request.to())
+    }
+
     /// Selects only messages of this kind.
     #[must_use]
     pub const fn of(self, kind: RpcKind) -> Messages {

@@ -37,7 +37,7 @@ pub use answer::Answer;
 pub use caller::Caller;
 pub use encoded::{Handler, Outgoing, OutgoingReply, Request};
 pub use fabric::{Network, Responder, RuleGuard};
-pub use fault::Fault;
+pub use fault::{Fault, Mishap};
 pub use message::{Message, Messages};
 pub use rule::{Course, Dice, Fate, Link, NetworkRule};
 pub use service::Service;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Fault, Message, Shelf};
+use super::{Fault, Message, Mishap, Shelf};
 use crate::base::{Party, Random, ServerId, Streams};
 
 /// One direction of a connection: from a server to a server, which may be itself, or from a client to a server.
@@ -19,6 +19,8 @@ pub struct Link {
 pub struct Fate {
     /// Time from the hand-over of the request to its arrival.
     pub request_delay: Duration,
+    /// The part of this time that the request also needs without any fault.
+    pub request_latency: Duration,
     /// Time from the first arrival of the request to a second one, or none if it arrives only once.
     pub request_again: Option<Duration>,
     /// Whether the request is lost. The call fails at the instant when the request would have arrived.
@@ -30,6 +32,38 @@ pub struct Fate {
     /// Additional delay of the reply. When it ends, the reply is delivered, even if a server has crashed or was cut
     /// off in the meantime.
     pub reply_hold: Option<Duration>,
+}
+
+impl Fate {
+    /// Adds a mishap.
+    pub(super) fn suffer(&mut self, mishap: Mishap) {
+        match mishap {
+            Mishap::RequestLost => self.request_lost = true,
+            Mishap::ReplyLost => self.reply_lost = true,
+            Mishap::RequestLate(delay) => self.request_delay += delay,
+            Mishap::ReplyLate(delay) => *self.reply_hold.get_or_insert_default() += delay,
+            Mishap::RequestTwice(pause) => self.request_again = Some(pause),
+        }
+    }
+
+    /// Returns the mishaps that have an effect.
+    pub(super) fn mishaps(&self) -> impl Iterator<Item = Mishap> {
+        let (delay, arrives) = (self.request_delay.saturating_sub(self.request_latency), !self.request_lost);
+        let mishaps = [
+            (!delay.is_zero()).then_some(Mishap::RequestLate(delay)),
+            self.request_lost.then_some(Mishap::RequestLost),
+            self.request_again.filter(|_| arrives).map(Mishap::RequestTwice),
+            (arrives && self.reply_lost).then_some(Mishap::ReplyLost),
+            self.reply_hold.filter(|_| arrives && !self.reply_lost).map(Mishap::ReplyLate),
+        ];
+        mishaps.into_iter().flatten()
+    }
+
+    /// Returns the time until all messages of the call have arrived, if the handler returns at once.
+    pub(super) fn travel_time(&self) -> Duration {
+        let reply = self.reply_delay + self.reply_hold.unwrap_or_default();
+        self.request_delay + reply.max(self.request_again.unwrap_or_default())
+    }
 }
 
 /// Where a message goes.
@@ -107,6 +141,11 @@ pub trait NetworkRule {
     /// Adjusts the fate of a call over `link`. This is called once, when the request is handed over.
     fn shape(&self, link: Link, fate: &mut Fate, dice: &mut Dice) {
         let _ = (link, fate, dice);
+    }
+
+    /// Adjusts the fate of the call that `request` begins, after all rules have shaped it.
+    fn revise(&self, request: &Message, fate: &mut Fate) {
+        let _ = (request, fate);
     }
 
     /// Decides where `message` goes. This is called for each message that leaves and will not be lost.

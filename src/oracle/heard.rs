@@ -143,7 +143,9 @@ impl Heard {
             // The rules do not restrict how a client finds the leader.
             Event::Client { .. } => Heard::NOTHING,
             Event::Obscured { .. } | Event::Lost { .. } | Event::Log { .. } => Heard::NOTHING,
-            Event::Step { .. } | Event::RuleBroken { .. } | Event::RunFailed { .. } => Heard::NOTHING,
+            Event::Step { .. } | Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::RunFailed { .. } => {
+                Heard::NOTHING
+            }
         }
     }
 

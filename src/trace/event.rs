@@ -205,6 +205,13 @@ pub enum Event<'a> {
         /// The description.
         text: fmt::Arguments<'a>,
     },
+    /// A step of a test that is written as text begins. Not part of the digest.
+    StepBegan {
+        /// Its line, counted from 1.
+        line: usize,
+        /// The step.
+        text: fmt::Arguments<'a>,
+    },
     /// A rule was broken, but the run continues. Not part of the digest, because the digest must not depend on the
     /// rules that watch.
     RuleBroken {
@@ -526,7 +533,7 @@ impl Event<'_> {
                     fold_groups(digest, groups);
                 }
             }
-            Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
+            Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
             Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
         }
     }

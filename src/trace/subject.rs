@@ -53,6 +53,7 @@ impl Event<'_> {
             | Event::Disconnected { .. }
             | Event::NetworkChanged { .. }
             | Event::Step { .. }
+            | Event::StepBegan { .. }
             | Event::RuleBroken { .. }
             | Event::RunFailed { .. }
             | Event::OperationBegan { .. }

@@ -255,6 +255,7 @@ impl<D: Destination> TextSink<D> {
                 self.line.text(if reordering { ", long reordering" } else { "" });
             }
             Event::Step { text } => self.step(at, "", text),
+            Event::StepBegan { line, text } => self.step(at, "line ", format_args!("{line}: {text}")),
             Event::RuleBroken { severity, text } => {
                 self.step(at, severity, ": ");
                 self.line.one_line(format_args!("{text}"));

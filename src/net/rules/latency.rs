@@ -21,7 +21,9 @@ impl Default for Latency {
 
 impl NetworkRule for Latency {
     fn shape(&self, _: Link, fate: &mut Fate, dice: &mut Dice) {
-        fate.request_delay += dice.latency.duration(self.0.clone());
+        let latency = dice.latency.duration(self.0.clone());
+        fate.request_latency += latency;
+        fate.request_delay += latency;
         fate.reply_delay += dice.latency.duration(self.0.clone());
     }
 }

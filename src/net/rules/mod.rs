@@ -1,7 +1,8 @@
 //! The faults of the lab's network, one rule per file.
 //!
-//! Some rules are additions of raftlab: [`Duplicate`], [`OneWay`], [`SlowRequests`], [`Lose`], [`Hold`] and
-//! [`Copies`]. [`Tripwire`] triggers another fault at a certain message. [`Tally`] only counts messages.
+//! Some rules are additions of raftlab: [`Duplicate`], [`OneWay`], [`SlowRequests`], [`Lose`], [`Hold`],
+//! [`Copies`] and [`SingleCall`]. [`Tripwire`] triggers another fault at a certain message. [`Tally`] and
+//! [`MishapRecorder`] only watch messages.
 
 mod client_ends;
 mod cut;
@@ -12,6 +13,7 @@ mod long_reordering;
 mod lose;
 mod one_way;
 mod partition;
+mod single_call;
 mod slow_requests;
 mod tally;
 mod tripwire;
@@ -27,6 +29,7 @@ pub use long_reordering::LongReordering;
 pub use lose::Lose;
 pub use one_way::OneWay;
 pub use partition::Partition;
+pub use single_call::{MishapRecorder, SingleCall};
 pub use slow_requests::SlowRequests;
 pub use tally::Tally;
 pub use tripwire::Tripwire;

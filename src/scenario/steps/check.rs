@@ -127,6 +127,14 @@ impl Check {
             Step::Copy { messages, .. } if messages.side == Side::Replies => {
                 "only requests can be copied, because nobody waits for a second reply"
             }
+            Step::DuplicateOne { message, .. } if message.is_reply => {
+                "only requests can arrive twice, because nobody waits for a second reply"
+            }
+            Step::SlowServices { .. } | Step::StopSnapshots { .. } if self.service.is_some() => {
+                "this step changes the tester's service, but tests with clients use the implementation's own"
+            }
+            // The rules allow a server 10 s to make progress. A slower service would make correct ones fail.
+            Step::SlowServices { time } if time.most() > Duration::from_secs(1) => "services can take at most 1 s",
             _ => return None,
         };
         Some(text.to_owned())

@@ -1,6 +1,7 @@
 //! Clients of the key/value service and of the shard controller.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use super::super::controller_checks::group;
@@ -15,6 +16,7 @@ use crate::api::ServiceKind;
 use crate::base::{ControllerRequest, ServerId};
 use crate::cluster::{Client, ControllerClient, Step as Outcome};
 use crate::fact::Fact;
+use crate::sim::Notify;
 use crate::trace::Operation;
 
 /// All clients of a test, by number. They use the same service, so one of the lists is empty.
@@ -28,12 +30,11 @@ pub(super) struct Clients {
 pub(super) struct Operator<C> {
     pub(super) client: C,
     is_busy: Cell<bool>,
+    /// The operations that wait until the client is free, the oldest first.
+    waiting: RefCell<VecDeque<Notify>>,
     /// Whether a step has chosen the servers that the client reaches.
     is_restricted: Cell<bool>,
 }
-
-/// How often a step checks whether a busy client is free.
-const BUSY: Duration = Duration::from_millis(1);
 
 impl Clients {
     /// Creates all clients that the steps use, so that they have the same numbers as in the trace.
@@ -133,23 +134,27 @@ impl Connects for ControllerClient {
 
 impl<C: Connects> Operator<C> {
     fn of(client: C) -> Operator<C> {
-        Operator { client, is_busy: Cell::new(false), is_restricted: Cell::new(false) }
+        Operator { client, is_busy: Cell::new(false), waiting: RefCell::default(), is_restricted: Cell::new(false) }
     }
 
     /// Waits until the client is free, and begins an operation.
     pub(super) async fn begin(&self, t: &Tester) {
-        while self.is_busy.get() {
-            t.sleep(BUSY).await;
+        if self.is_busy.replace(true) {
+            let is_free = Notify::new();
+            self.waiting.borrow_mut().push_back(is_free.clone());
+            is_free.notified().await;
         }
-        self.is_busy.set(true);
         if !self.is_restricted.get() {
             self.client.connect(&t.servers().collect::<Vec<ServerId>>());
         }
     }
 
-    /// Ends an operation.
+    /// Ends an operation, and passes the client on to the next one.
     pub(super) fn end(&self) {
-        self.is_busy.set(false);
+        match self.waiting.borrow_mut().pop_front() {
+            Some(next) => next.notify(),
+            None => self.is_busy.set(false),
+        }
     }
 
     /// Lets the client reach these servers. The first time, it does not reach any others any more.

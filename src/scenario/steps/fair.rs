@@ -1,6 +1,7 @@
 //! Whether correct implementations can pass a scenario.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use super::Steps;
 use super::block::Line;
@@ -8,6 +9,12 @@ use super::servers::{Count, Role, Server, Servers};
 use super::table::Step;
 use super::value::Network;
 use crate::base::ServerId;
+
+/// The longest delay of a single message that is no worse than the unreliable network, on which steps must succeed.
+const SHORT_DELAY: Duration = Duration::from_millis(50);
+
+/// The longest time of a service that does not keep servers from applying a command in time.
+const SHORT_SERVICE: Duration = Duration::from_millis(5);
 
 impl Steps {
     /// Returns the first step that a correct implementation may fail in a cluster of this size. Steps that wait for a
@@ -35,6 +42,7 @@ struct Harm {
     /// Number of other faults, including crashes that will happen later.
     faults: usize,
     reorders: bool,
+    has_slow_services: bool,
     /// Whether the network has been unreliable. A command that is submitted again takes another index.
     is_unreliable: bool,
     /// Whether a fault concerns a server that is only known during the run, or a client that does not reach all.
@@ -54,6 +62,7 @@ impl Harm {
         let majority = servers / 2 + 1;
         let allows = |count: usize| is_calm && servers - harmed >= count.max(majority);
         match step {
+            Step::One { .. } if self.has_slow_services => false,
             Step::One { once: Some(_), .. } if self.has_been => false,
             Step::One { index: Some(index), .. } if self.moves_indices() || index.0 != self.agreed + 1 => false,
             Step::One { count: None | Some(Count::All), .. } => allows(servers),
@@ -66,6 +75,7 @@ impl Harm {
             | Step::Leave { .. }
             | Step::Move { .. }
             | Step::Query { .. } => allows(0),
+            Step::Repeat { steps, .. } => steps.iter().all(|line| self.allows(&line.step, servers)),
             step => !uses_leader(step) || allows(0),
         }
     }
@@ -122,11 +132,14 @@ impl Harm {
             | Step::Copy { .. }
             | Step::Duplicate { .. }
             | Step::Delay { .. } => self.faults += 1,
+            Step::DelayOne { time, .. } if time.most() > SHORT_DELAY => self.faults += 1,
+            Step::LoseOne { .. } | Step::DelayOne { .. } | Step::DuplicateOne { .. } => self.has_been = true,
+            Step::SlowServices { time } => self.has_slow_services = time.most() > SHORT_SERVICE,
             Step::End { .. } => self.faults = self.faults.saturating_sub(1),
             Step::Reach { servers: Servers::These(_), .. } => self.is_unknown = true,
             Step::Heal {} => {
-                let Harm { has_been, agreed, has_started, is_unreliable, .. } = *self;
-                *self = Harm { has_been, agreed, has_started, is_unreliable, ..Harm::default() };
+                let Harm { has_been, agreed, has_started, is_unreliable, has_slow_services, .. } = *self;
+                *self = Harm { has_been, agreed, has_started, is_unreliable, has_slow_services, ..Harm::default() };
             }
             _ => {}
         }

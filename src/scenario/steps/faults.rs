@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 
 use super::super::steering::revive_all;
 use super::super::tester::Tester;
-use super::messages::{CrashPoint, Filter, Lost, Share};
+use super::messages::{CrashPoint, Filter, Lost, OneMessage, Share};
 use super::names::{FaultName, KeptMessages, MessagesName};
 use super::play::Player;
 use super::servers::{Direction, Servers, Sides};
-use super::value::Network;
+use super::value::{Network, Time};
 use super::words::Name;
 use crate::base::ServerId;
 use crate::cluster::{FaultGuard, Held, Paused, Step as Outcome, Temporary};
+use crate::net::Mishap;
 use crate::net::rules::{Duplicate, Lose, OneWay, SlowRequests};
 
 /// The active faults, except for servers that are down or cut off.
@@ -61,7 +62,13 @@ impl Faults {
     pub(super) fn release(&self, messages: &KeptMessages) {
         let active = self.active.borrow();
         let Some(Fault::Keeps(held)) = active.get(&Key::Named(messages.name.clone())) else { return };
-        if messages.only_first { held.release_first() } else { held.release_all() }
+        messages.only.map_or_else(|| held.release_all(), |place| held.release_nth(place));
+    }
+
+    pub(super) fn close(&self, name: &Name) {
+        if let Some(Fault::Keeps(held)) = self.active.borrow_mut().get_mut(&Key::Named(name.clone())) {
+            held.stop();
+        }
     }
 
     pub(super) fn pause(&self, t: &Tester, server: ServerId) {
@@ -129,6 +136,26 @@ impl Player {
                 None => Fault::Rules { _guards: vec![fault] },
             }
         });
+        Ok(())
+    }
+
+    pub(super) async fn lose_one(&self, message: &OneMessage) -> Outcome {
+        self.spoil(message, if message.is_reply { Mishap::ReplyLost } else { Mishap::RequestLost }).await
+    }
+
+    pub(super) async fn delay_one(&self, message: &OneMessage, time: Time) -> Outcome {
+        let late = if message.is_reply { Mishap::ReplyLate } else { Mishap::RequestLate };
+        self.spoil(message, late(self.draw(|random| time.draw(random)))).await
+    }
+
+    pub(super) async fn duplicate_one(&self, message: &OneMessage, time: Time) -> Outcome {
+        self.spoil(message, Mishap::RequestTwice(self.draw(|random| time.draw(random)))).await
+    }
+
+    async fn spoil(&self, message: &OneMessage, mishap: Mishap) -> Outcome {
+        let (cluster, requests) = (self.t.cluster(), self.messages(&message.requests).await?);
+        let begin = || Fault::Temporary { _guard: cluster.spoil_call(requests, message.number, mishap) };
+        self.shared.faults.begin(None, begin);
         Ok(())
     }
 

@@ -124,6 +124,35 @@ impl Part for Lost {
     }
 }
 
+/// One request, or the reply to it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct OneMessage {
+    pub(super) is_reply: bool,
+    /// Which of the requests, counted from 1.
+    pub(super) number: u64,
+    pub(super) requests: Filter,
+}
+
+impl Part for OneMessage {
+    const NAME: &'static str = "WHICH";
+    const SAYS: &'static str = "one message: `next request to S1`, `3rd RequestVote request from S0`, `reply to the 2nd client \
+                                request`, and so on. Requests are counted from this step on, except those to unreachable servers.";
+
+    fn read(words: &mut Words) -> Result<OneMessage, SyntaxError> {
+        let (is_reply, number, requests) = (words.take("reply to the"), ordinal(words)?, Filter::read(words)?);
+        if requests.side == Side::Replies {
+            return words.wrong("choose a reply by its request, as in `the reply to the next request`");
+        }
+        Ok(OneMessage { is_reply, number, requests })
+    }
+
+    fn write(&self, page: &mut Page) {
+        page.words(if self.is_reply { "reply to the" } else { "" });
+        page.ordinal(self.number, "next");
+        self.requests.write_number(true, page);
+    }
+}
+
 /// Some of the requests, such as `50 of 1000 requests`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Share {
@@ -185,7 +214,7 @@ impl Part for CrashPoint {
             CrashPoint::Save(Moment::After, number) | CrashPoint::Message(number, _) => ("after its", number),
         };
         page.words(when);
-        write_ordinal(*number, page);
+        page.ordinal(*number, "next");
         match self {
             CrashPoint::Save(..) => page.words("save"),
             CrashPoint::Message(_, messages) => messages.write_number(true, page),
@@ -193,22 +222,10 @@ impl Part for CrashPoint {
     }
 }
 
-const ENDINGS: [&str; 4] = ["th", "st", "nd", "rd"];
-
 /// Reads `next`, `2nd`, `3rd` and so on.
 fn ordinal(words: &mut Words) -> Result<u64, SyntaxError> {
     if words.take("next") {
         return Ok(1);
     }
-    let number = words.need_positive()?;
-    if ENDINGS.iter().any(|ending| words.take(ending)) { Ok(number) } else { Err(words.unexpected()) }
-}
-
-fn write_ordinal(number: u64, page: &mut Page) {
-    if number == 1 {
-        return page.words("next");
-    }
-    let is_teen = (11..=13).contains(&(number % 100));
-    let ending = if is_teen { "th" } else { ENDINGS.get(number as usize % 10).copied().unwrap_or("th") };
-    page.words(format_args!("{number}{ending}"));
+    words.take_ordinal()?.ok_or_else(|| words.unexpected())
 }

@@ -19,6 +19,7 @@
 //! | `check` | Mistakes that concern several steps, and limits |
 //! | `recorded` | Turns what any scenario has done into steps |
 //! | `smaller` | Smaller and simpler variants of steps |
+//! | `operations` | Such variants for clients of the key/value service |
 //! | `fair` | Whether correct implementations can pass |
 //! | `guide` | The explanation of the language |
 //! | `play` | Performs steps one after another, or beside each other |
@@ -42,6 +43,7 @@ mod faults;
 mod guide;
 mod messages;
 mod names;
+mod operations;
 mod part;
 mod play;
 mod recorded;
@@ -110,6 +112,17 @@ impl Steps {
         let block = Block::read_lines(&mut words, None)?;
         check::check(&block, frame)?;
         Ok(Steps { block })
+    }
+
+    /// Parses a text that is not part of a file.
+    ///
+    /// # Errors
+    /// If the text contains a mistake.
+    pub fn parse_text(text: &str, frame: Frame) -> Result<Steps, SyntaxError> {
+        let characters = text.split_inclusive('\n').zip(1..).flat_map(|(text, line)| {
+            text.chars().zip(1..).map(move |(letter, column)| (Position { line, column }, letter))
+        });
+        Steps::parse(characters, frame)
     }
 
     /// Returns whether there are no steps.

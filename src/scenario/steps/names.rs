@@ -87,10 +87,28 @@ impl Part for KnownFault {
     }
 }
 
-/// Messages that an earlier step keeps: all of them, or the first.
+/// A fault that keeps messages.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Keeper(pub(super) Name);
+
+impl Part for Keeper {
+    const NAME: &'static str = "FAULT";
+
+    fn read(words: &mut Words) -> Result<Keeper, SyntaxError> {
+        let known = words.take_known(&[Sort::Messages]);
+        words.known_or_unexpected(known, "the name of messages that `hold` or `copy` keeps").map(Keeper)
+    }
+
+    fn write(&self, page: &mut Page) {
+        page.words(&self.0);
+    }
+}
+
+/// Messages that an earlier step keeps: all of them, or one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct KeptMessages {
-    pub(super) only_first: bool,
+    /// The place of the only message. The oldest one has place 1.
+    pub(super) only: Option<u64>,
     pub(super) name: Name,
 }
 
@@ -98,14 +116,18 @@ impl Part for KeptMessages {
     const NAME: &'static str = "[first of] FAULT";
 
     fn read(words: &mut Words) -> Result<KeptMessages, SyntaxError> {
-        let only_first = words.take("first of");
-        let known = words.take_known(&[Sort::Messages]);
-        let name = words.known_or_unexpected(known, "the name of messages that `hold` or `copy` keeps")?;
-        Ok(KeptMessages { only_first, name })
+        let only = match words.take_ordinal()? {
+            Some(place) => words.need("of").map(|()| Some(place))?,
+            None => words.take("first of").then_some(1),
+        };
+        Ok(KeptMessages { only, name: Keeper::read(words)?.0 })
     }
 
     fn write(&self, page: &mut Page) {
-        page.words(if self.only_first { "first of" } else { "" });
+        if let Some(place) = self.only {
+            page.ordinal(place, "first");
+            page.words("of");
+        }
         page.words(&self.name);
     }
 }

@@ -98,7 +98,7 @@ impl Player {
             Step::Background { steps } => self.begin_background(steps.clone()),
             step => {
                 let line = line.at.line;
-                self.t.announce(format_args!("line {line}: {step}"));
+                self.t.announce_step(line, format_args!("{step}"));
                 self.leader.set(None);
                 self.act(step).await.map_err(|mut failure| {
                     failure.evidence.push(Fact::InStep { line, step: step.to_string() });

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::Steps;
-use super::block::{Block, Line};
+use super::block::Line;
 use super::controller::{Gid, Gids, Number, Shard};
-use super::messages::{CrashPoint, Filter, Lost, Share, Side};
-use super::names::{FaultName, KeptMessages, KnownFault, MessagesName};
+use super::messages::{CrashPoint, Filter, Lost, OneMessage, Share, Side};
+use super::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName};
 use super::servers::{Client, Count, Direction, Role, Server, Servers, Sides};
 use super::table::Step;
 use super::value::{self, Commands, Connecting, Network, Retry, Text, Time, Value};
@@ -16,7 +16,7 @@ use crate::base::{ClientId, Command, ControllerRequest, Index, Instant, Party, S
 use crate::cluster::{self, Action};
 use crate::fact::Fact;
 use crate::net::rules::OneWay;
-use crate::net::{Fault, Messages};
+use crate::net::{Fault, Messages, Mishap};
 
 /// How long the steps continue after the last event of the recorded run, so that this event happens again.
 const MARGIN: Duration = Duration::from_millis(1);
@@ -30,6 +30,8 @@ pub enum Check {
     Index(Index),
     /// There is a leader.
     Leader,
+    /// Operations of clients return before the time limit.
+    Completion,
 }
 
 impl Check {
@@ -38,6 +40,7 @@ impl Check {
         match (name, evidence.first()) {
             ("one", _) => Some(Check::Agreement),
             ("one leader", _) => Some(Check::Leader),
+            ("time limit", _) => Some(Check::Completion),
             ("index", Some(Fact::WrongIndex { expected_index, .. })) => Some(Check::Index(*expected_index)),
             _ => None,
         }
@@ -56,6 +59,11 @@ impl Steps {
         };
         match (check, actions.iter().rposition(has_failed)) {
             (Some(Check::Index(index)), _) => writer.agreements(actions, index),
+            // Steps wait for their clients by themselves. Correct implementations get half of the time to finish.
+            (Some(Check::Completion), _) => {
+                let early = actions.iter().take_while(|(at, _)| 2 * at.as_micros() < end.as_micros());
+                early.for_each(|(at, action)| writer.action(*at, action));
+            }
             // The last step begins the same check, and takes as long.
             (_, Some(last)) => {
                 actions[..last].iter().for_each(|(at, action)| writer.action(*at, action));
@@ -68,6 +76,20 @@ impl Steps {
             }
         }
         Steps::sound(writer.lines)
+    }
+
+    /// Returns these steps without random faults of the network. Instead, they begin with a step for each mishap that
+    /// the network has drawn when it played them. Returns none if there was no such mishap.
+    pub fn with_explicit_mishaps(&self, actions: &[(Instant, Action)]) -> Option<Steps> {
+        let drawn = actions.iter().filter_map(|(_, action)| match action {
+            Action::Drawn(Fault::SingleCall(requests, number, mishap)) => Some(spoil(requests, *number, *mishap)),
+            _ => None,
+        });
+        let drawn: Vec<Line> = drawn.map(Line::of).collect();
+        let is_random =
+            |step: &Step| matches!(step, Step::Network { .. } | Step::Duplicate { .. } | Step::Delay { .. });
+        let others = self.block.iter().filter(|line| !is_random(&line.step)).cloned();
+        (!drawn.is_empty()).then(|| Steps::sound(drawn.into_iter().chain(others).collect()))
     }
 }
 
@@ -131,12 +153,12 @@ impl Writer {
     }
 
     fn action(&mut self, at: Instant, action: &Action) {
-        if matches!(action, Action::Agree(..) | Action::FindLeader) {
+        if matches!(action, Action::Agree(..) | Action::FindLeader | Action::Drawn(_)) {
             return;
         }
         self.wait_until(at);
         match action {
-            Action::Agree(..) | Action::FindLeader => {}
+            Action::Agree(..) | Action::FindLeader | Action::Drawn(_) => {}
             Action::Start(server) => self.step(Step::Restart { servers: one(*server), apart: Some(Connecting) }),
             Action::Crash(server) => self.step(Step::Crash { servers: one(*server), point: None }),
             Action::Connect(server) => self.connect(*server),
@@ -154,12 +176,15 @@ impl Writer {
             Action::Died(died) => self.crashes.retain(|crash| crash.server != *died),
             Action::Network { reliable, reordering } => self.set_network((!reliable, *reordering)),
             Action::Begin(number, fault) => self.begin(*number, fault),
-            Action::Release(number, count) => self.release(*number, *count),
+            Action::Release(number, only) => {
+                self.refer(*number, |name| Step::Release { messages: KeptMessages { only: *only, name } });
+            }
+            Action::Close(number) => self.refer(*number, |name| Step::Close { name: Keeper(name) }),
+            Action::SlowServices(time) => self.step(Step::SlowServices { time: Time::exactly(*time) }),
+            Action::StopSnapshots(server) => self.step(Step::StopSnapshots { servers: one(*server) }),
             Action::End(number) => {
                 self.cancel(|crash| crash.fault == Some(*number));
-                if let Some(name) = self.names.get(number).cloned() {
-                    self.step(Step::End { name: KnownFault(name) });
-                }
+                self.refer(*number, |name| Step::End { name: KnownFault(name) });
             }
             Action::Submit(server, command) => {
                 let commands = Commands::This(self.value(command));
@@ -232,6 +257,7 @@ impl Writer {
             Fault::Lose(messages, next) => {
                 Step::Lose { messages: Lost { next: *next, messages: filter(messages) }, name: fault_name }
             }
+            Fault::SingleCall(requests, number, mishap) => spoil(requests, *number, *mishap),
             Fault::Hold(messages) => Step::Hold { messages: filter(messages), name: messages_name },
             Fault::Copy(messages) => Step::Copy { messages: filter(messages), name: messages_name },
             Fault::Duplicate(per_thousand) => {
@@ -254,6 +280,7 @@ impl Writer {
             Fault::Copy(_) => "copies",
             Fault::Duplicate(_) => "duplicates",
             Fault::Delay(_) => "delays",
+            Fault::SingleCall(..) => "mishap",
         };
         let is_taken = |name: &Name| self.names.values().any(|other| other == name);
         let numbered = (2..).map(|number| Name::new(&format!("{word}-{number}")));
@@ -263,12 +290,10 @@ impl Writer {
         name
     }
 
-    /// Steps can only release the oldest messages. Scenarios in Rust can also choose others.
-    fn release(&mut self, number: u64, count: Option<usize>) {
-        let Some(name) = self.names.get(&number).cloned() else { return };
-        for _ in 0..count.unwrap_or(1) {
-            let messages = KeptMessages { only_first: count.is_some(), name: name.clone() };
-            self.step(Step::Release { messages });
+    /// Adds a step that refers to a fault, if a step has begun this fault.
+    fn refer(&mut self, number: u64, step: impl FnOnce(Name) -> Step) {
+        if let Some(name) = self.names.get(&number).cloned() {
+            self.step(step(name));
         }
     }
 
@@ -286,7 +311,7 @@ impl Writer {
             Action::Configure(id, request) => configure(request, client(id)),
             _ => return,
         };
-        self.step(Step::Background { steps: Block::new(vec![Line::of(step)]) });
+        self.step(step.in_background());
     }
 
     /// Returns the command. If steps cannot contain it, returns a number that no other command has.
@@ -298,6 +323,17 @@ impl Writer {
             Ok(content) if !content.is_empty() && is_writable(content) => Value::Text(Text(content.to_owned())),
             _ => Value::Number(u64::MAX - self.lines.len() as u64),
         }
+    }
+}
+
+/// Returns the step that lets a mishap happen to the call of the `number`-th of these requests.
+fn spoil(requests: &Messages, number: u64, mishap: Mishap) -> Step {
+    let is_reply = matches!(mishap, Mishap::ReplyLost | Mishap::ReplyLate(_));
+    let message = OneMessage { is_reply, number, requests: filter(requests) };
+    match mishap {
+        Mishap::RequestLost | Mishap::ReplyLost => Step::LoseOne { message },
+        Mishap::RequestLate(time) | Mishap::ReplyLate(time) => Step::DelayOne { message, time: Time::exactly(time) },
+        Mishap::RequestTwice(time) => Step::DuplicateOne { message, time: Time::exactly(time) },
     }
 }
 

@@ -5,16 +5,20 @@ use std::ops;
 use std::time::Duration;
 
 use super::block::{Block, Line};
-use super::names::{KeptMessages, KnownFault};
+use super::names::KnownFault;
 use super::servers::{Client, Role, Server, Servers, Sides};
 use super::table::Step;
-use super::value::{Commands, Range, Time, Value};
+use super::value::{Commands, Range, Time, Times, Value};
 use super::words::Name;
 use super::{Steps, clients};
 use crate::base::ServerId;
 
 /// Times that are easy to read, in ms.
 const ROUND: [u64; 15] = [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 5_000, 10_000];
+
+/// Number of mishaps for which other calls are tried, and number of these calls.
+const RENUMBERED: usize = 4;
+const CALLS: u64 = 20;
 
 impl Steps {
     /// Returns the number of steps. Those in blocks do not count.
@@ -41,6 +45,28 @@ impl Steps {
             Steps::sound(lines)
         };
         self.block[place].step.simpler().into_iter().map(with).collect()
+    }
+
+    /// Returns variants without the delays of single requests, in which one other mishap affects another call. Such
+    /// delays often only decide which number the important call has.
+    pub fn without_delays(&self) -> Vec<Steps> {
+        let is_delay = |line: &&Line| matches!(&line.step, Step::DelayOne { message, .. } if !message.is_reply);
+        let lines: Vec<Line> = self.block.iter().filter(|line| !is_delay(line)).cloned().collect();
+        if lines.len() == self.len() {
+            return Vec::new();
+        }
+        let renumbered = |(number, place): (u64, usize)| {
+            let mut lines = lines.clone();
+            let (Step::LoseOne { message } | Step::DelayOne { message, .. } | Step::DuplicateOne { message, .. }) =
+                &mut lines[place].step
+            else {
+                return None;
+            };
+            message.number = number;
+            Some(Steps::sound(lines))
+        };
+        let places = (0..lines.len()).filter(|place| lines[*place].step.is_mishap()).take(RENUMBERED);
+        (1..=CALLS).flat_map(|number| places.clone().map(move |place| (number, place))).filter_map(renumbered).collect()
     }
 
     /// Returns the same steps with the commands 1, 2, 3 and so on.
@@ -125,7 +151,8 @@ impl Steps {
                     *before = Time::exactly(before.most() + time.most());
                 }
                 (Step::End { name: KnownFault(name) }, _) if !known.remove(name) => {}
-                (Step::Release { messages: KeptMessages { name, .. } }, _) if !known.contains(name) => {}
+                (Step::Release { messages }, _) if !known.contains(&messages.name) => {}
+                (Step::Close { name }, _) if !known.contains(&name.0) => {}
                 (step, _) => {
                     known.extend(step.name().cloned());
                     sound.push(line);
@@ -138,6 +165,20 @@ impl Steps {
         }
         Steps { block: Block::new(sound) }
     }
+}
+
+/// Returns round times that can replace this one, the shortest first.
+fn rounder(time: Time) -> impl Iterator<Item = Time> {
+    let (time, round) = (time.most(), ROUND.map(Duration::from_millis));
+    // A round time can be a little longer than the exact one, but never twice.
+    let most = if round.contains(&time) { time } else { time * 2 };
+    round.into_iter().filter(move |round| *round < most).map(Time::exactly)
+}
+
+/// Returns smaller counts of at least 2, the smallest first.
+fn fewer(count: Range) -> impl Iterator<Item = Range> {
+    let counts = BTreeSet::from([5, 8, 9].map(|tenths| count.most * tenths / 10));
+    counts.into_iter().filter(|count| *count >= 2).map(Range::only)
 }
 
 /// Removes names that no other step uses.
@@ -161,8 +202,9 @@ fn finish(lines: &mut Vec<Line>) {
         .collect();
     let everywhere = |client| Step::Reach { client, servers: Servers::AllBut(vec![]) };
     lines.retain(|line| line.step != Step::Heal {});
-    let is_harmless =
-        |line: &Line| line.step.slept().is_some() || clients::service(std::slice::from_ref(line)).is_some();
+    let is_harmless = |line: &Line| {
+        line.step.slept().is_some() || line.step.is_mishap() || clients::service(std::slice::from_ref(line)).is_some()
+    };
     let heals = (!lines.iter().all(is_harmless)).then_some(Step::Heal {});
     for step in restricted.into_values().map(everywhere) {
         lines.retain(|line| line.step != step);
@@ -173,8 +215,13 @@ fn finish(lines: &mut Vec<Line>) {
 
 impl Step {
     /// Returns how long the step sleeps, or none if it does something else.
-    fn slept(&self) -> Option<Duration> {
+    pub(super) fn slept(&self) -> Option<Duration> {
         if let Step::Sleep { time } = self { Some(time.most()) } else { None }
+    }
+
+    /// Returns whether the step affects a single message.
+    fn is_mishap(&self) -> bool {
+        matches!(self, Step::LoseOne { .. } | Step::DelayOne { .. } | Step::DuplicateOne { .. })
     }
 
     /// Returns steps with a similar effect that are easier to read. The best comes first.
@@ -182,13 +229,20 @@ impl Step {
         let leader = || Servers::These(vec![Server { role: Role::Leader, after: 0 }]);
         let is_number = |servers: &Servers| matches!(servers, Servers::These(these) if matches!(these[..], [Server { role: Role::Number(_), .. }]));
         match self {
-            Step::Sleep { time } => {
-                let time = time.most();
-                let is_round = |time: Duration| ROUND.iter().any(|round| Duration::from_millis(*round) == time);
-                // A round time can be a little longer than the exact one, but never twice.
-                let most = if is_round(time) { time } else { time * 2 };
-                let shorter = ROUND.iter().map(|round| Duration::from_millis(*round)).filter(|round| *round < most);
-                shorter.map(|time| Step::Sleep { time: Time::exactly(time) }).collect()
+            Step::Sleep { time } => rounder(*time).map(|time| Step::Sleep { time }).collect(),
+            Step::DelayOne { message, time } => {
+                rounder(*time).map(|time| Step::DelayOne { message: message.clone(), time }).collect()
+            }
+            Step::DuplicateOne { message, time } => {
+                rounder(*time).map(|time| Step::DuplicateOne { message: message.clone(), time }).collect()
+            }
+            Step::Repeat { times, steps } => {
+                fewer(times.0).map(|times| Step::Repeat { times: Times(times), steps: steps.clone() }).collect()
+            }
+            Step::Start { commands: Commands::Random(count), servers, .. } => {
+                let start =
+                    |count| Step::Start { commands: Commands::Random(count), servers: servers.clone(), index: None };
+                fewer(*count).map(start).collect()
             }
             Step::Start { commands: Commands::This(value), servers, .. } if is_number(servers) => {
                 let commands = Commands::This(value.clone());
@@ -213,12 +267,12 @@ impl Step {
     /// Also submits the command of another step. Returns whether both steps only submit commands to the same servers.
     fn count(&mut self, other: &Step) -> bool {
         let Step::Start { commands, servers, index: None } = self else { return false };
-        let Step::Start { commands: Commands::This(_), servers: others, index: None } = other else { return false };
+        let Step::Start { commands: more, servers: others, index: None } = other else { return false };
         if servers != others {
             return false;
         }
-        let count = if let Commands::Random(count) = commands { count.most } else { 1 } + 1;
-        *commands = Commands::Random(Range { least: count, most: count });
+        let count = |commands: &Commands| if let Commands::Random(count) = commands { count.most } else { 1 };
+        *commands = Commands::Random(Range::only(count(commands) + count(more)));
         true
     }
 
@@ -274,6 +328,7 @@ impl Step {
     fn refers_to(&self) -> Option<&Name> {
         match self {
             Step::End { name } => Some(&name.0),
+            Step::Close { name } => Some(&name.0),
             Step::Release { messages } => Some(&messages.name),
             _ => None,
         }
@@ -289,6 +344,7 @@ impl Step {
             | Step::Restart { servers, .. }
             | Step::Pause { servers }
             | Step::Resume { servers }
+            | Step::StopSnapshots { servers }
             | Step::Reach { servers, .. } => vec![servers],
             Step::Cut { direction, .. } => vec![&mut direction.servers],
             Step::Partition { sides: Sides(sides), .. } => sides.iter_mut().collect(),
@@ -301,6 +357,9 @@ impl Step {
         use super::messages::CrashPoint;
         let messages = match self {
             Step::Lose { messages, .. } => &mut messages.messages,
+            Step::LoseOne { message } | Step::DelayOne { message, .. } | Step::DuplicateOne { message, .. } => {
+                &mut message.requests
+            }
             Step::Hold { messages, .. } | Step::Copy { messages, .. } => messages,
             Step::Crash { point: Some(CrashPoint::Message(_, messages)), .. } => messages,
             _ => return vec![],

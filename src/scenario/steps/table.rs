@@ -6,8 +6,8 @@ use super::SyntaxError;
 use super::block::{Block, Choices};
 use super::controller::{Gid, Gids, Number, Shard};
 use super::define::{Entry, Topic, Written};
-use super::messages::{CrashPoint, Filter, Lost, Share};
-use super::names::{FaultName, KeptMessages, KnownFault, MessagesName, ServerName};
+use super::messages::{CrashPoint, Filter, Lost, OneMessage, Share};
+use super::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName, ServerName};
 use super::part::{Clause, Page};
 use super::servers::{Client, Count, Direction, Server, Servers, Sides};
 use super::value::{Chance, Commands, Connecting, Content, Index, Network, Range, Retry, Text, Time, Times, Value};
@@ -58,6 +58,10 @@ steps! {
         Resume("resume") { "" servers: Servers }
         /// Tries to make a server the leader: pauses all others until it requests votes.
         Elect("elect") { "" server: Server }
+        /// Lets the tester's services take up to this time for each command or snapshot, so that Raft has to wait for them.
+        SlowServices("slow services") { "to" time: Time }
+        /// Lets the tester's services on these servers take no more snapshots.
+        StopSnapshots("stop snapshots") { "on" servers: Servers }
     }
     "Network" {
         /// Makes the network `reliable`, `unreliable` (it loses a tenth of the messages and delays requests) or `reordering` (it
@@ -67,14 +71,22 @@ steps! {
         Partition("partition") { "" sides: Sides, "as" name: Option<FaultName> }
         /// Cuts requests in one direction. Requests in the other direction and their replies still arrive.
         Cut("cut requests") { "" direction: Direction, "as" name: Option<FaultName> }
+        /// Loses one message.
+        LoseOne("lose the") { "" message: OneMessage }
+        /// Lets one message arrive later.
+        DelayOne("delay the") { "" message: OneMessage, "by" time: Time }
+        /// Lets one request arrive a second time.
+        DuplicateOne("duplicate the") { "" message: OneMessage, "after" time: Time }
         /// Loses messages: the next ones, or all until the fault ends.
         Lose("lose") { "" messages: Lost, "as" name: Option<FaultName> }
         /// Holds messages back until they are released.
         Hold("hold") { "" messages: Filter, "as" name: Option<MessagesName> }
         /// Keeps copies of requests. When they are released, they arrive again.
         Copy("copy") { "" messages: Filter, "as" name: Option<MessagesName> }
-        /// Delivers the messages that a fault has kept until now.
+        /// Delivers the messages that a fault has kept until now: all of them, or only the `first`, `2nd`, `3rd` and so on.
         Release("release") { "" messages: KeptMessages }
+        /// Lets a fault keep no further messages. Those that it has kept stay until they are released.
+        Close("close") { "" name: Keeper }
         /// Lets random requests arrive twice.
         Duplicate("duplicate") { "" share: Share, "as" name: Option<FaultName> }
         /// Lets random requests arrive 0.2 to 3 s late.

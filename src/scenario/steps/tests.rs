@@ -3,22 +3,13 @@
 use std::time::Duration;
 
 use super::table::TOPICS;
-use super::{Frame, Position, Steps, SyntaxError, guide};
+use super::{Frame, Steps, SyntaxError, guide};
 use crate::api::ServiceKind;
 
 const FRAME: Frame = Frame { servers: 5, time_limit: Duration::from_secs(120) };
 
 fn parse(text: &str) -> Result<Steps, SyntaxError> {
-    let mut at = Position { line: 1, column: 0 };
-    let characters = text.chars().map(|letter| {
-        at.column += 1;
-        let here = at;
-        if letter == '\n' {
-            at = Position { line: at.line + 1, column: 0 };
-        }
-        (here, letter)
-    });
-    Steps::parse(characters.collect::<Vec<_>>(), FRAME)
+    Steps::parse_text(text, FRAME)
 }
 
 /// Returns a mistake as `line:column: text`.
@@ -54,6 +45,12 @@ restart S0 without connecting
 pause 3 servers
 resume all
 elect old + 2
+slow services to 2 ms
+stop snapshots on S1, old
+lose the next request
+lose the reply to the 12th AppendEntries request with entries from S0 to old
+delay the 3rd RequestVote request to S1 by 300 ms
+duplicate the 2nd InstallSnapshot request after 1 to 2 s
 network reliable
 network unreliable
 network reordering
@@ -67,6 +64,8 @@ hold requests as held
 copy AppendEntries requests from old as copies
 release held
 release first of copies
+release 21st of copies
+close copies
 duplicate 50 of 1000 requests
 delay 1 of 1000 requests as late
 end held
@@ -179,6 +178,11 @@ fn syntax_errors_show_position_and_alternatives() {
         ("one 99999999999999999999", "1:5: this number is too large"),
         ("one \"\"", "1:5: a command cannot be empty"),
         ("one \"election\"", "1:5: a text of 8 bytes would be the same command as a number"),
+        ("lose the next reply", "1:15: choose a reply by its request"),
+        ("lose the 0th request", "1:10: this must be at least 1"),
+        ("duplicate the reply to the next request after 1 s", "1:1: only requests can arrive twice"),
+        ("slow services to 1 ms\nget \"k\"", "1:1: this step changes the tester's service"),
+        ("slow services to 2 s", "1:1: services can take at most 1 s"),
         ("copy replies", "1:1: only requests can be copied"),
         ("crash S1 after its next reply from S2", "1:36: these are the messages that the crashing server sends"),
         ("put \"k\" \"v\"\none", "2:1: a test uses either commands for Raft, as in line 2, or clients"),
@@ -250,6 +254,16 @@ fn simplified_steps_remain_valid() {
 }
 
 #[test]
+fn recorded_operations_become_a_sequence_and_a_loop() {
+    let recorded = "background { append \"k\" \"long\" }\nsleep 5 ms\n".repeat(4);
+    let sequence = parse(&recorded).expect("it is sound").with_short_values().in_sequence();
+    let expected = ['a', 'b', 'c', 'd'].map(|value| format!("append \"k\" \"{value}\"\n"));
+    assert_eq!(sequence.to_string(), expected.concat());
+    let loops: Vec<String> = sequence.with_loop().iter().map(Steps::to_string).collect();
+    assert!(loops.contains(&format!("{}repeat 3 times {{\n  put \"filler\" \"\"\n}}\n", expected[0])), "{loops:?}");
+}
+
+#[test]
 fn steps_are_fair_if_correct_implementations_can_pass() {
     for (text, is_fair) in [
         ("crash S0, S1, S2", true),
@@ -263,6 +277,11 @@ fn steps_are_fair_if_correct_implementations_can_pass() {
         ("hold requests as held\none 1", false),
         ("hold requests as held\nend held\none 1", true),
         ("restart S0 without connecting\none 1", false),
+        ("lose the next request\none 1", true),
+        ("lose the next request\none 1 without retry", false),
+        ("delay the next request by 20 s\none 1", false),
+        ("slow services to 1 s\nheal\none 1", false),
+        ("crash S0, S1, S2\nrepeat 2 times {\nget \"k\" }", false),
         ("one 1 without retry", true),
         ("pause S1\nresume S1\none 1 without retry", false),
         ("crash S1 after its next save\nsleep 1 s\none 1", false),
@@ -273,7 +292,7 @@ fn steps_are_fair_if_correct_implementations_can_pass() {
         ("disconnect S0, S1, S2\nquery", false),
     ] {
         let unfair = parse(text).expect("it is sound").unfair_step(FRAME.servers, false);
-        assert_eq!(unfair.as_deref(), text.lines().last().filter(|_| !is_fair), "{text}");
+        assert_eq!(unfair.as_deref(), text.lines().rfind(|line| !line.ends_with('}')).filter(|_| !is_fair), "{text}");
     }
 }
 

@@ -27,6 +27,30 @@ impl Words {
             Some(number) => Ok(number),
         }
     }
+
+    /// Takes `2nd`, `3rd` and so on. Returns none if there is no number.
+    pub(super) fn take_ordinal(&mut self) -> Result<Option<u64>, SyntaxError> {
+        match self.take_number()? {
+            Some(0) => self.wrong("this must be at least 1"),
+            Some(_) if !ENDINGS.iter().any(|ending| self.take(ending)) => Err(self.unexpected()),
+            number => Ok(number),
+        }
+    }
+}
+
+/// The endings of ordinal numbers, by their last digit.
+const ENDINGS: [&str; 4] = ["th", "st", "nd", "rd"];
+
+impl Page {
+    /// Writes `2nd`, `3rd` and so on. `first` is the word for 1.
+    pub(super) fn ordinal(&mut self, number: u64, first: &str) {
+        if number == 1 {
+            return self.words(first);
+        }
+        let is_teen = (11..=13).contains(&(number % 100));
+        let ending = if is_teen { "th" } else { ENDINGS.get(number as usize % 10).copied().unwrap_or("th") };
+        self.words(format_args!("{number}{ending}"));
+    }
 }
 
 /// A log index.
@@ -53,6 +77,10 @@ pub(super) struct Range {
 }
 
 impl Range {
+    pub(super) fn only(number: u64) -> Range {
+        Range { least: number, most: number }
+    }
+
     /// Draws a number. If there is only one, the stream does not change.
     pub(super) fn draw(self, random: &mut Random) -> u64 {
         if self.least == self.most { self.least } else { random.between(self.least..=self.most) }
@@ -148,7 +176,7 @@ impl Time {
         let divides = |unit: &usize| time.as_micros().is_multiple_of(UNITS[*unit].2.as_micros());
         let unit = [1, 0].into_iter().find(divides).unwrap_or(3);
         let count = u64::try_from(time.as_micros() / UNITS[unit].2.as_micros()).unwrap_or(u64::MAX);
-        Time { range: Range { least: count, most: count }, unit }
+        Time { range: Range::only(count), unit }
     }
 
     pub(super) fn draw(self, random: &mut Random) -> Duration {

@@ -1,0 +1,77 @@
+//! Faults of single calls. They can replace the random decisions of other rules.
+
+use std::cell::{Cell, RefCell};
+use std::fmt;
+use std::time::Duration;
+
+use super::super::{Fate, Fault, Message, Messages, Mishap, NetworkRule};
+
+/// Lets a mishap happen to one call: that of the n-th selected request from now on.
+pub struct SingleCall {
+    requests: Messages,
+    /// Number of requests until the one that is affected, including it.
+    left: Cell<u64>,
+    mishap: Mishap,
+    then: Box<dyn Fn(Duration)>,
+}
+
+impl SingleCall {
+    /// Creates the rule. When the `number`-th of `requests` leaves, `then` receives how long the messages of its call
+    /// travel. Requests to unreachable servers do not leave.
+    pub fn new(requests: Messages, number: u64, mishap: Mishap, then: impl Fn(Duration) + 'static) -> SingleCall {
+        SingleCall { requests, left: Cell::new(number), mishap, then: Box::new(then) }
+    }
+}
+
+impl NetworkRule for SingleCall {
+    fn revise(&self, request: &Message, fate: &mut Fate) {
+        if self.requests.include(request) && self.left.replace(self.left.get().saturating_sub(1)) == 1 {
+            fate.suffer(self.mishap);
+            (self.then)(fate.travel_time());
+        }
+    }
+
+    fn fault(&self) -> Option<Fault> {
+        Some(Fault::SingleCall(self.requests, self.left.get(), self.mishap))
+    }
+}
+
+impl fmt::Debug for SingleCall {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?} at {} of {:?}", self.mishap, self.left.get(), self.requests)
+    }
+}
+
+/// Reports each random mishap as the fault that causes it again. It does not see those of a [`SingleCall`] that is
+/// installed later.
+pub struct MishapRecorder<F> {
+    /// Number of requests so far, for each kind and link.
+    counts: RefCell<Vec<(Messages, u64)>>,
+    report: F,
+}
+
+impl<F: Fn(Fault)> MishapRecorder<F> {
+    /// Creates a recorder that counts requests from now on.
+    pub fn new(report: F) -> MishapRecorder<F> {
+        MishapRecorder { counts: RefCell::default(), report }
+    }
+
+    /// Counts a request of this kind and link. Returns its number.
+    fn count(&self, requests: Messages) -> u64 {
+        let mut counts = self.counts.borrow_mut();
+        if let Some((_, count)) = counts.iter_mut().find(|(known, _)| *known == requests) {
+            *count += 1;
+            return *count;
+        }
+        counts.push((requests, 1));
+        1
+    }
+}
+
+impl<F: Fn(Fault)> NetworkRule for MishapRecorder<F> {
+    fn revise(&self, request: &Message, fate: &mut Fate) {
+        let requests = Messages::like(request);
+        let number = self.count(requests);
+        fate.mishaps().for_each(|mishap| (self.report)(Fault::SingleCall(requests, number, mishap)));
+    }
+}
