@@ -18,7 +18,7 @@ use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
 use crate::report::{Origin, count, quoted, scenario_file, scenario_name};
 use crate::runner::{
-    Effort, FailedSteps, Finding, Obstacle, Player, Run, Shrunk, fails_alike, play, shrink, write_whole,
+    Effort, FailedSteps, Finding, Obstacle, Player, Run, Shrunk, fails_alike, play, shrink, story, write_whole,
 };
 
 /// A failed run.
@@ -59,11 +59,12 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
     progress.finish_and_clear();
     let (found, original) = found(shrunk)?;
     let origin = Origin { test: &test.info, seed: *seed, run: &original };
-    let path = write(destination, &found, &scenario_file(&found, &origin))?;
+    let path = write(destination, &found, &scenario_file(&found, &story(&found, *player), &origin))?;
     check(&path, *player, &found)?;
     let shown = quoted(&path.display().to_string());
     output::say(&format!("{}: {} events before, {} now", size(&found), original.events, found.run.events));
-    output::say(&format!("written to {shown}; play it with `raftlab test {shown}`"));
+    let strict = if player.rules.strict { " --strict" } else { "" };
+    output::say(&format!("written to {shown}; play it with `raftlab test {shown}{strict}`"));
     Ok(())
 }
 
@@ -99,7 +100,7 @@ fn reason(obstacle: &Obstacle, rule: &str) -> String {
              cannot always succeed"
         ),
         Obstacle::Other => format!(
-            "steps that do the same do not fail with `{rule}`. The failure may need a fault that steps do not have"
+            "steps that do the same do not fail with `{rule}`. The failure may depend on the order of tasks; try another failing seed"
         ),
     }
 }

@@ -8,7 +8,7 @@ use crate::base::Seed;
 use crate::fact::{Fact, sentences};
 use crate::lab::{Test, TestInfo};
 use crate::oracle::rules;
-use crate::runner::{FailedSteps, Finding, Run};
+use crate::runner::{FailedSteps, Finding, Milestone, Run, Story};
 
 /// Width of comments.
 const WIDTH: usize = 100;
@@ -16,6 +16,9 @@ const WIDTH: usize = 100;
 /// Maximum number of facts that comments contain, and of likely mistakes.
 const FACTS: usize = 6;
 const MISTAKES: usize = 3;
+
+/// Maximum number of milestones beside a step.
+const MILESTONES: usize = 4;
 
 /// The limit of virtual time that a file does not need to mention, in seconds.
 const TIME_LIMIT: u64 = 120;
@@ -36,13 +39,16 @@ pub fn scenario_name(finding: &Finding) -> String {
     words.collect::<Vec<&str>>().join("-").to_lowercase()
 }
 
-/// Formats a shrunk scenario as a lab file with one test. Comments explain the failure.
-pub fn scenario_file(found: &FailedSteps, origin: &Origin<'_>) -> String {
+/// Formats a shrunk scenario as a lab file with one test. Comments explain the failure, and tell its `story`.
+pub fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) -> String {
     let Some(finding) = found.run.outcome.finding() else { return String::new() };
     let mut text = explained(finding, origin.test);
     let Origin { test, seed, run } = origin;
     let (before, after) = (count(run.events, "event"), found.run.events);
     comment(&mut text, &format!("Shrunk from {}, seed {seed}: {before} before, {after} now.", test.path()), "");
+    if !finding.severity().is_error() {
+        comment(&mut text, "This rule gives a warning, so the test only fails with --strict.", "");
+    }
     text.push('\n');
     let limit = found.test.time_limit.as_secs();
     if limit != TIME_LIMIT {
@@ -51,9 +57,35 @@ pub fn scenario_file(found: &FailedSteps, origin: &Origin<'_>) -> String {
     let _ = writeln!(text, "[[test]]\nname = \"{}\"", scenario_name(finding));
     settings(&mut text, &found.test);
     let _ = writeln!(text, "seed = \"{}\"", found.seed);
-    let steps: String = found.steps.to_string().lines().map(|line| format!("  {line}\n")).collect();
+    let steps = narrated(&found.steps.to_string(), story);
     let _ = writeln!(text, "steps = \"\"\"\n{}\"\"\"", steps.replace('\\', "\\\\"));
     text
+}
+
+/// Indents the steps, and adds to each what happens meanwhile.
+fn narrated(steps: &str, story: &Story) -> String {
+    let lines = || steps.lines().zip((1..).map(|line| story.get(&line)));
+    let width = lines().filter_map(|(step, told)| told.map(|_| step.len())).max().unwrap_or_default();
+    let line = |(step, told): (&str, Option<&Vec<Milestone>>)| {
+        let Some(told) = told else { return format!("  {step}\n") };
+        let mut parts: Vec<String> = told.iter().copied().map(milestone).collect();
+        if parts.len() > MILESTONES {
+            parts.splice(1..=parts.len() - MILESTONES, ["…".to_owned()]);
+        }
+        format!("  {step:width$}  # {}\n", parts.join(", "))
+    };
+    lines().map(line).collect()
+}
+
+fn milestone(milestone: Milestone) -> String {
+    match milestone {
+        Milestone::Elected(server, term) => format!("{server} leads term {term}"),
+        Milestone::Accepted(server, index) => format!("{server} accepts index {index}"),
+        Milestone::Committed(index) => format!("index {index} is applied"),
+        Milestone::Compacted(index) => format!("snapshot through {index}"),
+        Milestone::Installed(server, index) => format!("{server} installs a snapshot through {index}"),
+        Milestone::Failed => "FAILS".to_owned(),
+    }
 }
 
 /// Explains the failure: the broken rule and its meaning, the evidence, and the likely mistakes.

@@ -26,7 +26,7 @@
 //! | `merge` | merges the slices of a campaign |
 //! | `ending` | why a campaign ended |
 //! | `rate` | the confidence bound of a failure rate |
-//! | `spread` | a compact histogram |
+//! | `histogram` | a compact histogram |
 //! | `progress` | which runs of a campaign were played, and which come first |
 //! | `determinism` | compares two plays of the same run |
 //! | `suspects` | places in the sources that can make runs nondeterministic |
@@ -36,6 +36,7 @@
 //! | `broken` | the rules that were broken in a campaign |
 //! | `explanation` | plays a failed run again to explain it |
 //! | `inevitable` | finds the event after which a run had to fail |
+//! | `story` | what the servers do during each step of a shrunk test |
 //! | `shrink`, `search` | finds the smallest scenario that fails like a run |
 //! | `finding_line` | the finding of a failed run in its trace |
 //!
@@ -74,6 +75,7 @@ mod slice;
 mod stop;
 mod stopwatch;
 mod store;
+mod story;
 mod summary;
 mod suspects;
 mod traces;
@@ -109,6 +111,7 @@ pub use slice::Slice;
 pub use stop::Stop;
 pub use stopwatch::Stopwatch;
 pub use store::{Store, StoreError, StoredCampaign};
+pub use story::{Milestone, Story, story};
 pub use summary::{Summary, TestSummary};
 pub use suspects::Suspects;
 pub use traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};

@@ -1,7 +1,8 @@
 //! Searches smaller scenarios that still fail: delta debugging.
 //!
 //! The search first omits steps, and keeps the instants of all others. Each kind of random decision has its own stream,
-//! so the rest of the run often stays the same. Later, it also tries other times, settings and seeds.
+//! so the rest of the run often stays the same. Later, it also tries other times, settings and seeds. Finally,
+//! it turns the losses and delays that are still necessary into steps.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,14 +10,21 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use rayon::ThreadPool;
 use rayon::prelude::*;
 
-use super::play::{Player, Run, play};
+use super::play::{Player, Run, play, play_recorded};
 use crate::base::Seed;
 use crate::fact::Fact;
 use crate::lab::Test;
-use crate::scenario::{Script, Steps};
+use crate::scenario::{Frame, Script, Steps};
 
 /// Number of seeds that are tried for each scenario.
 const SEEDS: usize = 8;
+
+/// Number of steps above which a scenario is long, and number of parts into which the search then divides it.
+const LONG: usize = 40;
+const PARTS: usize = 8;
+
+/// Maximum number of steps that replace the random faults of the network. More are harder to read than the faults.
+const MISHAPS: usize = 10;
 
 /// A failed run of a test that consists of steps.
 #[derive(Clone)]
@@ -61,22 +69,63 @@ impl<'a> Search<'a> {
     ) -> Search<'a> {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();
         let (first, played) = (start.run.clone(), AtomicU64::new(2));
-        Search { best: start, first, player, jobs, pool, played, seeds: 1, is_over, tell }
+        Search { best: start, first, player, jobs, pool, played, seeds: SEEDS, is_over, tell }
     }
 
     /// Searches until nothing can be made smaller, or the time is over.
     pub(super) fn run(mut self) {
-        self.omit_steps();
-        self.seeds = SEEDS;
-        while self.make_calmer() | self.omit_steps() | self.count_commands() | self.simplify() {}
-        self.find(1, |best, _| Some((Test::clone(&best.test), best.steps.united())));
+        self.rewrite(Steps::in_sequence);
+        self.cut_down();
+        self.minimise();
+        self.make_explicit();
+        self.rewrite(Steps::united);
     }
 
-    /// Omits steps: first many at once, then fewer. Returns whether this has succeeded.
-    fn omit_steps(&mut self) -> bool {
+    /// Removes large parts of a long scenario. Its runs are too slow to try each step.
+    fn cut_down(&mut self) {
+        while self.best.steps.len() > LONG
+            && (self.omit_steps(self.best.steps.len() / PARTS) || self.make_calmer() || self.use_loops())
+        {}
+    }
+
+    /// Tries all smaller variants until none of them fails.
+    fn minimise(&mut self) {
+        self.seeds = 1;
+        self.omit_steps(1);
+        self.seeds = SEEDS;
+        while self.make_calmer()
+            | self.rewrite(Steps::in_sequence)
+            | self.use_loops()
+            | self.omit_steps(1)
+            | self.find_among(&self.best.steps.without_delays())
+            | self.rewrite(Steps::with_commands_counted)
+            | self.simplify()
+        {}
+    }
+
+    /// Replaces the random losses and delays of the network by steps, and omits those that do not matter.
+    fn make_explicit(&mut self) {
+        let FailedSteps { test, steps, seed, .. } = &self.best;
+        let (_, actions) = play_recorded(test, self.player, *seed);
+        let Some(explicit) = steps.with_explicit_mishaps(&actions) else { return };
+        let (test, random, tell) = (Test { unreliable: false, ..Test::clone(test) }, self.best.clone(), self.tell);
+        // At first, there are many more steps than before. A search that ends meanwhile must not return them.
+        self.tell = &|_, _| ();
+        if self.find(1, |_, _| Some((test.clone(), explicit.clone()))).is_some() {
+            self.minimise();
+        }
+        if self.best.steps.len() > random.steps.len() + MISHAPS {
+            self.best = random;
+        }
+        self.tell = tell;
+        tell(&self.best, self.played.load(Ordering::Relaxed));
+    }
+
+    /// Omits steps: first many at once, then fewer, down to `least`. Returns whether this has succeeded.
+    fn omit_steps(&mut self, least: usize) -> bool {
         let mut succeeded = false;
         let mut size = self.best.steps.len().div_ceil(2);
-        while size > 0 {
+        while size >= least {
             let mut from = 0;
             while let Some(place) =
                 self.find(self.best.steps.len().saturating_sub(from).div_ceil(size) * 2, |best, n| {
@@ -106,11 +155,13 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Submits several commands in one step. Returns whether this has succeeded.
-    fn count_commands(&mut self) -> bool {
-        let counted = self.best.steps.with_commands_counted();
-        let is_new = counted != *self.best.steps;
-        self.find(1, |best, _| is_new.then(|| (Test::clone(&best.test), counted.clone()))).is_some()
+    /// Replaces sequences of operations by loops. Returns whether this has succeeded.
+    fn use_loops(&mut self) -> bool {
+        let mut succeeded = false;
+        while self.find_among(&self.best.steps.with_loop()) {
+            succeeded = true;
+        }
+        succeeded
     }
 
     /// Makes each step easier to read. Returns whether this has succeeded.
@@ -118,14 +169,21 @@ impl<'a> Search<'a> {
         let mut succeeded = false;
         let mut place = 0;
         while place < self.best.steps.len() {
-            let variants = self.best.steps.simpler(place);
-            succeeded |=
-                self.find(variants.len(), |best, n| Some((Test::clone(&best.test), variants[n].clone()))).is_some();
+            succeeded |= self.find_among(&self.best.steps.simpler(place));
             place += 1;
         }
-        let small = self.best.steps.with_small_commands();
-        let is_new = small != *self.best.steps;
-        succeeded | self.find(1, |best, _| is_new.then(|| (Test::clone(&best.test), small.clone()))).is_some()
+        succeeded | self.rewrite(Steps::with_small_commands) | self.rewrite(Steps::with_short_values)
+    }
+
+    /// Tries one change of the steps. Returns whether they differ, and still fail.
+    fn rewrite(&mut self, change: fn(&Steps) -> Steps) -> bool {
+        let steps = change(&self.best.steps);
+        steps != *self.best.steps && self.find_among(&[steps])
+    }
+
+    /// Plays other steps with the same settings. Returns whether one variant fails.
+    fn find_among(&mut self, variants: &[Steps]) -> bool {
+        self.find(variants.len(), |best, n| Some((Test::clone(&best.test), variants[n].clone()))).is_some()
     }
 
     /// Plays candidates on all cores. Returns the number of the first one that fails, which is the best one from now on.
@@ -188,17 +246,22 @@ pub(super) fn try_steps(mut test: Test, steps: Steps, player: Player, seed: Seed
     if steps.is_empty() || steps.unfair_step(test.servers, test.unreliable).is_some() {
         return None;
     }
-    let steps = Arc::new(steps);
+    test.script = Script::Steps(Arc::new(steps.clone()));
+    let run = Some(play(&test, player, seed, None, None)).filter(|run| fails_alike(run, first))?;
+    // Keep what a file would contain. Parsing checks the limits of files, and numbers the lines.
+    let frame = Frame { servers: test.servers, time_limit: test.time_limit };
+    let steps = Arc::new(Steps::parse_text(&steps.to_string(), frame).ok()?);
     test.script = Script::Steps(steps.clone());
-    let run = play(&test, player, seed, None, None);
-    fails_alike(&run, first).then(|| FailedSteps { test: Arc::new(test), steps, seed, run })
+    Some(FailedSteps { test: Arc::new(test), steps, seed, run })
 }
 
 /// Returns whether both runs have broken the same rule in the same way.
 pub fn fails_alike(run: &Run, other: &Run) -> bool {
     let way = |run: &Run| {
         let finding = run.outcome.finding()?;
-        let kind = finding.evidence.first().map(Fact::kind);
+        // These only differ in whether another read has shown the write. The search is free to omit that read.
+        let misses_write = |fact: &&Fact| matches!(fact, Fact::StaleRead { .. } | Fact::MissedWrite { .. });
+        let kind = finding.evidence.first().filter(|fact| !misses_write(fact)).map(Fact::kind);
         Some((run.outcome.name(), finding.rule.clone(), finding.place.clone(), kind))
     };
     way(run).is_some() && way(run) == way(other)
