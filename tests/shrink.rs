@@ -25,6 +25,8 @@ fn result_is_small_and_only_catches_the_mistake() {
         let text = std::fs::read_to_string(bench.path(&file)).expect("the file is there");
         let (_, steps) = text.split_once("steps = \"\"\"\n").expect("it has steps");
         assert!(text.starts_with("# This fails: ") && steps.lines().count() <= STEPS + 1, "{text}");
+        assert_eq!(steps.matches("FAILS").count(), 1, "{text}");
+        assert_eq!(steps.contains(" leads term "), rule != "one-leader", "{text}");
 
         let arguments = ["test", &file, "-n", "3", "--traces", "none", "--message-format", "json"];
         let runs = bench.run(&arguments).json_of("run");
@@ -77,4 +79,41 @@ fn runs_that_cannot_be_shrunk_are_reported() {
     };
     shrink("disconnect S1, S2\none 7", "correct implementations may fail the test, too");
     shrink("one 7\nexpect 8 at index 1", "the test's own check `value` failed");
+}
+
+#[test]
+fn random_losses_become_steps() {
+    let bench = Bench::impostor("kv-repeats-writes");
+    bench.run(&["shrink", "3A/kv-one-key", "--iteration", "1", "--out", "small.toml"]).says(0, &[]);
+    let text = std::fs::read_to_string(bench.path("small.toml")).expect("the file is there");
+    assert!(text.contains("\n  lose the reply to the ") && !text.contains("\"unreliable\""), "{text}");
+    assert!(text.lines().any(|line| line.starts_with("  get ") && line.ends_with("FAILS")), "{text}");
+    let arguments = ["test", "small.toml", "-n", "1", "--traces", "none"];
+    bench.run(&arguments).says(1, &["exactly once"]);
+    let reference = Bench::new();
+    reference.write("small.toml", &text);
+    reference.run(&arguments).says(0, &[]);
+}
+
+/// A test that sleeps until the time limit would fail in the same way, but with any implementation.
+#[test]
+fn no_file_is_written_if_only_the_test_keeps_a_client_waiting() {
+    let bench = Bench::new();
+    bench.write("mine.toml", "[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\ncrash all\nget \"k\"\n'''\n");
+    bench.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(2, &["cannot be shrunk"]);
+    assert!(!bench.path("small.toml").exists());
+}
+
+#[test]
+fn trace_and_diagram_show_the_point_of_no_return() {
+    let (name, test, seed, _) = RUNS[1];
+    let bench = Bench::impostor(name);
+    bench.run(&["replay", test, "--seed", seed, "--out", "run.log"]).says(1, &[]);
+    for (source, event) in [(&["run.log"][..], ""), (&[test, "--seed", seed], ": ")] {
+        bench.run(&[&["view", "--out", "page.html"], source].concat()).says(0, &[]);
+        let Some(found) = common::diagram::used(&bench, "page.html") else { return };
+        let evidence = found["evidence"].as_str().expect("it is text");
+        let (_, since) = evidence.split_once("inevitable since").expect("the page says so");
+        assert!(since.contains(&format!("019.158000{event}")), "{since}");
+    }
 }

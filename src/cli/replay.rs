@@ -19,6 +19,9 @@ use crate::trace::{Destination, Scene, TextSink, WithStates};
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
     let single = SingleRun::find(&args.test, &mut args.run, own)?;
     let mut output = Output::open(args, color)?;
+    // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
+    let is_whole = args.until.is_none() && output.view.is_plain();
+    let whole_trace = args.out.as_deref().filter(|path| is_whole && path.is_file() && !path.is_symlink());
     install_logger();
     let play = |sink| {
         let given_up = single.clone();
@@ -50,7 +53,13 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         run = single.confirm(run);
     }
     let result = single.result(run);
-    tell(&result, single.explain(&result.run).as_ref(), &single.replay);
+    let explanation = single.explain(&result.run);
+    let inevitable = explanation.as_ref().and_then(|explanation| explanation.inevitable.as_ref());
+    if let (Some(inevitable), Some(trace)) = (inevitable, whole_trace) {
+        // The note is an addition, and the explanation says the same.
+        let _ = inevitable.note_in(trace);
+    }
+    tell(&result, explanation.as_ref(), &single.replay);
     Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
 }
 

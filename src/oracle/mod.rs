@@ -87,18 +87,31 @@ pub const ACROSS_GROUPS: [&str; 4] =
 /// Names of the liveness rules, which demand that the cluster makes progress.
 pub const LIVENESS: [&str; 2] = [reelection::RULE, catch_up::RULE];
 
-/// Names of the rules that report a mistake in the step that makes it. Other rules compare a step with earlier ones, or
-/// wait for a while, so the mistake can be older.
-pub const AT_ONCE: [&str; 9] = [
+/// Names of the rules that report a mistake in the step that makes it. Other rules compare several servers, or wait for
+/// a while, so the mistake can be older.
+pub const AT_ONCE: &[&str] = &[
     apply_order::RULE,
+    message_roles::RULE,
     quorum::RULE,
-    glass::durability::RULE,
-    glass::request_truth::RULE,
-    glass::grants::RULE,
-    glass::snapshot_pair::RULE,
-    glass::match_truth::RULE,
+    term_monotonic::RULE,
+    term_rule::RULE,
+    vote_uniqueness::RULE,
     glass::commit_certificate::RULE,
     glass::commit_rule::RULE,
+    glass::durability::RULE,
+    glass::falling_commit::RULE,
+    glass::grants::RULE,
+    glass::leader_append_only::RULE,
+    glass::match_truth::RULE,
+    glass::refusals::RULE,
+    glass::reply_term::RULE,
+    glass::reply_truth::RULE,
+    glass::request_truth::RULE,
+    glass::roles::RULE,
+    glass::snapshot_pair::RULE,
+    glass::state_truth::RULE,
+    glass::timer_rule::RULE,
+    glass::vote_reset::RULE,
 ];
 
 pub use catch_up::CATCH_UP_BOUND;

@@ -4,8 +4,8 @@
 //! up to some event, and lets it continue with other random decisions. While some continuations pass, nothing is lost.
 //! Bisection finds the last such event. The decisions that followed it let the run fail.
 //!
-//! Some mistakes let every run fail. Then a continuation only counts if it fails in the same way at the same time,
-//! because otherwise the answer would always be the start of the run. Rules that report a mistake at once need no search.
+//! Chance often settles a run before any server errs, and some mistakes let every run fail. The result of the bisection
+//! is then too early to be of use. So the first wrong step that the evidence names, the [`Symptom`], can replace it.
 
 use std::cell::RefCell;
 use std::fs;
@@ -19,10 +19,9 @@ use rayon::prelude::*;
 
 use super::files::write_whole;
 use super::play::{Player, Run, play, play_measured};
-use super::search::fails_alike;
-use crate::base::{Instant, Seed, ServerId, Turn};
+use super::symptom::{Kind, Symptom};
+use crate::base::{Instant, Seed, Turn};
 use crate::lab::Test;
-use crate::oracle::AT_ONCE;
 use crate::trace::{Event, Lines, Sink, Subject, Topic};
 
 /// How many continuations must fail.
@@ -39,15 +38,16 @@ const INSTRUCTIONS_PER_EVENT: u64 = 5_000;
 /// Maximum number of lines that are quoted.
 const LINES: usize = 3;
 
-/// What [`Inevitable::note_in`] adds to a trace.
-const NOTE: &str = "inevitable: from here on, other random decisions do not help";
+/// What [`Inevitable::note_in`] adds to a trace: a mark for programs, and a sentence for people.
+const MARK: &str = "inevitable:";
+const NOTE: &str = "from here on, other random decisions do not help";
 
 /// The event after which a run had to fail.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Inevitable {
     /// Other random decisions never help.
     FromTheStart,
-    /// Other decisions only help before this event.
+    /// Other decisions do not help after this event.
     Since {
         /// The instant of the event.
         at: Instant,
@@ -57,13 +57,19 @@ pub enum Inevitable {
 }
 
 impl Inevitable {
+    /// Returns the instant of the line that [`Inevitable::note_in`] has added to a trace, if there is one.
+    pub fn noted_in(trace: &str) -> Option<Instant> {
+        let note = format!(" {} {MARK}", Topic::Test.name());
+        trace.lines().find_map(|line| line.split_once(&note)?.0.parse().ok())
+    }
+
     /// Adds a line to the stored trace of the run, after the events of this instant. Does nothing if it is there.
     ///
     /// # Errors
     /// Those of the file system.
     pub fn note_in(&self, trace: &Path) -> io::Result<()> {
         let at = if let Inevitable::Since { at, .. } = self { *at } else { Instant::START };
-        let note = format!("{at} {} {NOTE}\n", Topic::Test.name());
+        let note = format!("{at} {} {MARK} {NOTE}\n", Topic::Test.name());
         let text = fs::read(trace)?;
         let mut place = 0;
         for line in text.split_inclusive(|byte| *byte == b'\n') {
@@ -93,28 +99,34 @@ pub(super) fn inevitable(
     first: &Run,
     alive: &(dyn Fn() + Sync),
 ) -> Option<Inevitable> {
-    let finding = first.outcome.finding()?;
-    let count = Count { until: finding.at?, servers: finding.servers.clone(), events: 0, last: 0 };
-    let count = Rc::new(RefCell::new(count));
+    let (until, symptom) = (first.outcome.finding()?.at?, Symptom::of(&first.outcome));
+    let count = Rc::new(RefCell::new(Count { until, symptom, events: 0, setup: 0, wrong: None }));
     let (again, instructions) = play_measured(test, player, seed, None, count.clone());
-    let Count { events, last, .. } = *count.borrow();
+    let Count { events, setup, wrong, .. } = *count.borrow();
     if again.digest != first.digest || events == 0 {
         return None;
     }
-    // Rules that report a mistake at once need no search: nothing was wrong before the last event of the server.
-    let is_at_once = AT_ONCE.contains(&&*finding.rule);
-    let (last, is_hopeless) = if is_at_once {
-        (last, false)
-    } else {
-        let effort = effort(&again, instructions);
-        Continuations { test, player, seed, first, events, effort, spent: AtomicU64::new(0), alive }.last_chance()?
-    };
-    let quote = Rc::new(RefCell::new(Quote { left: last, ..Quote::default() }));
+    let (effort, spent) = (effort(&again, instructions), AtomicU64::new(0));
+    let continuations = Continuations { test, player, seed, events, effort, spent, alive };
+    let event = responsible(wrong, setup, || continuations.last_chance())?;
+    if event == 0 {
+        return Some(Inevitable::FromTheStart);
+    }
+    let quote = Rc::new(RefCell::new(Quote { left: event, ..Quote::default() }));
     play(test, player, seed, Some(quote.clone()), None);
     let quote = quote.take();
-    // All runs of a test begin in the same way.
-    let is_start = is_hopeless && quote.at == Instant::START;
-    Some(if is_start { Inevitable::FromTheStart } else { Inevitable::Since { at: quote.at, lines: quote.lines() } })
+    Some(Inevitable::Since { at: quote.at, lines: quote.lines() })
+}
+
+/// Chooses between the event of the first wrong step and the result of the bisection. The run has to fail after
+/// the chosen event. 0 means the start. The first `setup` events only start the servers, which explains nothing.
+fn responsible(wrong: Option<(Kind, u64)>, setup: u64, last_chance: impl FnOnce() -> Option<u64>) -> Option<u64> {
+    match wrong {
+        None => last_chance(),
+        Some((Kind::Mistake, wrong)) => Some(wrong),
+        Some((Kind::Beginning, wrong)) => last_chance().map(|last| last.max(wrong)),
+        Some((Kind::Consequence, wrong)) => Some(last_chance().filter(|last| *last > setup).unwrap_or(wrong)),
+    }
 }
 
 /// Returns how long it takes to play a run, as a number of events.
@@ -122,57 +134,39 @@ fn effort(run: &Run, instructions: u64) -> u64 {
     run.events + instructions / INSTRUCTIONS_PER_EVENT
 }
 
-/// Returns whether both runs fail in the same way at the same time.
-fn is_same_failure(run: &Run, first: &Run) -> bool {
-    let at = |run: &Run| run.outcome.finding()?.at;
-    at(run) == at(first) && fails_alike(run, first)
-}
-
 /// Plays a run up to some event, and continues it with other random decisions.
 struct Continuations<'a> {
     test: &'a Test,
     player: Player,
     seed: Seed,
-    first: &'a Run,
     /// Number of events until the failure.
     events: u64,
     /// The effort of the whole run.
     effort: u64,
-    /// The approximate effort of the current bisection.
+    /// The approximate effort of the bisection so far.
     spent: AtomicU64,
     alive: &'a (dyn Fn() + Sync),
 }
 
 impl Continuations<'_> {
-    /// Returns the number of the last event before which some continuations pass. If none of them ever passes, returns
-    /// that of the last event before which some fail in another way or at another time. Also returns whether none of
-    /// them ever passes. Returns none if the search takes too long.
-    fn last_chance(&self) -> Option<(u64, bool)> {
-        // Most steps of a bisection play at least one run, and one of them plays several.
-        if self.effort * (self.steps() + *CONTINUATIONS.start()) > BUDGET {
-            return None;
-        }
-        match self.last_before(|run| !run.outcome.passed())? {
-            0 => Some((self.last_before(|run| is_same_failure(run, self.first)).unwrap_or(0), true)),
-            last => Some((last, false)),
-        }
-    }
-
     /// Returns how many events a bisection looks at.
     fn steps(&self) -> u64 {
         u64::from(self.events.ilog2()) + 1
     }
 
-    /// Returns the number of the last event before which some continuations do not fail. Returns 0 if all of them fail
+    /// Returns the number of the last event before which some continuations pass. Returns 0 if all of them fail
     /// from the start, and none if that takes too long.
-    fn last_before(&self, fails: impl Fn(&Run) -> bool + Sync) -> Option<u64> {
+    fn last_chance(&self) -> Option<u64> {
+        // Most steps of a bisection play at least one run, and one of them plays several.
+        if self.effort * (self.steps() + *CONTINUATIONS.start()) > BUDGET {
+            return None;
+        }
         // The run can be saved after `saved` events, and is lost after `lost` events.
         let (mut saved, mut lost) = (0, self.events);
-        self.spent.store(0, Ordering::Relaxed);
-        if !self.all(saved, &fails) {
+        if !self.all_fail(saved) {
             while lost - saved > 1 && !self.is_over() {
                 let middle = saved.midpoint(lost);
-                if self.all(middle, &fails) { lost = middle } else { saved = middle }
+                if self.all_fail(middle) { lost = middle } else { saved = middle }
             }
             saved = saved.max(1);
         }
@@ -184,7 +178,7 @@ impl Continuations<'_> {
     }
 
     /// Returns whether all continuations after this event fail.
-    fn all(&self, event: u64, fails: &(impl Fn(&Run) -> bool + Sync)) -> bool {
+    fn all_fail(&self, event: u64) -> bool {
         let most = BUDGET / (self.effort * self.steps()).max(1);
         let count = most.clamp(*CONTINUATIONS.start(), *CONTINUATIONS.end());
         let play = |number| {
@@ -192,7 +186,7 @@ impl Continuations<'_> {
             let turner = Rc::new(RefCell::new(Turner { turn: turn.clone(), left: event }));
             let (run, instructions) = play_measured(self.test, self.player, self.seed, Some(turn), turner);
             (self.alive)();
-            (number, fails(&run), effort(&run, instructions))
+            (number, !run.outcome.passed(), effort(&run, instructions))
         };
         let saved = (0..count).into_par_iter().map(play).find_first(|(_, failed, _)| !failed);
         // Threads may have played more, but this number does not depend on them.
@@ -210,11 +204,12 @@ fn is_verdict(event: &Event<'_>) -> bool {
 /// Counts the events up to an instant.
 struct Count {
     until: Instant,
-    /// The servers that are involved in the failure.
-    servers: Vec<ServerId>,
+    symptom: Option<Symptom>,
     events: u64,
-    /// Number of the last event of one of these servers.
-    last: u64,
+    /// Number of events at the first instant.
+    setup: u64,
+    /// The kind of the symptom, and the number of its last event.
+    wrong: Option<(Kind, u64)>,
 }
 
 impl Sink for Count {
@@ -223,8 +218,9 @@ impl Sink for Count {
             return;
         }
         self.events += 1;
-        if matches!(event.subject(), Subject::Server(server) if self.servers.contains(&server)) {
-            self.last = self.events;
+        self.setup += u64::from(at == Instant::START);
+        if let Some(symptom) = self.symptom.as_ref().filter(|symptom| symptom.can_be(at, event)) {
+            self.wrong = Some((symptom.kind, self.events));
         }
     }
 }
@@ -292,6 +288,18 @@ mod tests {
     use super::*;
 
     #[test]
+    fn bisection_and_symptom_complement_each_other() {
+        let chosen = |kind, last_chance| responsible(Some((kind, 50)), 10, || last_chance);
+        assert_eq!(responsible(Some((Kind::Mistake, 50)), 10, || panic!("there is no search")), Some(50));
+        assert_eq!(chosen(Kind::Consequence, Some(30)), Some(30), "the mistake is older");
+        assert_eq!(chosen(Kind::Consequence, Some(7)), Some(50));
+        assert_eq!(chosen(Kind::Consequence, None), Some(50));
+        assert_eq!(chosen(Kind::Beginning, Some(30)), Some(50));
+        assert_eq!(chosen(Kind::Beginning, Some(70)), Some(70), "the behaviour could still have ended in time");
+        assert_eq!(chosen(Kind::Beginning, None), None);
+    }
+
+    #[test]
     fn trace_notes_when_the_failure_became_inevitable() {
         let folder = tempfile::tempdir().expect("a folder can be made");
         let trace = folder.path().join("trace.log");
@@ -301,12 +309,13 @@ mod tests {
         for _ in 0..2 {
             since.note_in(&trace).expect("it can be written");
             let text = fs::read_to_string(&trace).expect("it can be read");
-            let (before, after) = text.split_once(NOTE).expect("the note is there");
+            let (before, after) = text.split_once(&format!("{MARK} {NOTE}")).expect("the note is there");
             assert!(before.ends_with("TEST c\n000.200000 TEST ") && after.starts_with("\n000.300000 TEST d"), "{text}");
             assert!(!after.contains(NOTE));
+            assert_eq!(Inevitable::noted_in(&text), Some(Instant::from_millis(200)));
         }
         Inevitable::FromTheStart.note_in(&trace).expect("it can be written");
         let text = fs::read_to_string(&trace).expect("it can be read");
-        assert!(text.starts_with(&format!("000.000000 TEST {NOTE}\n")), "{text}");
+        assert!(text.starts_with(&format!("000.000000 TEST {MARK} {NOTE}\n")), "{text}");
     }
 }

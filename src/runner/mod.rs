@@ -36,6 +36,7 @@
 //! | `broken` | the rules that were broken in a campaign |
 //! | `explanation` | plays a failed run again to explain it |
 //! | `inevitable` | finds the event after which a run had to fail |
+//! | `symptom` | the first wrong step that the evidence of a finding names |
 //! | `story` | what the servers do during each step of a shrunk test |
 //! | `shrink`, `search` | finds the smallest scenario that fails like a run |
 //! | `finding_line` | the finding of a failed run in its trace |
@@ -78,6 +79,7 @@ mod store;
 mod story;
 mod summary;
 mod suspects;
+mod symptom;
 mod traces;
 mod watch;
 mod watched;

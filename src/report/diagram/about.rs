@@ -10,7 +10,7 @@ use crate::report::explanation::inevitable_text;
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
 use crate::report::{ReplayCommand, explained_block};
-use crate::runner::{Explanation, Finding, RunResult, failure_in};
+use crate::runner::{Explanation, Finding, Inevitable, RunResult, failure_in};
 
 /// What the page needs to know about a run, apart from its events.
 #[derive(Serialize)]
@@ -39,8 +39,29 @@ struct Failure {
     lines: Vec<String>,
     /// The indices of log entries that the evidence refers to.
     indices: Vec<u64>,
-    /// Since when the run had to fail, as a sentence. Empty if this is unknown.
-    inevitable: String,
+    /// Since when the run had to fail, if this is known.
+    inevitable: Option<NoReturn>,
+}
+
+/// The point of no return.
+#[derive(Serialize)]
+struct NoReturn {
+    /// The sentence.
+    text: String,
+    /// None if the run had to fail from the start.
+    at_us: Option<u64>,
+    /// The trace lines of the responsible step. Empty for a stored trace.
+    lines: Vec<String>,
+}
+
+impl NoReturn {
+    fn of(inevitable: &Inevitable) -> NoReturn {
+        let (at_us, lines) = match inevitable {
+            Inevitable::FromTheStart => (None, Vec::new()),
+            Inevitable::Since { at, lines } => (Some(at.as_micros()), lines.clone()),
+        };
+        NoReturn { text: inevitable_text(inevitable), at_us, lines }
+    }
 }
 
 /// A fact, and what the page needs to know about it.
@@ -71,9 +92,8 @@ impl About {
     ) -> About {
         let block = plain(&explained_block(result, explanation, replay));
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
-        let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(inevitable_text);
-        let failure =
-            |finding| Failure { inevitable: inevitable.unwrap_or_default(), ..Failure::of(finding, block, lines) };
+        let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
+        let failure = |finding| Failure { inevitable, ..Failure::of(finding, block, lines) };
         About {
             test: result.test.path(),
             title: result.test.title.clone(),
@@ -92,6 +112,7 @@ impl About {
         let seed = seed.and_then(|seed| seed.parse::<Seed>().ok());
         let folder = path.parent().and_then(Path::file_name).filter(|_| seed.is_some());
         let failure = failure_in(trace);
+        let inevitable = Inevitable::noted_in(trace).map(|at| NoReturn::of(&Inevitable::Since { at, lines: vec![] }));
         About {
             test: folder.map_or_else(|| name.to_string(), |folder| folder.to_string_lossy().into_owned()),
             title: String::new(),
@@ -99,7 +120,8 @@ impl About {
             servers: servers_in(trace),
             outcome: if trace.contains(" TEST check failed: ") { "failed" } else { "passed" },
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
-            failure: failure.map(|(finding, lines)| Failure::of(&finding, String::new(), lines)),
+            failure: failure
+                .map(|(finding, lines)| Failure { inevitable, ..Failure::of(&finding, String::new(), lines) }),
         }
     }
 }
@@ -114,7 +136,7 @@ impl Failure {
             block,
             lines,
             indices: References::of(&finding.evidence).indices.into_iter().collect(),
-            inevitable: String::new(),
+            inevitable: None,
         }
     }
 }

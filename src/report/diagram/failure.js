@@ -11,7 +11,7 @@
     ];
 
     class Failure {
-        constructor(trace, { rule, at_us: at, evidence = [], lines = [], servers = [], indices = [], block = "", inevitable = "" }) {
+        constructor(trace, { rule, at_us: at, evidence = [], lines = [], servers = [], indices = [], block = "", inevitable = null }) {
             /** `indices` are those of log entries that the evidence refers to. */
             Object.assign(this, { trace, rule, evidence, servers, indices, block, inevitable });
             /** The instants that the evidence names for events that happened a little earlier. */
@@ -194,6 +194,18 @@
         return [element("li", { className: "order" }, "In the order of their returns: ", ...steps)];
     }
 
+    /** Says since when the run had to fail, and names the responsible event. */
+    function pointOfNoReturn(page) {
+        const { trace, failure: { inevitable } } = page;
+        const item = element("li", {}, ...linked(inevitable.text, page));
+        const events = inevitable.lines.map(line => find(trace, line)).filter(event => event >= 0);
+        if (!events.length) return item;
+        const event = mostTelling(trace, events);
+        const properties = { type: "button", className: "step", onclick: () => page.select(event) };
+        item.append(": ", element("button", properties, raftlab.sentence(trace, event)));
+        return item;
+    }
+
     const shorten = text => text.length > 60 ? `${text.slice(0, 59)}…` : text;
 
     /** Fills the panel above the diagram. */
@@ -204,7 +216,7 @@
         byId("rule-at").textContent = clock(failure.reported);
         byId("rule-at").onclick = () => page.toFailure();
         const sentences = failure.evidence.map(({ text }) => element("li", {}, ...linked(text, page)));
-        if (failure.inevitable) sentences.push(element("li", {}, ...linked(failure.inevitable, page)));
+        if (failure.inevitable) sentences.push(pointOfNoReturn(page));
         byId("evidence").replaceChildren(...sentences, ...attemptedOrder(page));
         byId("block").textContent = failure.block;
         byId("full-report").hidden = !failure.block;
