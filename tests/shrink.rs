@@ -77,7 +77,7 @@ fn runs_that_cannot_be_shrunk_are_reported() {
         bench.write("mine.toml", &format!("[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
         bench.run(&["shrink", "mine.toml", "--seed", "1"]).says(2, &[reason]);
     };
-    shrink("disconnect S1, S2\none 7", "correct implementations may fail the test, too");
+    shrink("disconnect S1, S2\none 7", "correct implementations might fail a smaller test, too");
     shrink("one 7\nexpect 8 at index 1", "the test's own check `value` failed");
 }
 

@@ -96,8 +96,8 @@ fn reason(obstacle: &Obstacle, rule: &str) -> String {
             "the test's own check `{rule}` failed, and only those of `one` and `expect a leader` can be repeated"
         ),
         Obstacle::Unfair(step) => format!(
-            "correct implementations may fail the test, too. After what it did to the servers and the network, `{step}` \
-             cannot always succeed"
+            "correct implementations might fail a smaller test, too. After such faults, raftlab cannot tell whether \
+             `{step}` has to succeed; try a run that breaks a rule"
         ),
         Obstacle::Other => format!(
             "steps that do the same do not fail with `{rule}`. The failure may depend on the order of tasks; try another failing seed"

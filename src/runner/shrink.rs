@@ -136,12 +136,14 @@ fn repeated(
     let check = failed.and_then(|finding| Check::of(&finding.rule, &finding.evidence));
     let end = base::Instant::START + run.figures.virtual_time;
     let steps = Steps::recorded(actions, end, check, test.servers);
-    if let Some(step) = steps.unfair_step(test.servers, test.unreliable) {
+    let (steps, obstacle) = match steps.unfair_step(test.servers, test.unreliable) {
         // The steps are complete except for commands that only the check of an index needs.
-        return Err(if matches!(check, Some(Check::Index(_))) { Obstacle::Check } else { Obstacle::Unfair(step) });
-    }
+        Some(_) if matches!(check, Some(Check::Index(_))) => return Err(Obstacle::Check),
+        Some(step) => (steps.with_easier_agreement(), Obstacle::Unfair(step)),
+        None if failed.is_some() && check.is_none() => (steps, Obstacle::Check),
+        None => (steps, Obstacle::Other),
+    };
     let others = (1..SEEDS).map(|number| seed.of_run("shrink", number));
     let mut seeds = std::iter::once(seed).chain(others);
-    let obstacle = if failed.is_some() && check.is_none() { Obstacle::Check } else { Obstacle::Other };
     seeds.find_map(|seed| try_steps(test.clone(), steps.clone(), player, seed, run)).ok_or(obstacle)
 }

@@ -249,6 +249,8 @@ fn simplified_steps_remain_valid() {
     assert_eq!(steps.with_small_commands().to_string(), small);
     let counted = parse("start 1 on S0\nstart 2 on S0\nstart 3 on S0\nstart 1 on S1").expect("it is sound");
     assert_eq!(counted.with_commands_counted().to_string(), "start 3 commands on S0\nstart 1 on S1\n");
+    let slow = parse("start 1 on S0\nsleep 1 ms\nstart 2 commands on S0\nsleep 2 ms").expect("it is sound");
+    assert_eq!(slow.with_commands_at_once().to_string(), "start 3 commands on S0\nsleep 3 ms\n");
     let united = parse("crash S1\ncrash S2\nconnect S1").expect("it is sound").united();
     assert_eq!(united.to_string(), "crash S1, S2\nconnect S1\n");
 }
@@ -293,6 +295,15 @@ fn steps_are_fair_if_correct_implementations_can_pass() {
     ] {
         let unfair = parse(text).expect("it is sound").unfair_step(FRAME.servers, false);
         assert_eq!(unfair.as_deref(), text.lines().rfind(|line| !line.ends_with('}')).filter(|_| !is_fair), "{text}");
+    }
+}
+
+#[test]
+fn easier_agreement_is_only_fair_with_enough_servers() {
+    for (count, is_fair) in [(4, true), (5, false)] {
+        let text = format!("network reordering\ndisconnect S0\none 1 on {count} servers without retry");
+        let easier = parse(&text).expect("it is sound").with_easier_agreement();
+        assert_eq!(easier.unfair_step(FRAME.servers, false).is_none(), is_fair, "{easier}");
     }
 }
 
