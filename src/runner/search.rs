@@ -84,10 +84,7 @@ impl<'a> Search<'a> {
     /// Removes large parts of a long scenario. Its runs are too slow to try each step.
     fn cut_down(&mut self) {
         while self.best.steps.len() > LONG
-            && (self.omit_steps(self.best.steps.len() / PARTS)
-                || self.make_calmer()
-                || self.use_loops()
-                || self.rewrite(Steps::with_commands_at_once))
+            && (self.omit_steps(self.best.steps.len() / PARTS) || self.make_calmer() || self.use_loops())
         {}
     }
 

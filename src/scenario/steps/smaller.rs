@@ -99,18 +99,6 @@ impl Steps {
         Steps::sound(lines)
     }
 
-    /// Like [`Steps::with_commands_counted`], but also for commands with waits between them. The waits come afterwards.
-    pub fn with_commands_at_once(&self) -> Steps {
-        let mut lines: Vec<Line> = Vec::new();
-        for line in self.block.iter() {
-            let before = lines.iter_mut().rfind(|before| before.step.slept().is_none());
-            if !before.is_some_and(|before| before.step.count(&line.step)) {
-                lines.push(line.clone());
-            }
-        }
-        Steps::sound(lines)
-    }
-
     /// Returns the same steps with one line for servers to which the same happens.
     pub fn united(&self) -> Steps {
         let mut lines: Vec<Line> = Vec::new();

@@ -249,8 +249,6 @@ fn simplified_steps_remain_valid() {
     assert_eq!(steps.with_small_commands().to_string(), small);
     let counted = parse("start 1 on S0\nstart 2 on S0\nstart 3 on S0\nstart 1 on S1").expect("it is sound");
     assert_eq!(counted.with_commands_counted().to_string(), "start 3 commands on S0\nstart 1 on S1\n");
-    let slow = parse("start 1 on S0\nsleep 1 ms\nstart 2 commands on S0\nsleep 2 ms").expect("it is sound");
-    assert_eq!(slow.with_commands_at_once().to_string(), "start 3 commands on S0\nsleep 3 ms\n");
     let united = parse("crash S1\ncrash S2\nconnect S1").expect("it is sound").united();
     assert_eq!(united.to_string(), "crash S1, S2\nconnect S1\n");
 }
