@@ -362,3 +362,9 @@ fn operations_of_a_busy_client_keep_their_order() {
         ["a", "b", "c", "d"].map(|value| format!("background {{ append \"k\" \"{value}\" }}\nsleep 100 us\n"));
     play(&format!("{}get \"k\" expecting \"abcd\"", appends.concat()), &["-n", "20"]).says(0, &["20 runs passed"]);
 }
+
+#[test]
+fn operation_that_times_out_while_it_waits_does_not_block_others() {
+    let steps = "background { get \"k\" }\nsleep 1 ms\nbackground { get \"k\" within 5 ms }\nsleep 1 ms\nget \"k\"";
+    play(steps, &["-n", "1"]).says(1, &["completion at 000.006000"]);
+}

@@ -2,6 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
+use std::rc::{Rc, Weak};
 use std::time::Duration;
 
 use super::super::controller_checks::group;
@@ -30,8 +31,8 @@ pub(super) struct Clients {
 pub(super) struct Operator<C> {
     pub(super) client: C,
     is_busy: Cell<bool>,
-    /// The operations that wait until the client is free, the oldest first.
-    waiting: RefCell<VecDeque<Notify>>,
+    /// The operations that wait until the client is free, the oldest first. One that times out drops its `Notify`.
+    waiting: RefCell<VecDeque<Weak<Notify>>>,
     /// Whether a step has chosen the servers that the client reaches.
     is_restricted: Cell<bool>,
 }
@@ -140,8 +141,8 @@ impl<C: Connects> Operator<C> {
     /// Waits until the client is free, and begins an operation.
     pub(super) async fn begin(&self, t: &Tester) {
         if self.is_busy.replace(true) {
-            let is_free = Notify::new();
-            self.waiting.borrow_mut().push_back(is_free.clone());
+            let is_free = Rc::new(Notify::new());
+            self.waiting.borrow_mut().push_back(Rc::downgrade(&is_free));
             is_free.notified().await;
         }
         if !self.is_restricted.get() {
@@ -151,7 +152,8 @@ impl<C: Connects> Operator<C> {
 
     /// Ends an operation, and passes the client on to the next one.
     pub(super) fn end(&self) {
-        match self.waiting.borrow_mut().pop_front() {
+        let mut waiting = self.waiting.borrow_mut();
+        match std::iter::from_fn(|| waiting.pop_front()).find_map(|next| next.upgrade()) {
             Some(next) => next.notify(),
             None => self.is_busy.set(false),
         }
