@@ -81,7 +81,7 @@ fn milestone(milestone: Milestone) -> String {
     match milestone {
         Milestone::Elected(server, term) => format!("{server} leads term {term}"),
         Milestone::Accepted(server, index) => format!("{server} accepts index {index}"),
-        Milestone::Committed(index) => format!("index {index} is applied"),
+        Milestone::Applied(index) => format!("index {index} is applied"),
         Milestone::Compacted(index) => format!("snapshot through {index}"),
         Milestone::Installed(server, index) => format!("{server} installs a snapshot through {index}"),
         Milestone::Failed => "FAILS".to_owned(),

@@ -19,7 +19,7 @@ pub enum Milestone {
     /// A server has accepted commands up to this index.
     Accepted(ServerId, Index),
     /// The first server has applied this index.
-    Committed(Index),
+    Applied(Index),
     /// The first service has taken a snapshot through this index.
     Compacted(Index),
     /// A server has installed a snapshot through this index.
@@ -48,7 +48,7 @@ struct Narrator {
     line: usize,
     /// Whether the operation that shows the failure has returned. The next step begins at the same instant.
     is_over: bool,
-    committed: Index,
+    applied: Index,
     compacted: Index,
     story: Story,
 }
@@ -56,12 +56,12 @@ struct Narrator {
 impl Narrator {
     /// Adds a milestone to the current step. Of several indices, only the last one stays.
     fn add(&mut self, new: Milestone) {
-        use Milestone::{Accepted, Committed, Compacted, Installed};
+        use Milestone::{Accepted, Applied, Compacted, Installed};
         let milestones = self.story.entry(self.line).or_default();
         milestones.retain(|old| match (*old, new) {
             (Accepted(one, _), Accepted(other, _)) | (Installed(one, _), Installed(other, _)) => one != other,
-            (Accepted(_, accepted), Committed(committed)) => accepted > committed,
-            (Committed(_), Committed(_)) | (Compacted(_), Compacted(_)) => false,
+            (Accepted(_, accepted), Applied(applied)) => accepted > applied,
+            (Applied(_), Applied(_)) | (Compacted(_), Compacted(_)) => false,
             _ => true,
         });
         milestones.push(new);
@@ -78,9 +78,9 @@ impl Sink for Narrator {
             Event::StateChanged { server, term, is_leader: true } => self.add(Milestone::Elected(server.server, term)),
             Event::CommandAccepted { server, index, .. } => self.add(Milestone::Accepted(server.server, index)),
             Event::SnapshotApplied { server, index, .. } => self.add(Milestone::Installed(server.server, index)),
-            Event::Applied { index, .. } if index > self.committed => {
-                self.committed = index;
-                self.add(Milestone::Committed(index));
+            Event::Applied { index, .. } if index > self.applied => {
+                self.applied = index;
+                self.add(Milestone::Applied(index));
             }
             Event::SnapshotTaken { index, .. } if index > self.compacted => {
                 self.compacted = index;
