@@ -1,6 +1,8 @@
 //! Searches smaller scenarios that still fail: delta debugging.
 //!
-//! The search first omits steps, and keeps the instants of all others. Each kind of random decision has its own stream,
+//! The search first removes large parts of a long scenario.
+//!
+//! Then it omits single steps, and keeps the instants of all others. Each kind of random decision has its own stream,
 //! so the rest of the run often stays the same. Later, it also tries other times, settings and seeds. Finally,
 //! it turns the losses and delays that are still necessary into steps.
 

@@ -10,7 +10,7 @@ use super::table::Step;
 use super::value::Network;
 use crate::base::ServerId;
 
-/// The longest delay of a single message that is no worse than the unreliable network, on which steps must succeed.
+/// The longest delay of a single message despite which steps must succeed: the unreliable network's 26 ms, rounded up.
 const SHORT_DELAY: Duration = Duration::from_millis(50);
 
 /// The longest time of a service that does not keep servers from applying a command in time.

@@ -59,6 +59,7 @@ steps! {
         /// Tries to make a server the leader: pauses all others until it requests votes.
         Elect("elect") { "" server: Server }
         /// Lets the tester's services take up to this time for each command or snapshot, so that Raft has to wait for them.
+        /// Keep it to a few ms if your Raft holds its lock while it applies. Otherwise, its leaders miss heartbeats.
         SlowServices("slow services") { "to" time: Time }
         /// Lets the tester's services on these servers take no more snapshots.
         StopSnapshots("stop snapshots") { "on" servers: Servers }
