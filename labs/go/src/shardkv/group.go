@@ -8,8 +8,8 @@ import (
 	"6.5840/shardctrler"
 )
 
-// group is what the log of a group decides.
-type group struct {
+// groupMachine is what the log of a group decides.
+type groupMachine struct {
 	mu  sync.Mutex
 	gid int
 	state
@@ -37,12 +37,12 @@ type Arrival struct {
 // Begin is the first command of a leader. It commits those of earlier terms.
 type Begin struct{ Term int }
 
-func newGroup(gid int) *group {
-	return &group{gid: gid, state: state{Served: map[int]Shard{}, Awaited: map[int]bool{}, Leaving: map[Move]Departure{}}}
+func newGroup(gid int) *groupMachine {
+	return &groupMachine{gid: gid, state: state{Served: map[int]Shard{}, Awaited: map[int]bool{}, Leaving: map[Move]Departure{}}}
 }
 
 // Apply returns a Reply. All commands except an Op are also done if they have no effect, because they come too late.
-func (g *group) Apply(command interface{}) interface{} {
+func (g *groupMachine) Apply(command interface{}) interface{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch command := command.(type) {
@@ -79,7 +79,7 @@ func (s Shard) execute(op *Op) string {
 	return ""
 }
 
-func (g *group) adopt(next shardctrler.Config) {
+func (g *groupMachine) adopt(next shardctrler.Config) {
 	for number, to := range next.Shards {
 		switch from := g.Config.Shards[number]; {
 		case from == to:
@@ -98,7 +98,7 @@ func (g *group) adopt(next shardctrler.Config) {
 }
 
 // install copies the data, because the log keeps them.
-func (g *group) install(arrival *Arrival) {
+func (g *groupMachine) install(arrival *Arrival) {
 	move := arrival.Move
 	if move.Num == g.Config.Num && g.Awaited[move.Shard] {
 		shard := Shard{map[string]string{}, map[int64]int{}}
@@ -114,14 +114,14 @@ func (g *group) install(arrival *Arrival) {
 }
 
 // knows returns whether the group has the configuration with which a move begins.
-func (g *group) knows(move Move) bool {
+func (g *groupMachine) knows(move Move) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return move.Num <= g.Config.Num
 }
 
 // tasks returns the number of the next configuration, or 0 while shards are awaited, and the shards that leave.
-func (g *group) tasks() (next int, leaving map[Move]Departure) {
+func (g *groupMachine) tasks() (next int, leaving map[Move]Departure) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if len(g.Awaited) == 0 {
@@ -134,7 +134,7 @@ func (g *group) tasks() (next int, leaving map[Move]Departure) {
 	return next, leaving
 }
 
-func (g *group) Snapshot() []byte {
+func (g *groupMachine) Snapshot() []byte {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var buffer bytes.Buffer
@@ -144,7 +144,7 @@ func (g *group) Snapshot() []byte {
 	return buffer.Bytes()
 }
 
-func (g *group) Restore(snapshot []byte) {
+func (g *groupMachine) Restore(snapshot []byte) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.state = state{}

@@ -19,7 +19,7 @@ const interval = 50 * time.Millisecond
 type ShardKV struct {
 	*replica.Replica
 	rf         *raft.Raft // for the course's tester
-	group      *group
+	group      *groupMachine
 	controller *shardctrler.Clerk
 	connect    func(string) *labrpc.ClientEnd
 	dead       int32
