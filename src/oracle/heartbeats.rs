@@ -15,6 +15,8 @@
 //! - The leader accepts a command, or sends entries or a snapshot.
 //! - The leader receives any reply before the peer has acknowledged these, or a late reply to an older request.
 //! - The leader sends the peer a higher commit index, or goes further back in the log after a reply.
+//!
+//! A leader may also repeat a call that has failed (§5.5). That excuses one request, but does not restart the count.
 
 use super::window::{LIMIT, Window};
 use super::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
@@ -54,6 +56,8 @@ struct Peer {
     heartbeats: Window,
     /// Number of causes that no AppendEntries has followed yet.
     causes: u32,
+    /// Number of failed calls that no request has followed yet.
+    failures: u32,
     /// Whether the leader has sent the peer anything.
     spoken_to: bool,
     /// The `prev_log_index` of the last AppendEntries.
@@ -114,7 +118,9 @@ impl Peer {
         }
         // New entries are the response to all causes so far.
         self.causes = if is_work { 0 } else { self.causes.saturating_sub(1) };
-        !has_cause
+        let is_retry = self.failures > 0;
+        self.failures = self.failures.saturating_sub(1);
+        !has_cause && !is_retry
     }
 
     fn sent_snapshot(&mut self, call: u64) {
@@ -242,8 +248,13 @@ impl Oracle for HeartbeatRate {
         severity: Severity::Requirement,
         of_course: true,
     }];
-    const HEARS: Heard =
-        Heard::SENT.and(Heard::RETURNED).and(Heard::ACCEPTED).and(Heard::CLUSTER).and(Heard::STATE).and(Heard::RESUMED);
+    const HEARS: Heard = Heard::SENT
+        .and(Heard::RETURNED)
+        .and(Heard::HELD)
+        .and(Heard::ACCEPTED)
+        .and(Heard::CLUSTER)
+        .and(Heard::STATE)
+        .and(Heard::RESUMED);
 
     fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
@@ -251,6 +262,7 @@ impl Oracle for HeartbeatRate {
                 return self.sent((at, computed), call, description);
             }
             Event::ReplyDelivered { call, .. } => self.replied(call),
+            Event::CallFailed { call } => self.tenure(call.from.server).peer(call.to).failures += 1,
             Event::CommandAccepted { server, index, term, .. } => self.accepted(server, term, index),
             Event::StateChanged { server, term, is_leader } => self.reported(at, server, term, is_leader),
             Event::Crashed { server } => self.tenure(server.server).end(),
@@ -276,6 +288,20 @@ mod tests {
     #[test]
     fn heartbeats_every_100_ms_are_legal() {
         led().heartbeats(0, 1, 300, 20_000, 100).legal();
+    }
+
+    #[test]
+    fn each_failed_call_excuses_one_request() {
+        let repeated = |times| {
+            let mut history = led();
+            for beat in 0..20 {
+                history.at(300 + 110 * beat).heartbeat(0, 1, 1).failed();
+                (0..times).for_each(|_| _ = history.heartbeat(0, 1, 1));
+            }
+            history
+        };
+        repeated(1).legal();
+        assert_eq!(repeated(2).violation().rule, RULE);
     }
 
     #[test]

@@ -8,8 +8,8 @@
 //! index may be higher after the restart than any that a leader has shown. Then a majority must have the entry at
 //! that index.
 //!
-//! Deliberately not judged: a commit index that is below the snapshot after a restart, and a commit index that falls,
-//! which `falling_commit` checks.
+//! Deliberately not judged: a commit index that is below the snapshot, whose entries are all committed, and a commit
+//! index that falls, which `falling_commit` checks.
 
 use crate::base::{Incarnation, Instant};
 use crate::fact::Fact;
@@ -54,8 +54,8 @@ impl Oracle for CommitRule {
 fn judge(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result<(), Violation> {
     let commit_index = seen.now.commit_index;
     let before = seen.before.map_or(0, |before| before.commit_index);
-    if seen.now.last_applied > seen.highest_commit
-        && seen.before.is_some_and(|before| before.last_applied <= before.commit_index)
+    if seen.now.last_applied > seen.highest_commit.max(seen.now.base_index)
+        && seen.before.is_some_and(|before| before.last_applied <= before.commit_index.max(before.base_index))
     {
         return Err(broken(at, server, seen, Fact::HasAppliedUncommitted { index: seen.now.last_applied }));
     }
