@@ -17,3 +17,8 @@ pub struct Blocked {
     /// Where it waits, as `file:line`.
     pub place: String,
 }
+
+/// The panic payload of such a server that needs more memory than raftlab or the machine gives it.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct OutOfMemory;

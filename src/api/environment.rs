@@ -27,6 +27,11 @@ impl Environment {
         self.sim.shared()
     }
 
+    /// Returns an environment whose tasks outlive this server or clerk. Reports call them `name`.
+    pub(crate) fn in_new_group(&self, name: &str) -> Environment {
+        Environment { group: self.sim.group(name), ..self.clone() }
+    }
+
     /// Returns the next 64 bits of the random stream.
     pub(crate) fn random_bits(&self) -> u64 {
         self.random.borrow_mut().bits()

@@ -137,7 +137,7 @@ pub use apply::{ApplyMsg, ApplySender};
 pub use boot::Boot;
 pub use controller::{ControllerClerk, MakeControllerClerk};
 pub use ctx::Ctx;
-pub use died::{Blocked, Died};
+pub use died::{Blocked, Died, OutOfMemory};
 pub use draw::Draw;
 #[cfg(feature = "go")]
 pub(crate) use environment::Environment;
@@ -155,7 +155,7 @@ pub(crate) use logger::{is_logging, log_line};
 #[cfg(feature = "go")]
 pub(crate) use peers::RequestSender;
 pub use peers::{Peer, Peers};
-pub use raft::{MakeRaft, Raft, ServerState, Started, Submitted};
+pub use raft::{MakeRaft, Raft, ServerState, SnapshotFormat, Started, Submitted};
 pub use rng::Rng;
 pub use rpc::Rpc;
 pub use shards::{Directory, MakeShardClerk, MakeShardServer, ShardBoot, ShardClerkBoot};

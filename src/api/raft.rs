@@ -60,6 +60,31 @@ pub trait Raft {
     fn blocked(&self) -> Vec<Blocked> {
         Vec::new()
     }
+
+    /// Returns which snapshots the server expects of the tester's service.
+    #[doc(hidden)]
+    fn snapshot_format(&self) -> SnapshotFormat {
+        SnapshotFormat::Own
+    }
+
+    /// Returns the index with which `Start` has last claimed to lead, if it was negative. That counts as a refusal.
+    #[doc(hidden)]
+    fn negative_index(&self) -> Option<i64> {
+        None
+    }
+}
+
+/// The content of the snapshots that the tester's service takes.
+#[doc(hidden)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum SnapshotFormat {
+    /// raftlab's own, for Rust.
+    #[default]
+    Own,
+    /// The last command, as in 2021. That service ignores old commands, and does not read a saved snapshot.
+    GobCommand,
+    /// The index and all commands, as since 2022.
+    GobLog,
 }
 
 /// A leader's answer to a submitted command.

@@ -103,8 +103,8 @@ impl LabArgs {
     /// Returns the options that select the same labs.
     pub(super) fn options(&self) -> Vec<String> {
         let mut options = Vec::new();
-        if self.edition == Some(Edition::From2024) {
-            options.extend(["--edition".to_owned(), "2024".to_owned()]);
+        if let Some(year) = self.edition.and_then(|edition| edition.to_possible_value()) {
+            options.extend(["--edition".to_owned(), year.get_name().to_owned()]);
         }
         for lab in &self.labs {
             options.extend(["--lab".to_owned(), lab.display().to_string()]);
@@ -116,14 +116,21 @@ impl LabArgs {
 /// Which implementation is tested, if the program can test several.
 #[derive(clap::Args, Clone, Default)]
 pub(super) struct SubjectArgs {
-    /// Test the Go solution in this folder. The default is the solution in the current folder, in its `src`, or in a
-    /// folder above it.
+    /// Test the Go solution in this folder. The default is the solution in, below or around the current folder.
     #[arg(long, value_name = "DIR")]
     pub(super) go: Option<PathBuf>,
 
     /// Test the Rust submission that `raftlab grade` has compiled to this file.
     #[arg(long, value_name = "FILE", conflicts_with = "go")]
     pub(super) wasm: Option<PathBuf>,
+
+    /// Test raftlab's own implementation, even if there is Go code nearby.
+    #[arg(long, conflicts_with_all = ["go", "wasm", "go_version"])]
+    pub(super) reference: bool,
+
+    /// Stop unless this version of Go compiles the solution. With another one, a seed plays another run.
+    #[arg(long, value_name = "VERSION", conflicts_with = "wasm")]
+    pub(super) go_version: Option<String>,
 }
 
 impl SubjectArgs {
@@ -132,17 +139,8 @@ impl SubjectArgs {
         let options = [("--go", &self.go), ("--wasm", &self.wasm)].into_iter();
         let options =
             options.filter_map(|(option, path)| Some([option.to_owned(), path.as_ref()?.display().to_string()]));
-        options.flatten().collect()
-    }
-
-    /// Numbers the parts like the solution that the user names, unless the user chooses an edition.
-    pub(super) fn number_parts(&self, lab: &mut LabArgs) {
-        let solution = self.go.as_deref().and_then(Solution::find);
-        let edition = solution.map(|solution| match solution.edition.numbering() {
-            lab::Edition::To2023 => Edition::To2023,
-            lab::Edition::From2024 => Edition::From2024,
-        });
-        lab.edition = lab.edition.or(edition);
+        let version = self.go_version.iter().map(|version| ["--go-version".to_owned(), version.clone()]);
+        options.chain(version).flatten().chain(self.reference.then(|| "--reference".to_owned())).collect()
     }
 }
 
@@ -725,7 +723,7 @@ pub(super) struct GradeArgs {
     #[arg(long, default_value = "2m", value_name = "TIME", value_parser = parse_patience)]
     pub(super) build_time: std::time::Duration,
 
-    /// Abort a run if its process uses more memory than this. Each server can use up to 256 MiB.
+    /// Abort a run if its process uses more memory than this. Each server can use up to 256 MiB, or 1 GiB in Go.
     #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_memory)]
     pub(super) memory: u64,
 

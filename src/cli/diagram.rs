@@ -25,7 +25,7 @@ pub(super) fn run(mut args: DiagramArgs, own: Own<'_>) -> Result<Exit, Failed> {
     if args.run.seed.is_none() && args.run.iteration.is_none() {
         return target.take(&stored(&args.source)?);
     }
-    let single = SingleRun::find(&args.source, &mut args.run, own)?;
+    let single = SingleRun::find(&args.source, &mut args.run, own, 1)?;
     install_logger();
     play(single, target)
 }

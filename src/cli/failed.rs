@@ -61,8 +61,8 @@ impl Last {
             Failed::usage(format!("cannot repeat the campaign in {folder}: its options were {options}"))
         };
         let Options { subject, lab, rules } = typed.map_err(unknown)?;
-        if args.subject.go.is_none() {
-            args.subject = subject;
+        if args.subject.go.is_none() && !args.subject.reference {
+            args.subject = SubjectArgs { go_version: args.subject.go_version.take().or(subject.go_version), ..subject };
         }
         if args.lab.options().is_empty() {
             args.lab = lab;

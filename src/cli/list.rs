@@ -5,14 +5,15 @@ use std::fmt::Write as _;
 use super::args::ListArgs;
 use super::error::{Exit, Failed};
 use super::output;
-use super::plan::load_lab;
+use super::subject::lab_of;
+use crate::golang::Solution;
 use crate::lab::Lab;
 use crate::oracle::{self, Rule};
 
 pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
     let mut lab = args.lab.clone();
     lab.labs.extend(args.files.iter().cloned());
-    let text = if args.rules { rules() } else { tests(&load_lab(&lab)?) };
+    let text = if args.rules { rules() } else { tests(&lab_of(&lab, Solution::find(".".as_ref()).as_ref())?) };
     output::print(text.as_bytes())
 }
 

@@ -10,7 +10,7 @@
 //! | `error` | exit codes, and errors that end a command |
 //! | `output` | writing to stdout and stderr |
 //! | `plan` | from the arguments of `raftlab test` to a plan |
-//! | `subject` | the implementation under test |
+//! | `subject`, `solution` | the implementation under test |
 //! | `partition` | `--partition auto` |
 //! | `failed` | `--failed` |
 //! | `gate` | baselines |
@@ -48,6 +48,7 @@ mod report;
 mod show;
 mod shrink;
 mod single_run;
+mod solution;
 mod subject;
 #[cfg(all(unix, feature = "grade"))]
 mod task;

@@ -14,7 +14,7 @@ use rand::TryRng as _;
 use rand::rngs::SysRng;
 use regex::Regex;
 
-use super::args::{GateArgs, LabArgs, MessageFormat, Partition, Reports, SeedChoice, TestArgs, Traces, numbering};
+use super::args::{GateArgs, MessageFormat, Partition, Reports, SeedChoice, TestArgs, Traces};
 use super::error::Failed;
 use super::failed::Last;
 use super::newest::RUNS;
@@ -22,7 +22,7 @@ use super::subject::{Own, Subject};
 use super::{output, partition};
 use crate::api::ServiceKind;
 use crate::base::Seed;
-use crate::lab::{Lab, LabTexts, Test};
+use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
 
@@ -82,14 +82,12 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     if let Some(Some(last)) = &last {
         last.fill(&mut args)?;
     }
-    args.subject.number_parts(&mut args.lab);
     let mut subject = Subject::find(&args.subject, own)?;
     let tests = select(&args, &subject)?;
     if let Some(folder) = args.out.as_deref().filter(|_| !args.resume) {
         // A solution in Go takes seconds to compile. The user should learn this before.
         Store::check_free(folder).map_err(Failed::usage)?;
     }
-    subject.prepare(&tests)?;
     let slice = match args.partition {
         None => Slice::WHOLE,
         Some(Partition::Given(slice)) => slice,
@@ -109,6 +107,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     // More workers than runs would only waste threads.
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
     let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
+    subject.prepare(&tests, &mut args.subject, jobs)?;
     let title = title(&tests, &args, &subject.name, (seed, slice), jobs);
     let keep = match args.traces {
         Traces::All => Keep::All,
@@ -174,16 +173,10 @@ fn iterations(args: &TestArgs) -> Option<u64> {
     args.iterations.or((!args.until_failure).then_some(ITERATIONS))
 }
 
-/// Loads the labs that the user selects.
-pub(super) fn load_lab(args: &LabArgs) -> Result<Lab, Failed> {
-    LabTexts::read(&args.labs, numbering(args.edition)).and_then(|texts| texts.lab()).map_err(Failed::usage)
-}
-
 fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> {
     let submission = subject.submission;
-    let lab = load_lab(&args.lab)?;
     let filter = args.filter.as_deref().map(pattern).transpose()?;
-    let mut tests = lab.select(&args.names, filter.as_ref()).map_err(Failed::usage)?;
+    let mut tests = subject.select(&args.lab, &args.names, filter.as_ref())?;
     let mut not_started: Vec<&str> = Vec::new();
     let all = tests.clone();
     for service in ServiceKind::ALL.into_iter().filter(|service| !submission.has(*service)) {
@@ -198,7 +191,9 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
     }
     if !submission.has_snapshots {
         leave_out(&mut tests, Test::needs_snapshots, without_snapshots)?;
-        leave_out(&mut tests, |test| test.scenario_name() == "kv-speed", without_speed)?;
+    }
+    if args.lab.labs.is_empty() {
+        subject.keep_edition(&mut tests, &args.names);
     }
     if !not_started.is_empty() {
         output::say(&format!("not started: {}", not_started.join(" ")));
@@ -228,14 +223,6 @@ fn leave_out(
 pub(super) fn without_snapshots(test: &Test) -> Failed {
     Failed::usage(format!(
         "{} needs Raft's method `Snapshot`, which the course introduced in 2021, but this solution is older",
-        test.path()
-    ))
-}
-
-/// The error for a test of the speed, if the implementation is from the time before there was one.
-fn without_speed(test: &Test) -> Failed {
-    Failed::usage(format!(
-        "{} is not for this solution: the course introduced it in 2021, but this solution is older",
         test.path()
     ))
 }

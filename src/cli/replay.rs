@@ -17,7 +17,7 @@ use crate::runner::{Explanation, RunResult};
 use crate::trace::{Destination, Scene, TextSink, WithStates};
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
-    let single = SingleRun::find(&args.test, &mut args.run, own)?;
+    let single = SingleRun::find(&args.test, &mut args.run, own, 1)?;
     let mut output = Output::open(args, color)?;
     // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
     let is_whole = args.until.is_none() && output.view.is_plain();

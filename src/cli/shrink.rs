@@ -36,10 +36,10 @@ pub(super) enum Destination<'a> {
 }
 
 pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
-    let SingleRun { test, player, seed, .. } = SingleRun::find(&args.test, &mut args.run, own)?;
+    let jobs = args.jobs.map_or_else(cores, usize::from);
+    let SingleRun { test, player, seed, .. } = SingleRun::find(&args.test, &mut args.run, own, jobs)?;
     install_logger();
     let interrupted = stop_on_ctrl_c()?;
-    let jobs = args.jobs.map_or_else(cores, usize::from);
     let effort = Effort { jobs, time_budget: args.time_budget, interrupted: interrupted.clone() };
     let destination = args.out.as_deref().map_or(Destination::Folder(Path::new("")), Destination::File);
     shrink_to(&destination, &FailedRun { test, player, seed }, &effort)?;

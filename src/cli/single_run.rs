@@ -5,12 +5,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::args::RunArgs;
+use super::args::{LabArgs, RunArgs};
 use super::error::Failed;
-use super::plan::{load_lab, without_snapshots};
+use super::plan::without_snapshots;
 use super::subject::{Own, Subject};
 use crate::base::Seed;
-use crate::lab::{Lab, Test};
+use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::{Explanation, Player, Pulse, Run, RunResult, Suspects, confirm, explain, play_watched};
 use crate::trace::Sink;
@@ -30,14 +30,13 @@ pub(super) struct SingleRun {
 
 impl SingleRun {
     /// Finds the test and the implementation. `own` is the implementation that this program was built with. Without
-    /// `--seed`, this is the run of `--iteration`.
-    pub(super) fn find(test: &str, args: &mut RunArgs, own: Own<'_>) -> Result<SingleRun, Failed> {
-        args.subject.number_parts(&mut args.lab);
+    /// `--seed`, this is the run of `--iteration`. `jobs` workers can play variants of it.
+    pub(super) fn find(test: &str, args: &mut RunArgs, own: Own<'_>, jobs: usize) -> Result<SingleRun, Failed> {
         let mut names = vec![test.to_owned()];
         args.lab.take_files(&mut names);
         let mut subject = Subject::find(&args.subject, own)?;
-        let test = find_test(&load_lab(&args.lab)?, names.first().map_or("all", String::as_str), &subject)?;
-        subject.prepare([&test])?;
+        let test = find_test(&args.lab, names.first().map_or("all", String::as_str), &subject)?;
+        subject.prepare(std::slice::from_ref(&test), &mut args.subject, jobs)?;
         let iteration = args.iteration.unwrap_or(0);
         Ok(SingleRun {
             player: Player { submission: subject.submission, rules: args.rules.into() },
@@ -74,8 +73,8 @@ impl SingleRun {
 }
 
 /// Returns the test with this name, if the implementation has everything that the test needs.
-fn find_test(lab: &Lab, name: &str, subject: &Subject) -> Result<Arc<Test>, Failed> {
-    let tests = lab.select(&[name.to_owned()], None).map_err(Failed::usage)?;
+fn find_test(lab: &LabArgs, name: &str, subject: &Subject) -> Result<Arc<Test>, Failed> {
+    let tests = subject.select(lab, &[name.to_owned()], None)?;
     let [test] = tests.as_slice() else {
         let names: Vec<String> = tests.iter().map(|test| test.path()).collect();
         return Err(Failed::usage(format!("`{name}` is not one test; it means {}", names.join(", "))));

@@ -6,13 +6,16 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use super::args::SubjectArgs;
+use regex::Regex;
+
+use super::args::{LabArgs, SubjectArgs};
 use super::error::Failed;
+use super::solution::solution;
 use crate::api::{ServiceKind, Submission};
 #[cfg(feature = "go")]
-use crate::golang::{self, Loaded, Part, Trouble};
+use crate::golang::{Loaded, Loader, Part, Trouble};
 use crate::golang::{Service, Solution};
-use crate::lab::Test;
+use crate::lab::{Edition, Lab, LabTexts, SelectError, Test};
 
 /// The implementation that a program was built with.
 #[derive(Clone, Copy)]
@@ -38,23 +41,57 @@ impl Subject {
     /// Returns the solution that the user selects, or else the program's own implementation.
     pub(super) fn find(args: &SubjectArgs, own: Own<'_>) -> Result<Subject, Failed> {
         let Own { name, submission, is_raftlab } = own;
-        if !is_raftlab && (args.go.is_some() || args.wasm.is_some()) {
-            return Err(Failed::usage(format!("this program tests {name}; raftlab itself has --go and --wasm")));
+        if !is_raftlab && (args.go.is_some() || args.wasm.is_some() || args.reference) {
+            return Err(Failed::usage(format!(
+                "this program tests {name}; raftlab itself has --go, --wasm and --reference"
+            )));
         }
         if let Some(module) = &args.wasm {
             return load_module(module);
         }
-        match solution(args).filter(|_| is_raftlab) {
+        match if is_raftlab { solution(args)? } else { None } {
             Some(solution) => in_go(solution),
-            None => match &args.go {
-                Some(folder) => Err(no_solution(folder)),
-                None => {
-                    if is_raftlab && Solution::is_go(Path::new(".")) {
-                        super::output::say(&format!("{}; testing {name} instead", no_solution(Path::new(".")).message));
-                    }
-                    Ok(Subject { name: name.to_owned(), submission, program: None, solution: None })
-                }
-            },
+            None if args.go_version.is_some() => Err(Failed::usage(
+                "--go-version is for a Go solution, and there is none here: name its folder with --go",
+            )),
+            None => Ok(Subject { name: name.to_owned(), submission, program: None, solution: None }),
+        }
+    }
+
+    /// Returns the tests that the user selects, as the edition of a solution in Go plays them.
+    pub(super) fn select(
+        &self,
+        args: &LabArgs,
+        names: &[String],
+        filter: Option<&Regex>,
+    ) -> Result<Vec<Arc<Test>>, Failed> {
+        let lab = lab_of(args, self.solution.as_ref())?;
+        lab.select(names, filter).map_err(|error| {
+            let SelectError::Unknown { name, .. } = &error;
+            let solution = self.solution.as_ref().filter(|_| args.edition.is_none() && args.labs.is_empty());
+            Failed::usage(
+                solution.and_then(|solution| other_numbering(solution, name)).unwrap_or_else(|| error.to_string()),
+            )
+        })
+    }
+
+    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
+    pub(super) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
+        let Some(solution) = &self.solution else { return };
+        let is_named = |test: &Test| {
+            names
+                .iter()
+                .any(|name| name.rsplit('/').next().is_some_and(|name| name.eq_ignore_ascii_case(&test.info.name)))
+        };
+        let is_foreign = |test: &Test| !test.info.is_of_course() && !test.info.part.ends_with('X') && !is_named(test);
+        let foreign: Vec<String> = tests.iter().filter(|test| is_foreign(test)).map(|test| test.path()).collect();
+        if !foreign.is_empty() && foreign.len() < tests.len() {
+            tests.retain(|test| !is_foreign(test));
+            super::output::say(&format!(
+                "not in the {}, so only played by name: {}",
+                solution.edition,
+                foreign.join(" ")
+            ));
         }
     }
 
@@ -92,23 +129,41 @@ impl Subject {
     }
 }
 
-/// Finds the Go solution in the folder that the user names, or else in or above the current folder.
-pub(super) fn solution(args: &SubjectArgs) -> Option<Solution> {
-    let folder = args.go.clone().or_else(|| std::env::current_dir().ok())?;
-    Solution::find(&folder)
+/// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has.
+pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>) -> Result<Lab, Failed> {
+    let numbering = args.edition.map(Edition::from).or(solution.map(|solution| solution.edition.numbering()));
+    let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default());
+    let mut lab = texts.and_then(|texts| texts.lab()).map_err(Failed::usage)?;
+    if let Some(solution) = solution.filter(|_| args.labs.is_empty()) {
+        solution.edition.adapt(&mut lab);
+    }
+    Ok(lab)
 }
 
-fn no_solution(folder: &Path) -> Failed {
-    Failed::usage(format!(
-        "there is no Go solution in {}: raftlab looks for a folder `labrpc` beside `raft1` or `raft`, as in the course's \
-         `src`",
-        folder.display()
+/// Explains a name that only exists in the numbering that the solution does not use.
+fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
+    let own = solution.edition.numbering();
+    let (other, year) = if own == Edition::To2023 { (Edition::From2024, 2024) } else { (Edition::To2023, 2023) };
+    let meant = Lab::course(other).select(&[name.to_owned()], None).ok()?;
+    let same = Lab::course(own).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
+    Some(format!(
+        "there is no part or test `{name}`: the Go solution in {} is of the {}, where this is `{}`. Use that name or \
+         `--edition {year}`, or test raftlab's own Raft with `--reference`",
+        solution.place().display(),
+        solution.edition,
+        if meant.len() == 1 { same.path() } else { same.info.part.clone() },
     ))
 }
 
 #[cfg(not(feature = "go"))]
-fn in_go(_: Solution) -> Result<Subject, Failed> {
-    Err(Failed::not_built_in("go"))
+fn in_go(solution: Solution) -> Result<Subject, Failed> {
+    Err(Failed::usage(format!(
+        "there is a Go solution in {}, but {}:\n  cargo install --path . --features go\nOr test raftlab's own Raft:\n  {} \
+         --reference",
+        solution.place().display(),
+        Failed::not_built_in("go").message,
+        super::solution::command()
+    )))
 }
 
 #[cfg(feature = "go")]
@@ -119,15 +174,15 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 #[cfg(not(feature = "go"))]
 impl Subject {
     /// Compiles what these tests need.
-    pub(super) fn prepare<'a>(&mut self, _: impl IntoIterator<Item = &'a Arc<Test>>) -> Result<(), Failed> {
+    pub(super) fn prepare(&mut self, _: &[Arc<Test>], _: &mut SubjectArgs, _: usize) -> Result<(), Failed> {
         Ok(())
     }
 }
 
 #[cfg(feature = "go")]
 impl Subject {
-    /// Compiles what these tests need.
-    pub(super) fn prepare<'a>(&mut self, tests: impl IntoIterator<Item = &'a Arc<Test>>) -> Result<(), Failed> {
+    /// Compiles what these tests need, for this many workers. Adds the version of Go to `args`.
+    pub(super) fn prepare(&mut self, tests: &[Arc<Test>], args: &mut SubjectArgs, jobs: usize) -> Result<(), Failed> {
         let Some(solution) = &self.solution else { return Ok(()) };
         if !solution.is_started {
             return Err(Failed::usage(format!(
@@ -135,13 +190,27 @@ impl Subject {
                 solution.place().display()
             )));
         }
-        let parts: BTreeSet<Part> = tests.into_iter().flat_map(|test| parts_of(test)).collect();
-        let (mut names, mut digests, mut go) = (vec![], vec![], String::new());
+        let cache = cache();
+        // The explanation of a failure uses all cores.
+        let loader = Loader::new(solution, &cache, jobs.max(rayon::current_num_threads()))?;
+        let go = loader.version();
+        check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
+        let parts: BTreeSet<Part> = tests.iter().flat_map(|test| parts_of(test)).collect();
+        let (mut names, mut digests, mut notes) = (vec![], vec![], BTreeSet::new());
+        // Most notes are about the Raft, which every part contains.
+        let mut tell = |note: String| {
+            if notes.insert(note.clone()) {
+                super::output::warning(&note);
+            }
+        };
         for part in parts {
             let name = format!("{} in {}", part.title(), solution.place_of(part).display());
             super::output::say(&format!("Go {name} ({})", solution.edition));
-            let Loaded { version, digest, .. } = load(solution, part, self.submission)?;
-            (names, digests, go) = ([names, vec![name]].concat(), [digests, vec![digest]].concat(), version);
+            let Loaded { digest, missing, names: fields, .. } = loader.load(part, &mut tell)?;
+            crate::fact::speak_go(&fields);
+            report_unknown_fields(missing, part, self.submission);
+            names.push(name);
+            digests.push(digest);
         }
         self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.edition);
         self.program = Some(digests.join(" "));
@@ -156,22 +225,39 @@ fn parts_of(test: &Test) -> Vec<Part> {
     controller.into_iter().chain([test.service().map_or(Part::Raft, Part::Service)]).collect()
 }
 
-/// Compiles and loads a part of a solution. Says which of its variables raftlab does not recognise.
+/// Refuses another version of Go than the one that has played a run.
 #[cfg(feature = "go")]
-fn load(solution: &Solution, part: Part, submission: Submission) -> Result<Loaded, Failed> {
-    let mut loaded = golang::load(solution, part, &cache()).map_err(|trouble| match trouble {
-        Trouble::Cache(..) | Trouble::Engine(_) => Failed::trouble(trouble),
-        _ => Failed::usage(trouble),
-    })?;
-    crate::fact::speak_go(&loaded.names);
-    loaded.missing.extend(misread(part, submission).into_iter().map(|name| format!("Raft.{name}")));
-    if !loaded.missing.is_empty() {
+fn check_version(wanted: Option<&str>, found: &str) -> Result<(), Failed> {
+    match wanted.map(|wanted| format!("go{}", wanted.trim_start_matches("go"))) {
+        Some(wanted) if !format!("{found}.").starts_with(&format!("{wanted}.")) => Err(Failed::trouble(format!(
+            "these seeds belong to {wanted}, and play other runs with {found}. Put `GOTOOLCHAIN={wanted}` before the \
+             command, and Go gets that version. To go on with this one, use `--go-version {found}`"
+        ))),
+        _ => Ok(()),
+    }
+}
+
+#[cfg(feature = "go")]
+impl From<Trouble> for Failed {
+    fn from(trouble: Trouble) -> Failed {
+        if trouble.is_of_solution() || matches!(trouble, Trouble::NoGo) {
+            Failed::usage(trouble)
+        } else {
+            Failed::trouble(trouble)
+        }
+    }
+}
+
+/// Says which variables of a loaded part raftlab does not find, or misreads.
+#[cfg(feature = "go")]
+fn report_unknown_fields(mut missing: Vec<String>, part: Part, submission: Submission) {
+    missing.extend(misread(part, submission).into_iter().map(|name| format!("Raft.{name}")));
+    if !missing.is_empty() {
         super::output::say(&format!(
             "not recognised: {}; rules that need these do not watch. raftlab.toml can say what they are called",
-            loaded.missing.join(", ")
+            missing.join(", ")
         ));
     }
-    Ok(loaded)
 }
 
 #[cfg(not(feature = "grade"))]
@@ -212,10 +298,8 @@ pub(super) fn misread(part: Part, submission: Submission) -> Vec<&'static str> {
 /// Returns a short test without faults.
 #[cfg(feature = "go")]
 fn calm_test(part: Part, submission: Submission) -> Test {
-    use std::sync::Arc;
     use std::time::Duration;
 
-    use crate::lab::{Edition, Lab};
     use crate::scenario::{Script, calm};
 
     let wanted = match part {

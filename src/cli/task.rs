@@ -20,7 +20,7 @@ pub(super) fn run(task: Task) -> ExitCode {
     };
     done.unwrap_or_else(|failed| {
         output::error(&failed.message);
-        Exit::Failed.into()
+        if failed.exit == Exit::Trouble { Exit::Trouble } else { Exit::Failed }.into()
     })
 }
 
@@ -37,7 +37,7 @@ fn out() -> Result<PathBuf, Failed> {
 fn compile() -> Result<ExitCode, Failed> {
     let (solution, out) = (solution()?, out()?);
     for part in solution.parts() {
-        compile_into(&solution, part, &out).map_err(Failed::usage)?;
+        compile_into(&solution, part, &out)?;
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -49,7 +49,7 @@ fn load(language: Language) -> Result<Submission, Failed> {
         Language::Go => {
             let solution = solution()?;
             for part in solution.parts() {
-                load_compiled(&solution, part, &out).map_err(Failed::usage)?;
+                load_compiled(&solution, part, &out)?;
             }
             Ok(solution.submission())
         }
@@ -57,10 +57,12 @@ fn load(language: Language) -> Result<Submission, Failed> {
 }
 
 fn play(language: Language) -> Result<ExitCode, Failed> {
-    let (grader, submission) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
-    let submission = submission?;
-    if language == Language::Go {
-        solution()?.parts().into_iter().for_each(|part| drop(misread(part, submission)));
+    let prepare = || Ok::<_, Failed>((load(language)?, (language == Language::Go).then(solution).transpose()?));
+    let (mut grader, prepared) = Supervised::prepared(prepare).map_err(Failed::trouble)?;
+    let (submission, solution) = prepared?;
+    if let Some(solution) = solution {
+        solution.parts().into_iter().for_each(|part| drop(misread(part, submission)));
+        grader.edition = Some(solution.edition);
     }
     Ok(grader.serve(submission))
 }

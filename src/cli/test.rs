@@ -74,6 +74,9 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let account = Account { manifest: &manifest, summary: &summary, replay: &plan.replay, comparison };
     reporter.lost_something |= !report::write(&plan.reports, &account);
     reporter.compared(comparison, plan);
+    if !plan.quiet || plan.shrinks || comparison.is_some() {
+        reporter.human.line(&format!("tested {}", plan.subject.name));
+    }
     Ok(reporter.exit(&summary, comparison, interrupted.load(Ordering::Relaxed)))
 }
 
@@ -152,7 +155,8 @@ struct Reporter {
 impl Reporter {
     fn new(plan: &Plan, store: Option<Store>, gate: Option<Gate>, before: u64) -> Reporter {
         let runs = plan.runs().map(|runs| runs - before);
-        let human = Human::new(runs, plan.progress, plan.quiet, plan.verbose, plan.replay.clone());
+        let human =
+            Human::new(runs, plan.progress, plan.quiet, plan.verbose, plan.replay.clone()).testing(&plan.subject.name);
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
         Reporter { human, json, store, gate, lost_something: false }
     }

@@ -12,7 +12,7 @@ use super::kv::{Kv, Waiting};
 use super::sampler::Sampler;
 use super::setup::{KvSetup, MakeAnyServer};
 use super::{Failure, FaultGuard, Step};
-use crate::api::{ApplySender, KvBoot, Life, LogScope, StartRaft};
+use crate::api::{ApplySender, KvBoot, Life, LogScope, SnapshotFormat, StartRaft};
 use crate::base::{ClientId, Incarnation, ServerId};
 use crate::fact::Fact;
 use crate::net::rules;
@@ -118,11 +118,18 @@ impl Cluster {
     /// If no service ever gave this snapshot to its Raft.
     pub(super) fn restore_kv(&self, incarnation: Incarnation) -> Step<Option<Restored>> {
         let server = incarnation.server;
-        let snapshot = self.servers.borrow()[server.number()].disk.snapshot();
+        let mut snapshot = self.servers.borrow()[server.number()].disk.snapshot();
         if snapshot.is_empty() {
             return Ok(None);
         }
-        let indices = self.kv().indices_of(&snapshot);
+        let mut indices = self.kv().indices_of(&snapshot);
+        if indices.is_empty() && self.record.borrow().format != SnapshotFormat::Own {
+            // The course's tester does not read what a solution in Go saves, so its Raft may wrap the snapshot, or save
+            // something there before the first one. The content is unknown then.
+            indices = self.kv().all_indices();
+            indices.insert(0);
+            snapshot.clear();
+        }
         // Assume the newest index for now, so that no rule believes that the server lags behind.
         let Some(index) = indices.last().copied() else {
             let saved = Fact::SavedForeignSnapshot { server, bytes: snapshot.len() };

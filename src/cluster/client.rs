@@ -7,7 +7,7 @@ use super::cluster::Cluster;
 use super::kv::Waiting;
 use crate::api::ClerkBoot;
 use crate::base::{Alive, ClientId, ServerId};
-use crate::net::Caller;
+use crate::net::{Caller, Network};
 use crate::sim::GroupId;
 
 /// A client without its clerk.
@@ -26,13 +26,23 @@ impl ClientLife {
         to: &[ServerId],
         make: impl FnOnce(ClerkBoot, &Caller) -> C,
     ) -> (ClientLife, C) {
+        ClientLife::begin_on(cluster, &cluster.network, to, make)
+    }
+
+    /// Like [`ClientLife::begin`], but the clerk calls the servers of `network`.
+    pub(super) fn begin_on<C>(
+        cluster: &Rc<Cluster>,
+        network: &Network,
+        to: &[ServerId],
+        make: impl FnOnce(ClerkBoot, &Caller) -> C,
+    ) -> (ClientLife, C) {
         let id = cluster.kv().next_client();
         let mut random = cluster.setup.streams.numbered_stream("clerk", u64::from(id.number()));
         let mut order: Vec<ServerId> = cluster.servers().collect();
         random.shuffle(&mut order);
         let (group, alive) = (cluster.sim.group(&id.to_string()), Alive::new());
         let caller = Caller::client(id, group, alive.clone());
-        let boot = ClerkBoot::new(&cluster.sim, &cluster.network, caller.clone(), order, random);
+        let boot = ClerkBoot::new(&cluster.sim, network, caller.clone(), order, random);
         let clerk = cluster.sim.enter(group, || make(boot, &caller));
         let life = ClientLife { id, cluster: cluster.clone(), group, alive };
         life.connect(to);

@@ -252,7 +252,13 @@ impl Cluster {
     ///
     /// # Errors
     /// Always, so that a scenario can write `return t.fail(…)`.
-    pub fn fail<T>(&self, check: &'static str, servers: Vec<ServerId>, evidence: Vec<Fact>) -> Step<T> {
+    pub fn fail<T>(&self, check: &'static str, servers: Vec<ServerId>, mut evidence: Vec<Fact>) -> Step<T> {
+        let negative = |server| Some((server, self.running(server)?.raft.raft().negative_index()?));
+        if let Some((server, index)) = self.servers().find_map(negative) {
+            // The scenario has taken this for a refusal, and has drawn the wrong conclusion.
+            evidence.retain(|fact| !matches!(fact, Fact::NobodyClaimedToLead { .. } | Fact::TermKeptChanging { .. }));
+            evidence.push(Fact::StartReturnedNoIndex { server, returned: index.to_string() });
+        }
         Err(Failure { check, at: self.sim.now(), servers, evidence })
     }
 

@@ -52,6 +52,16 @@ impl Kv {
         ClientId::new(number)
     }
 
+    /// Numbers the next clients after those of another service in the same run.
+    pub(super) fn continue_clients_of(&self, other: &Kv) {
+        self.clients.set(other.clients.get());
+    }
+
+    /// Returns the indices of all snapshots.
+    pub(super) fn all_indices(&self) -> BTreeSet<Index> {
+        self.taken.borrow().values().flatten().copied().collect()
+    }
+
     /// Records that a service took this snapshot of everything through `index`.
     pub(super) fn took(&self, snapshot: &Bytes, index: Index) {
         self.taken.borrow_mut().entry(fingerprint(snapshot)).or_default().insert(index);

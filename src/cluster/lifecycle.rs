@@ -9,7 +9,7 @@ use super::sampler::Sampler;
 use super::service::{self, Service};
 use super::setup::KvSetup;
 use super::{Failure, Step};
-use crate::api::{ApplySender, Boot, Life, LogScope, Raft};
+use crate::api::{ApplySender, Boot, Life, LogScope, Raft, SnapshotFormat};
 use crate::base::{Incarnation, ServerId};
 use crate::disk::Disk;
 use crate::fact::Fact;
@@ -78,6 +78,14 @@ impl Cluster {
         if snapshot.is_empty() {
             return Ok(());
         }
+        if self.record.borrow().format == SnapshotFormat::GobCommand {
+            // This service does not read it. But the rules have to know where the server continues.
+            let index = self.record.borrow().guess_saved(server, &snapshot);
+            if index > 0 {
+                self.trace.emit(&Event::SnapshotRestored { server: incarnation, index, snapshot: &[] });
+            }
+            return Ok(());
+        }
         let ingested = self.record.borrow_mut().ingest(server, &snapshot, None);
         match ingested {
             Ok(index) => {
@@ -121,6 +129,7 @@ impl Cluster {
     /// Samples the state of a Raft after each of its steps from now on.
     pub(super) fn watch(&self, life: &Life, raft: Rc<dyn Raft>) -> Rc<Sampler> {
         let disk = self.disk(life.incarnation.server);
+        self.record.borrow_mut().format = raft.snapshot_format();
         let sampler = Sampler::new(raft, life, disk, self.setup.servers, &self.sim, self.trace.clone());
         self.sim.observe(life.group, sampler.clone());
         sampler

@@ -23,6 +23,7 @@
 //! | `record` | What each server has applied |
 //! | `leaders` | `check_one_leader`, `check_terms`, `check_no_leader` |
 //! | `agreement` | `submit`, `one`, `wait`, `n_committed` |
+//! | `gob_snapshots` | The snapshots that solutions in Go get |
 //! | `failure` | A failed check |
 //! | `circumstances` | The situation in which a run failed |
 //! | `deadlock` | Servers whose tasks wait for each other |
@@ -42,6 +43,7 @@ mod deadlock;
 mod failure;
 mod faults;
 mod glass_box;
+mod gob_snapshots;
 mod kv;
 mod kv_client;
 mod leaders;

@@ -1,19 +1,31 @@
 //! What each server has applied: the committed records (`lab-spec` §2.2, §2.8, §2.9).
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 
+use super::gob_snapshots;
+use crate::api::SnapshotFormat;
 use crate::base::{Command, Index, ServerId};
 use crate::fact::Fact;
 
 /// What each server's service has applied, as the lab's tester records it. A server's record survives its crashes.
 /// Only a snapshot replaces it.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Record {
     /// For each server, the command at each index. The tester never uses index 0, but a Raft may apply a no-op there.
     logs: Vec<Vec<Option<Command>>>,
     /// For each server, the index that its current incarnation applied last.
     last_applied: Vec<Index>,
     max_index: Index,
+    pub(super) format: SnapshotFormat,
+    /// The snapshots in gob, by index. Their commands are the beginning of `compacted`.
+    taken: BTreeMap<Index, Bytes>,
+    compacted: Vec<Option<Command>>,
+    /// For each server, the index of the last snapshot that it has taken or received.
+    newest: Vec<Index>,
+    /// Whether a server's record ends with its restart.
+    pub(super) forgets: bool,
 }
 
 /// Why an applied message is wrong, in one sentence, and the servers that are involved.
@@ -21,7 +33,12 @@ pub(super) type ApplyError = (Vec<Fact>, Vec<ServerId>);
 
 impl Record {
     pub(super) fn new(servers: usize) -> Record {
-        Record { logs: vec![vec![None]; servers], last_applied: vec![0; servers], max_index: 0 }
+        Record {
+            logs: vec![vec![None]; servers],
+            last_applied: vec![0; servers],
+            newest: vec![0; servers],
+            ..Record::default()
+        }
     }
 
     /// Returns the highest command index that any server has ever applied.
@@ -37,6 +54,20 @@ impl Record {
     /// Records that a new incarnation has started, which has not applied anything.
     pub(super) fn restart(&mut self, server: ServerId) {
         self.last_applied[server.number()] = 0;
+        if self.forgets {
+            self.logs[server.number()] = vec![None];
+        }
+    }
+
+    /// Returns whether a service that takes snapshots ignores a command at this index.
+    pub(super) fn ignores(&self, server: ServerId, index: Index) -> bool {
+        self.format == SnapshotFormat::GobCommand && index <= self.last_applied[server.number()]
+    }
+
+    /// Returns the index of the snapshot that a server has probably saved in these bytes, which may wrap it in any way.
+    pub(super) fn guess_saved(&self, server: ServerId, saved: &[u8]) -> Index {
+        let found = self.taken.iter().rfind(|(_, taken)| saved.windows(taken.len()).any(|part| part == *taken));
+        found.map_or(self.newest[server.number()], |(index, _)| *index)
     }
 
     /// Records a command that was applied in a test without snapshots (§2.8).
@@ -65,7 +96,7 @@ impl Record {
         command: &Command,
     ) -> Result<(), ApplyError> {
         let last = std::mem::replace(&mut self.last_applied[server.number()], index);
-        if index != last + 1 {
+        if index != last + 1 && self.format != SnapshotFormat::GobCommand {
             return Err((vec![Fact::AppliedUnexpectedIndex { server, index, next_index: last + 1 }], vec![server]));
         }
         self.apply(server, index, command)
@@ -73,9 +104,25 @@ impl Record {
 
     /// Returns the snapshot that a server's service makes of everything through `index` (2022 and later). It contains
     /// the index, followed by the commands 0 to `index`.
-    pub(super) fn snapshot(&self, server: ServerId, index: Index) -> Bytes {
+    pub(super) fn snapshot(&mut self, server: ServerId, index: Index) -> Bytes {
         let commands = &self.logs[server.number()][..=index as usize];
-        postcard::to_extend(&(index, commands), Vec::new()).expect("commands are plain bytes").into()
+        if self.format == SnapshotFormat::Own {
+            return postcard::to_extend(&(index, commands), Vec::new()).expect("commands are plain bytes").into();
+        }
+        // The run has ended if servers have applied different commands.
+        self.compacted.extend(commands.iter().skip(self.compacted.len()).cloned());
+        self.newest[server.number()] = index;
+        self.taken.entry(index).or_insert_with(|| gob_snapshots::encode(self.format, index, commands)).clone()
+    }
+
+    /// Returns the index and the commands of a snapshot. Like gob, this ignores bytes that follow one.
+    fn content(&self, snapshot: &[u8], wanted: Option<Index>) -> Option<(Index, Vec<Option<Command>>)> {
+        if self.format == SnapshotFormat::Own {
+            return decode(snapshot);
+        }
+        let found = *self.taken.iter().rfind(|(_, taken)| snapshot.starts_with(taken))?.0;
+        let index = wanted.filter(|_| self.format == SnapshotFormat::GobCommand).unwrap_or(found);
+        Some((index, self.compacted.get(..=index as usize)?.to_vec()))
     }
 
     /// Replaces a server's record by a snapshot. `wanted` is the index that Raft claims for the snapshot. Returns the
@@ -90,13 +137,14 @@ impl Record {
         if snapshot.is_empty() {
             return Err(wrong(Fact::GivenEmptySnapshot { server }));
         }
-        let Some((index, commands)) = decode(snapshot) else {
+        let Some((index, commands)) = self.content(snapshot, wanted) else {
             return Err(wrong(Fact::GivenForeignSnapshot { server, bytes: snapshot.len() }));
         };
         if let Some(wanted_index) = wanted.filter(|wanted| *wanted != index) {
             return Err(wrong(Fact::GivenWrongSnapshot { server, wanted_index, index }));
         }
         self.logs[server.number()] = commands;
+        self.newest[server.number()] = index;
         self.last_applied[server.number()] = index;
         Ok(index)
     }

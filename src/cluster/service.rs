@@ -70,6 +70,11 @@ impl Cluster {
         self.keeps_log.borrow_mut().insert(server);
     }
 
+    /// Lets the tester forget what a server has applied when it restarts.
+    pub(crate) fn forget_applied_at_restarts(&self) {
+        self.record.borrow_mut().forgets = true;
+    }
+
     /// Returns how long a service takes for the message that it has just received. None if it takes no time.
     fn service_time(&self) -> Option<Duration> {
         let (most, random) = &mut *self.service_time.borrow_mut();
@@ -99,6 +104,9 @@ impl Service {
 
     fn apply(&self, cluster: &Cluster, index: Index, command: &Command) -> Result<(), ApplyError> {
         let server = self.incarnation;
+        if cluster.setup.snapshots && cluster.record.borrow().ignores(server.server, index) {
+            return Ok(());
+        }
         cluster.trace.emit(&Event::Applied { server, index, command });
         let mut record = cluster.record.borrow_mut();
         if index > MAX_INDEX {

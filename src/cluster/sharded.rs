@@ -30,6 +30,8 @@ pub struct Sharded {
     groups: Vec<Group>,
     /// Joins and leaves on behalf of the scenario.
     administrator: ControllerClient,
+    /// Another shard controller, which the groups do not know.
+    second: Option<Rc<Cluster>>,
 }
 
 struct Group {
@@ -68,7 +70,23 @@ impl Sharded {
             let _ = cluster.surroundings.set(surroundings);
         }
         let administrator = controller.controller_client();
-        Sharded { trace, controller, groups, administrator }
+        Sharded { trace, controller, groups, administrator, second: None }
+    }
+
+    /// Adds another shard controller, which the groups do not know.
+    pub(crate) fn with_second(self, second: Option<Rc<Cluster>>) -> Sharded {
+        second.iter().for_each(|second| second.network.join(&self.controller.network, second.setup.first));
+        Sharded { second, ..self }
+    }
+
+    /// Tells the second controller that this is the only group. Returns clients that believe it.
+    pub(crate) async fn misled_clients(&self, group: usize, count: usize) -> Vec<Client> {
+        let second = self.second.as_ref().expect("this scenario has a second controller");
+        second.kv().continue_clients_of(self.controller.kv());
+        let administrator = second.controller_client();
+        self.controller.kv().continue_clients_of(second.kv());
+        administrator.join([(self.gid(group), self.groups[group].names.clone())].into()).await;
+        (0..count).map(|_| self.client_of(second)).collect()
     }
 
     /// Starts all servers.
@@ -86,7 +104,7 @@ impl Sharded {
     }
 
     fn clusters(&self) -> impl Iterator<Item = &Rc<Cluster>> {
-        std::iter::once(&self.controller).chain(self.groups.iter().map(|group| &group.cluster))
+        std::iter::once(&self.controller).chain(self.groups.iter().map(|group| &group.cluster)).chain(&self.second)
     }
 
     /// Returns the number of groups.
@@ -117,15 +135,20 @@ impl Sharded {
     /// # Panics
     /// If the groups do not have clerks of a sharded service.
     pub fn client(&self) -> Client {
+        self.client_of(&self.controller)
+    }
+
+    /// Makes a client that gets its configurations from the cluster `asked`.
+    fn client_of(&self, asked: &Cluster) -> Client {
         let Some(MakeAnyClerk::Sharded(make)) = self.group(0).setup.kv.map(|kv| kv.clerk) else {
             panic!("the groups have clerks of a sharded service")
         };
         let everybody: Vec<ServerId> = self.controller.servers().collect();
         let surroundings = self.group(0).surroundings.get().expect("`new` has set them");
-        let (life, clerk) = ClientLife::begin(&self.controller, &everybody, |controller, caller| {
+        let (life, clerk) = ClientLife::begin_on(&self.controller, &asked.network, &everybody, |controller, caller| {
             make(ShardClerkBoot { controller, directory: surroundings.directory(caller) })
         });
-        for Group { cluster, .. } in &self.groups {
+        for cluster in self.clusters().skip(1) {
             cluster.servers().for_each(|server| cluster.kv().ends.connect(life.id, server));
         }
         Client { life, clerk }

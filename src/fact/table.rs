@@ -409,6 +409,8 @@ facts! {
         => "at {at} {leader} accepted it at index {index} in term {term}; applied there by {applied_by:?}";
     NobodyClaimedToLead { servers: Vec<ServerId> }
         => "none of the connected servers {servers:?} ever claimed to lead";
+    StartReturnedNoIndex { server: ServerId, returned: String }
+        => "{server} claims to lead, but its Start returns the index {returned} instead of appending the command";
     CommittedButNotApplied { index: Index, servers: Vec<ServerId> }
         => "index {index} is committed, by their own {COMMIT_INDEX}, and not applied on {servers:?}";
     AppliedDifferently { server: ServerId, command: String, index: Index, other: ServerId, other_command: String }

@@ -153,6 +153,7 @@ pub(super) fn limit(name: &str) -> &'static str {
         "steps" => "the run takes more steps than any correct run",
         "tasks" => "tasks pile up: they are spawned faster than they end",
         "messages" => "RPCs pile up: they are sent faster than they are answered",
+        "memory" => "out of memory: a server in Go gets at most 1 GiB; do goroutines or copies of the log pile up?",
         _ => "the run reached a limit",
     }
 }

@@ -3,20 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
-use wasmtime::Linker;
+use super::build::compile::{Compiled, compile};
+use super::build::settings::Settings;
+use super::build::toolchain::Toolchain;
+use super::inspect::{Check, Glass, learn};
+use super::run::engine::Program;
+use super::run::programs::Programs;
+use super::{Part, Solution, Trouble};
 
-use super::compile::{Compiled, compile};
-use super::engine::Program;
-use super::glass::{Check, Glass, learn};
-use super::guest::Guest;
-use super::part::Part;
-use super::programs::{program, set_program};
-use super::settings::Settings;
-use super::solution::Solution;
-use super::toolchain::Toolchain;
-use super::trouble::Trouble;
-use super::{controller, door, kv, raft, shards, wasi};
-use crate::api::{ServiceKind, Submission};
+/// Minimum number of runs at the same time for callers that do not say how many they play.
+const RUNS: usize = 32;
 
 /// A part of a solution that is ready to run.
 #[derive(Clone, Debug)]
@@ -32,37 +28,60 @@ pub struct Loaded {
     pub names: Vec<(String, String)>,
 }
 
-impl Solution {
-    /// Returns how to create the servers and clerks of this solution. Load the parts first that a test needs.
-    pub fn submission(&self) -> Submission {
-        Submission {
-            raft: raft::make,
-            kv: self.has_started(ServiceKind::KeyValue).then_some(kv::MAKE),
-            controller: self.has_started(ServiceKind::Controller).then_some(controller::MAKE),
-            shards: self.has_started(ServiceKind::Sharded).then_some(shards::MAKE),
-            has_snapshots: self.edition.has_snapshots(),
-        }
+/// Compiles and loads the parts of a solution with one version of Go.
+pub struct Loader<'a> {
+    solution: &'a Solution,
+    go: Toolchain,
+    cache: &'a Path,
+    runs: usize,
+}
+
+impl<'a> Loader<'a> {
+    /// Finds the version of Go for a solution. The loader reuses the files in `cache`, and reserves memory for this many
+    /// `runs` at the same time.
+    ///
+    /// # Errors
+    /// If Go is not installed, fails, or is not supported.
+    pub fn new(solution: &'a Solution, cache: &'a Path, runs: usize) -> Result<Loader<'a>, Trouble> {
+        Ok(Loader { solution, go: Toolchain::find(&solution.root)?, cache, runs })
+    }
+
+    /// Returns the version of Go, such as `go1.22.12`. With another one, a seed plays another run.
+    pub fn version(&self) -> &str {
+        &self.go.version
+    }
+
+    /// Compiles and loads a part, or replaces it. `tell` receives notes for the user.
+    ///
+    /// # Errors
+    /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
+    pub fn load(&self, part: Part, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
+        start(self.solution, part, compile(self.solution, part, &self.go, self.cache, tell)?, self.cache, self.runs)
     }
 }
 
 /// Ends the check whether raftlab reads the state of a part's servers correctly. Returns the paper's names of the
 /// variables that it reads incorrectly. If there are any, the rules that need the state are disabled from now on.
+/// This applies to the solution that has loaded the part last.
 ///
 /// # Panics
 /// If this part is not loaded.
 pub fn conclude(part: Part, check: &Check) -> Vec<&'static str> {
     let wrong = check.wrong();
-    program(part).glass.is_misread.store(!wrong.is_empty(), Ordering::Relaxed);
+    Programs::newest(part).glass.is_misread.store(!wrong.is_empty(), Ordering::Relaxed);
     wrong
 }
 
-/// Compiles and loads a part of a solution. Reuses the files in `cache` where possible. A process can only run one
-/// solution.
+/// Compiles and loads a part of a solution. Reuses the files in `cache` where possible.
 ///
 /// # Errors
 /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
 pub fn load(solution: &Solution, part: Part, cache: &Path) -> Result<Loaded, Trouble> {
-    start(solution, part, build(solution, part, cache)?, cache)
+    Loader::new(solution, cache, runs())?.load(part, &mut drop)
+}
+
+fn runs() -> usize {
+    std::thread::available_parallelism().map_or(RUNS, |cores| RUNS.max(cores.get()))
 }
 
 /// Returns the file that describes a compiled part to another process.
@@ -75,7 +94,8 @@ fn description(part: Part, out: &Path) -> PathBuf {
 /// # Errors
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
 pub fn compile_into(solution: &Solution, part: Part, out: &Path) -> Result<(), Trouble> {
-    let compiled = serde_json::to_string(&build(solution, part, out)?).expect("texts and paths become JSON");
+    let compiled = compile(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?;
+    let compiled = serde_json::to_string(&compiled).expect("texts and paths become JSON");
     let file = description(part, out);
     std::fs::write(&file, compiled).map_err(|error| Trouble::Cache(file, error))
 }
@@ -87,30 +107,17 @@ pub fn compile_into(solution: &Solution, part: Part, out: &Path) -> Result<(), T
 pub fn load_compiled(solution: &Solution, part: Part, out: &Path) -> Result<Loaded, Trouble> {
     let file = description(part, out);
     let compiled = std::fs::read(&file).and_then(|text| Ok(serde_json::from_slice(&text)?));
-    start(solution, part, compiled.map_err(|error| Trouble::Cache(file, error))?, out)
+    start(solution, part, compiled.map_err(|error| Trouble::Cache(file, error))?, out, runs())
 }
 
-fn build(solution: &Solution, part: Part, cache: &Path) -> Result<Compiled, Trouble> {
-    let go = Toolchain::find(&solution.root)?;
-    compile(solution, part, &Settings::of(solution)?, &go, cache)
-}
-
-fn start(solution: &Solution, part: Part, compiled: Compiled, cache: &Path) -> Result<Loaded, Trouble> {
-    let Compiled { file, module, digest, version } = compiled;
-    let packages = solution.packages(part);
-    let mut program = Program::load(part, &file, module, packages, cache, define).map_err(Trouble::Engine)?;
+fn start(solution: &Solution, part: Part, compiled: Compiled, cache: &Path, runs: usize) -> Result<Loaded, Trouble> {
+    let mut program = Program::load(solution, part, &compiled, cache, runs).map_err(Trouble::Engine)?;
     program.glass = learn(&program);
     let Glass { missing, names, unknown, .. } = &program.glass;
     if !unknown.is_empty() {
         return Err(Settings::unknown(solution, unknown).into());
     }
     let (missing, names) = (missing.clone(), names.clone());
-    set_program(part, program);
-    Ok(Loaded { version, digest, missing, names })
-}
-
-/// Adds the functions that programs can call.
-fn define(linker: &mut Linker<Guest>) -> wasmtime::Result<()> {
-    wasi::define(linker)?;
-    door::define(linker)
+    Programs::of(solution).set(program);
+    Ok(Loaded { version: compiled.version, digest: compiled.digest, missing, names })
 }

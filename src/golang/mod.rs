@@ -1,104 +1,47 @@
 //! Layer 8: runs solutions in Go, without any change to their files.
 //!
-//! Go compiles a solution to WebAssembly. In the build, raftlab's versions replace the files that belong to the
-//! course. Each life of a server is one WebAssembly instance with one thread. It gets time, randomness and waiting
-//! from functions that raftlab provides. In the simulator, it is one task, which runs until all of its goroutines
-//! wait. Like every other Raft, it implements [`Raft`](crate::api::Raft).
+//! Go compiles a solution to WebAssembly. In the build, raftlab's packages replace those of the course. Each life of a
+//! server is one WebAssembly instance with one thread. It gets time, randomness and waiting from functions that raftlab
+//! provides. Like every other Raft, it implements [`Raft`](crate::api::Raft).
 //!
-//! | Purpose | Files |
+//! | Stage | Folder |
 //! |---|---|
-//! | Finding a solution | [`Solution`], [`Edition`] |
-//! | Compiling it | `toolchain`, `overlay` with `module` and `imports`, `runtime`, `compile`, `jumps`, `engine` |
-//! | Loading it, with its `raftlab.toml` | `load`, `settings`, `programs`, `trouble` |
-//! | Replacing the course's files | `guest/*.go` |
-//! | Functions that a program calls | `wasi` and `door`, with `memory` |
-//! | State that these functions share with the server | `guest`, with `registry` |
-//! | One life of a server | `server`, with `facts`, `names`, `output` and `death` |
-//! | Reading a server's state | `glass` |
+//! | Finding a [`Solution`] and its [`Edition`] | `find` |
+//! | Compiling it | `build` |
+//! | Running its servers and clerks | `run` |
+//! | Reading their state | `inspect` |
+//! | The Go module that the build adds | `guest` |
 //!
-//! All rows except the first need the feature `go`, because the WebAssembly library takes longer to compile than all
-//! of raftlab.
+//! `load` takes a solution through these stages. All but the first need the feature `go`, because the WebAssembly
+//! library takes longer to compile than all of raftlab.
+
+#[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only the later stages need the details"))]
+mod find;
+
+pub(crate) use find::search::{Found, search};
+pub use find::{
+    edition::Edition,
+    part::Part,
+    solution::{Service, Solution},
+};
 
 #[cfg(feature = "go")]
-mod clerk;
+mod build;
 #[cfg(feature = "go")]
-mod compile;
-#[cfg(feature = "go")]
-mod controller;
-#[cfg(feature = "go")]
-mod death;
-#[cfg(feature = "go")]
-mod door;
-mod edition;
-#[cfg(feature = "go")]
-mod engine;
-#[cfg(feature = "go")]
-mod facts;
-#[cfg(feature = "go")]
-mod glass;
-#[cfg(feature = "go")]
-mod guest;
-#[cfg(feature = "go")]
-mod imports;
-#[cfg(feature = "go")]
-mod instance;
-#[cfg(feature = "go")]
-mod jumps;
-#[cfg(feature = "go")]
-mod kv;
+mod inspect;
 #[cfg(feature = "go")]
 mod load;
 #[cfg(feature = "go")]
-mod memory;
-#[cfg(feature = "go")]
-mod messages;
-#[cfg(feature = "go")]
-mod module;
-#[cfg(feature = "go")]
-mod names;
-#[cfg(feature = "go")]
-mod observed;
-#[cfg(feature = "go")]
-mod output;
-#[cfg(feature = "go")]
-mod overlay;
-mod part;
-#[cfg(feature = "go")]
-mod programs;
-#[cfg(feature = "go")]
-mod raft;
-#[cfg(feature = "go")]
-mod registry;
-#[cfg(feature = "go")]
-mod runtime;
-#[cfg(feature = "go")]
-mod server;
-#[cfg(feature = "go")]
-mod service;
-#[cfg(feature = "go")]
-mod settings;
-#[cfg(feature = "go")]
-mod shards;
-mod solution;
-#[cfg(feature = "go")]
-mod toolchain;
-#[cfg(feature = "go")]
-mod trouble;
-#[cfg(feature = "go")]
-mod wasi;
-#[cfg(feature = "go")]
-mod words;
+mod run;
 
-pub use edition::Edition;
-#[cfg(feature = "go")]
-pub use glass::Check;
-#[cfg(feature = "go")]
-pub use load::{Loaded, compile_into, conclude, load, load_compiled};
 #[cfg(feature = "grade")]
-pub(crate) use names::are_many as names_are_many;
-pub use part::Part;
-pub use solution::{Service, Solution};
+pub(crate) use {
+    build::{guest::private_names, toolchain::version_at},
+    run::names::are_many as names_are_many,
+};
 #[cfg(feature = "go")]
-pub use toolchain::go_root;
-#[cfg(feature = "go")]
-pub use trouble::Trouble;
+pub use {
+    build::{toolchain::go_root, trouble::Trouble},
+    inspect::Check,
+    load::{Loaded, Loader, compile_into, conclude, load, load_compiled},
+};

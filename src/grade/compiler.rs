@@ -128,6 +128,10 @@ impl Workshop<'_> {
         let mut stopwatch = Stopwatch::start();
         let (status, excess) = wait(child, |compiler| excess(compiler.id(), stopwatch.read(), &self.out))?;
         self.log.push_str(&beginning(&said)?);
+        if status.code() == Some(TROUBLE) {
+            has_space(&self.out)?;
+            return Err(io::Error::other(shown(&self.log)));
+        }
         Ok(error(status, excess, self.terms.processor_seconds))
     }
 
@@ -162,6 +166,9 @@ impl Workshop<'_> {
         })
     }
 }
+
+/// The exit code of a process of raftlab whose problem is not the submission's fault.
+const TROUBLE: i32 = 3;
 
 /// Fails if the disk was too full for a compiler.
 fn has_space(folder: &Path) -> io::Result<()> {

@@ -13,6 +13,7 @@ use super::compiler::{Compiled, MEMORY, Needs, Terms, Workshop};
 use super::gather::{Gathered, Refusal, Wanted, gather, only_folder};
 use super::remarks::named;
 use super::task::{Language, Task};
+use crate::golang::{private_names, version_at};
 use crate::lab::UnsafeCode;
 use crate::trace::Digest;
 
@@ -25,6 +26,13 @@ pub struct GoTools {
     pub cache: PathBuf,
     /// Folder of downloaded libraries (`GOMODCACHE`), if there is one.
     pub modules: Option<PathBuf>,
+}
+
+impl GoTools {
+    /// Returns the options with which a command insists on this version of Go.
+    pub(crate) fn options(&self) -> Vec<String> {
+        version_at(&self.root).into_iter().flat_map(|version| ["--go-version".to_owned(), version]).collect()
+    }
 }
 
 /// Returns whether a folder, or the only folder in it, contains a solution in Go.
@@ -47,11 +55,8 @@ fn has_go(package: &Path) -> bool {
 }
 
 /// Code that gives a server more access than a Raft needs: raftlab's own functions, and ways around Go's rules.
-const FORBIDDEN: [(&str, &str); 3] = [
-    ("//go:wasmimport", "uses functions of the host"),
-    ("//go:linkname", "uses private parts of other packages"),
-    ("raftlab/host", "imports a package of raftlab"),
-];
+const FORBIDDEN: [(&str, &str); 2] =
+    [("//go:wasmimport", "uses functions of the host"), ("//go:linkname", "uses private parts of other packages")];
 
 /// Recognises code that can access all memory of its server, and thus call any function by its address. The package
 /// `reflect` also offers this to files that do not import `unsafe`.
@@ -70,11 +75,12 @@ impl GoSources {
     pub(super) fn read(folder: &Path, unsafe_code: UnsafeCode) -> Result<GoSources, Refusal> {
         let base = base(folder).ok_or("there is no solution in Go")?;
         let Gathered { files, mut remarks } = gather(&base, Path::new(""), Wanted::Go)?;
-        let mut unsafe_files = Vec::new();
+        let (private, mut unsafe_files) = (private_names(), Vec::new());
         for (path, bytes) in files.iter().filter(|(path, _)| path.extension().is_some_and(|kind| kind == "go")) {
             // Go ignores carriage returns in import paths between backquotes.
             let text = unescaped(&String::from_utf8_lossy(bytes).replace('\r', ""));
-            if let Some((_, does)) = FORBIDDEN.iter().find(|(sign, _)| text.contains(sign)) {
+            let own = private.iter().map(|name| (name.as_str(), "imports a package of raftlab"));
+            if let Some((_, does)) = FORBIDDEN.into_iter().chain(own).find(|(sign, _)| text.contains(sign)) {
                 return Err(format!("{} {does}, which no Raft needs", path.display()));
             }
             if UNSAFE.is_match(&text) {
@@ -173,6 +179,8 @@ mod tests {
         for text in [
             "//go:wasmimport raftlab apply",
             "//go:linkname a b",
+            "import \"6.5840/raftlab/observe\"",
+            "raftlabObserve.Saved(true)",
             "import \"6.5840/r\\x61ftl\\141b/host\"",
             "import `6.5840/raft\rlab/host`",
         ] {

@@ -129,7 +129,10 @@ fn build(class: &Class, submission: &SubmissionFolder, stop: &Stop) -> Result<(B
         Ok(sources) => (sources.digest().to_string(), sources.remarks()),
         Err(refusal) => (refusal.clone(), vec![]),
     };
-    let manifest = manifest(class, name, digest);
+    let mut manifest = manifest(class, name, digest);
+    if let Ok(Sources::Go(_, go)) = &read {
+        manifest.options.extend(go.options());
+    }
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
     let (ledger, mut grade) = Ledger::open(&out, &manifest, &tests, remarks, class.resumes)?;
     let is_complete = ledger.is_complete();

@@ -15,6 +15,7 @@ use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 use super::frames::Frames;
 use super::protocol::{Answer, Confined, FRAME_MAX, Hello, Request, Serving};
 use crate::api::{ServiceKind, Submission, install_logger};
+use crate::golang::Edition;
 use crate::lab::{Lab, Test};
 use crate::runner::{Attempt, Patience, Played, Player, Pulse, Record, Recording, Run, RunResult, Suspects, Watch};
 
@@ -28,6 +29,8 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 pub struct Supervised {
     frames: Frames,
     hello: Hello,
+    /// The edition of a solution in Go. It plays the course's tests as `raftlab test` does, so that seeds repeat there.
+    pub(crate) edition: Option<Edition>,
 }
 
 impl Supervised {
@@ -44,7 +47,7 @@ impl Supervised {
         let prepared = prepare();
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
-        Ok((Supervised { frames, hello }, prepared))
+        Ok((Supervised { frames, hello, edition: None }, prepared))
     }
 
     /// Plays runs on request until the grader closes the connection.
@@ -69,7 +72,11 @@ impl Supervised {
         let (todo, requests) = channel::bounded(1);
         let (answers, done) = channel::bounded(1);
         let beat = pulse.clone();
-        thread::spawn(move || work(&lab, Player::of(submission), &beat, &requests, &answers));
+        let mut played = lab.clone();
+        if let Some(edition) = self.edition.filter(|_| self.hello.labs.is_course()) {
+            edition.adapt(&mut played);
+        }
+        thread::spawn(move || work([&lab, &played], Player::of(submission), &beat, &requests, &answers));
         while let Some(request) = self.frames.receive::<Request>()? {
             let (answer, trace) = match todo.send(request.clone()) {
                 Ok(()) => self.wait(&request, &done, &pulse)?,
@@ -110,13 +117,14 @@ impl Supervised {
 /// An answer, and the trace that belongs to it.
 type Done = (Answer, Option<Vec<u8>>);
 
-/// Plays the requested runs one after the other.
-fn work(lab: &Lab, player: Player, pulse: &Pulse, requests: &Receiver<Request>, answers: &Sender<Done>) {
+/// Plays the requested runs one after the other. `played` is `lab` in the edition of the submission.
+fn work([lab, played]: [&Lab; 2], player: Player, pulse: &Pulse, requests: &Receiver<Request>, answers: &Sender<Done>) {
     let suspects = Suspects::default();
     while let Ok(request) = requests.recv() {
         // This ends the process. The grader then reports that there was no answer.
         let Some(test) = find(lab, &request) else { return };
-        let attempt = Attempt { test, player, seed: request.seed, pulse: pulse.clone(), suspects: &suspects };
+        let adapted = played.tests().find(|adapted| adapted.info.name == test.info.name).unwrap_or(test);
+        let attempt = Attempt { test: adapted, player, seed: request.seed, pulse: pulse.clone(), suspects: &suspects };
         let recording = if request.trace { Recording::Failed } else { Recording::Nothing };
         let Played { run, cpu, trace, error: _ } = attempt.play(recording, request.twice);
         // A submission can print more than fits into a frame. The result is more important than the trace.

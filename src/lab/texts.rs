@@ -26,12 +26,17 @@ impl LabTexts {
         Ok(LabTexts { edition, files })
     }
 
+    /// Returns whether these are the course's labs.
+    pub fn is_course(&self) -> bool {
+        self.files.is_empty()
+    }
+
     /// Parses the texts.
     ///
     /// # Errors
     /// If a text is invalid. The error contains the place, and what is allowed there.
     pub fn lab(&self) -> Result<Lab, LabError> {
-        if self.files.is_empty() {
+        if self.is_course() {
             return Ok(Lab::course(self.edition));
         }
         let sources = self.files.iter().map(|(name, text)| Source { name: name.clone(), text: text.clone() });

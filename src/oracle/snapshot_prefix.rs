@@ -115,6 +115,8 @@ impl Oracle for SnapshotPrefix {
             }
             Event::SnapshotTaken { server, index, snapshot } => (server, index, snapshot, Deed::Taken),
             Event::SnapshotApplied { server, index, snapshot, .. } => (server, index, snapshot, Deed::Applied),
+            // The tester does not know how this server saves its snapshots.
+            Event::SnapshotRestored { snapshot: [], .. } => return Ok(()),
             Event::SnapshotRestored { server, index, snapshot } => (server, index, snapshot, Deed::Restored),
             _ => return Ok(()),
         };

@@ -29,6 +29,8 @@ pub struct Human {
     verbose: bool,
     /// Causes of the failures so far.
     causes: BTreeSet<Cause>,
+    /// The name of the implementation.
+    tested: Option<String>,
 }
 
 impl Human {
@@ -45,7 +47,13 @@ impl Human {
         if let Ok(style) = style {
             progress.set_style(style.with_key("rate", show_rate));
         }
-        Human { progress, replay, quiet, verbose, causes: BTreeSet::new() }
+        Human { progress, replay, quiet, verbose, causes: BTreeSet::new(), tested: None }
+    }
+
+    /// Adds the name of the implementation to the only line of a quiet display.
+    #[must_use]
+    pub fn testing(self, name: &str) -> Human {
+        Human { tested: Some(name.to_owned()), ..self }
     }
 
     /// Prints a line above the progress bar.
@@ -136,7 +144,8 @@ impl Human {
             self.line(&coloured(&table(summary), summary));
             self.line("");
         }
-        self.line(&coloured_verdict(summary, time));
+        let tested = self.tested.as_ref().filter(|_| self.quiet).map(|name| format!(" · tested {name}"));
+        self.line(&(coloured_verdict(summary, time) + &tested.unwrap_or_default()));
         if !self.quiet {
             verdicts(summary).iter().for_each(|verdicts| self.line(verdicts));
             rates(summary).iter().for_each(|rates| self.line(rates));

@@ -31,6 +31,12 @@ pub(super) fn verdicts(summary: &Summary) -> Option<String> {
     if summary.shown.is_watched() {
         text.push_str(&format!(" · rules: {}", broken_rules(summary)));
     }
+    let course = || summary.tests.iter().filter(|test| test.test.is_of_course());
+    if (1..summary.tests.len()).contains(&course().count()) {
+        let (met, ended) =
+            course().fold((0, 0), |(met, ended), test| (met + test.checks_met, ended + test.played - test.cut_short));
+        text.push_str(&format!(" · course tests alone: {met}/{ended} passed"));
+    }
     Some(text)
 }
 

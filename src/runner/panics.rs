@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Once;
 
-use crate::api::Died;
+use crate::api::{Died, OutOfMemory};
 
 /// A caught panic.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -13,6 +13,8 @@ pub(super) struct Panic {
     pub(super) message: String,
     /// Where it happened, as `file:line:column`.
     pub(super) place: String,
+    /// Whether a server in Go has reached its limit of memory.
+    pub(super) is_out_of_memory: bool,
 }
 
 impl Panic {
@@ -53,7 +55,11 @@ pub(super) fn catch<T>(code: impl FnOnce() -> T) -> Result<T, Panic> {
 }
 
 fn unknown() -> Panic {
-    Panic { message: "a panic without a message".to_owned(), place: "an unknown place".to_owned() }
+    Panic {
+        message: "a panic without a message".to_owned(),
+        place: "an unknown place".to_owned(),
+        is_out_of_memory: false,
+    }
 }
 
 /// Installs one hook for the whole process. Threads that do not catch panics print them as usual.
@@ -74,12 +80,12 @@ fn install_hook() {
 fn describe(info: &PanicHookInfo<'_>) -> Panic {
     let payload = info.payload();
     if let Some(Died { message, place }) = payload.downcast_ref() {
-        return Panic { message: shortened(message), place: shortened(place) };
+        return Panic { message: shortened(message), place: shortened(place), is_out_of_memory: false };
     }
     let text = payload.downcast_ref::<&str>().copied().or_else(|| payload.downcast_ref::<String>().map(String::as_str));
     let message = shortened(text.unwrap_or("a panic whose message is no text"));
     let place = info.location().map_or_else(|| "an unknown place".to_owned(), ToString::to_string);
-    Panic { message, place }
+    Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>() }
 }
 
 /// Removes control characters and shortens a message. An implementation can panic with any text of any length.

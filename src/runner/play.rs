@@ -21,7 +21,7 @@ use crate::cluster::{
 use crate::fact::{Fact, sentences};
 use crate::lab::Test;
 use crate::oracle::{ACROSS_GROUPS, LIVENESS, Shown, Watch};
-use crate::scenario::Tester;
+use crate::scenario::{Tester, Variant};
 use crate::sim::{Beat, End, Limit, Limits, Place, Pulse, Sim, Simulation, TaskStatus};
 use crate::trace::{Digest, Disturbed, Event, Forward, Sink, Trace, Wants};
 
@@ -269,14 +269,16 @@ impl RunParts {
         // A group does not know whether the others are up.
         let own_rules = Rules { watching: rules.watching.without(&ACROSS_GROUPS), ..rules };
         let member = |number: usize| {
-            let service = if number == 0 { ServiceKind::Controller } else { ServiceKind::Sharded };
+            let service = if (1..=GROUPS).contains(&number) { ServiceKind::Sharded } else { ServiceKind::Controller };
             let setup = setup(Some(service), number);
             let forward = Rc::new(RefCell::new(Forward::new(trace.clone(), setup.first, disturbed.clone())));
             Member::new(&sim, clock.clone(), own_rules, Some(forward), wants, setup)
         };
-        let members: Vec<Member> = (0..=GROUPS).map(member).collect();
-        let groups = members[1..].iter().map(|member| member.cluster.clone()).collect();
-        let sharded = Rc::new(Sharded::new(trace.clone(), members[0].cluster.clone(), groups));
+        let last = GROUPS + usize::from(Variant::SecondController.is_in(&test.parameters));
+        let members: Vec<Member> = (0..=last).map(member).collect();
+        let groups = members[1..=GROUPS].iter().map(|member| member.cluster.clone()).collect();
+        let second = members.get(GROUPS + 1).map(|member| member.cluster.clone());
+        let sharded = Rc::new(Sharded::new(trace.clone(), members[0].cluster.clone(), groups).with_second(second));
         RunParts { sim, trace, members, sharded: Some(sharded), across: Some(across), verdict, rules }
     }
 
@@ -285,6 +287,9 @@ impl RunParts {
         let (cluster, sharded, verdict) = (self.members[0].cluster.clone(), self.sharded.clone(), self.verdict.clone());
         let tester = Tester::new(cluster.clone(), sharded.clone(), test.parameters.clone());
         let script = test.script.clone();
+        if Variant::FreshRecord.is_in(&test.parameters) {
+            cluster.forget_applied_at_restarts();
+        }
         async move {
             let constructed = match &sharded {
                 Some(sharded) => sharded.construct(),
@@ -317,7 +322,10 @@ impl RunParts {
             pulse.inspect(|pulse| pulse.set_judged(false));
         }
         let own = self.own_outcome(test, ended);
-        let checks_met = own.as_ref().map(Outcome::passed);
+        // The course's tester does not have raftlab's limits, so its verdict is unknown.
+        let is_open =
+            |own: &Outcome| matches!(own, Outcome::OverLimit(_)) && Variant::OnlyCourseChecks.is_in(&test.parameters);
+        let checks_met = own.as_ref().filter(|own| !is_open(own)).map(Outcome::passed);
         let (mut outcome, mut also) = self.judge(own);
         let undecided: Vec<Fact> =
             self.members.iter().flat_map(|member| member.watch.borrow().undecided().to_vec()).collect();
@@ -504,6 +512,10 @@ impl RunParts {
     fn panicked(&self, panic: &Panic) -> Outcome {
         let culprit = self.sim.at_work();
         let who = culprit.as_deref().unwrap_or("the harness");
+        if panic.is_out_of_memory {
+            let evidence = vec![Fact::LimitReached { limit: "memory".to_owned(), who: who.to_owned() }];
+            return Outcome::OverLimit(self.finding("limit memory", culprit.as_deref(), evidence));
+        }
         let mut evidence = evidence(who, panic);
         let mut rule = if panic.not_written().is_some() { NOT_WRITTEN } else { "panic" };
         if rule != NOT_WRITTEN
@@ -544,7 +556,7 @@ fn unless_undecided(outcome: Outcome, undecided: Finding) -> Outcome {
 
 /// Returns the evidence for a panic.
 fn evidence(who: &str, panic: &Panic) -> Vec<Fact> {
-    let Panic { message, place } = panic.clone();
+    let Panic { message, place, .. } = panic.clone();
     if let Some(text) = panic.not_written() {
         return vec![Fact::NotWritten { text: text.to_owned() }, Fact::WriteThis { place }];
     }

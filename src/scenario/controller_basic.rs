@@ -1,7 +1,7 @@
 //! Lab 4A: groups that join and leave one by one (`TestBasic`, `lab-spec/shardkv.md` §3).
 
 use super::Tester;
-use super::controller_checks::{check_groups, check_kept, check_same, check_servers, group, groups, look_at_all};
+use super::controller_checks::{also_check_kept, check_groups, check_same, check_servers, group, groups, look_at_all};
 use crate::base::{Configuration, Gid, SHARDS};
 use crate::cluster::{ControllerClient, Step};
 use crate::fact::Fact;
@@ -102,9 +102,9 @@ async fn late_groups(t: &Tester, client: &ControllerClient) -> Step {
         client.join([group(gid, "abb")].into()).await;
     }
     let between = client.query(None).await;
-    check_kept(t, &before, &between, |_, to| LATE.contains(&to))?;
+    also_check_kept(t, &before, &between, |_, to| LATE.contains(&to))?;
     for gid in LATE {
         client.leave(&[gid]).await;
     }
-    check_kept(t, &between, &client.query(None).await, |from, _| LATE.contains(&from))
+    also_check_kept(t, &between, &client.query(None).await, |from, _| LATE.contains(&from))
 }

@@ -1,6 +1,6 @@
 //! Lab 4A: groups of the scenarios, and checks of configurations (`lab-spec/shardkv.md` §2).
 
-use super::Tester;
+use super::{Tester, Variant};
 use crate::base::{Configuration, Gid, Groups};
 use crate::cluster::{ControllerClient, Step};
 use crate::fact::Fact;
@@ -55,8 +55,6 @@ pub(super) fn check_same(t: &Tester, configuration: &Configuration, expected: &C
 }
 
 /// Checks that all shards stayed where they were, except for those that `may_move` from one group to another.
-///
-/// The course has this check, too, but looks at groups that do not exist (`lab-spec/shardkv.md` §3).
 pub(super) fn check_kept(
     t: &Tester,
     before: &Configuration,
@@ -70,6 +68,17 @@ pub(super) fn check_kept(
     Ok(())
 }
 
+/// Like [`check_kept`], where the course's check looks at groups that do not exist, and so never fails
+/// (`lab-spec/shardkv.md` §3).
+pub(super) fn also_check_kept(
+    t: &Tester,
+    before: &Configuration,
+    after: &Configuration,
+    may_move: impl Fn(Gid, Gid) -> bool,
+) -> Step {
+    if t.has(Variant::OnlyCourseChecks) { Ok(()) } else { check_kept(t, before, after, may_move) }
+}
+
 /// Looks at all configurations, from the first one on. The rules check them. Without this, nobody would see most of
 /// them.
 pub(super) async fn look_at_all(t: &Tester, client: &ControllerClient) -> Step {
@@ -80,7 +89,12 @@ pub(super) async fn look_at_all(t: &Tester, client: &ControllerClient) -> Step {
             configuration: configuration.to_string(),
             expected: format!("configuration {number}"),
         };
-        t.expect(configuration.number == number, "same configuration", &[], evidence)?;
+        t.expect(
+            configuration.number == number || t.has(Variant::OnlyCourseChecks),
+            "same configuration",
+            &[],
+            evidence,
+        )?;
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Lab 4A: several groups that join or leave in one request (`TestMulti`, `lab-spec/shardkv.md` §3).
 
-use super::Tester;
-use super::controller_checks::{check_groups, check_kept, check_same, check_servers, group, groups, look_at_all};
+use super::controller_checks::{also_check_kept, check_groups, check_same, check_servers, group, groups, look_at_all};
+use super::{Tester, Variant};
 use crate::base::Gid;
 use crate::cluster::{ControllerClient, Step};
 
@@ -14,7 +14,9 @@ pub(super) async fn multi(t: Tester) -> Step {
     join_and_leave(&t, &client).await?;
     concurrent_changes(&t, &client).await?;
     late_groups(&t, &client).await?;
-    next_leader(&t, &client).await?;
+    if !t.has(Variant::KeepsLeader) {
+        next_leader(&t, &client).await?;
+    }
     look_at_all(&t, &client).await
 }
 
@@ -56,9 +58,9 @@ async fn late_groups(t: &Tester, client: &ControllerClient) -> Step {
     let before = client.query(None).await;
     client.join(LATE.map(|gid| group(gid, "ab")).collect()).await;
     let between = client.query(None).await;
-    check_kept(t, &before, &between, |_, to| LATE.contains(&to))?;
+    also_check_kept(t, &before, &between, |_, to| LATE.contains(&to))?;
     client.leave(&LATE.collect::<Vec<_>>()).await;
-    check_kept(t, &between, &client.query(None).await, |from, _| LATE.contains(&from))
+    also_check_kept(t, &between, &client.query(None).await, |from, _| LATE.contains(&from))
 }
 
 /// "Check Same config on servers": the next leader has the same configuration as the one that crashed.

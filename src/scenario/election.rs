@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Tester;
+use super::{Tester, Variant};
 use crate::cluster::Step;
 use crate::fact::Fact;
 
@@ -13,7 +13,7 @@ pub(super) async fn initial_election(t: Tester) -> Step {
     // Followers need a moment to learn about the election.
     t.sleep(Duration::from_millis(50)).await;
     let term = t.check_terms()?;
-    t.expect(term >= 1, "term", &[], || Fact::TermTooLow { term })?;
+    t.expect(term >= 1 || t.has(Variant::AnyTerm), "term", &[], || Fact::TermTooLow { term })?;
 
     t.sleep_elections(2).await;
     let later = t.check_terms()?;

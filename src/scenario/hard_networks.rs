@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::Tester;
 use super::log::integer_at;
 use super::persistence::{CHURN_PAUSE, restart, short_pause};
+use super::{Tester, Variant};
 use crate::base::{Command, Random};
 use crate::cluster::{Retry, Step};
 use crate::fact::Fact;
@@ -89,6 +89,9 @@ pub(super) async fn churn(t: Tester) -> Step {
             let server = t.random_server();
             if !t.is_running(server) {
                 t.cluster().start(server)?;
+                if t.has(Variant::RestartConnectsAll) {
+                    t.servers().filter(|other| t.is_running(*other)).for_each(|other| t.connect(other));
+                }
             }
             t.connect(server);
         }

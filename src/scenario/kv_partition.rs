@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use super::Tester;
 use super::kv_checks::{check_value, put};
+use super::{Tester, Variant};
 use crate::base::ServerId;
 use crate::cluster::Step;
 use crate::fact::Fact;
@@ -57,7 +57,7 @@ pub(super) async fn one_partition(t: Tester) -> Step {
     // The course does not wait for the Get, and never checks the value that it returns. But the lab demands that it
     // completes (`lab-spec/kv.md` §9, 9).
     let got = t.within(HEALED, &mut read).await;
-    t.expect(got.is_some(), "completion", &[], || late("Get"))?;
+    t.expect(got.is_some() || t.has(Variant::OnlyCourseChecks), "completion", &[], || late("Get"))?;
     check_value(&t, &anybody, "1", "15").await
 }
 

@@ -45,6 +45,7 @@
 //! | `steps` | Scenarios as text |
 //! | `script` | A scenario in Rust, or steps |
 //! | `table` | All scenarios in Rust, by name |
+//! | `variant` | How editions of the course differ |
 //! | `tester` | The cluster and the parameters that a scenario receives |
 
 mod calm;
@@ -88,9 +89,11 @@ mod swarm;
 mod table;
 mod tester;
 mod timers;
+mod variant;
 
 pub use calm::calm;
 pub use script::Script;
 pub use steps::{Check, Frame, Position, Steps, SyntaxError, guide};
 pub use table::{SCENARIOS, Scenario, add, all, find};
 pub use tester::{Parameters, Play, Tester};
+pub(crate) use {table::REJECTION, variant::Variant};

@@ -27,13 +27,13 @@ pub(super) async fn persist2(t: Tester) -> Step {
         let [first, second] = [t.after(leader, 1), t.after(leader, 2)];
         let [third, fourth] = [t.after(leader, 3), t.after(leader, 4)];
 
-        t.disconnect(first);
-        t.disconnect(second);
+        t.take_away(first);
+        t.take_away(second);
         t.one(next(), 3, Retry::Allowed).await?;
 
-        t.disconnect(leader);
-        t.disconnect(third);
-        t.disconnect(fourth);
+        t.take_away(leader);
+        t.take_away(third);
+        t.take_away(fourth);
 
         t.cluster().start(first)?;
         t.cluster().start(second)?;
@@ -45,8 +45,12 @@ pub(super) async fn persist2(t: Tester) -> Step {
         restart(&t, third)?;
         t.one(next(), 3, Retry::Allowed).await?;
 
-        t.connect(fourth);
-        t.connect(leader);
+        for server in [fourth, leader] {
+            if !t.is_running(server) {
+                t.cluster().start(server)?;
+            }
+            t.connect(server);
+        }
     }
     t.one(number(1000), 5, Retry::Allowed).await?;
     Ok(())

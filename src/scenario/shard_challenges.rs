@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
-use super::Tester;
 use super::shard_keys::Keys;
+use super::{Tester, Variant};
 use crate::cluster::Step;
 use crate::fact::Fact;
 
 const SECOND: Duration = Duration::from_secs(1);
 
-/// How long a client may wait for a shard that no change affects. The course waits for ever.
+/// How long a client may wait for a shard that no change affects. The course waits until the time limit of the test.
 const COMPLETION: Duration = Duration::from_secs(30);
+const COMPLETION_IN_COURSE: Duration = Duration::from_secs(120);
 
 /// `TestChallenge1Delete`: after shards have moved often, the groups have not saved more than the keys need.
 pub(super) async fn delete(t: Tester) -> Step {
@@ -82,6 +83,7 @@ pub(super) async fn partial(t: Tester) -> Step {
 
 /// Reads and writes these keys.
 pub(super) async fn still_served(t: &Tester, keys: &mut Keys, wanted: &[usize]) -> Step {
+    let time = if t.has(Variant::OnlyCourseChecks) { COMPLETION_IN_COURSE } else { COMPLETION };
     for key in wanted {
         let serve = async {
             keys.check(*key).await?;
@@ -89,9 +91,9 @@ pub(super) async fn still_served(t: &Tester, keys: &mut Keys, wanted: &[usize]) 
             keys.put(*key, value).await;
             keys.check(*key).await
         };
-        match t.within(COMPLETION, serve).await {
+        match t.within(time, serve).await {
             Some(served) => served?,
-            None => return t.fail("completion", vec![], vec![Fact::ShardNotServed { key: *key, time: COMPLETION }]),
+            None => return t.fail("completion", vec![], vec![Fact::ShardNotServed { key: *key, time }]),
         }
     }
     Ok(())

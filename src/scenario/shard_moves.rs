@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use super::Tester;
 use super::shard_keys::{Keys, check_sizes};
+use super::{Tester, Variant};
 use crate::base::ServerId;
 use crate::cluster::Step;
 use crate::fact::Fact;
+use crate::sim::JoinHandle;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -25,15 +26,42 @@ pub(super) async fn static_shards(t: Tester) -> Step {
             t.spawn(async move { client.get(&key.to_string()).await })
         })
         .collect();
-    t.sleep(2 * SECOND).await;
-    let done: Vec<usize> = (0..keys.len()).filter(|key| reading[*key].is_finished()).collect();
-    let evidence = || Fact::KeysServed { keys: done.clone(), expected: keys.len() / 2 };
-    t.expect(done.len() == keys.len() / 2, "served keys", &[], evidence)?;
+    half_are_served(&t, &keys, &reading).await?;
     service.start(1).await?;
-    for client in reading {
-        client.await;
+    if !t.has(Variant::OnlyCourseChecks) {
+        for client in reading {
+            client.await;
+        }
     }
     keys.check_all().await
+}
+
+/// `TestRejection`: clients send all keys to one of two groups, which only serves its own.
+pub(super) async fn rejection(t: Tester) -> Step {
+    let service = t.sharded();
+    service.join(&[0]).await;
+    service.join(&[1]).await;
+    let keys = Keys::write(&t, 10, 20).await;
+    keys.check_all().await?;
+    let clients = service.misled_clients(0, keys.len()).await.into_iter().enumerate();
+    let reading = clients.map(|(key, client)| t.spawn(async move { client.get(&key.to_string()).await }));
+    half_are_served(&t, &keys, &reading.collect::<Vec<_>>()).await
+}
+
+/// Checks that exactly half of the reads of all keys return.
+async fn half_are_served(t: &Tester, keys: &Keys, reading: &[JoinHandle<String>]) -> Step {
+    let mut done = Vec::new();
+    loop {
+        t.sleep(2 * SECOND).await;
+        let before = done.len();
+        done = (0..keys.len()).filter(|key| reading[*key].is_finished()).collect();
+        // The course waits again after each read that returns.
+        if done.len() == before || done.len() >= keys.len() / 2 {
+            break;
+        }
+    }
+    let evidence = || Fact::KeysServed { keys: done.clone(), expected: keys.len() / 2 };
+    t.expect(done.len() == keys.len() / 2, "served keys", &[], evidence)
 }
 
 /// `TestJoinLeave`: a group takes over all shards from another one, which then crashes.

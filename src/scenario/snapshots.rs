@@ -1,14 +1,14 @@
 //! Part 2D: log compaction.
 
-use super::Tester;
 use super::persistence::restart;
+use super::{Tester, Variant};
 use crate::base::ServerId;
 use crate::cluster::{Retry, Step};
 use crate::fact::Fact;
 
 /// Returns the number of commands between two agreements: 5 to 14.
 fn burst(t: &Tester) -> u64 {
-    5 + t.random(|random| random.below(10))
+    if t.has(Variant::FixedBursts) { 11 } else { 5 + t.random(|random| random.below(10)) }
 }
 
 /// Returns the server that fails in this round, and the one that receives the commands. In every third round, the
@@ -36,7 +36,7 @@ pub(super) async fn snapshot(t: Tester) -> Step {
     let leader = t.check_one_leader().await?;
     for round in 0..t.parameter("rounds") {
         let (_, sender) = roles(&t, leader, round);
-        fill_log(&t, sender, servers).await?;
+        fill_log(&t, sender, servers - usize::from(t.has(Variant::FixedBursts))).await?;
     }
     Ok(())
 }

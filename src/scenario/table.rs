@@ -23,6 +23,14 @@ pub struct Scenario {
     pub play: fn(Tester) -> Play,
 }
 
+/// The scenario that no lab file has, because only one edition of the course can play it.
+pub(crate) static REJECTION: Scenario = Scenario {
+    name: "shards-rejection",
+    parameters: &["max_raft_state"],
+    service: Some(ServiceKind::Sharded),
+    play: |tester| Box::pin(shard_moves::rejection(tester)),
+};
+
 macro_rules! scenarios {
     ($($service:expr => {
         $($name:literal => $module:ident :: $function:ident ( $($parameter:literal),* );)*

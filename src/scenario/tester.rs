@@ -7,6 +7,8 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::Variant;
+use crate::base::ServerId;
 use crate::cluster::{Cluster, Sharded, Step};
 
 /// A running scenario.
@@ -48,6 +50,16 @@ impl Tester {
     /// If the scenario does not declare this parameter. A lab file always sets all declared parameters.
     pub fn parameter(&self, name: &str) -> u64 {
         *self.parameters.get(name).unwrap_or_else(|| panic!("a scenario asks for `{name}`, which it does not declare"))
+    }
+
+    /// Returns whether the test is played in this way.
+    pub(super) fn has(&self, variant: Variant) -> bool {
+        variant.is_in(&self.parameters)
+    }
+
+    /// Disconnects a server, or crashes it in the editions that do so.
+    pub(super) fn take_away(&self, server: ServerId) {
+        if self.has(Variant::CrashesAtOnce) { self.crash(server) } else { self.disconnect(server) }
     }
 
     /// Returns a parameter of the test as a `usize`, for numbers of things.

@@ -9,7 +9,7 @@ use std::io::{self, IsTerminal as _};
 use super::args::{ColorChoice, ExplainArgs, SubjectArgs, numbering};
 use super::error::{Exit, Failed};
 use super::output;
-use super::subject::solution;
+use super::solution::solution;
 use crate::fact::speak_go;
 use terminal::Page;
 use topic::Topics;
@@ -20,7 +20,7 @@ const WIDTH: usize = 80;
 const WIDTH_MAX: usize = 100;
 
 pub(super) fn run(args: &ExplainArgs, color: ColorChoice) -> Result<Exit, Failed> {
-    if solution(&SubjectArgs::default()).is_some() {
+    if solution(&SubjectArgs::default()).is_ok_and(|solution| solution.is_some()) {
         speak_go(&[]);
     }
     let page = Page { width: width(), styled: output::colours_stdout(color) };

@@ -27,6 +27,8 @@ pub(super) struct Files {
     /// Options that select the course's labs, which students have at home.
     options_at_home: Vec<String>,
     /// The path of Gradescope's `results.json`.
+    /// Additional options for solutions in Go.
+    go_options: Vec<String>,
     gradescope: Option<PathBuf>,
     classroom: Option<(PathBuf, ClassroomContext)>,
     class_written: Option<Instant>,
@@ -54,6 +56,7 @@ impl Files {
                 .filter(|one| one.language == Language::Go)
                 .map(|one| one.name.clone())
                 .collect(),
+            go_options: class.go.iter().flat_map(|go| go.options()).collect(),
             options: class.options.clone(),
             options_at_home: LabArgs { labs: vec![], ..args.lab.clone() }.options(),
             gradescope: args.gradescope.clone(),
@@ -65,8 +68,10 @@ impl Files {
     /// Returns the command that the submission's author uses to repeat a run. It does not mention the instructor's
     /// lab files, because these reveal what is hidden.
     fn at_home(&self, grade: &Grade) -> ReplayCommand {
-        let program = if self.in_go.contains(&grade.name) { "raftlab" } else { "cargo run --release --" };
-        ReplayCommand::new(program, &self.options_at_home)
+        if self.in_go.contains(&grade.name) {
+            return ReplayCommand::new("raftlab", &[&self.go_options[..], &self.options_at_home].concat());
+        }
+        ReplayCommand::new("cargo run --release --", &self.options_at_home)
     }
 
     /// Returns the command that an instructor uses to repeat a run. It plays what was graded.
@@ -74,7 +79,7 @@ impl Files {
         let folder = self.out.join(&grade.name);
         if self.in_go.contains(&grade.name) {
             let solution = ["--go".to_owned(), folder.join("src").display().to_string()];
-            return ReplayCommand::of_this_program(&[&solution[..], &self.options].concat());
+            return ReplayCommand::of_this_program(&[&solution[..], &self.go_options, &self.options].concat());
         }
         let module = ["--wasm".to_owned(), folder.join("build").join(MODULE).display().to_string()];
         ReplayCommand::of_this_program(&[&module[..], &self.options].concat())

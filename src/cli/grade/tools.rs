@@ -23,7 +23,7 @@ pub(super) fn go(args: &GradeArgs) -> Result<GoTools, Failed> {
     let cache = place::cache(args)?;
     std::fs::create_dir_all(&cache).map_err(|error| Failed::trouble(format!("{}: {error}", cache.display())))?;
     // Not in a submission's folder, where a file could select another Go version.
-    let root = go_root(&cache).map_err(Failed::usage)?;
+    let root = go_root(&cache)?;
     let named = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     let home = || Some(named("GOPATH").or_else(|| named("HOME").map(|home| home.join("go")))?.join("pkg/mod"));
     let modules = named("GOMODCACHE").or_else(home).filter(|folder| folder.is_dir());

@@ -29,7 +29,7 @@ impl Player {
             Step::ExpectSameTerm {} => drop(t.check_terms()?),
 
             Step::Let { name, server } => self.name(name, server).await?,
-            Step::Disconnect { servers } => self.each(servers, |server| t.disconnect(server)).await?,
+            Step::Disconnect { servers } => self.each(servers, |server| t.take_away(server)).await?,
             Step::Connect { servers } => self.each(servers, |server| t.connect(server)).await?,
             Step::Crash { servers, point: None } => self.each(servers, |server| t.crash(server)).await?,
             Step::Crash { servers, point: Some(point) } => self.crash_later(servers, point).await?,

@@ -1,0 +1,181 @@
+//! Compiles a solution to a WebAssembly module with `go build`, which only recompiles what has changed.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde::{Deserialize, Serialize};
+
+use super::jumps::straighten;
+use super::overlay::{Overlay, hash, write_once};
+use super::paths::Paths;
+use super::settings::Settings;
+use super::sources::Sources;
+use super::toolchain::{OLDEST, Toolchain, advice};
+use super::trouble::Trouble;
+use super::{guest, runtime};
+use crate::golang::find::source::pattern;
+use crate::golang::{Part, Solution};
+
+/// A compiled solution.
+#[derive(Serialize, Deserialize)]
+pub(in crate::golang) struct Compiled {
+    /// The WebAssembly module.
+    pub(in crate::golang) file: PathBuf,
+    /// The import path of the solution's packages.
+    pub(in crate::golang) module: String,
+    /// A hash of the module's bytes and its environment.
+    pub(in crate::golang) digest: String,
+    /// The version of Go that compiled it.
+    pub(in crate::golang) version: String,
+    /// The environment variables that describe the edition and the settings to the program.
+    #[serde(default)]
+    pub(in crate::golang) environment: Vec<String>,
+}
+
+/// Compiles a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
+///
+/// # Errors
+/// If Go reports an error, or if the files cannot be written.
+pub(in crate::golang) fn compile(
+    solution: &Solution,
+    part: Part,
+    go: &Toolchain,
+    cache: &Path,
+    tell: &mut dyn FnMut(String),
+) -> Result<Compiled, Trouble> {
+    let environment = vec![
+        format!("RAFTLAB_EDITION={}", solution.edition.guest_traits().join(" ")),
+        format!("RAFTLAB_NAMES={}", Settings::of(solution)?.for_guest()),
+    ];
+    let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
+    let unwritable = |error| Trouble::Cache(folder.clone(), error);
+    let folder = std::fs::create_dir_all(&folder).and_then(|()| folder.canonicalize()).map_err(unwritable)?;
+    let paths = Paths::of(solution, &go.root);
+    let mut build = Build { solution, part, go, folder: &folder, sources: Sources::of(&paths, part, tell) };
+    build.describe_module(&paths, tell)?;
+    let built = folder.join(part.name()).with_extension("go.wasm");
+    build.run(&built)?;
+    let bytes =
+        straighten(&std::fs::read(&built).map_err(unwritable)?).map_err(|error| Trouble::Engine(error.into()))?;
+    let file = folder.join(part.name()).with_extension("wasm");
+    write_once(&file, &bytes).map_err(unwritable)?;
+    let digest = format!("{:016x}", hash(&bytes) ^ hash(environment.concat().as_bytes()));
+    Ok(Compiled { file, module: paths.module, digest, version: go.version.clone(), environment })
+}
+
+struct Build<'a> {
+    solution: &'a Solution,
+    part: Part,
+    go: &'a Toolchain,
+    /// Where it can write.
+    folder: &'a Path,
+    sources: Sources,
+}
+
+impl Build<'_> {
+    /// Writes the `go.mod` and `go.sum` that Go reads and updates instead of the student's.
+    fn describe_module(&mut self, paths: &Paths<'_>, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
+        let module = self.solution.module();
+        let language = module.as_ref().map_or_else(|| self.assume_language(tell), |module| module.language.clone());
+        if !self.go.knows(&language) {
+            return Err(Trouble::GoFailed(format!(
+                "go.mod asks for Go {language}, and this is {}: {}",
+                self.go.version,
+                advice()
+            )));
+        }
+        // Go would try to download all listed libraries, also those that only the course's tester needs.
+        let reduced = format!("module {}\n\ngo {language}\n", paths.module);
+        if module.is_none() {
+            self.sources.overlay.put(self.solution.root.join("go.mod"), reduced.clone());
+        }
+        let needed = module.filter(|_| !self.sources.libraries.is_empty());
+        for (extension, default) in [("mod", reduced), ("sum", String::new())] {
+            let own = needed.as_ref().and_then(|module| std::fs::read(module.file.with_extension(extension)).ok());
+            let copy = self.folder.join(self.part.name()).with_extension(extension);
+            write_once(&copy, &own.unwrap_or(default.into())).map_err(|error| Trouble::Cache(copy, error))?;
+        }
+        Ok(())
+    }
+
+    fn assume_language(&self, tell: &mut dyn FnMut(String)) -> String {
+        let (language, reason) = match self.solution.edition.language() {
+            Some(language) => {
+                (language.to_owned(), "all iterations of a loop share their variables, as in this edition")
+            }
+            None => (format!("1.{}", self.go.minor), "as `go mod init` would"),
+        };
+        tell(format!("there is no go.mod, so raftlab assumes `go {language}`: {reason}"));
+        language
+    }
+
+    /// Returns a command of Go for the solution's module.
+    fn in_module(&self, subcommand: &str) -> Command {
+        let has_vendor = self.solution.module().is_some_and(|module| module.file.with_file_name("vendor").is_dir());
+        let mut command = self.go.command(&self.solution.root, self.folder);
+        command.arg(subcommand).arg("-modfile").arg(self.folder.join(self.part.name()).with_extension("mod"));
+        command.arg(if has_vendor && !self.sources.libraries.is_empty() { "-mod=vendor" } else { "-mod=mod" });
+        command
+    }
+
+    /// Adds the patches for Go's library to an overlay, and lets a command use it for WebAssembly.
+    fn for_wasm(&self, mut command: Command, overlay: &mut Overlay) -> Result<Command, Trouble> {
+        runtime::patched(self.go)?.into_iter().for_each(|(path, text)| overlay.put(path, text));
+        let list = overlay.write(self.folder).map_err(|error| Trouble::Cache(self.folder.to_owned(), error))?;
+        command.envs([("GOOS", "wasip1"), ("GOARCH", "wasm"), ("CGO_ENABLED", "0")]);
+        command.args(["-trimpath", "-ldflags=-w", "-overlay"]).arg(list);
+        Ok(command)
+    }
+
+    fn program(&self) -> String {
+        format!("./raftlab/cmd/{}", self.part.name())
+    }
+
+    fn run(&mut self, out: &Path) -> Result<(), Trouble> {
+        let mut overlay = std::mem::take(&mut self.sources.overlay);
+        let mut build = self.for_wasm(self.in_module("build"), &mut overlay)?;
+        let Some(errors) = errors_of(build.arg("-o").arg(out).arg(self.program()))? else { return Ok(()) };
+        let errors = overlay.readable(&errors, &self.solution.root);
+        let not_the_students = |problem: &str| Err(Trouble::GoFailed(format!("{problem}:\n{errors}")));
+        // Three experiments show whose fault it is.
+        if self.build_without_solution()?.is_some() {
+            return not_the_students(&format!("{} cannot build raftlab's own code", self.go.version));
+        }
+        let libraries = &self.sources.libraries;
+        if !libraries.is_empty()
+            && errors_of(self.for_wasm(self.in_module("list"), &mut overlay)?.args(["-deps", "--"]).args(libraries))?
+                .is_some()
+        {
+            return not_the_students("Go cannot get the solution's libraries for WebAssembly; try `go mod download`");
+        }
+        let in_program = pattern!(r"(?m)^raftlab.cmd.\w+.main\.go:\d+:\d+");
+        if !in_program.is_match(&errors)
+            && errors_of(self.in_module("build").args(self.solution.packages(self.part)))?.is_none()
+        {
+            return not_the_students(
+                "`go build` accepts the solution, but it uses something that raftlab's tester or WebAssembly lacks",
+            );
+        }
+        Err(Trouble::Compile(in_program.replace_all(&errors, "where the course's tester calls your code").into_owned()))
+    }
+
+    /// Builds the module in `guest` alone, and returns the errors.
+    fn build_without_solution(&self) -> Result<Option<String>, Trouble> {
+        let mut overlay = Overlay::default();
+        guest::files("").for_each(|(name, text)| overlay.put(self.folder.join(name), text.to_owned()));
+        overlay.put(self.folder.join("go.mod"), format!("module guest\n\ngo 1.{OLDEST}\n"));
+        let mut build = self.go.command(self.folder, self.folder);
+        build.args(["build", "-o", "guest.wasm"]);
+        errors_of(self.for_wasm(build, &mut overlay)?.arg(self.program()))
+    }
+}
+
+/// Runs a command of Go. Returns none if it succeeds.
+fn errors_of(command: &mut Command) -> Result<Option<String>, Trouble> {
+    let output = command.output().map_err(Trouble::CannotStart)?;
+    match output.status.code() {
+        Some(0) => Ok(None),
+        Some(_) => Ok(Some(String::from_utf8_lossy(&output.stderr).into_owned())),
+        None => Err(Trouble::GoFailed(format!("Go has been stopped ({})", output.status))),
+    }
+}

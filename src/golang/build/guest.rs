@@ -1,0 +1,69 @@
+//! The files of the Go module in the folder `guest`.
+
+macro_rules! embed {
+    ($($name:literal,)*) => { &[$(($name, include_str!(concat!("../guest/", $name)))),*] };
+}
+
+/// All files that are compiled to WebAssembly.
+const FILES: &[(&str, &str)] = embed![
+    "_goroot/math/rand/raftlab.go",
+    "_goroot/runtime/raftlab.go",
+    "_goroot/runtime/raftlab_watch.go",
+    "_goroot/sync/raftlab.go",
+    "_goroot/time/raftlab.go",
+    "labgob/labgob.go",
+    "labgob/warnings.go",
+    "labrpc/labrpc.go",
+    "raftlab/cmd/kvraft/main.go",
+    "raftlab/cmd/server/main.go",
+    "raftlab/cmd/shardctrler/main.go",
+    "raftlab/cmd/shardkv/main.go",
+    "raftlab/command/command.go",
+    "raftlab/gob/coder.go",
+    "raftlab/gob/decoder.go",
+    "raftlab/gob/encoder.go",
+    "raftlab/gob/gob.go",
+    "raftlab/gob/host_wasm.go",
+    "raftlab/gob/match.go",
+    "raftlab/gob/memo.go",
+    "raftlab/gob/read.go",
+    "raftlab/gob/registry.go",
+    "raftlab/gob/schema.go",
+    "raftlab/gob/values.go",
+    "raftlab/gob/wire.go",
+    "raftlab/gob/write.go",
+    "raftlab/host/host.go",
+    "raftlab/host/service.go",
+    "raftlab/inspect/describe.go",
+    "raftlab/inspect/fields.go",
+    "raftlab/inspect/names.go",
+    "raftlab/observe/message.go",
+    "raftlab/observe/observe.go",
+    "raftlab/observe/raft.go",
+    "raftlab/rpc/call.go",
+    "raftlab/rpc/service.go",
+    "raftlab/server/boot.go",
+    "raftlab/server/clerks.go",
+    "raftlab/server/member.go",
+    "raftlab/server/raft.go",
+    "raftlab/server/words.go",
+    "solution/kvraft/kvraft.go",
+    "solution/raft/raft.go",
+    "solution/raftapi/raftapi.go",
+    "solution/shardctrler/shardctrler.go",
+    "solution/shardkv/shardkv.go",
+    "tester1/persister.go",
+    "tester1/tester.go",
+];
+
+/// Returns the files whose names begin with `prefix`, each with the rest of its name.
+pub(super) fn files(prefix: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    FILES.iter().filter_map(move |(name, text)| Some((name.strip_prefix(prefix)?, *text)))
+}
+
+/// Returns the names with which a submission could call raftlab's own packages.
+#[cfg(feature = "grade")]
+pub(crate) fn private_names() -> std::collections::BTreeSet<String> {
+    let packages = files("raftlab/").filter_map(|(name, _)| Some(format!("raftlab/{}", name.split_once('/')?.0)));
+    packages.chain([super::hooks::OBSERVE.to_owned()]).collect()
+}

@@ -1,0 +1,28 @@
+//! Compiles a solution to WebAssembly.
+//!
+//! | File | Content |
+//! |---|---|
+//! | `compile` | runs `go build`, and finds out whose fault an error is |
+//! | `toolchain`, `runtime` | the version of Go, and the patches for it |
+//! | `sources` | all files of a build, from `guest` and from the solution |
+//! | `paths` | import paths |
+//! | `tester` | what remains of the course's files |
+//! | `persister`, `hooks` | calls that are added to the student's code |
+//! | `overlay` | how Go gets the changed files |
+//! | `jumps` | makes the result faster |
+//! | `settings` | `raftlab.toml` |
+//! | `trouble` | errors |
+
+pub(super) mod compile;
+pub(super) mod guest;
+mod hooks;
+mod jumps;
+mod overlay;
+mod paths;
+mod persister;
+mod runtime;
+pub(super) mod settings;
+mod sources;
+mod tester;
+pub(super) mod toolchain;
+pub(super) mod trouble;

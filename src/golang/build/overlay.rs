@@ -1,0 +1,76 @@
+//! Replaces files in a build with Go's `-overlay`, so that nothing is written to the student's folder.
+
+use std::collections::BTreeMap;
+use std::hash::Hasher as _;
+use std::path::{Path, PathBuf};
+
+use crate::golang::find::source::pattern;
+
+/// The replaced files, by the path at which the build sees them. Hidden files have no text.
+#[derive(Default)]
+pub(super) struct Overlay(BTreeMap<PathBuf, Option<String>>);
+
+impl Overlay {
+    pub(super) fn put(&mut self, path: PathBuf, text: String) {
+        self.0.insert(path, Some(text));
+    }
+
+    pub(super) fn hide(&mut self, path: PathBuf) {
+        self.0.insert(path, None);
+    }
+
+    /// Writes the files to a folder, and returns the path of their list.
+    pub(super) fn write(&self, folder: &Path) -> std::io::Result<PathBuf> {
+        std::fs::create_dir_all(folder)?;
+        let mut replaced = BTreeMap::new();
+        for (place, (path, text)) in self.0.iter().enumerate() {
+            let mut file = PathBuf::new();
+            if let Some(text) = text {
+                // A student can write a file with the same hash as one of raftlab's. So the hash alone is not enough.
+                file = folder.join(format!("{place}-{:016x}.go", hash(text.as_bytes())));
+                write_once(&file, text.as_bytes())?;
+            }
+            replaced.insert(path.to_string_lossy(), file.to_string_lossy().into_owned());
+        }
+        let text = serde_json::json!({ "Replace": replaced }).to_string();
+        let list = folder.join(format!("{:016x}.json", hash(text.as_bytes())));
+        write_once(&list, text.as_bytes())?;
+        Ok(list)
+    }
+
+    /// Replaces the names of the written files in Go's errors by their paths below `root`. Removes the lines that only
+    /// name packages.
+    pub(super) fn readable(&self, errors: &str, root: &Path) -> String {
+        let original = |found: &regex::Captures<'_>| {
+            let path = found[2].parse().ok().and_then(|place| self.0.keys().nth(place));
+            let indent = found.get(1).map_or("", |indent| indent.as_str());
+            path.map_or_else(
+                || found[0].to_owned(),
+                |path| format!("{indent}{}", path.strip_prefix(root).unwrap_or(path).display()),
+            )
+        };
+        // Only at the beginning of a line is it clear where a path with spaces begins.
+        let written = pattern!(r"(?:^(\s*)(?:\w:)?[^:]*|\S*)[/\\](\d+)-[0-9a-f]{16}\.go");
+        let lines = errors.lines().filter(|line| !line.starts_with("# "));
+        lines.map(|line| written.replace_all(line, original)).collect::<Vec<_>>().join("\n")
+    }
+}
+
+/// Writes a file atomically, unless it already has this content.
+pub(super) fn write_once(file: &Path, content: &[u8]) -> std::io::Result<()> {
+    if std::fs::read(file).is_ok_and(|present| present == content) {
+        return Ok(());
+    }
+    let folder = file.parent().unwrap_or(Path::new("."));
+    let unfinished = tempfile::NamedTempFile::new_in(folder)?;
+    std::fs::write(unfinished.path(), content)?;
+    unfinished.persist(file)?;
+    Ok(())
+}
+
+/// A hash that is equal on all machines and in all versions of raftlab.
+pub(super) fn hash(bytes: &[u8]) -> u64 {
+    let mut hasher = rustc_hash::FxHasher::default();
+    hasher.write(bytes);
+    hasher.finish()
+}

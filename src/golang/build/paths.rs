@@ -1,0 +1,112 @@
+//! Maps import paths to folders and back.
+
+use std::path::{Path, PathBuf};
+
+use crate::api::ServiceKind;
+use crate::golang::find::source::{Source, sources};
+use crate::golang::{Part, Solution};
+
+/// The module name for solutions that have no module. It is short, because gob sends it with each command.
+const NAMELESS: &str = "6.824";
+
+/// The course's packages that raftlab replaces, wherever a solution imports them from.
+pub(super) const REPLACED: [&str; 3] = ["labgob", "labrpc", "tester1"];
+
+/// The import paths of a solution.
+pub(super) struct Paths<'a> {
+    pub(super) solution: &'a Solution,
+    /// The module's name and folder.
+    pub(super) module: String,
+    folder: PathBuf,
+    /// Go's standard library. Its packages take precedence, because a student may also have a folder `log`.
+    library: PathBuf,
+}
+
+impl<'a> Paths<'a> {
+    pub(super) fn of(solution: &'a Solution, goroot: &Path) -> Paths<'a> {
+        let (folder, module) = match solution.module() {
+            Some(module) => (module.file.parent().unwrap_or(&solution.root).to_owned(), module.name),
+            None => (solution.root.clone(), nameless(solution)),
+        };
+        Paths { solution, module, folder, library: goroot.join("src") }
+    }
+
+    /// Returns the folder of the package with the persister.
+    pub(super) fn persister(&self) -> PathBuf {
+        self.since_2025("tester1")
+    }
+
+    /// Returns the folder of a package that used to be a part of Raft.
+    fn since_2025(&self, name: &str) -> PathBuf {
+        self.solution.root.join(if self.solution.edition.has_tester_package() { name } else { &self.solution.package })
+    }
+
+    /// Returns the folder of a package that a file in the folder `from` imports, if it belongs to the solution. This
+    /// includes imports from the time before Go modules.
+    pub(super) fn target(&self, import: &str, from: &Path) -> Option<PathBuf> {
+        let root = &self.solution.root;
+        if let Some(name) = import.rsplit('/').next().filter(|name| REPLACED.contains(name)) {
+            return Some(root.join(name));
+        }
+        let folder = if import.starts_with('.') {
+            import.split('/').fold(from.to_owned(), |folder, part| match part {
+                "." => folder,
+                ".." => folder.parent().unwrap_or(&folder).to_owned(),
+                name => folder.join(name),
+            })
+        } else if self.library.join(import).is_dir() {
+            return None;
+        } else if let Some(rest) = import.strip_prefix(&self.module) {
+            self.folder.join(rest.trim_start_matches('/'))
+        } else {
+            root.join(import)
+        };
+        folder.is_dir().then_some(folder)
+    }
+
+    /// Returns the import path of the package in a folder.
+    pub(super) fn import(&self, folder: &Path) -> String {
+        let below = folder.strip_prefix(&self.folder).unwrap_or(folder);
+        let parts = below.iter().map(|part| part.to_string_lossy().into_owned());
+        std::iter::once(self.module.clone()).chain(parts).collect::<Vec<_>>().join("/")
+    }
+
+    /// Returns the text of a student's file with the imports that the build needs.
+    pub(super) fn of_student(&self, source: &Source, folder: &Path) -> String {
+        self.rewritten(source, |import| match import {
+            // Students register types in either package.
+            "encoding/gob" => Some(self.solution.root.join("raftlab/gob")),
+            _ => self.target(import, folder),
+        })
+    }
+
+    /// Returns the text of a file from `guest`, as a part of the student's module.
+    pub(super) fn of_guest(&self, source: &Source) -> String {
+        let Solution { root, package, .. } = self.solution;
+        self.rewritten(source, |import| {
+            Some(match import.strip_prefix("guest/")? {
+                "tester1" => self.persister(),
+                "solution/raftapi" => self.since_2025("raftapi"),
+                "solution/raft" => root.join(package),
+                "solution/shardctrler" => root.join(self.solution.folder_of(Part::Service(ServiceKind::Controller))?),
+                other => root.join(other.trim_start_matches("solution/")),
+            })
+        })
+    }
+
+    fn rewritten(&self, source: &Source, target: impl Fn(&str) -> Option<PathBuf>) -> String {
+        let edits = source.imports.iter().filter_map(|import| {
+            let path = Some(self.import(&target(&import.path)?)).filter(|path| *path != import.path)?;
+            Some((import.range.clone(), format!("{} {path:?}", import.name)))
+        });
+        source.edited(edits.collect()).text
+    }
+}
+
+/// Returns the module name that the imports of a solution without a module contain, or a default name.
+fn nameless(solution: &Solution) -> String {
+    let files = sources(&solution.root.join(&solution.package));
+    let name =
+        files.iter().flat_map(|(_, source)| &source.imports).find_map(|import| import.path.strip_suffix("/labrpc"));
+    name.filter(|name| !name.starts_with('.')).unwrap_or(NAMELESS).to_owned()
+}

@@ -1,0 +1,125 @@
+//! `raftlab.toml`, next to a solution's `go.mod`: the paper's names for fields that raftlab does not recognise.
+//!
+//! ```toml
+//! [names]
+//! "Raft.highest" = "commitIndex"
+//! "AppendEntriesArgs.Before" = "prevLogIndex"
+//! ```
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::path::PathBuf;
+
+use serde::Deserialize;
+
+use crate::golang::Solution;
+
+/// The variables in Figure 2, and the arguments and results of the RPCs.
+const PAPER: [&str; 22] = [
+    "currentTerm",
+    "votedFor",
+    "state",
+    "log",
+    "commitIndex",
+    "lastApplied",
+    "nextIndex",
+    "matchIndex",
+    "lastIncludedIndex",
+    "lastIncludedTerm",
+    "term",
+    "candidateId",
+    "lastLogIndex",
+    "lastLogTerm",
+    "leaderId",
+    "prevLogIndex",
+    "prevLogTerm",
+    "entries",
+    "leaderCommit",
+    "data",
+    "voteGranted",
+    "success",
+];
+
+/// The content of `raftlab.toml`.
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::golang) struct Settings {
+    /// The paper's names of fields. A key consists of the struct's name, a point and the field's name.
+    #[serde(default)]
+    pub(super) names: BTreeMap<String, String>,
+}
+
+/// An error in `raftlab.toml`.
+#[derive(Debug, thiserror::Error)]
+#[error("{}: {problem}", file.display())]
+pub struct WrongSettings {
+    file: PathBuf,
+    problem: String,
+}
+
+impl Settings {
+    /// Reads `raftlab.toml`, if the solution has one.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or contains an unknown name.
+    pub(super) fn of(solution: &Solution) -> Result<Settings, WrongSettings> {
+        let file = Settings::file(solution);
+        let wrong = |problem: String| WrongSettings { file: file.clone(), problem };
+        let text = match std::fs::read_to_string(&file) {
+            Ok(text) => text,
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Settings::default()),
+            Err(error) => return Err(wrong(error.to_string())),
+        };
+        let settings: Settings = toml::from_str(&text).map_err(|error| wrong(error.to_string()))?;
+        settings.check().map_err(wrong)?;
+        Ok(settings)
+    }
+
+    fn file(solution: &Solution) -> PathBuf {
+        let module = solution.module().map(|module| module.file);
+        module.unwrap_or_else(|| solution.root.join("go.mod")).with_file_name("raftlab.toml")
+    }
+
+    fn check(&self) -> Result<(), String> {
+        for (field, name) in &self.names {
+            let is_word =
+                |word: &str| !word.is_empty() && word.chars().all(|letter| letter.is_alphanumeric() || letter == '_');
+            if !field.split_once('.').is_some_and(|(of, field)| is_word(of) && is_word(field)) {
+                return Err(format!("{field:?} is no field: write the struct's name, a point and the field's name"));
+            }
+            if !PAPER.contains(&name.as_str()) {
+                return Err(format!("the paper has no {name:?}; it has {}", PAPER.join(", ")));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the error for fields that the solution does not have.
+    pub(in crate::golang) fn unknown(solution: &Solution, fields: &[String]) -> WrongSettings {
+        let problem = format!("the solution has no field {}", fields.join(" and no "));
+        WrongSettings { file: Settings::file(solution), problem }
+    }
+
+    /// Returns the names as `guest/raftlab/inspect/names.go` reads them.
+    pub(super) fn for_guest(&self) -> String {
+        self.names.iter().map(|(field, name)| format!("{field}={name} ")).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check(text: &str) -> Result<(), String> {
+        toml::from_str::<Settings>(text).map_err(|error| error.to_string())?.check()
+    }
+
+    #[test]
+    fn settings_map_fields_to_raft_names() {
+        assert_eq!(check("[names]\n\"Raft.höchster\" = \"commitIndex\""), Ok(()));
+        assert!(check("[names]\ncommit = \"commitIndex\"").is_err_and(|error| error.contains("is no field")));
+        assert!(check("[names]\n\"Raft.a\\\"b\" = \"log\"").is_err(), "it becomes part of a program");
+        assert!(check("[names]\n\"Raft.a\" = \"commit\"").is_err_and(|error| error.contains("commitIndex")));
+        assert!(check("[nanes]").is_err());
+    }
+}

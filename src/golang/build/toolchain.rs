@@ -1,0 +1,120 @@
+//! Finds the Go toolchain and checks its version.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use super::trouble::Trouble;
+
+/// The minor versions of Go whose runtime raftlab can patch. `ci/check.sh` tests the first and the last.
+pub(super) const OLDEST: u32 = 22;
+const NEWEST: u32 = 27;
+
+/// Says how to get a supported version.
+pub(super) fn advice() -> String {
+    format!(
+        "raftlab supports Go 1.{OLDEST} to 1.{NEWEST}. Select one with `GOTOOLCHAIN=go1.{NEWEST}.0 raftlab …`, or install \
+         it from https://go.dev/dl"
+    )
+}
+
+/// Returns the version of the Go installation in this root folder.
+#[cfg(feature = "grade")]
+pub(crate) fn version_at(root: &Path) -> Option<String> {
+    std::fs::read_to_string(root.join("VERSION")).ok()?.split_whitespace().next().map(str::to_owned)
+}
+
+/// Returns the root folder of the Go installation that the command `go` uses in `folder`.
+///
+/// # Errors
+/// If Go is not installed, fails, or is not supported.
+pub fn go_root(folder: &Path) -> Result<PathBuf, Trouble> {
+    Toolchain::find(folder).map(|go| go.root)
+}
+
+/// An installed Go.
+#[derive(Clone, Debug)]
+pub(in crate::golang) struct Toolchain {
+    /// Its version, such as `go1.27.3`.
+    pub(in crate::golang) version: String,
+    pub(super) minor: u32,
+    /// Its root folder, `GOROOT`.
+    pub(super) root: PathBuf,
+    /// Where it keeps libraries, and where it gets them.
+    modules: PathBuf,
+    proxy: String,
+}
+
+impl Toolchain {
+    /// Finds the Go version that `go` uses in a solution's folder. A `go.mod` or `go.work` can select another version
+    /// than the installed one.
+    ///
+    /// # Errors
+    /// If Go is not installed, fails, or is not supported.
+    pub(in crate::golang) fn find(folder: &Path) -> Result<Toolchain, Trouble> {
+        let mut go = Command::new("go");
+        go.args(["env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOPROXY"]).current_dir(folder).stdin(Stdio::null());
+        let output = go.output().map_err(|error| match error.kind() {
+            std::io::ErrorKind::NotFound => Trouble::NoGo,
+            _ => Trouble::CannotStart(error),
+        })?;
+        let text = String::from_utf8_lossy(&output.stdout);
+        let (&[version, root, modules, proxy], true) = (&text.lines().collect::<Vec<_>>()[..], output.status.success())
+        else {
+            let (folder, errors) = (folder.display(), String::from_utf8_lossy(&output.stderr));
+            return Err(Trouble::GoFailed(format!("`go env` fails in {folder}:\n{}", errors.trim())));
+        };
+        // Go 1.15 and earlier do not report their version. Some builds add their experiments to it.
+        let version = version.split([' ', '-']).find(|word| !word.is_empty()).unwrap_or("go1.15 or earlier").to_owned();
+        match number(&version) {
+            Some((1, minor @ OLDEST..=NEWEST)) => {
+                Ok(Toolchain { version, minor, root: root.into(), modules: modules.into(), proxy: proxy.to_owned() })
+            }
+            Some((1, ..OLDEST)) => Err(Trouble::OldGo(version)),
+            _ => Err(Trouble::GoFailed(format!("{version} is unknown to this raftlab: {}", advice()))),
+        }
+    }
+
+    /// Returns whether it knows a version of the language, such as `1.22.1`.
+    pub(super) fn knows(&self, language: &str) -> bool {
+        number(&format!("go{language}")).is_none_or(|number| number <= (1, self.minor))
+    }
+
+    /// Returns a command that runs exactly this version in `folder`, whatever the user's settings are. It can write to
+    /// `cache`.
+    pub(super) fn command(&self, folder: &Path, cache: &Path) -> Command {
+        let own = self.root.join("bin/go").with_extension(std::env::consts::EXE_EXTENSION);
+        let mut go = Command::new(if own.is_file() { own } else { "go".into() });
+        // Go prefers `PWD` to the real path, and then does not find the files of an overlay.
+        go.current_dir(folder).env("PWD", folder).env("GOROOT", &self.root).stdin(Stdio::null());
+        go.envs([("GOTOOLCHAIN", "local"), ("GOWORK", "off"), ("GO111MODULE", "on")]);
+        // Go would otherwise look for a repository around the solution, and add its state to the program.
+        go.env("GOFLAGS", "-buildvcs=false").env_remove("GOEXPERIMENT").env_remove("GOWASM");
+        if self.modules.is_absolute() && self.root.starts_with(&self.modules) {
+            // Go downloads toolchains to its folder for libraries, and refuses overlays there. That folder can serve as
+            // the source for another one.
+            let known = self.modules.join("cache/download").to_string_lossy().replace('\\', "/");
+            go.env("GOPROXY", format!("file:///{},{}", known.trim_start_matches('/'), self.proxy));
+            go.env("GOMODCACHE", cache.join("libraries")).env("GOFLAGS", "-buildvcs=false -modcacherw");
+        }
+        go
+    }
+}
+
+/// Returns the major and minor version: 1 and 27 for `go1.27.3`.
+fn number(version: &str) -> Option<(u32, u32)> {
+    let mut parts = version.strip_prefix("go")?.split(|c: char| !c.is_ascii_digit());
+    Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::number;
+
+    #[test]
+    fn versions_are_compared_as_numbers() {
+        assert_eq!(number("go1.27.3"), Some((1, 27)));
+        assert_eq!(number("go1.9rc1"), Some((1, 9)));
+        assert!(number("go1.9") < number("go1.21"));
+        assert_eq!(number("devel"), None);
+    }
+}

@@ -1,0 +1,79 @@
+//! The tests of an edition. The lab files describe those of 2023, and the table in `edition` lists the differences.
+
+use std::sync::Arc;
+
+use super::edition::Edition;
+use crate::lab::{Lab, Test};
+use crate::scenario::{REJECTION, Script, Variant};
+
+/// How a test differs from its lab file.
+#[derive(Clone, Copy)]
+pub(super) enum Change {
+    /// The edition has no such test.
+    Missing,
+    Unreliable,
+    Servers(usize),
+    Variant(Variant),
+    /// `TestRejection` follows it.
+    PrecedesRejection,
+}
+
+impl Edition {
+    /// Turns the course's labs into those of this edition. A test that it lacks loses its name in the course.
+    pub fn adapt(self, lab: &mut Lab) {
+        for part in lab.parts.iter_mut().filter(|part| !part.name.ends_with('X')) {
+            part.tests = part.tests.iter().flat_map(|test| self.adapted(test)).map(Arc::new).collect();
+        }
+    }
+
+    fn adapted(self, test: &Test) -> Vec<Test> {
+        let mut tests = vec![test.clone()];
+        for change in self.changes(&test.info.name) {
+            let test = &mut tests[0];
+            match change {
+                Change::Missing => Arc::make_mut(&mut test.info).course_name.clear(),
+                Change::Unreliable => test.unreliable = true,
+                Change::Servers(servers) => test.servers = servers,
+                Change::Variant(variant) => variant.set(Arc::make_mut(&mut test.parameters)),
+                Change::PrecedesRejection => {
+                    let added = rejection(test.clone());
+                    tests.push(added);
+                }
+            }
+        }
+        tests
+    }
+}
+
+fn rejection(mut test: Test) -> Test {
+    let info = Arc::make_mut(&mut test.info);
+    (info.name, info.course_name) = (REJECTION.name.to_owned(), "TestRejection5A".to_owned());
+    // The points of a part are the same in all editions.
+    (info.title, info.points) = ("a group rejects keys of other groups".to_owned(), 0);
+    Variant::SecondController.set(Arc::make_mut(&mut test.parameters));
+    Test { script: Script::Rust(&REJECTION), ..test }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn tests(edition: Edition) -> Vec<Arc<Test>> {
+        let mut lab = Lab::course(edition.numbering());
+        edition.adapt(&mut lab);
+        lab.tests().filter(|test| test.info.is_of_course()).cloned().collect()
+    }
+
+    /// The numbers are from `lab-spec/go.md`, §8.
+    #[test]
+    fn each_edition_has_its_own_tests() {
+        use Edition::*;
+        let count = |edition| tests(edition).iter().filter(|test| test.service().is_none()).count();
+        let editions = [Spring2018, Spring2020, Spring2021, Spring2022, Spring2023, Spring2024, Spring2025, Spring2026];
+        assert_eq!(editions.map(count), [17, 18, 24, 25, 28, 28, 28, 28]);
+        assert_eq!(tests(Spring2024).len(), tests(Spring2023).len() + 2);
+        let is_unreliable =
+            |edition| tests(edition).iter().any(|test| test.info.name == "snapshot-init" && test.unreliable);
+        assert_eq!([Spring2024, Spring2025, Spring2026].map(is_unreliable), [false, true, true]);
+    }
+}

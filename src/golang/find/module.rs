@@ -1,0 +1,39 @@
+//! Reads a solution's Go module.
+
+use std::path::{Path, PathBuf};
+
+use super::solution::{ABOVE, Solution};
+
+impl Solution {
+    /// The solution's module; none up to 2020, when the course did not use modules.
+    pub(in crate::golang) fn module(&self) -> Option<Module> {
+        self.root.ancestors().take(ABOVE).find_map(Module::in_folder)
+    }
+}
+
+/// The content of a `go.mod` file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(in crate::golang) struct Module {
+    /// Its path.
+    pub(in crate::golang) file: PathBuf,
+    /// The import path of its packages.
+    pub(in crate::golang) name: String,
+    /// The version of the language. It decides whether the iterations of a loop share their variables.
+    pub(in crate::golang) language: String,
+}
+
+/// The language version of modules that do not specify one (`go help mod edit`).
+const UNSAID: &str = "1.16";
+
+impl Module {
+    fn in_folder(folder: &Path) -> Option<Module> {
+        let file = folder.join("go.mod");
+        let text = std::fs::read_to_string(&file).ok()?;
+        let value = |word: &str| {
+            let line = text.lines().find_map(|line| line.trim().strip_prefix(word)?.strip_prefix([' ', '\t']))?;
+            let value = line.split("//").next()?.trim();
+            Some(value.trim_matches(['"', '`']).to_owned())
+        };
+        Some(Module { name: value("module")?, language: value("go").unwrap_or_else(|| UNSAID.to_owned()), file })
+    }
+}

@@ -1,0 +1,193 @@
+//! Finds the imports and top-level declarations of a Go file. Invalid code gives some result, and Go reports it later.
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+/// Returns a regular expression that is compiled once.
+macro_rules! pattern {
+    ($text:expr) => {{
+        static PATTERN: std::sync::LazyLock<regex::Regex> =
+            std::sync::LazyLock::new(|| regex::Regex::new($text).expect("it is a pattern"));
+        &*PATTERN
+    }};
+}
+pub(in crate::golang) use pattern;
+
+/// A replacement of a range of bytes.
+pub(in crate::golang) type Edit = (Range<usize>, String);
+
+/// A Go file.
+#[derive(Clone)]
+pub(in crate::golang) struct Source {
+    pub(in crate::golang) text: String,
+    /// The text with spaces instead of comments and the contents of strings. Every byte keeps its position.
+    pub(in crate::golang) code: String,
+    pub(in crate::golang) declarations: Vec<Declaration>,
+    pub(in crate::golang) imports: Vec<Import>,
+}
+
+/// A function, a method, or one or more types, variables or constants.
+#[derive(Clone)]
+pub(in crate::golang) struct Declaration {
+    pub(in crate::golang) range: Range<usize>,
+    pub(in crate::golang) keyword: &'static str,
+    /// A method has a name like `Raft.Start`.
+    pub(in crate::golang) names: Vec<String>,
+}
+
+/// An imported package.
+#[derive(Clone)]
+pub(in crate::golang) struct Import {
+    /// Where the name, if there is one, and the quoted path are.
+    pub(in crate::golang) range: Range<usize>,
+    /// Empty if the file uses the package's own name.
+    pub(in crate::golang) name: String,
+    pub(in crate::golang) path: String,
+}
+
+/// Returns the Go files in a folder, including tests, in a fixed order.
+pub(in crate::golang) fn go_files(folder: &Path) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
+    let is_go = |name: &str| name.ends_with(".go") && !name.starts_with(['.', '_']);
+    let named = entries.filter(|entry| is_go(&entry.file_name().to_string_lossy()));
+    let mut files: Vec<PathBuf> = named.map(|entry| entry.path()).filter(|file| file.is_file()).collect();
+    files.sort();
+    files
+}
+
+/// Returns whether only `go test` compiles this file.
+pub(in crate::golang) fn is_test(file: &Path) -> bool {
+    file.to_string_lossy().ends_with("_test.go")
+}
+
+/// Reads the Go files in a folder.
+pub(in crate::golang) fn sources(folder: &Path) -> Vec<(PathBuf, Source)> {
+    let read = |file: PathBuf| {
+        let text = String::from_utf8_lossy(&std::fs::read(&file).ok()?).into_owned();
+        Some((file, Source::new(text)))
+    };
+    go_files(folder).into_iter().filter_map(read).collect()
+}
+
+/// Returns as many spaces as the text has bytes, with the same line ends.
+pub(in crate::golang) fn blank(text: &str) -> String {
+    text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect()
+}
+
+/// Returns the bytes of `code` outside of brackets with their positions. This includes the outermost brackets.
+pub(in crate::golang) fn outermost(code: &str) -> impl Iterator<Item = (usize, u8)> {
+    let mut depth = 0_usize;
+    code.bytes().enumerate().filter(move |(_, byte)| {
+        depth = depth.saturating_sub(usize::from(b")]}".contains(byte)));
+        let is_outside = depth == 0;
+        depth += usize::from(b"([{".contains(byte));
+        is_outside
+    })
+}
+
+/// Splits code where Go inserts or finds a semicolon outside of brackets.
+fn statements(code: &str) -> Vec<Range<usize>> {
+    let (mut all, mut start, mut last) = (Vec::new(), None, b';');
+    for (at, byte) in outermost(code).chain([(code.len(), b';')]) {
+        if byte == b';' || byte == b'\n' && !b",.=+-*/&|<>".contains(&last) {
+            all.extend(start.take().map(|start| start..at));
+        } else if !byte.is_ascii_whitespace() {
+            (start, last) = (start.or(Some(at)), byte);
+        }
+    }
+    all
+}
+
+impl Source {
+    pub(in crate::golang) fn new(text: String) -> Source {
+        let hidden = pattern!(r#"\A\x{feff}|//[^\n]*|(?s:/\*.*?\*/)|`[^`]*`|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'"#);
+        let code = hidden.replace_all(&text, |found: &regex::Captures<'_>| match &found[0] {
+            quoted if quoted.starts_with(['"', '`', '\'']) => format!("\"{}\"", " ".repeat(quoted.len() - 2)),
+            other => blank(other),
+        });
+        let mut source = Source { code: code.into_owned(), text, declarations: vec![], imports: vec![] };
+        statements(&source.code).into_iter().for_each(|range| source.add(range));
+        source
+    }
+
+    fn add(&mut self, range: Range<usize>) {
+        let code = &self.code[range.clone()];
+        if code.starts_with("import") {
+            let start = range.start + "import".len();
+            for found in pattern!(r#"(?:([\w.]+)[ \t]*)?"( *)""#).captures_iter(&self.code[start..range.end]) {
+                let part = |number| found.get(number).map_or(0..0, |part| start + part.start()..start + part.end());
+                let [name, path] = [1, 2].map(|number| self.text.get(part(number)).unwrap_or_default().to_owned());
+                self.imports.push(Import { range: part(0), name, path });
+            }
+        } else if let Some(found) = pattern!(r"^func\s*(?:\([^()\[]*?(\w+)\s*(?:\[[^)]*)?\))?\s*(\w+)").captures(code) {
+            let receiver = found.get(1).map(|receiver| format!("{}.", receiver.as_str())).unwrap_or_default();
+            self.declarations.push(Declaration { range, keyword: "func", names: vec![receiver + &found[2]] });
+        } else if let Some(keyword) = ["type", "var", "const"].into_iter().find(|keyword| code.starts_with(keyword)) {
+            let rest = code[keyword.len()..].trim_start().trim_start_matches('(');
+            let lists = statements(rest).into_iter().filter_map(|one| pattern!(r"^\w+(\s*,\s*\w+)*").find(&rest[one]));
+            let names = lists.flat_map(|list| list.as_str().split(',')).map(|name| name.trim().to_owned()).collect();
+            self.declarations.push(Declaration { range, keyword, names });
+        }
+    }
+
+    /// Returns where the name of the package is.
+    pub(in crate::golang) fn package(&self) -> Range<usize> {
+        let name = pattern!(r"^\s*package\s+(\w+)").captures(&self.code).and_then(|found| found.get(1));
+        name.map_or(0..0, |name| name.range())
+    }
+
+    /// Returns all names that the file declares.
+    pub(in crate::golang) fn names(&self) -> impl Iterator<Item = &str> {
+        self.declarations.iter().flat_map(|declaration| &declaration.names).map(String::as_str)
+    }
+
+    /// Returns the code of a declaration.
+    pub(in crate::golang) fn code_of(&self, declaration: &Declaration) -> &str {
+        &self.code[declaration.range.clone()]
+    }
+
+    /// Applies edits. It leaves out those that overlap an earlier one.
+    pub(in crate::golang) fn edited(&self, mut edits: Vec<Edit>) -> Source {
+        if edits.is_empty() {
+            return self.clone();
+        }
+        edits.sort_by_key(|(range, _)| range.start);
+        let (mut text, mut done) = (String::new(), 0);
+        for (range, new) in edits {
+            if let Some(between) = self.text.get(done..range.start).filter(|_| self.text.is_char_boundary(range.end)) {
+                text.extend([between, &new]);
+                done = range.end;
+            }
+        }
+        Source::new(text + &self.text[done..])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FILE: &str = "\u{feff}// import \"no\"\npackage raft\r\n\r\nimport \"a\"\nimport (\n\t\"b/c\" // \"nö\"\n\tx `../d`\n)\n\
+        /* func no() {\n */\nconst (\n\tA, B = '{', 1 +\n\t\tno\n\tC\n)\nvar d =\n\tfunc() {}; type E struct {\n\tno int\n}\n\
+        func (rf *Raft) F() { g(`\nfunc no(ü`) }\nfunc (List[T]) G() {}\nfunc h[T any]() {}";
+
+    #[test]
+    fn imports_and_declarations_are_found() {
+        let source = Source::new(FILE.to_owned());
+        let imports: Vec<_> = source.imports.iter().map(|import| (&*import.name, &*import.path)).collect();
+        assert_eq!(imports, [("", "a"), ("", "b/c"), ("x", "../d")]);
+        assert_eq!(source.names().collect::<Vec<_>>(), ["A", "B", "C", "d", "E", "Raft.F", "List.G", "h"]);
+        assert_eq!(&source.text[source.package()], "raft");
+    }
+
+    #[test]
+    fn positions_hold_in_damaged_files() {
+        for (at, letter) in FILE.char_indices() {
+            for text in [FILE[..at].to_owned(), [&FILE[..at], &FILE[at + letter.len_utf8()..]].concat()] {
+                let source = Source::new(text);
+                assert_eq!(source.code.len(), source.text.len());
+                assert!(source.declarations.iter().all(|one| source.text[one.range.clone()].starts_with(one.keyword)));
+            }
+        }
+    }
+}

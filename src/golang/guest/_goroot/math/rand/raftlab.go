@@ -1,0 +1,6 @@
+package rand
+
+import _ "unsafe" // for go:linkname
+
+//go:linkname raftlabSalt
+func raftlabSalt() int64

@@ -1,0 +1,100 @@
+package runtime
+
+import _ "unsafe" // for go:linkname
+
+var (
+	// What the running goroutine has done since it got the processor.
+	raftlabCalls uint32
+	raftlabLocks int32
+	// Rounds of loops since a goroutine has waited. Gosched is no waiting.
+	raftlabRounds uint32
+	// Number of times that a goroutine has got the processor, and that one was forced to pause.
+	raftlabTurns, raftlabForced uint32
+)
+
+// raftlabCount lets a goroutine wait for a moment if it does something many times in one turn. Each pause makes the next
+// one come earlier and last longer, up to 0.8 ms. Otherwise, busy waiting would take most of the processor time.
+func raftlabCount(times *uint32) {
+	// Timers that read the clock are no goroutines.
+	if *times++; *times >= 50_000>>min(raftlabForced, 9) && getg().m.locks == 0 && getg() == getg().m.curg {
+		*times = 0
+		pause := int64(50_000) << min(raftlabForced, 4)
+		raftlabForced++
+		timeSleep(pause)
+	}
+}
+
+// raftlabLoop does not interrupt a goroutine that holds a lock. Its loop is work, or it is endless.
+//
+//go:linkname raftlabLoop
+func raftlabLoop() {
+	if raftlabLocks <= 0 {
+		raftlabCount(&raftlabRounds)
+	}
+}
+
+//go:linkname sync_raftlabLocked sync.raftlabLocked
+func sync_raftlabLocked() { raftlabLocks++ }
+
+//go:linkname sync_raftlabUnlocked sync.raftlabUnlocked
+func sync_raftlabUnlocked() {
+	if raftlabLocks = max(raftlabLocks-1, 0); raftlabLocks == 0 {
+		raftlabCount(&raftlabCalls)
+	}
+}
+
+//go:linkname time_raftlabPause time.raftlabPause
+func time_raftlabPause() { raftlabCount(&raftlabCalls) }
+
+//go:wasmimport raftlab overloaded
+func raftlabOverloaded() uint32
+
+// raftlabTurn is called before the scheduler looks for the next goroutine. If they never all wait, it ends the step
+// anyway, so that the server still sends and receives.
+func raftlabTurn() {
+	raftlabCalls, raftlabLocks = 0, 0
+	if raftlabTurns++; raftlabTurns%16 == 0 && netpollinited() && raftlabOverloaded() != 0 {
+		list, delta := netpoll(1)
+		injectglist(&list)
+		netpollAdjustWaiters(delta)
+	}
+}
+
+// raftlabPoll is called if no goroutine can run. It waits until the next timer, unless the garbage collector has work.
+func raftlabPoll(now, until int64) (list gList, delta int32, hasTimedOut bool) {
+	delay := int64(-1)
+	if gcBlackenEnabled != 0 {
+		delay = 0
+	} else if until != 0 {
+		if now == 0 {
+			now = nanotime()
+		}
+		delay = max(until-now, 0)
+	}
+	list, delta = netpoll(delay)
+	return list, delta, list.empty() && delay != 0
+}
+
+// raftlabShuffle swaps the last goroutine in the queue with a random one.
+func raftlabShuffle(pp *p, head, tail uint32) {
+	if size := uint32(len(pp.runq)); tail != head {
+		last, other := tail%size, (head+cheaprandn(tail-head+1))%size
+		pp.runq[last], pp.runq[other] = pp.runq[other], pp.runq[last]
+	}
+}
+
+// rand_raftlabSalt changes the seeds that a server chooses while it starts. In the course, servers with equal seeds get
+// different numbers, because they share the generator.
+//
+//go:linkname rand_raftlabSalt math/rand.raftlabSalt
+func rand_raftlabSalt() int64 {
+	if nanotime()-runtimeInitTime > 100e6 {
+		return 0
+	}
+	return int64(cheaprand())
+}
+
+// raftlabHeap is the size of all objects that were alive at the last collection or have been made since, in bytes.
+//
+//go:linkname raftlabHeap
+func raftlabHeap() uint64 { return gcController.heapLive.Load() }

@@ -1,0 +1,28 @@
+//go:build !wasm
+
+package gob
+
+import "unsafe"
+
+// These functions stand in for raftlab, so that `go test` can run this package.
+
+func find(list unsafe.Pointer, length int, cached unsafe.Pointer, cachedLength int, size uintptr) (first, same int) {
+	element := func(of unsafe.Pointer, i int) string {
+		return unsafe.String((*byte)(unsafe.Add(of, uintptr(i)*size)), size)
+	}
+	for first := range cachedLength {
+		for same < min(length, cachedLength-first) && element(list, same) == element(cached, first+same) {
+			same++
+		}
+		if same > 0 {
+			return first, same
+		}
+	}
+	return 0, 0
+}
+
+func encodes(int) {}
+
+func share(_, _ string) {}
+
+func shared() []registration { return nil }

@@ -1,0 +1,45 @@
+package observe
+
+import "reflect"
+
+// Message is what the course defines of an ApplyMsg. Its fields depend on the edition, and students add their own.
+type Message struct {
+	IsCommand, IsSnapshot bool
+	Index, Term           int
+	Command               any
+	Snapshot              []byte
+}
+
+// Reader returns a function that reads the student's type of ApplyMsg.
+func Reader[M any]() func(*M) Message {
+	field := func(name string) []int {
+		found, _ := reflect.TypeFor[M]().FieldByName(name)
+		return found.Index
+	}
+	isCommand, index, command := field("CommandValid"), field("CommandIndex"), field("Command")
+	var isSnapshot []int
+	if hasSnapshots {
+		isSnapshot = field("SnapshotValid")
+	}
+	return func(message *M) Message {
+		switch value := reflect.ValueOf(message).Elem(); {
+		// The course's tester also looks for a snapshot first.
+		case isSnapshot != nil && value.FieldByIndex(isSnapshot).Bool():
+			return Message{IsSnapshot: true, Snapshot: value.FieldByName("Snapshot").Bytes(),
+				Index: number(value.FieldByName("SnapshotIndex")), Term: number(value.FieldByName("SnapshotTerm"))}
+		case value.FieldByIndex(isCommand).Bool():
+			return Message{IsCommand: true, Index: number(value.FieldByIndex(index)), Command: value.FieldByIndex(command).Interface()}
+		}
+		return Message{}
+	}
+}
+
+func number(value reflect.Value) int {
+	switch {
+	case value.CanInt():
+		return int(value.Int())
+	case value.CanUint():
+		return int(value.Uint())
+	}
+	return 0
+}

@@ -1,0 +1,82 @@
+package observe
+
+import (
+	"reflect"
+	"unsafe"
+
+	"guest/raftlab/command"
+	"guest/raftlab/host"
+	"guest/raftlab/rpc"
+)
+
+// These functions report what passes between the student's service and Raft, and change nothing.
+
+var hasSnapshots = host.Has("snapshots")
+
+// Raft is the Raft of this server, once it has been made.
+var Raft any
+
+var (
+	isMaking bool
+	// Whether the service can ask Raft whether to use a snapshot, with CondInstallSnapshot.
+	canAsk bool
+	// The last snapshot that the service has taken, until it is known whether the service uses it.
+	offered     Message
+	lastApplied int
+)
+
+//go:linkname watch runtime.raftlabWatch
+func watch(channel unsafe.Pointer, taken func(unsafe.Pointer))
+
+// Make is called when a constructor of Raft begins, and its result when the constructor ends.
+func Make[M, R any](applied chan<- M, made **R) func() {
+	if isMaking {
+		// One constructor calls another.
+		return func() {}
+	}
+	isMaking = true
+	_, canAsk = reflect.TypeOf(*made).MethodByName("CondInstallSnapshot")
+	read, done := Reader[M](), host.AtOnce()
+	watch(*(*unsafe.Pointer)(unsafe.Pointer(&applied)), func(at unsafe.Pointer) {
+		host.Aside(func() { taken(read((*M)(at))) })
+	})
+	return func() {
+		done()
+		if *made != nil {
+			Raft = *made
+			rpc.RegisterRaft(Raft)
+		}
+	}
+}
+
+// Started is called at the end of Start.
+func Started(started any, index, term *int, isLeader *bool) {
+	if *isLeader && *index >= 0 {
+		host.Aside(func() { host.Accepted(*index, max(*term, 0), command.Text(started)) })
+	}
+}
+
+// Snapshot is called at the beginning of Snapshot.
+func Snapshot(index int, snapshot []byte) { host.Compacted(max(index, 0), snapshot) }
+
+// Asked is called at the end of CondInstallSnapshot.
+func Asked(installs *bool) { settle(*installs) }
+
+func taken(message Message) {
+	// A service that has not asked only uses newer snapshots.
+	settle(offered.Index > lastApplied)
+	if message.IsCommand {
+		lastApplied = message.Index
+		host.Apply(message.Index, command.Text(message.Command))
+	} else if offered = message; !canAsk {
+		settle(true)
+	}
+}
+
+func settle(isUsed bool) {
+	if offered.IsSnapshot && isUsed {
+		lastApplied = offered.Index
+		host.ApplySnapshot(offered.Index, offered.Term, offered.Snapshot)
+	}
+	offered = Message{}
+}

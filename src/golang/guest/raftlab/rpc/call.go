@@ -1,0 +1,75 @@
+// Package rpc sends and handles requests. It accepts and refuses what the course's labrpc does.
+package rpc
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+
+	"guest/labgob"
+	"guest/raftlab/host"
+)
+
+var (
+	ignoresErrors = host.Has("ignores-encoding-errors")
+	hasProcesses  = host.Has("processes")
+)
+
+// End is a connection.
+type End struct {
+	// Number is its position in raftlab's list for this instance.
+	Number uint32
+	// IsForeign is true if the receiver runs another program, whose services this one does not know.
+	IsForeign bool
+}
+
+// outcome is the result of a call.
+type outcome struct {
+	arrived bool
+	reply   []byte
+}
+
+var (
+	lastCall uint32
+	waiting  = map[uint32]chan outcome{}
+)
+
+// Call sends a request and waits for the reply. It returns false if none arrives.
+func (end End) Call(name string, args, reply any) bool {
+	method := methodNamed(name)
+	outcome := <-end.send(method, args)
+	if !outcome.arrived {
+		return false
+	}
+	if err := labgob.NewDecoder(bytes.NewBuffer(outcome.reply)).Decode(reply); err != nil {
+		panic(fmt.Sprintf("ClientEnd.Call(): decode reply: %v", err))
+	}
+	if method.isRaft {
+		method.replies.Heard(reflect.ValueOf(reply))
+	}
+	return true
+}
+
+func (end End) send(method *method, args any) chan outcome {
+	var buffer bytes.Buffer
+	if !end.IsForeign {
+		method.checkCall(reflect.TypeOf(args))
+	}
+	if method.takesInterface() {
+		writeType(&buffer, reflect.TypeOf(args))
+	}
+	if err := labgob.NewEncoder(&buffer).Encode(args); err != nil && !ignoresErrors {
+		panic(err)
+	}
+	facts, done := method.requests.Facts(reflect.ValueOf(args)), make(chan outcome, 1)
+	lastCall++
+	waiting[lastCall] = done
+	host.Call(lastCall, end.Number, method.requests.Method, buffer.Bytes(), &facts)
+	return done
+}
+
+// Returned delivers the outcome of a call.
+func Returned(id uint32, arrived bool, reply []byte) {
+	waiting[id] <- outcome{arrived, reply}
+	delete(waiting, id)
+}

@@ -1,0 +1,152 @@
+package rpc
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"strings"
+	"unsafe"
+
+	"guest/labgob"
+	"guest/raftlab/gob"
+	"guest/raftlab/host"
+	"guest/raftlab/inspect"
+)
+
+// method is a name that is called or handled, such as Raft.RequestVote.
+type method struct {
+	service, name     string
+	isRaft            bool
+	requests, replies inspect.Message
+	// The types are nil unless a declared service has this method.
+	args, reply reflect.Type
+	position    int
+	handler     reflect.Value
+}
+
+var (
+	// The methods by the names in the student's calls, and by those in raftlab's network.
+	called, handled = map[string]*method{}, map[string]*method{}
+	services        = map[string][]*method{}
+	serviceNames    []string
+	raftService     = "Raft"
+)
+
+func methodNamed(full string) *method {
+	if known := called[full]; known != nil {
+		return known
+	}
+	dot := strings.LastIndexByte(full, '.')
+	if dot < 0 {
+		panic(fmt.Sprintf("labrpc: %q names no service; expecting a name like \"Raft.RequestVote\"", full))
+	}
+	made := &method{service: full[:dot], name: full[dot+1:], isRaft: full[:dot] == raftService}
+	called[full] = made
+	if made.isRaft {
+		full = made.name
+	}
+	made.requests, made.replies = inspect.Message{Method: full}, inspect.Message{Method: full, IsReply: true}
+	return made
+}
+
+func serviceName(kind reflect.Type) string {
+	if kind.Kind() == reflect.Pointer {
+		return kind.Elem().Name()
+	}
+	return kind.Name()
+}
+
+// Declare finds the handlers of a service. They have two parameters, the second a pointer, and no result.
+func Declare(kind reflect.Type) {
+	service := serviceName(kind)
+	if _, isKnown := services[service]; isKnown {
+		return
+	}
+	services[service], serviceNames = nil, append(serviceNames, service)
+	for i := range kind.NumMethod() {
+		if found := kind.Method(i); found.Type.NumIn() == 3 && found.Type.In(2).Kind() == reflect.Pointer && found.Type.NumOut() == 0 {
+			method := methodNamed(service + "." + found.Name)
+			method.args, method.reply, method.position = found.Type.In(1), found.Type.In(2).Elem(), i
+			services[service], handled[method.requests.Method] = append(services[service], method), method
+			host.Handles(method.requests.Method)
+		}
+	}
+}
+
+// Register lets an object handle the requests to its service.
+func Register(object any) (handlers []inspect.Handler) {
+	value := reflect.ValueOf(object)
+	Declare(value.Type())
+	for _, method := range services[serviceName(value.Type())] {
+		method.handler = value.Method(method.position)
+		handlers = append(handlers, inspect.Handler{Name: method.requests.Method, Args: method.args, Reply: method.reply})
+	}
+	return handlers
+}
+
+// RegisterRaft also shows the object's state to raftlab.
+func RegisterRaft(raft any) {
+	raftService = serviceName(reflect.TypeOf(raft))
+	inspect.Show(raft, Register(raft))
+}
+
+// checkCall ends the program if the receiver would. The receiver has the same services, and the stack of the sender
+// shows where the mistake is.
+func (m *method) checkCall(args reflect.Type) {
+	if m.args != nil {
+		if args != m.args && args != nil && !hasProcesses && !args.AssignableTo(m.args) {
+			panic(fmt.Sprintf("reflect: Call using %v as type %v in %s.%s", args, m.args, m.service, m.name))
+		}
+		return
+	}
+	if methods, isKnown := services[m.service]; isKnown {
+		var names []string
+		for _, method := range methods {
+			names = append(names, method.name)
+		}
+		panic(fmt.Sprintf("labrpc: unknown method %s in %s.%s; expecting one of %v", m.name, m.service, m.name, names))
+	}
+	// Raft can send before Make has returned.
+	if !m.isRaft && len(services) > 0 {
+		panic(fmt.Sprintf("labrpc: unknown service %s in %s.%s; expecting one of %v", m.service, m.service, m.name, serviceNames))
+	}
+}
+
+// takesInterface returns whether the handler needs the caller's type, which the course passes beside the message.
+func (m *method) takesInterface() bool {
+	return m.args != nil && m.args.Kind() == reflect.Interface && !hasProcesses
+}
+
+// writeType writes the address of a type, which is the same in all instances of a program.
+func writeType(to *bytes.Buffer, kind reflect.Type) {
+	address := gob.Address(kind)
+	to.Write(unsafe.Slice((*byte)(unsafe.Pointer(&address)), unsafe.Sizeof(address)))
+}
+
+func readType(from *bytes.Buffer) reflect.Type {
+	return gob.TypeAt(*(*unsafe.Pointer)(unsafe.Pointer(&from.Next(int(unsafe.Sizeof(from)))[0])))
+}
+
+// Handle processes a request and sends the reply.
+func Handle(id uint32, name, request []byte) {
+	method, from := handled[string(name)], bytes.NewBuffer(request)
+	kind := method.args
+	if method.takesInterface() {
+		kind = readType(from)
+	}
+	args, reply := reflect.New(kind), reflect.New(method.reply)
+	if err := labgob.NewDecoder(from).Decode(args.Interface()); err != nil && hasProcesses {
+		panic(fmt.Sprintf("%s: the arguments are no %v: %v", name, kind, err))
+	}
+	if method.isRaft {
+		method.requests.Heard(args)
+	}
+	method.handler.Call([]reflect.Value{args.Elem(), reply})
+	var buffer bytes.Buffer
+	if err := labgob.NewEncoder(&buffer).EncodeValue(reply); err != nil {
+		// As in the course, only the caller fails, if the reply arrives.
+		fmt.Printf("labrpc: cannot encode the reply to %s: %v\n", name, err)
+	}
+	facts := method.replies.Facts(reply)
+	host.Answer(id, buffer.Bytes(), &facts)
+}

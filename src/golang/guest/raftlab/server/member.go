@@ -1,0 +1,87 @@
+package server
+
+import (
+	"math/rand"
+	"reflect"
+	"runtime"
+
+	"guest/raftlab/host"
+	"guest/raftlab/observe"
+	"guest/raftlab/rpc"
+)
+
+// RunService runs one server or all clerks of a service. constructor is the student's function that start calls.
+func RunService(constructor any, start func(*Boot) any, makeClerk func(*ClerkBoot) Clerk) {
+	var first host.Frame
+	host.Next(&first)
+	rpc.Declare(reflect.TypeOf(constructor).Out(0))
+	if first.Kind == host.Clerk {
+		runClerks(first, makeClerk)
+	}
+	var m member
+	if boot := bootOf(first); boot.Controllers == nil {
+		m.begin(boot, start)
+	} else {
+		go m.begin(boot, start)
+	}
+	host.Serve(m.handle)
+}
+
+// member is one server. That of a sharded service may wait for the shard controller while it starts. Until then, it only
+// receives replies, as in the course. Its Raft may already run, and has a term.
+type member struct {
+	service any
+	early   []host.Frame
+}
+
+func (m *member) begin(boot *Boot, start func(*Boot) any) {
+	if boot.Controllers == nil {
+		defer host.AtOnce()()
+	}
+	m.service = start(boot)
+	if observe.Raft == nil {
+		panic("the service has started without a call of raft.Make")
+	}
+	rpc.Register(m.service)
+	host.Ready()
+	for _, frame := range m.early {
+		m.handle(frame)
+	}
+}
+
+// handle processes a frame. Calls of the student's code get their own goroutine, because they may block.
+func (m *member) handle(frame host.Frame) {
+	switch {
+	case handleCommon(frame):
+	case frame.Kind == host.State && observe.Raft != nil:
+		go func() { host.Reports(observe.Raft.(interface{ GetState() (int, bool) }).GetState()) }()
+	case m.service == nil:
+		m.early = append(m.early, frame)
+	case frame.Kind == host.Request:
+		go rpc.Handle(frame.ID, frame.Data[:frame.A], frame.Data[frame.A:])
+	case frame.Kind == host.Kill:
+		// A process ends without notice.
+		if mortal, ok := m.service.(interface{ Kill() }); ok && !host.Has("processes") {
+			go mortal.Kill()
+		}
+	}
+}
+
+// handleCommon processes the frames that servers and clerks have in common. It returns false for others.
+func handleCommon(frame host.Frame) bool {
+	switch frame.Kind {
+	case host.Reply:
+		rpc.Returned(frame.ID, frame.A != 0, frame.Data)
+	case host.Stacks:
+		text := make([]byte, 1<<20)
+		host.TellStacks(text[:runtime.Stack(text, true)])
+	case host.Skip:
+		// Since Go 1.24, rand.Seed can have no effect.
+		for range frame.ID {
+			rand.Int63()
+		}
+	default:
+		return false
+	}
+	return true
+}

@@ -1,0 +1,99 @@
+package server
+
+import (
+	"encoding/binary"
+
+	"guest/raftlab/command"
+	"guest/raftlab/host"
+	"guest/raftlab/observe"
+	"guest/raftlab/rpc"
+)
+
+// Raft is what the tester of every edition calls.
+type Raft interface {
+	Start(command any) (int, int, bool)
+	GetState() (int, bool)
+}
+
+// RunRaft runs a Raft below the tester's service. M is the type of its messages to this service.
+func RunRaft[M any](start func(*Boot, chan M) Raft) {
+	var first host.Frame
+	host.Next(&first)
+	var m member
+	applied, taken := make(chan M), make(chan struct{}, 1)
+	m.begin(bootOf(first), func(boot *Boot) any {
+		observe.Raft = start(boot, applied)
+		rpc.RegisterRaft(observe.Raft)
+		return observe.Raft
+	})
+	raft := m.service.(Raft)
+	go func() {
+		read, message := observe.Reader[M](), new(M)
+		for *message = range applied {
+			if deliver(raft, read(message)) {
+				<-taken
+			}
+		}
+	}()
+	host.Serve(func(frame host.Frame) {
+		switch frame.Kind {
+		case host.Start:
+			go submit(raft, frame)
+		case host.Snapshot:
+			go compact(raft, frame)
+		case host.Applied:
+			taken <- struct{}{}
+		default:
+			m.handle(frame)
+		}
+	})
+}
+
+// submit submits a command, which is a number or a string.
+func submit(raft Raft, frame host.Frame) {
+	var command any
+	if frame.A != 0 {
+		command = string(frame.Data)
+	} else {
+		command = int(binary.LittleEndian.Uint64(frame.Data))
+	}
+	index, term, isLeader := raft.Start(command)
+	host.Started(frame.ID, index, term, isLeader)
+}
+
+func compact(raft Raft, frame host.Frame) {
+	switch raft := raft.(type) {
+	case interface{ Snapshot(int, []byte) bool }:
+		raft.Snapshot(int(frame.A), frame.Data)
+	case interface{ Snapshot(int, []byte) error }:
+		_ = raft.Snapshot(int(frame.A), frame.Data)
+	default:
+		raft.(interface{ Snapshot(int, []byte) }).Snapshot(int(frame.A), frame.Data)
+	}
+	host.Snapshotted()
+}
+
+// deliver passes a message to the tester's service. It returns false if the service ignores it.
+func deliver(raft Raft, message observe.Message) bool {
+	number, isNumber := message.Command.(int)
+	switch text, isText := message.Command.(string); {
+	case isNumber:
+		host.ApplyInteger(message.Index, int64(number))
+	case isText:
+		host.Apply(message.Index, []byte(text))
+	case message.IsCommand:
+		host.Apply(message.Index, command.Text(message.Command))
+	case message.IsSnapshot && agreesToInstall(raft, message):
+		host.ApplySnapshot(message.Index, message.Term, message.Snapshot)
+	default:
+		return false
+	}
+	return true
+}
+
+func agreesToInstall(raft Raft, message observe.Message) bool {
+	asked, ok := raft.(interface {
+		CondInstallSnapshot(term, index int, snapshot []byte) bool
+	})
+	return !ok || !host.Has("asks-before-installing") || asked.CondInstallSnapshot(message.Term, message.Index, message.Snapshot)
+}

@@ -1,0 +1,213 @@
+//! Explains how a server ended, with Go's own message and the place in the student's code.
+
+use std::path::{Path, PathBuf};
+
+use crate::api::{Blocked, Died};
+use crate::golang::find::source::go_files;
+
+/// Maximum number of stack frames in a report.
+const FRAMES: usize = 6;
+
+/// The beginnings of the messages that Go prints when a program crashes.
+const REASONS: [&str; 2] = ["panic: ", "fatal error: "];
+
+/// Describes the end of a server whose output ended with `last_words`. `exit` is its exit code, or none if the
+/// WebAssembly engine stopped it for `reason`. `module` is the import path of the student's packages.
+pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str) -> Died {
+    if let Some((message, stack)) = go_reason(last_words) {
+        let frames = students(stack, module);
+        let place = frames.first().map_or_else(|| "an unknown place".to_owned(), |frame| frame.place.to_owned());
+        let called =
+            frames.iter().skip(1).take(FRAMES - 1).map(|Frame { function, place }| format!("\n{place} {function}"));
+        return Died { message: message.trim().to_owned() + &called.collect::<String>(), place };
+    }
+    let last = last_words.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("it printed nothing");
+    match exit {
+        Some(code) => Died { message: last.to_owned(), place: format!("exit with code {code}") },
+        None => Died { message: reason.to_owned(), place: "an unknown place".to_owned() },
+    }
+}
+
+/// Describes a server in an endless loop. `functions` is its call stack, the innermost function first, with the names
+/// that Go uses in WebAssembly. They have no line numbers, so each function is searched in the student's `packages`.
+pub(super) fn endless<'a>(functions: impl IntoIterator<Item = &'a str>, packages: &[PathBuf]) -> Died {
+    let message = "an endless loop: this function works for seconds, and no goroutine waits".to_owned();
+    let place = functions.into_iter().find_map(|function| {
+        packages.iter().find_map(|package| {
+            let folder = package.file_name().unwrap_or_default().to_string_lossy();
+            place_of(function.split_once(&format!("{folder}."))?.1, package)
+        })
+    });
+    Died { message, place: place.unwrap_or_else(|| "an unknown place".to_owned()) }
+}
+
+/// Returns the place of a function in the student's code. `__Raft_.ticker.func1`, for example, is in `(*Raft).ticker`.
+fn place_of(name: &str, package: &Path) -> Option<String> {
+    let mut parts = name.split('.').filter(|part| !part.starts_with('_'));
+    let function = Definition::find(parts.next()?, package)?;
+    // `Make.gowrap2` is a wrapper for the second `go` statement in `Make`. The compiler may have inlined the called
+    // function.
+    let statement = parts.find_map(|part| part.strip_prefix("gowrap")?.parse::<usize>().ok());
+    let called = statement.and_then(|number| Definition::find(&function.started(number)?, package));
+    Some(called.unwrap_or(function).place)
+}
+
+/// A function in the student's package.
+struct Definition {
+    place: String,
+    /// The text from its first line to the end of the file.
+    text: String,
+}
+
+impl Definition {
+    fn find(name: &str, package: &Path) -> Option<Definition> {
+        go_files(package).into_iter().find_map(|file| {
+            let text = std::fs::read_to_string(&file).ok()?;
+            let begins = |line: &str| line.starts_with("func ") && line.contains(&format!(" {name}("));
+            let before = text.lines().position(begins)?;
+            let file = file.strip_prefix(package.parent()?).ok()?;
+            let place = format!("{}:{}", file.display(), before + 1);
+            Some(Definition { place, text: text.lines().skip(before).collect::<Vec<_>>().join("\n") })
+        })
+    }
+
+    /// Returns the name of the function that the `number`-th `go` statement calls, counted from 1.
+    fn started(&self, number: usize) -> Option<String> {
+        let body = self.text.lines().take_while(|line| !line.starts_with('}'));
+        let called = body.filter_map(|line| line.trim_start().strip_prefix("go ")?.split_once('('));
+        let mut named = called.map(|(function, _)| function).filter(|function| *function != "func");
+        named.nth(number.checked_sub(1)?)?.rsplit('.').next().map(str::to_owned)
+    }
+}
+
+/// Returns the goroutines that wait in the student's code, with Go's word for what each one waits for. `stacks` is
+/// the output of `runtime.Stack` for all goroutines.
+pub(super) fn blocked(stacks: &str, module: &str) -> Vec<Blocked> {
+    let goroutines = stacks.split("\n\n").filter_map(|stack| {
+        let (head, stack) = stack.split_once('\n')?;
+        let state = head.split_once('[')?.1.split([',', ']']).next()?;
+        let frames = students(stack, module);
+        let Frame { function, place } = frames.first()?;
+        Some(Blocked { what: format!("{function} waits ({state})"), place: (*place).to_owned() })
+    });
+    let mut blocked: Vec<Blocked> = goroutines.collect();
+    blocked.sort_by(|one, other| (&one.place, &one.what).cmp(&(&other.place, &other.what)));
+    blocked.dedup();
+    blocked
+}
+
+/// Returns the message of a crash, and the stack of the goroutine that caused it. Go prints both last.
+fn go_reason(text: &str) -> Option<(&str, &str)> {
+    let begins = |reason: &str| {
+        let place = text.rmatch_indices(reason).map(|(place, _)| place);
+        place.into_iter().find(|place| *place == 0 || text.as_bytes()[place - 1] == b'\n')
+    };
+    // If the program panics again during a panic, Go prints the second message below the first one.
+    let start = REASONS.into_iter().filter_map(begins).min()?;
+    let text = &text[start..];
+    let (message, stacks) = text.split_once("\n\ngoroutine ").unwrap_or((text, ""));
+    Some((message, stacks.split("\n\n").next().unwrap_or_default()))
+}
+
+/// One stack frame in the student's code.
+struct Frame<'a> {
+    function: String,
+    place: &'a str,
+}
+
+/// Returns the stack frames in the student's code. Go prints two lines for each frame, the second with its place.
+fn students<'a>(stack: &'a str, module: &str) -> Vec<Frame<'a>> {
+    let lines: Vec<&str> = stack.lines().collect();
+    let frames = lines.windows(2).filter_map(|pair| {
+        let place = pair[1].strip_prefix('\t')?.strip_prefix(module)?.strip_prefix('/')?;
+        let place = place.split(" +0x").next()?;
+        let is_ours = ["raftlab/", "labrpc/", "labgob/", "tester1/"].iter().any(|folder| place.contains(folder));
+        let function = pair[0].rsplit('/').next()?.split("(0x").next()?.trim_end_matches("(...)");
+        let is_ours = is_ours || place.contains("/raftlab_");
+        (!is_ours).then(|| Frame { function: function.to_owned(), place })
+    });
+    frames.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PANIC: &str = "\
+S1 votes
+panic: runtime error: index out of range [3] with length 2
+
+goroutine 34 [running]:
+6.5840/raft1.(*Raft).entry(...)
+\t6.5840/raft1/log.go:12
+6.5840/raft1.(*Raft).AppendEntries(0x1478000, 0x14ac0c0, 0x1486dc0)
+\t6.5840/raft1/raft.go:345 +0x12
+reflect.Value.Call({0x1, 0x2})
+\treflect/value.go:365 +0x10
+6.5840/labrpc.Handle(0x1)
+\t6.5840/labrpc/labrpc.go:120 +0x10
+
+goroutine 1 [IO wait]:
+6.5840/raft1.other()
+\t6.5840/raft1/raft.go:1 +0x1
+";
+
+    #[test]
+    fn panic_is_located_in_the_students_code() {
+        let died = died(PANIC, Some(2), "", "6.5840");
+        assert_eq!(died.place, "raft1/log.go:12");
+        assert_eq!(
+            died.message,
+            "panic: runtime error: index out of range [3] with length 2\nraft1/raft.go:345 raft1.(*Raft).AppendEntries"
+        );
+    }
+
+    #[test]
+    fn blocked_goroutines_are_reported_with_their_locations() {
+        let stacks = "\
+goroutine 1 [IO wait]:
+main.main()
+\t6.5840/raftlab/server/main.go:30 +0x1
+
+goroutine 7 [sync.Mutex.Lock, 2 minutes]:
+sync.(*Mutex).Lock(...)
+\tsync/mutex.go:46
+6.5840/raft1.(*Raft).ticker(0x1478000)
+\t6.5840/raft1/raft.go:12 +0x12
+created by 6.5840/raft1.Make in goroutine 1
+\t6.5840/raft1/raft.go:99 +0x12
+";
+        let expected = Blocked {
+            what: "raft1.(*Raft).ticker waits (sync.Mutex.Lock)".to_owned(),
+            place: "raft1/raft.go:12".to_owned(),
+        };
+        assert_eq!(blocked(stacks, "6.5840"), [expected]);
+    }
+
+    #[test]
+    fn endless_loop_is_located_by_its_function_name() {
+        let folder = tempfile::tempdir().expect("there is space");
+        let package = folder.path().join("raft");
+        std::fs::create_dir(&package).expect("it is new");
+        let text =
+            "package raft\n\nfunc (rf *Raft) ticker() {\n}\n\nfunc Make() {\n\tgo rf.apply()\n\tgo rf.ticker()\n}\n";
+        std::fs::write(package.join("a.go"), text).expect("it can be written");
+        let packages = [package];
+        let functions = ["memeqbody", "6.5840_raft.__Raft_.ticker.func1", "runtime.main"];
+        assert_eq!(endless(functions, &packages).place, "raft/a.go:3");
+        assert_eq!(endless(["6.5840_raft.Make.gowrap2"], &packages).place, "raft/a.go:3");
+        assert_eq!(endless(["6.5840_raft.Make.gowrap1"], &packages).place, "raft/a.go:6");
+        assert_eq!(endless(["runtime.main"], &packages).place, "an unknown place");
+    }
+
+    #[test]
+    fn last_line_of_output_explains_an_exit() {
+        let died = died("one\nno such peer\n\n", Some(1), "", "6.5840");
+        assert_eq!((died.message.as_str(), died.place.as_str()), ("no such peer", "exit with code 1"));
+    }
+
+    #[test]
+    fn trap_explains_an_end_without_output() {
+        assert_eq!(super::died("", None, "wasm trap: out of memory", "x").message, "wasm trap: out of memory");
+    }
+}

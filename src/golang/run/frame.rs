@@ -1,0 +1,132 @@
+//! What passes between raftlab and an instance: frames to the instance, and its actions.
+
+use bytes::Bytes;
+
+use super::facts::Facts;
+use super::words::Writer;
+use crate::api::{ApplyMsg, Started};
+use crate::base::{Command, Index, ServerId, Term};
+use crate::golang::inspect::{LogBase, State};
+
+/// The kind of a frame. The order must be the same as in `guest/raftlab/host`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[repr(u32)]
+pub(super) enum Kind {
+    /// The first frame: the server's number, the size of the cluster, and the saved state.
+    Boot,
+    /// A request from another server.
+    Request,
+    /// The outcome of a call.
+    Reply,
+    /// A command.
+    Start,
+    /// A question for the server's term and role.
+    State,
+    /// A snapshot from the service.
+    Snapshot,
+    /// The service has taken the last applied message.
+    Applied,
+    /// The server is about to crash.
+    Kill,
+    /// A question for the stacks of all goroutines, because the server is stuck.
+    Stacks,
+    /// How many numbers of `math/rand` to skip, so that the run continues differently.
+    Skip,
+    /// A new clerk.
+    Clerk,
+    /// An operation for a clerk.
+    Operate,
+}
+
+/// One message from raftlab to the server.
+#[derive(Debug)]
+pub(in crate::golang) struct Frame {
+    pub(super) kind: Kind,
+    /// Three numbers, whose meaning depends on the kind.
+    pub(super) numbers: [u32; 3],
+    /// Two parts, which the server receives as one.
+    pub(super) data: [Bytes; 2],
+}
+
+impl Frame {
+    pub(super) fn new(kind: Kind) -> Frame {
+        Frame { kind, numbers: [0; 3], data: [Bytes::new(), Bytes::new()] }
+    }
+
+    /// Creates the first frame of a server in a cluster of `servers` servers. `limit` is the size that the saved state
+    /// may reach before the service takes a snapshot. `outside` describes the servers that a service knows in addition to
+    /// its cluster. `saved` contains the saved state and the snapshot.
+    pub(in crate::golang) fn boot(
+        me: ServerId,
+        servers: usize,
+        limit: Option<usize>,
+        outside: &[u8],
+        saved: [Bytes; 2],
+    ) -> Frame {
+        let [state, snapshot] = saved;
+        let (size, me) = (state.len() as u32, me.number());
+        let limit = limit.map_or(-1, |limit| limit as i64);
+        let settings = Writer::default().number(me as i64).number(servers as i64).number(limit).bytes();
+        let numbers = [size, (settings.len() + outside.len()) as u32, 0];
+        let state = [&settings, outside, &state].concat().into();
+        Frame { numbers, data: [state, snapshot], ..Frame::new(Kind::Boot) }
+    }
+
+    /// Returns the total size of the data.
+    pub(super) fn len(&self) -> usize {
+        self.data.iter().map(Bytes::len).sum()
+    }
+}
+
+/// One action of the server.
+#[derive(Debug)]
+pub(super) enum Deed {
+    /// It handles requests with this name.
+    Handles(String),
+    /// It sends a request to another server.
+    Called(Call),
+    /// It answers a request.
+    Answered { id: u32, reply: Vec<u8>, facts: Facts },
+    /// It saves its state. Without a new snapshot, the old one stays. `base` is where its log begins at this moment.
+    /// It is none if the server does not show its log yet.
+    Saved { state: Vec<u8>, snapshot: Option<Bytes>, base: Option<LogBase> },
+    /// It applies a command or a snapshot.
+    Applied(ApplyMsg),
+    /// It answers a command: with the index and term if it is the leader, or else with none.
+    Started { call: u32, answer: Option<Started> },
+    /// It reports its term, and whether it is the leader.
+    Reported { term: Term, is_leader: bool },
+    /// It has processed a snapshot from the service.
+    Snapshotted,
+    /// The student's service has submitted a command, which the Raft in the same instance has accepted.
+    Accepted { index: Index, term: Term, command: Command },
+    /// The student's service gives a snapshot to the Raft in the same instance, which is still in this state.
+    Compacted { index: Index, snapshot: Bytes, state: State },
+    /// Its service has started.
+    Ready,
+    /// An operation of a clerk has returned.
+    Returned { clerk: u32, result: Vec<u8> },
+    /// It has printed a line.
+    Printed(String),
+}
+
+/// A request to a server.
+#[derive(Debug)]
+pub(super) struct Call {
+    pub(super) id: u32,
+    /// The number of the receiver, as the sender counts its connections.
+    pub(super) to: u32,
+    pub(super) method: String,
+    pub(super) args: Vec<u8>,
+    pub(super) facts: Facts,
+}
+
+impl Deed {
+    /// Returns the known facts of a message.
+    pub(super) fn facts(&self) -> Option<&Facts> {
+        match self {
+            Deed::Called(Call { facts, .. }) | Deed::Answered { facts, .. } => Some(facts),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! The state that raftlab shares with one server: frames for the server, its actions, and its clock.
+//!
+//! The server's code runs on a fiber. Wasmtime requires that a fiber can move to another thread, so a lock guards
+//! this state. Only one of the two sides runs at a time.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use bytes::Bytes;
+use wasmtime::Memory;
+
+use super::clock::Clock;
+use super::frame::{Deed, Frame, Kind};
+use super::output::Output;
+use super::questions::Questions;
+use super::shared::Shared;
+use crate::base::{Index, Instant, Random};
+use crate::golang::inspect::{Layout, State, Whereabouts};
+
+/// The state of a server whose goroutines all wait.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::golang) struct Wait {
+    /// When the first timer ends, if there is one.
+    pub(in crate::golang) until: Option<Instant>,
+    /// Whether it can receive frames. It cannot before it has started.
+    pub(super) listens: bool,
+}
+
+/// Number of waiting frames from which a server saves at full speed.
+const BACKLOG: usize = 16;
+
+/// Delay with which a goroutine wakes up, as on real machines; in microseconds.
+const OVERSHOOT: std::ops::RangeInclusive<u64> = 60..=260;
+
+/// What a server reports about its solution.
+#[derive(Clone, Debug, Default)]
+pub(in crate::golang) struct Lesson {
+    /// The fields of its `Raft` struct and of its messages, as `guest/raftlab/inspect/fields.go` lists them.
+    pub(in crate::golang) fields: String,
+    /// The last saved state.
+    pub(in crate::golang) saved: Option<Vec<u8>>,
+}
+
+/// The state that raftlab and one server share.
+pub(in crate::golang) struct Mailbox {
+    pub(super) shared: Shared,
+    /// Frames that the server has not received yet.
+    pub(in crate::golang) frames: VecDeque<Frame>,
+    /// The last frame that the server was told about, until it fetches the data.
+    pub(super) told: Option<Frame>,
+    /// Number of frames that the server may receive before it waits again.
+    allowance: usize,
+    /// How to read the server's state from its memory; none if that is not known.
+    layout: Option<Arc<Layout>>,
+    pub(in crate::golang) whereabouts: Whereabouts,
+    /// The server's state when all of its goroutines last waited.
+    pub(super) state: State,
+    /// Whether it has saved something since then.
+    has_saved: bool,
+    pub(super) questions: Questions,
+    /// What the server reports about its solution; none if raftlab does not want to know.
+    pub(in crate::golang) lesson: Option<Lesson>,
+    /// The stacks of all goroutines, if the server was asked for them.
+    pub(super) stacks: String,
+    /// Actions of the server that have not taken effect yet, in order.
+    pub(super) deeds: Vec<Deed>,
+    /// None while the server is working.
+    pub(in crate::golang) wait: Option<Wait>,
+    pub(super) clock: Clock,
+    /// Whether this step ends while goroutines can still run, and whether the last one did.
+    is_overloaded: bool,
+    was_overloaded: bool,
+    /// Whether the server has needed more memory than it can get.
+    pub(super) lacks_memory: bool,
+    /// A negative index with which `Start` has claimed to lead.
+    pub(super) negative_index: Option<i64>,
+    /// Whether the server's sleep ends at once, so that only its own clock advances.
+    pub(super) hurries: bool,
+    /// The server's date at the beginning of the run, in nanoseconds since 1970.
+    pub(super) date: u64,
+    /// The source of the server's random numbers.
+    pub(super) entropy: Random,
+    overshoot: Random,
+    /// The server's unfinished line, and the end of its output.
+    pub(super) output: Output,
+    /// The exit code, if the program has exited.
+    pub(super) exit: Option<i32>,
+}
+
+impl Mailbox {
+    pub(in crate::golang) fn new(
+        shared: Shared,
+        seeds: [u64; 2],
+        date: u64,
+        layout: Option<Arc<Layout>>,
+        whereabouts: Whereabouts,
+    ) -> Mailbox {
+        Mailbox {
+            shared,
+            frames: VecDeque::new(),
+            told: None,
+            allowance: 0,
+            layout,
+            whereabouts,
+            state: State::default(),
+            has_saved: false,
+            questions: Questions::default(),
+            lesson: None,
+            stacks: String::new(),
+            deeds: Vec::new(),
+            wait: None,
+            clock: Clock::default(),
+            is_overloaded: false,
+            was_overloaded: false,
+            lacks_memory: false,
+            negative_index: None,
+            hurries: false,
+            date,
+            entropy: Random::new(seeds[0]),
+            overshoot: Random::new(seeds[1]),
+            output: Output::default(),
+            exit: None,
+        }
+    }
+
+    /// Gives the server other random numbers from now on. Generators that it has created itself do not change.
+    pub(super) fn reseed(&mut self, seeds: [u64; 2]) {
+        [self.entropy, self.overshoot] = seeds.map(Random::new);
+        let count = self.entropy.between(1..=256) as u32;
+        self.frames.push_back(Frame { numbers: [count, 0, 0], ..Frame::new(Kind::Skip) });
+    }
+
+    /// Lets the server work from `now` on, and receive one frame. An overloaded server receives all of them.
+    pub(in crate::golang) fn begin(&mut self, now: Instant) {
+        if self.wait.take().is_some() || self.clock.time == 0 {
+            self.clock.wake(nanos(now));
+        }
+        self.allowance = if self.was_overloaded { self.frames.len().max(1) } else { 1 };
+    }
+
+    /// Returns whether the step has to end now, because the server's goroutines never all wait.
+    pub(super) fn interrupts(&mut self, fuel: u64) -> bool {
+        self.is_overloaded = !self.hurries && self.clock.is_overdue(fuel, self.was_overloaded);
+        self.is_overloaded
+    }
+
+    /// Returns the next frame, if the server may receive one now. The server fetches the data later, when it has
+    /// allocated memory for it.
+    pub(super) fn next(&mut self) -> Option<&Frame> {
+        self.allowance = self.allowance.checked_sub(1)?;
+        self.told = self.frames.pop_front();
+        self.told.as_ref()
+    }
+
+    /// Records that all goroutines wait, and that the first timer ends after `timeout` nanoseconds. `listens` tells
+    /// whether the server can receive frames.
+    pub(super) fn rest(&mut self, fuel: u64, timeout: Option<u64>, listens: bool) -> Wait {
+        self.clock.rest(fuel);
+        // The state at the end of such a step does not belong to any one of its messages.
+        self.state.is_locked |= self.is_overloaded || self.was_overloaded;
+        self.was_overloaded = std::mem::take(&mut self.is_overloaded);
+        let until = timeout.map(|timeout| {
+            let late = self.overshoot.between(OVERSHOOT) * 1_000;
+            Instant::from_micros(self.clock.time.saturating_add(timeout).saturating_add(late) / 1_000)
+        });
+        Wait { until, listens }
+    }
+
+    /// Reads the server's state from its memory.
+    pub(super) fn look(&mut self, memory: &[u8]) {
+        if let Some(layout) = &self.layout {
+            layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
+        }
+    }
+
+    /// Records what the server saves.
+    pub(super) fn saves(&mut self, memory: &[u8], state: Vec<u8>, snapshot: Option<Bytes>) {
+        self.has_saved = true;
+        self.clock.uses_entries(self.frames.len() < BACKLOG);
+        if let Some(lesson) = &mut self.lesson {
+            lesson.saved = Some(state.clone());
+        }
+        let base = self.layout.as_ref().and_then(|layout| layout.base(memory, &self.whereabouts));
+        self.deeds.push(Deed::Saved { state, snapshot, base });
+    }
+
+    /// Records a snapshot that the service gives to its Raft.
+    pub(super) fn compacts(&mut self, memory: &[u8], index: Index, snapshot: Bytes) {
+        self.look(memory);
+        self.deeds.push(Deed::Compacted { index, snapshot, state: self.state.clone() });
+    }
+
+    /// Asks the server for its term and role if they may have changed, and if no earlier question is still open.
+    /// Returns whether it asked.
+    pub(super) fn ask(&mut self) -> bool {
+        let asks = self.questions.ask(self.clock.time, self.layout.as_ref().map(|_| self.state.turn()));
+        if asks {
+            self.frames.push_front(Frame::new(Kind::State));
+        }
+        asks
+    }
+
+    /// Records an action.
+    pub(super) fn does(&mut self, deed: Deed) {
+        match &deed {
+            Deed::Called(call) => {
+                self.clock.uses_entries(false);
+                // Only the methods of Raft have no service in their names.
+                if !call.method.contains('.') {
+                    self.questions.sent(&call.facts);
+                }
+            }
+            Deed::Answered { facts, .. } if facts.term().is_some() => self.questions.sent(facts),
+            Deed::Started { answer, .. } => self.questions.started(answer.map(|started| started.term)),
+            Deed::Accepted { term, .. } => self.questions.started(Some(*term)),
+            Deed::Reported { term, is_leader } => self.questions.answered(*term, *is_leader),
+            _ => {}
+        }
+        self.deeds.push(deed);
+    }
+
+    /// Returns when the server's last step ends.
+    pub(super) fn ends(&self) -> Instant {
+        Instant::from_micros(self.clock.time.div_ceil(1_000))
+    }
+
+    /// Returns whether the server waits and can receive a frame.
+    pub(super) fn has_news(&self) -> bool {
+        !self.frames.is_empty() && self.wait.is_some_and(|wait| wait.listens)
+    }
+
+    /// Returns whether a waiting server continues: `Some(true)` if it can receive a frame, `Some(false)` if its timer
+    /// has ended, and none if it still waits.
+    pub(super) fn wakes(&mut self, wait: Wait) -> Option<bool> {
+        if wait.listens && !self.frames.is_empty() && self.allowance > 0 {
+            return Some(true);
+        }
+        let until = nanos(wait.until?);
+        if self.hurries {
+            self.clock.time = self.clock.time.max(until);
+        }
+        (until <= self.clock.time).then_some(false)
+    }
+}
+
+fn nanos(instant: Instant) -> u64 {
+    instant.as_micros() * 1_000
+}
+
+/// A handle to one server's mailbox. Raftlab and the server each have one.
+#[derive(Clone)]
+pub(in crate::golang) struct Guest {
+    mailbox: Arc<Mutex<Mailbox>>,
+    /// The server's memory, once it has been created.
+    pub(in crate::golang) memory: Option<Memory>,
+    /// Its environment variables.
+    pub(super) environment: Arc<[String]>,
+}
+
+impl Guest {
+    pub(in crate::golang) fn new(mailbox: Mailbox) -> Guest {
+        Guest { mailbox: Arc::new(Mutex::new(mailbox)), memory: None, environment: Arc::default() }
+    }
+
+    /// Locks the mailbox.
+    pub(in crate::golang) fn open(&self) -> MutexGuard<'_, Mailbox> {
+        self.mailbox.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,250 @@
+//! One instance of a program in virtual time: a server, or all clerks.
+//!
+//! An instance works in steps. A step begins when the instance gets a frame or one of its timers ends. It lasts until
+//! all goroutines wait again, and takes as much virtual time as its instructions need. All of its actions take effect
+//! at the end of the step, as with a server in Rust.
+
+use std::cell::{Cell, RefCell};
+use std::pin::Pin;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+
+use wasmtime::{FrameInfo, Trap, WasmBacktrace};
+
+use super::clock::PROCESSORS;
+use super::death::{died, endless};
+use super::engine::Program;
+use super::frame::{Deed, Frame};
+use super::guest::{Guest, Mailbox, Wait};
+use super::output::topic;
+use super::shared::Shared;
+use crate::api::{Environment, OutOfMemory};
+use crate::base::Instant;
+use crate::golang::inspect::Whereabouts;
+use crate::sim::{Notify, Place};
+use crate::trace::Computed;
+
+/// The program, which runs until all goroutines wait.
+type Fiber = Pin<Box<dyn Future<Output = wasmtime::Result<()>>>>;
+
+/// Virtual time that one slice takes on one processor.
+const SLICE_TIME: Duration = Duration::from_millis(10);
+
+/// Virtual time after which a computing server counts as paused. In the meantime, it may miss a heartbeat. On a real
+/// machine, other threads would send it.
+const BUSY: Duration = Duration::from_millis(50);
+
+/// Number of slices that an instance gets to process a frame at once. After that, raftlab stops waiting for it, unless it
+/// is a server that starts.
+const PATIENCE: usize = 100;
+
+/// An instance of a program.
+pub(super) struct Instance {
+    pub(super) program: Arc<Program>,
+    environment: Environment,
+    pub(super) guest: Guest,
+    fiber: RefCell<Fiber>,
+    /// When the last step began.
+    began: Cell<Instant>,
+    /// Whether that was so long ago that the instance counts as paused.
+    is_busy: Cell<bool>,
+    bell: Notify,
+}
+
+/// A server or a clerk, whose steps have effects.
+pub(super) trait Living: 'static {
+    fn instance(&self) -> &Instance;
+
+    /// Called at the end of a step, before virtual time passes.
+    fn look(&self) {}
+
+    /// Lets all actions of the last step take effect.
+    fn perform(self: &Rc<Self>);
+}
+
+/// Starts the task that runs an instance's steps, one after the other.
+pub(super) fn live(it: &Rc<impl Living>) {
+    let living = it.clone();
+    it.instance().spawn(async move {
+        let instance = living.instance();
+        loop {
+            instance.wait().await;
+            instance.follow_turn();
+            instance.begin();
+            while !instance.work() {
+                instance.compute_until(instance.environment.now() + instance.slice_time()).await;
+            }
+            living.look();
+            let ends = instance.guest.open().ends();
+            instance.compute_until(ends).await;
+            if instance.is_busy.take() {
+                instance.environment.set_busy(false);
+            }
+            living.perform();
+        }
+    });
+}
+
+/// Delivers a frame at once, even if the instance is in the middle of a step, and lets the instance process it.
+pub(super) fn ask(it: &Rc<impl Living>, frame: Frame) {
+    let instance = it.instance();
+    // Earlier actions only take effect here if the last step has ended. Within a step, the state does not match
+    // them yet.
+    if instance.guest.open().wait.is_some() {
+        it.perform();
+    }
+    instance.guest.open().frames.push_front(frame);
+    instance.begin();
+    (1..).any(|slice| instance.work() || slice >= PATIENCE && !instance.guest.open().hurries);
+    it.look();
+    it.perform();
+    // It may wait for something else now.
+    instance.bell.notify();
+}
+
+impl Instance {
+    /// Creates an instance of `program`. `whereabouts` tells which server this is, if it is one.
+    pub(super) fn new(program: Arc<Program>, environment: Environment, whereabouts: Whereabouts) -> Instance {
+        let shared = (*environment.shared::<Shared>()).clone();
+        let date = shared.date(environment.random_bits());
+        let seeds = [environment.random_bits(), environment.random_bits()];
+        let guest = Guest::new(Mailbox::new(shared, seeds, date, program.glass.layout.clone(), whereabouts));
+        let (own, running) = (guest.clone(), program.clone());
+        let fiber = async move { running.run(&mut running.store(own)?).await };
+        Instance {
+            program,
+            fiber: RefCell::new(Box::pin(fiber)),
+            guest,
+            began: Cell::new(environment.now()),
+            is_busy: Cell::new(false),
+            bell: Notify::new(),
+            environment,
+        }
+    }
+
+    /// Starts a task that belongs to the server or clerk.
+    #[track_caller]
+    pub(super) fn spawn(&self, task: impl Future<Output = ()> + 'static) {
+        self.environment.spawn(Place::caller(), task);
+    }
+
+    /// Returns how long the instance has computed since its last step began, and how far its clock is ahead.
+    pub(super) fn computed(&self) -> Computed {
+        let (now, ends) = (self.environment.now(), self.guest.open().ends());
+        Computed { before: now - self.began.get(), after: ends.max(now) - now }
+    }
+
+    /// Returns the virtual time that one slice takes.
+    fn slice_time(&self) -> Duration {
+        let is_parallel = self.is_busy.get() || self.guest.open().clock.is_parallel;
+        if is_parallel { SLICE_TIME / PROCESSORS } else { SLICE_TIME }
+    }
+
+    /// Lets virtual time pass while the instance computes. Reports if that takes long.
+    async fn compute_until(&self, instant: Instant) {
+        let noticed = self.began.get() + BUSY;
+        if noticed < instant && !self.is_busy.get() {
+            self.environment.sleep_until(noticed).await;
+            self.is_busy.set(true);
+            self.environment.set_busy(true);
+        }
+        self.environment.sleep_until(instant).await;
+    }
+
+    /// Delivers a frame with the next step.
+    pub(super) fn tell(&self, frame: Frame) {
+        self.guest.open().frames.push_back(frame);
+        self.bell.notify();
+    }
+
+    /// Waits until there is something to do.
+    async fn wait(&self) {
+        loop {
+            let (wait, has_news) = {
+                let mailbox = self.guest.open();
+                (mailbox.wait, mailbox.has_news())
+            };
+            let now = self.environment.now();
+            match wait {
+                Some(Wait { until: Some(until), .. }) if !has_news && until > now => {
+                    self.environment.timeout(until - now, self.bell.notified()).await;
+                }
+                Some(Wait { until: None, .. }) if !has_news => self.bell.notified().await,
+                _ => return,
+            }
+        }
+    }
+
+    /// Changes the instance's random numbers when those of the run change. It has derived its own from a seed.
+    fn follow_turn(&self) {
+        if self.environment.is_at_turn() {
+            self.guest.open().reseed([self.environment.random_bits(), self.environment.random_bits()]);
+        }
+    }
+
+    /// Begins a step, or continues one.
+    pub(super) fn begin(&self) {
+        let mut mailbox = self.guest.open();
+        if mailbox.wait.is_some() {
+            self.began.set(self.environment.now());
+        }
+        mailbox.begin(self.environment.now());
+    }
+
+    /// Runs the goroutines for at least one slice. Returns whether all of them wait now.
+    pub(super) fn work(&self) -> bool {
+        // Slices are counted from the previous interruption, so the first one may be shorter.
+        self.go_on() || self.go_on()
+    }
+
+    fn go_on(&self) -> bool {
+        loop {
+            let polled = self.fiber.borrow_mut().as_mut().poll(&mut Context::from_waker(Waker::noop()));
+            if let Poll::Ready(end) = polled {
+                self.end(end);
+            }
+            let mut mailbox = self.guest.open();
+            self.environment.count_instructions(std::mem::take(&mut mailbox.clock.instructions));
+            // An interruption lets virtual time pass. That must not happen while the instance's clock is stopped.
+            if mailbox.wait.is_some() || mailbox.clock.stopped.is_none() {
+                return mailbox.wait.is_some();
+            }
+        }
+    }
+
+    /// Reports that the program has ended. A correct program never ends.
+    fn end(&self, end: wasmtime::Result<()>) -> ! {
+        let mailbox = self.guest.open();
+        let printed =
+            mailbox.deeds.iter().filter_map(|deed| if let Deed::Printed(line) = deed { Some(line) } else { None });
+        printed.for_each(|line| log(line));
+        if mailbox.lacks_memory {
+            drop(mailbox);
+            std::panic::panic_any(OutOfMemory);
+        }
+        let died = match end {
+            Err(error) if error.downcast_ref() == Some(&Trap::OutOfFuel) => {
+                self.environment.count_instructions(mailbox.clock.executed(0));
+                let functions = error.downcast_ref::<WasmBacktrace>().map(WasmBacktrace::frames).unwrap_or_default();
+                endless(functions.iter().filter_map(FrameInfo::func_name), &self.program.packages)
+            }
+            end => {
+                let reason =
+                    end.err().map_or_else(|| "main has returned".to_owned(), |error| error.root_cause().to_string());
+                died(&mailbox.output.last_words(), mailbox.exit, &reason, &self.program.name)
+            }
+        };
+        drop(mailbox);
+        std::panic::panic_any(died);
+    }
+}
+
+/// Writes a line of the output to the trace.
+pub(super) fn log(line: &str) {
+    match topic(line) {
+        (Some(topic), text) => log::info!(target: topic, "{text}"),
+        (None, text) => log::info!("{text}"),
+    }
+}

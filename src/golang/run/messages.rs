@@ -1,0 +1,74 @@
+//! Requests that instances send, and the servers that receive them.
+
+use std::fmt;
+use std::rc::Rc;
+
+use bytes::Bytes;
+
+use super::frame::{Call, Frame, Kind};
+use super::instance::Living;
+use super::names::name;
+use crate::api::RequestSender;
+use crate::base::ServerId;
+use crate::net::Outgoing;
+use crate::sim::Place;
+use crate::trace::Description;
+
+/// A server that an instance can call, with what sends the requests.
+pub(super) type Callee = (Rc<RequestSender>, ServerId);
+
+/// The servers that a server or clerk of a sharded service knows in addition to its own cluster.
+#[derive(Default)]
+pub(super) struct Outside {
+    /// They follow the servers of its cluster in the list of its connections.
+    pub(super) callees: Vec<Callee>,
+    /// What the student's program has to know about them, as `guest/raftlab/server/boot.go` reads it.
+    pub(super) description: Vec<u8>,
+}
+
+/// Sends a request of an instance to a server, and delivers its outcome to the instance.
+pub(super) fn send(
+    from: &Rc<impl Living>,
+    sender: &RequestSender,
+    to: ServerId,
+    call: &Call,
+    description: Description,
+) {
+    let Call { id, method, args, .. } = call;
+    let (name, computed, place) = (name(method), from.instance().computed(), Place::caller());
+    let request = Outgoing { name, description: &description, args: &encoded(args), bytes: args, computed, place };
+    let answer = sender.send_encoded(to, request);
+    let (id, caller) = (*id, from.clone());
+    from.instance().spawn(async move {
+        let reply = answer.await;
+        returns(&*caller, id, reply);
+    });
+}
+
+/// Sends a request to one of these servers. It fails if there is no such server, because its name is unknown.
+pub(super) fn send_to(from: &Rc<impl Living>, callees: &[Callee], place: usize, call: &Call) {
+    match callees.get(place) {
+        Some((sender, to)) => send(from, sender, *to, call, Description::Other),
+        None => returns(&**from, call.id, None),
+    }
+}
+
+/// Delivers the outcome of a request to the instance that sent it.
+fn returns(to: &impl Living, id: u32, reply: Option<Bytes>) {
+    let numbers = [id, reply.is_some().into(), 0];
+    let data = [reply.unwrap_or_default(), Bytes::new()];
+    to.instance().tell(Frame { numbers, data, ..Frame::new(Kind::Reply) });
+}
+
+/// Returns what a trace shows for the content of an encoded message.
+pub(super) fn encoded(bytes: &[u8]) -> impl fmt::Debug + use<> {
+    Encoded(bytes.len())
+}
+
+struct Encoded(usize);
+
+impl fmt::Debug for Encoded {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "({} bytes)", self.0)
+    }
+}

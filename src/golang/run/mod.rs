@@ -1,0 +1,36 @@
+//! Runs the servers and clerks of a compiled solution in virtual time.
+//!
+//! | Purpose | Files |
+//! |---|---|
+//! | Native code, and the loaded programs | `engine`, `programs` |
+//! | One instance of a program | `instance`, with `output` and `death` |
+//! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions` and `shared` |
+//! | Functions that it calls | `wasi` and `door`, with `memory` |
+//! | Its messages | `messages`, with `facts`, `names` and `words` |
+//! | One life of a server; all clerks | `server`; `clerk` |
+//! | The interfaces of `api` | `raft`, `service`, `kv`, `controller`, `shards` |
+
+mod clerk;
+mod clock;
+mod controller;
+mod death;
+mod door;
+pub(super) mod engine;
+mod facts;
+pub(super) mod frame;
+pub(super) mod guest;
+mod instance;
+mod kv;
+pub(super) mod memory;
+mod messages;
+pub(super) mod names;
+mod output;
+pub(super) mod programs;
+mod questions;
+mod raft;
+mod server;
+mod service;
+pub(super) mod shards;
+pub(super) mod shared;
+mod wasi;
+mod words;

@@ -1,0 +1,77 @@
+//! Decides when raftlab calls `GetState`.
+//!
+//! The rules need every change of term and role at once. But the course's tester only asks twice a second, and a solution
+//! may do much work in this call. So raftlab only asks if the answer has probably changed.
+
+use super::facts::Facts;
+use crate::base::Term;
+
+/// Time after which a server is asked anyway if its memory does not show its term and role, in nanoseconds.
+const INTERVAL: u64 = 50_000_000;
+
+/// What is known about a server's term and role.
+#[derive(Default)]
+pub(super) struct Questions {
+    /// Whether a question has no answer yet. If this lasts, a goroutine holds the server's lock.
+    pub(super) is_open: bool,
+    /// The time of the last question, and what the memory showed then.
+    last: Option<(u64, Option<(Term, i64)>)>,
+    term: Term,
+    is_leader: bool,
+    /// Whether anything has contradicted the last answer.
+    is_doubtful: bool,
+}
+
+impl Questions {
+    /// Returns whether to ask now. `shown` is the term and the role in the server's memory, if raftlab can read them.
+    pub(super) fn ask(&mut self, now: u64, shown: Option<(Term, i64)>) -> bool {
+        let is_due = self
+            .last
+            .is_none_or(|(at, then)| shown != then || shown.is_none() && (self.is_doubtful || now >= at + INTERVAL));
+        let asks = is_due && !self.is_open;
+        if asks {
+            (self.last, self.is_open, self.is_doubtful) = (Some((now, shown)), true, false);
+        }
+        asks
+    }
+
+    pub(super) fn answered(&mut self, term: Term, is_leader: bool) {
+        (self.term, self.is_leader, self.is_open) = (term, is_leader, false);
+    }
+
+    /// Notes the term in a message from another Raft, or that it is unknown.
+    pub(super) fn heard(&mut self, term: Option<Term>) {
+        self.is_doubtful |= term.is_none_or(|term| term > self.term);
+    }
+
+    /// Notes a request or a reply to another Raft.
+    pub(super) fn sent(&mut self, facts: &Facts) {
+        self.heard(facts.term());
+        self.is_doubtful |= facts.is_of_leader() && !self.is_leader && facts.term() == Some(self.term);
+    }
+
+    /// Notes in which term `Start` has accepted a command, or that it has not.
+    pub(super) fn started(&mut self, term: Option<Term>) {
+        self.is_doubtful |= term != self.is_leader.then_some(self.term);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unreadable_server_is_asked_after_news_and_from_time_to_time() {
+        let mut questions = Questions::default();
+        let mut asks = |now, heard| {
+            questions.heard(Some(heard));
+            let asks = questions.ask(now, None);
+            questions.answered(heard, false);
+            asks
+        };
+        assert_eq!(
+            [asks(0, 1), asks(1, 1), asks(2, 2), asks(3, 2), asks(2 + INTERVAL, 2)],
+            [true, false, true, false, true]
+        );
+    }
+}

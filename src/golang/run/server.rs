@@ -1,0 +1,472 @@
+//! One life of a Go server.
+//!
+//! Its instance contains the student's Raft. In the labs above Raft, it also contains the student's service, and
+//! [`Above`] receives what passes between the two.
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::{Rc, Weak};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use bytes::Bytes;
+use rustc_hash::FxHashMap;
+
+use super::death::blocked;
+use super::facts::Facts;
+use super::frame::{Call, Deed, Frame, Kind};
+use super::instance::{Instance, Living, ask, live, log};
+use super::messages::{Callee, encoded, send, send_to};
+use super::names::name;
+use super::programs::Programs;
+use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, ServiceKind, SnapshotFormat, Started};
+use crate::base::{Index, Instant, ServerId, Term};
+use crate::golang::Part;
+use crate::golang::inspect::{Glass, LogBase, State, Whereabouts};
+use crate::net::{OutgoingReply, Request, Responder};
+use crate::sim::Place;
+use crate::trace::{Inspection, Progress, Role, SavedState};
+
+/// Maximum number of times that a server is asked for its term and role at one instant. This limits servers whose
+/// answers change every time.
+const QUESTIONS: usize = 3;
+
+/// Pause before the tester asks again whether `Start` has returned.
+const MOMENT: Duration = Duration::from_micros(100);
+
+/// One life of a server.
+pub(super) struct Server {
+    boot: Boot,
+    programs: Programs,
+    /// The servers outside of its cluster that it can call.
+    outside: Vec<Callee>,
+    instance: Instance,
+    state: Cell<ServerState>,
+    /// State that its memory showed when its last actions took effect.
+    shown: RefCell<State>,
+    /// The last base of the log that it is known to have saved.
+    saved_base: Cell<Option<LogBase>>,
+    /// Where the log began in memory when this life last saved something.
+    base_at_save: Cell<Option<LogBase>>,
+    /// Whether it has saved a snapshot, in this life or an earlier one.
+    has_compacted: Cell<bool>,
+    /// The place of the last command that its service has submitted.
+    accepted: Cell<Option<Started>>,
+    /// The tester's calls of `Start` that have returned, by number, each with the answer.
+    started: RefCell<FxHashMap<u32, Option<Started>>>,
+    last_start: Cell<u32>,
+    requests: RefCell<FxHashMap<u32, Responder>>,
+    last_request: Cell<u32>,
+    /// Number of snapshots from the service that it is still processing.
+    snapshots: Cell<usize>,
+    /// Whether the service has taken the last applied message.
+    is_taken: Cell<bool>,
+    /// Whether its service has started. Only a sharded service can take longer than one step.
+    is_ready: Cell<bool>,
+    /// Receives what passes between the student's service and Raft. Empty if there is no such service.
+    above: OnceCell<Weak<dyn Above>>,
+}
+
+/// Receives what passes between a student's service and Raft, which are in the same instance.
+pub(super) trait Above {
+    /// Raft has accepted a command.
+    fn accepted(&self, command: Command);
+
+    /// The service has taken a message.
+    fn took(&self, message: ApplyMsg);
+
+    /// The service has given a snapshot to Raft.
+    fn compacted(&self, index: Index, snapshot: Bytes);
+}
+
+impl Living for Server {
+    fn instance(&self) -> &Instance {
+        &self.instance
+    }
+
+    /// Asks the server for its term and role until they are known, or until it cannot answer because a goroutine
+    /// holds its lock.
+    fn look(&self) {
+        for _ in 0..QUESTIONS {
+            if !self.instance.guest.open().ask() {
+                return;
+            }
+            self.instance.begin();
+            self.instance.work();
+        }
+    }
+
+    /// Lets all actions of the last step take effect. Its messages are sent with the state at the end of the step.
+    fn perform(self: &Rc<Server>) {
+        let deeds = std::mem::take(&mut self.instance.guest.open().deeds);
+        let before = self.state.get();
+        let compacts =
+            |deed: &Deed| matches!(deed, Deed::Saved { snapshot: Some(snapshot), .. } if !snapshot.is_empty());
+        self.has_compacted.set(self.has_compacted.get() || deeds.iter().any(compacts));
+        let (reports, mut others): (Vec<Deed>, Vec<Deed>) =
+            deeds.into_iter().partition(|deed| matches!(deed, Deed::Reported { .. }));
+        reports.into_iter().for_each(|deed| self.happens(deed));
+        let cannot_say = self.instance.guest.open().questions.is_open;
+        if cannot_say {
+            others.iter().filter_map(Deed::facts).for_each(|facts| self.infer(facts));
+            self.read_term();
+        }
+        // A service can take a snapshot in the step in which Raft commits its last entry. The rules must see the log
+        // before Raft compacts it.
+        let after = self.state.get();
+        let is_earlier = |deed: &Deed| matches!(deed, Deed::Compacted { .. });
+        while let Some(place) = others.iter().position(is_earlier) {
+            let rest = others.split_off(place + 1);
+            if let Some(Deed::Compacted { state, .. }) = others.last() {
+                self.show_earlier(state, before, after);
+            }
+            self.all_happen(others);
+            others = rest;
+        }
+        self.state.set(after);
+        self.show();
+        self.all_happen(others);
+    }
+}
+
+impl Server {
+    /// Creates a server that has not begun to work.
+    pub(super) fn new(programs: Programs, part: Part, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
+        let whereabouts = Whereabouts { root: 0, me: boot.me, servers: boot.peers.len() };
+        Rc::new(Server {
+            instance: Instance::new(programs.get(part), boot.ctx.environment(), whereabouts),
+            state: Cell::new(ServerState { term: 0, is_leader: false }),
+            shown: RefCell::default(),
+            saved_base: Cell::new(None),
+            base_at_save: Cell::new(None),
+            has_compacted: Cell::new(!boot.persister.snapshot().is_empty()),
+            accepted: Cell::new(None),
+            started: RefCell::default(),
+            last_start: Cell::new(0),
+            requests: RefCell::default(),
+            last_request: Cell::new(0),
+            snapshots: Cell::new(0),
+            is_taken: Cell::new(false),
+            is_ready: Cell::new(outside.is_empty()),
+            above: OnceCell::new(),
+            outside,
+            programs,
+            boot,
+        })
+    }
+
+    /// Starts the server. `limit` is the size that the saved state may reach before the service takes a snapshot.
+    /// `outside` describes the servers outside of its cluster.
+    pub(super) fn begin(self: &Rc<Server>, limit: Option<usize>, outside: &[u8]) {
+        let Boot { me, peers, persister, .. } = &self.boot;
+        let saved = [persister.state(), persister.snapshot()];
+        ask(self, Frame::boot(*me, peers.len(), limit, outside, saved));
+        if !self.outside.is_empty() && !self.has_raft() {
+            // The service waits for an answer of another server before it starts its Raft, which has kept its term.
+            self.state.set(ServerState { term: self.saved_term(), is_leader: false });
+        }
+        live(self);
+    }
+
+    /// Returns whether `Make` has returned, so that the memory shows the state of a Raft.
+    fn has_raft(&self) -> bool {
+        self.instance.guest.open().whereabouts.root != 0
+    }
+
+    /// Returns the term that earlier lives have saved. All services have the same Raft, and the program of the shard
+    /// controller is known to start it at once.
+    fn saved_term(&self) -> Term {
+        let controller = self.programs.get(Part::Service(ServiceKind::Controller));
+        let saved = controller.glass.saved.as_ref().and_then(|form| {
+            form.read(&self.boot.persister.state(), &[LogBase::default()], self.boot.peers.len(), &mut None)
+        });
+        saved.map_or(0, |(saved, _)| saved.current_term)
+    }
+
+    /// Returns the snapshots that the tester of its edition makes.
+    pub(super) fn snapshot_format(&self) -> SnapshotFormat {
+        self.instance.program.edition.snapshot_format().unwrap_or(SnapshotFormat::GobLog)
+    }
+
+    /// Tells `above` from now on what passes between the service and Raft.
+    pub(super) fn reports_to(&self, above: Weak<dyn Above>) {
+        self.above.set(above).unwrap_or_else(|_| unreachable!("a server has one service"));
+    }
+
+    /// Submits a command. Returns the number of the call.
+    pub(super) fn start(self: &Rc<Server>, command: &Command) -> u32 {
+        let is_text = command.as_integer().is_none();
+        let data = [Bytes::copy_from_slice(command.as_bytes()), Bytes::new()];
+        let call = self.last_start.get() + 1;
+        self.last_start.set(call);
+        ask(self, Frame { numbers: [call, is_text.into(), 0], data, ..Frame::new(Kind::Start) });
+        call
+    }
+
+    /// Returns the answer to such a call, once.
+    ///
+    /// # Errors
+    /// If the call has not returned yet, or if it has computed for so long that it returns later. The error is the
+    /// instant at which to ask again.
+    pub(super) fn answer(&self, call: u32) -> Result<Option<Started>, Instant> {
+        let (now, ends) = (self.boot.ctx.now(), self.instance.guest.open().ends());
+        if ends > now {
+            return Err(ends);
+        }
+        self.started.borrow_mut().remove(&call).ok_or(now + MOMENT)
+    }
+
+    /// Returns the place of the last command that the service has submitted, once.
+    pub(super) fn accepted(&self) -> Option<Started> {
+        self.accepted.take()
+    }
+
+    /// Returns whether its service has started.
+    pub(super) fn is_ready(&self) -> bool {
+        self.is_ready.get()
+    }
+
+    /// Returns the term and role.
+    pub(super) fn state(&self) -> ServerState {
+        self.state.get()
+    }
+
+    /// Gives the server a snapshot.
+    pub(super) fn snapshot(self: &Rc<Server>, index: Index, snapshot: Bytes) {
+        self.snapshots.set(self.snapshots.get() + 1);
+        let data = [snapshot, Bytes::new()];
+        ask(self, Frame { numbers: [0, index as u32, 0], data, ..Frame::new(Kind::Snapshot) });
+    }
+
+    /// Announces the crash.
+    pub(super) fn kill(self: &Rc<Server>) {
+        ask(self, Frame::new(Kind::Kill));
+    }
+
+    /// Returns the server if the rules can look into it.
+    pub(super) fn inspect(&self) -> Option<&dyn Inspect> {
+        (self.has_raft() && self.is_readable() && !self.shown.borrow().is_locked).then_some(self)
+    }
+
+    /// Returns the goroutines that wait.
+    pub(super) fn blocked(self: &Rc<Server>) -> Vec<Blocked> {
+        ask(self, Frame::new(Kind::Stacks));
+        let stacks = std::mem::take(&mut self.instance.guest.open().stacks);
+        blocked(&stacks, &self.instance.program.name)
+    }
+}
+
+impl Inspect for Server {
+    fn inspection(&self) -> Inspection {
+        let inspection = self.shown.borrow().inspection;
+        if self.state.get().is_leader { Inspection { role: Role::Leader, ..inspection } } else { inspection }
+    }
+
+    fn log_term(&self, index: Index) -> Option<Term> {
+        let state = self.shown.borrow();
+        match index.checked_sub(state.inspection.base_index)? {
+            0 => Some(state.base_term),
+            place => state.terms.get(place as usize - 1).copied(),
+        }
+    }
+
+    fn progress(&self, servers: &mut [Progress]) {
+        servers.iter_mut().zip(&self.shown.borrow().progress).for_each(|(server, progress)| *server = *progress);
+    }
+
+    fn saved(&self, state: &[u8]) -> Option<SavedState> {
+        self.read_saved(state).map(|(saved, _)| saved)
+    }
+
+    fn saved_terms(&self, state: &[u8]) -> Option<Vec<Term>> {
+        self.read_saved(state).and_then(|(_, terms)| terms)
+    }
+}
+
+impl Server {
+    fn read_saved(&self, state: &[u8]) -> Option<(SavedState, Option<Vec<Term>>)> {
+        if self.above.get().is_some()
+            && self.base_at_save.get().is_some_and(|base| base.stored != self.shown.borrow().stored_base)
+        {
+            // A service can compact its log several times in one step. The state that is shown does not tell where this
+            // saved log begins.
+            return None;
+        }
+        let mut base = self.saved_base.get();
+        let form = self.instance.program.glass.saved.as_ref()?;
+        // A server can move the base after it has saved, and it can save a base before it moves it.
+        let shown = self.shown.borrow().base();
+        let saved =
+            form.read(state, &[shown, self.base_at_save.get().unwrap_or(shown)], self.boot.peers.len(), &mut base);
+        self.saved_base.set(base);
+        saved
+    }
+
+    /// Returns whether raftlab finds the server's state in its memory.
+    fn is_readable(&self) -> bool {
+        let Glass { layout, is_misread, .. } = &self.instance.program.glass;
+        !is_misread.load(Ordering::Relaxed)
+            && layout.as_ref().is_some_and(|layout| layout.is_complete(self.has_compacted.get()))
+    }
+
+    /// Infers the server's term and role from a message that it sends. This is for servers that cannot answer because
+    /// a goroutine holds their lock.
+    fn infer(&self, facts: &Facts) {
+        let known = self.state.get();
+        if let Some(term) = facts.term().filter(|term| *term >= known.term) {
+            let is_leader = facts.is_of_leader() || known.is_leader && known.term == term;
+            self.state.set(ServerState { term, is_leader });
+        }
+    }
+
+    /// Reads a higher term from the memory of a server that cannot answer. Its replies do not always contain its term.
+    fn read_term(&self) {
+        let term = self.instance.guest.open().state.inspection.current_term;
+        if self.has_raft() && term > self.state.get().term {
+            self.state.set(ServerState { term, is_leader: false });
+        }
+    }
+
+    /// Shows `state`, which is from the middle of a step. The server reported `before` when the step began and `after`
+    /// when it ended.
+    fn show_earlier(&self, state: &State, before: ServerState, after: ServerState) {
+        self.shown.borrow_mut().copy(state);
+        if self.is_readable() {
+            self.state.set(report_in(state.inspection.current_term, before, after));
+        }
+    }
+
+    /// Shows the state at the end of the step from now on.
+    fn show(&self) {
+        let (mailbox, mut shown) = (self.instance.guest.open(), self.shown.borrow_mut());
+        shown.copy(&mailbox.state);
+        shown.is_locked |= mailbox.wait.is_none();
+    }
+
+    /// Lets actions take effect. If there is a service, the rules must hear the state before they hear what the service
+    /// has got from it. Saves that come first belong to this state, so the rules hear it after them.
+    fn all_happen(self: &Rc<Server>, deeds: Vec<Deed>) {
+        let shows_nothing = |deed: &Deed| matches!(deed, Deed::Saved { .. } | Deed::Printed(_));
+        let first = deeds.iter().take_while(|deed| shows_nothing(deed)).count();
+        // A server that crashes while it saves does nothing after that.
+        let mut deeds = deeds.into_iter().take_while(|_| self.boot.persister.is_alive());
+        deeds.by_ref().take(first).for_each(|deed| self.happens(deed));
+        if self.above.get().is_some() {
+            self.boot.ctx.before_answer();
+        }
+        deeds.for_each(|deed| self.happens(deed));
+    }
+
+    fn happens(self: &Rc<Server>, deed: Deed) {
+        match deed {
+            Deed::Handles(method) => self.handles(&method),
+            Deed::Called(request) => self.called(&request),
+            Deed::Answered { id, reply, facts } => self.answered(id, &reply, &facts),
+            Deed::Saved { state, snapshot, base } => {
+                self.base_at_save.set(base);
+                self.boot.persister.save(state, snapshot);
+            }
+            Deed::Applied(message) => self.applied(message),
+            Deed::Started { call, answer } => {
+                self.started.borrow_mut().insert(call, answer);
+            }
+            Deed::Accepted { index, term, command } => {
+                self.accepted.set(Some(Started { index, term }));
+                self.tell_above(|above| above.accepted(command));
+            }
+            Deed::Compacted { index, snapshot, .. } => self.tell_above(|above| above.compacted(index, snapshot)),
+            Deed::Reported { term, is_leader } => {
+                self.state.set(ServerState { term, is_leader });
+            }
+            Deed::Snapshotted => {
+                self.snapshots.set(self.snapshots.get() - 1);
+                self.goes_on_applying();
+            }
+            Deed::Printed(line) => log(&line),
+            Deed::Ready => self.is_ready.set(true),
+            // Only clerks perform operations.
+            Deed::Returned { .. } => {}
+        }
+    }
+
+    fn called(self: &Rc<Server>, request: &Call) {
+        let (to, Boot { me, peers, .. }) = (request.to as usize, &self.boot);
+        match to.checked_sub(peers.len()) {
+            None => send(self, peers.sender(), ServerId::new(to), request, request.facts.request(*me)),
+            Some(place) => send_to(self, &self.outside, place, request),
+        }
+    }
+
+    fn tell_above(&self, tell: impl FnOnce(&dyn Above)) {
+        if let Some(above) = self.above.get().and_then(Weak::upgrade) {
+            tell(&*above);
+        }
+    }
+
+    /// Routes requests with this name to the server from now on.
+    fn handles(self: &Rc<Server>, method: &str) {
+        let (server, name) = (Rc::downgrade(self), name(method));
+        let handler = move |request, responder| {
+            if let Some(server) = server.upgrade() {
+                server.requested(name, request, responder);
+            }
+            Box::pin(std::future::ready(())) as _
+        };
+        self.boot.ctx.serve_encoded(name, Place::caller(), Rc::new(handler));
+    }
+
+    fn requested(&self, method: &'static str, request: Request, responder: Responder) {
+        let id = self.last_request.get() + 1;
+        self.last_request.set(id);
+        self.requests.borrow_mut().insert(id, responder);
+        let data = [Bytes::from_static(method.as_bytes()), request.args];
+        self.instance.tell(Frame { numbers: [id, method.len() as u32, 0], data, ..Frame::new(Kind::Request) });
+    }
+
+    fn answered(&self, id: u32, reply: &[u8], facts: &Facts) {
+        let Some(responder) = self.requests.borrow_mut().remove(&id) else { return };
+        self.boot.ctx.before_answer();
+        responder.answer(OutgoingReply { description: facts.reply(), reply: &encoded(reply), bytes: reply });
+    }
+
+    fn applied(self: &Rc<Server>, message: ApplyMsg) {
+        if self.above.get().is_some() {
+            return self.tell_above(|above| above.took(message));
+        }
+        let server = self.clone();
+        self.boot.ctx.spawn(async move {
+            server.boot.apply.send(message).await;
+            server.is_taken.set(true);
+            server.goes_on_applying();
+        });
+    }
+
+    /// Tells the server that the service is ready for the next message. It is not ready before it has finished with
+    /// the last message, and not while it calls `Snapshot`. So a server deadlocks if it delivers a message while it
+    /// holds a lock that `Snapshot` needs, as with the course's tester.
+    fn goes_on_applying(&self) {
+        if self.is_taken.get() && self.snapshots.get() == 0 {
+            self.is_taken.set(false);
+            self.instance.tell(Frame::new(Kind::Applied));
+        }
+    }
+}
+
+/// Returns what a server would have reported in `term`, in the middle of a step. It reported `before` when the step
+/// began and `after` when it ended.
+fn report_in(term: Term, before: ServerState, after: ServerState) -> ServerState {
+    // A step is too short to become the leader and to lose that role again.
+    [after, before].into_iter().find(|report| report.term == term).unwrap_or(ServerState { term, is_leader: false })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_reports_the_term_that_it_had_when_its_service_took_a_snapshot() {
+        let (before, after) = (ServerState { term: 1, is_leader: true }, ServerState { term: 3, is_leader: false });
+        assert_eq!(report_in(1, before, after), before);
+        assert_eq!(report_in(2, before, after), ServerState { term: 2, is_leader: false });
+        assert_eq!(report_in(3, before, after), after);
+    }
+}

@@ -1,0 +1,49 @@
+//! The student's sharded key/value service: the package `shardkv`.
+//!
+//! Its servers and clerks contain a clerk of the shard controller, and call the servers of all groups by name.
+
+use std::rc::Rc;
+
+use super::clerk::Clerk;
+use super::kv::KvClerk;
+use super::messages::Outside;
+use super::programs::Programs;
+use super::service;
+use super::words::Writer;
+use crate::api::{self, Directory, KvServer, ServiceKind, ShardBoot, ShardClerkBoot};
+use crate::base::Gid;
+use crate::golang::Part;
+
+const PART: Part = Part::Service(ServiceKind::Sharded);
+
+pub(super) fn make_server(programs: Programs, boot: ShardBoot) -> Rc<dyn KvServer> {
+    let ShardBoot { kv, gid, controller, directory } = boot;
+    let (_, order, sender) = controller.into_parts();
+    let controllers = order.iter().map(|server| (sender.clone(), *server));
+    let callees = controllers.chain(directory.entries().map(|(_, callee)| callee.clone())).collect();
+    service::make(programs, PART, kv, Outside { callees, description: group(gid, order.len(), &names(&directory)) })
+}
+
+pub(super) fn make_clerk(programs: Programs, boot: ShardClerkBoot) -> Rc<dyn api::Clerk> {
+    let ShardClerkBoot { controller, directory } = boot;
+    let callees = directory.entries().map(|(_, callee)| callee.clone()).collect();
+    Rc::new(KvClerk(Clerk::make(programs.get(PART), controller, Outside { callees, description: names(&directory) })))
+}
+
+/// Returns what a server has to know about its surroundings if it runs alone.
+pub(in crate::golang) fn alone(part: Part) -> Vec<u8> {
+    const GID: Gid = 100;
+    const CONTROLLERS: usize = 3;
+    let no_names = Writer::default().number(0).bytes();
+    if part == PART { group(GID, CONTROLLERS, &no_names) } else { vec![] }
+}
+
+fn group(gid: Gid, controllers: usize, names: &[u8]) -> Vec<u8> {
+    let numbers = Writer::default().number(gid.cast_signed()).number(controllers as i64).bytes();
+    [&numbers, names].concat()
+}
+
+fn names(directory: &Directory) -> Vec<u8> {
+    let names: Vec<&String> = directory.entries().map(|(name, _)| name).collect();
+    Writer::default().list(names.into_iter(), |writer, name| writer.text(name)).bytes()
+}

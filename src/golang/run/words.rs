@@ -1,0 +1,71 @@
+//! Encodes the arguments and results of operations for clerks. `guest/raftlab/server/words.go` is the other side.
+
+/// Encoded numbers and texts.
+#[derive(Default)]
+pub(super) struct Writer(Vec<u8>);
+
+impl Writer {
+    pub(super) fn number(mut self, number: i64) -> Writer {
+        self.0.extend(number.to_le_bytes());
+        self
+    }
+
+    pub(super) fn text(self, text: &str) -> Writer {
+        let mut writer = self.number(text.len() as i64);
+        writer.0.extend(text.as_bytes());
+        writer
+    }
+
+    /// Writes the length of a list, and each element with `write`.
+    pub(super) fn list<T>(self, list: impl ExactSizeIterator<Item = T>, write: impl Fn(Writer, T) -> Writer) -> Writer {
+        let writer = self.number(list.len() as i64);
+        list.fold(writer, write)
+    }
+
+    pub(super) fn bytes(self) -> Vec<u8> {
+        self.0
+    }
+}
+
+/// Reads such values. Returns none if the bytes end too early.
+pub(super) struct Reader<'a>(pub(super) &'a [u8]);
+
+impl Reader<'_> {
+    pub(super) fn number(&mut self) -> Option<i64> {
+        let (number, rest) = self.0.split_first_chunk()?;
+        self.0 = rest;
+        Some(i64::from_le_bytes(*number))
+    }
+
+    pub(super) fn text(&mut self) -> Option<String> {
+        let length = self.length()?;
+        let (text, rest) = self.0.split_at_checked(length)?;
+        self.0 = rest;
+        Some(String::from_utf8_lossy(text).into_owned())
+    }
+
+    /// Reads the length of a list, and each element with `read`.
+    pub(super) fn list<T>(&mut self, read: impl Fn(&mut Self) -> Option<T>) -> Option<Vec<T>> {
+        let length = self.length()?;
+        (0..length).map(|_| read(self)).collect()
+    }
+
+    fn length(&mut self) -> Option<usize> {
+        usize::try_from(self.number()?).ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn written_values_are_read_back() {
+        let names = ["one", ""];
+        let bytes = Writer::default().number(-1).list(names.into_iter(), Writer::text).bytes();
+        let mut reader = Reader(&bytes);
+        assert_eq!((reader.number(), reader.list(Reader::text)), (Some(-1), Some(names.map(str::to_owned).to_vec())));
+        assert_eq!(reader.number(), None);
+        assert_eq!(Reader(&[9, 0, 0, 0, 0, 0, 0, 0, 1]).text(), None, "it ends too early");
+    }
+}

@@ -1,0 +1,34 @@
+//! The ways in which an edition of the course plays a test differently from its lab file.
+
+use super::Parameters;
+
+/// One difference. It is a parameter of the test, and so a part of its digest.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Variant {
+    /// The test leaves out the checks that raftlab has added.
+    OnlyCourseChecks,
+    /// The first leader may have the term 0.
+    AnyTerm,
+    /// The tester forgets what a server has applied when it restarts.
+    FreshRecord,
+    /// Servers crash when they are disconnected, and not only when they restart.
+    CrashesAtOnce,
+    /// A restart connects all servers.
+    RestartConnectsAll,
+    /// Tests of snapshots submit eleven commands in each round, and never wait for the last server.
+    FixedBursts,
+    /// The leader of the shard controller does not crash.
+    KeepsLeader,
+    /// A sharded service has another shard controller, which the groups do not know.
+    SecondController,
+}
+
+impl Variant {
+    pub(crate) fn set(self, parameters: &mut Parameters) {
+        parameters.insert(format!("{self:?}"), 1);
+    }
+
+    pub(crate) fn is_in(self, parameters: &Parameters) -> bool {
+        parameters.contains_key(&format!("{self:?}"))
+    }
+}
