@@ -12,8 +12,8 @@ use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice};
 use super::trouble::Trouble;
-use super::{guest, runtime};
-use crate::golang::find::source::pattern;
+use super::{guest, runtime, tester};
+use crate::golang::find::source::{pattern, sources};
 use crate::golang::{Part, Solution};
 
 /// A compiled solution.
@@ -44,7 +44,7 @@ pub(in crate::golang) fn compile(
     tell: &mut dyn FnMut(String),
 ) -> Result<Compiled, Trouble> {
     let environment = vec![
-        format!("RAFTLAB_EDITION={}", solution.edition.guest_traits().join(" ")),
+        format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" ")),
         format!("RAFTLAB_NAMES={}", Settings::of(solution)?.for_guest()),
     ];
     let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
@@ -61,6 +61,14 @@ pub(in crate::golang) fn compile(
     write_once(&file, &bytes).map_err(unwritable)?;
     let digest = format!("{:016x}", hash(&bytes) ^ hash(environment.concat().as_bytes()));
     Ok(Compiled { file, module: paths.module, digest, version: go.version.clone(), environment })
+}
+
+fn guest_traits(solution: &Solution) -> Vec<&'static str> {
+    // Students of later years follow older solutions, and add this call to their tester.
+    let asks = sources(&solution.root.join(&solution.package))
+        .iter()
+        .any(|(file, source)| tester::contains(file, source) && source.code.contains(".CondInstallSnapshot("));
+    solution.edition.guest_traits().into_iter().chain(asks.then_some("asks-before-installing")).collect()
 }
 
 struct Build<'a> {

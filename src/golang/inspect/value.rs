@@ -95,7 +95,22 @@ impl List {
     /// Returns the values of all elements. A value behind a nil pointer is 0.
     pub(super) fn read<'a>(&'a self, memory: &'a [u8], from: u32) -> impl Iterator<Item = i64> + 'a {
         let (first, count) = self.extent(memory, from);
-        (0..count).map(move |number| self.value.read(memory, first + number * self.stride).unwrap_or_default())
+        // A log is read after each save, and nearly all have their terms directly in the entries.
+        let direct = if let (Kind::Number(8), [offset]) = (self.value.kind, &self.value.route.0[..]) {
+            Some(*offset)
+        } else {
+            None
+        };
+        (0..count).map(move |number| {
+            let element = first + number * self.stride;
+            match direct {
+                Some(offset) => memory
+                    .get(element as usize + offset as usize..)
+                    .and_then(<[u8]>::first_chunk)
+                    .map_or(0, |bytes| i64::from_le_bytes(*bytes)),
+                None => self.value.read(memory, element).unwrap_or_default(),
+            }
+        })
     }
 }
 

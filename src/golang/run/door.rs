@@ -120,16 +120,21 @@ fn natural(number: i64) -> u64 {
 /// the lower half, how many elements are equal from there on. `size` is that of one element.
 fn find(mut call: Call<'_>, list: u32, length: u32, cached: u32, cached_length: u32, size: u32) -> Result<u64> {
     let memory = open(&mut call)?.0;
-    let elements = |at, length: u32| {
-        let bytes = slice(memory, at, length.checked_mul(size).ok_or_else(outside)?)?;
-        Ok::<_, wasmtime::Error>(bytes.chunks_exact(size.max(1) as usize))
-    };
-    let (list, cached) = (elements(list, length)?, elements(cached, cached_length)?);
-    let is_first = |element: &[u8]| list.clone().next() == Some(element);
+    let bytes = |at, length: u32| slice(memory, at, length.checked_mul(size).ok_or_else(outside)?);
+    let (list, cached, size) = (bytes(list, length)?, bytes(cached, cached_length)?, size.max(1) as usize);
+    let first = list.get(..size).unwrap_or_default();
     // A saved log usually starts like the last one. A message usually contains the last entries.
-    let start = if cached.clone().next().is_some_and(is_first) { Some(0) } else { cached.clone().rposition(is_first) };
+    let start =
+        if cached.starts_with(first) { Some(0) } else { cached.chunks_exact(size).rposition(|one| one == first) };
     Ok(start.map_or(0, |start| {
-        let same = list.clone().zip(cached.skip(start)).take_while(|(one, other)| one == other).count();
+        let cached = &cached[start * size..];
+        let common = list.len().min(cached.len());
+        let pairs = list.chunks_exact(size).zip(cached.chunks_exact(size));
+        let same = if list[..common] == cached[..common] {
+            common / size
+        } else {
+            pairs.take_while(|(one, other)| one == other).count()
+        };
         (start as u64) << 32 | same as u64
     }))
 }

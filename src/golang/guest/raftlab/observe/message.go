@@ -1,6 +1,9 @@
 package observe
 
-import "reflect"
+import (
+	"reflect"
+	"unsafe"
+)
 
 // Message is what the course defines of an ApplyMsg. Its fields depend on the edition, and students add their own.
 type Message struct {
@@ -10,10 +13,10 @@ type Message struct {
 	Snapshot              []byte
 }
 
-// Reader returns a function that reads the student's type of ApplyMsg.
-func Reader[M any]() func(*M) Message {
+// Reader returns a function that reads the student's type of ApplyMsg at an address.
+func Reader(kind reflect.Type) func(unsafe.Pointer) Message {
 	field := func(name string) []int {
-		found, _ := reflect.TypeFor[M]().FieldByName(name)
+		found, _ := kind.FieldByName(name)
 		return found.Index
 	}
 	isCommand, index, command := field("CommandValid"), field("CommandIndex"), field("Command")
@@ -21,8 +24,8 @@ func Reader[M any]() func(*M) Message {
 	if hasSnapshots {
 		isSnapshot = field("SnapshotValid")
 	}
-	return func(message *M) Message {
-		switch value := reflect.ValueOf(message).Elem(); {
+	return func(at unsafe.Pointer) Message {
+		switch value := reflect.NewAt(kind, at).Elem(); {
 		// The course's tester also looks for a snapshot first.
 		case isSnapshot != nil && value.FieldByIndex(isSnapshot).Bool():
 			return Message{IsSnapshot: true, Snapshot: value.FieldByName("Snapshot").Bytes(),

@@ -28,22 +28,24 @@ var (
 //go:linkname watch runtime.raftlabWatch
 func watch(channel unsafe.Pointer, taken func(unsafe.Pointer))
 
-// Make is called when a constructor of Raft begins, and its result when the constructor ends.
-func Make[M, R any](applied chan<- M, made **R) func() {
+// Make is called when a constructor of Raft begins, and its result when the constructor ends. It gets the apply channel, and
+// the address of the constructor's result. It cannot be generic, because many solutions use Go 1.15.
+func Make(applied, result any) func() {
 	if isMaking {
 		// One constructor calls another.
 		return func() {}
 	}
 	isMaking = true
-	_, canAsk = reflect.TypeOf(*made).MethodByName("CondInstallSnapshot")
-	read, done := Reader[M](), host.AtOnce()
-	watch(*(*unsafe.Pointer)(unsafe.Pointer(&applied)), func(at unsafe.Pointer) {
-		host.Aside(func() { taken(read((*M)(at))) })
+	made := reflect.ValueOf(result).Elem()
+	_, canAsk = made.Type().MethodByName("CondInstallSnapshot")
+	read, done := Reader(reflect.TypeOf(applied).Elem()), host.AtOnce()
+	watch(reflect.ValueOf(applied).UnsafePointer(), func(at unsafe.Pointer) {
+		host.Aside(func() { taken(read(at)) })
 	})
 	return func() {
 		done()
-		if *made != nil {
-			Raft = *made
+		if !made.IsNil() {
+			Raft = made.Interface()
 			rpc.RegisterRaft(Raft)
 		}
 	}

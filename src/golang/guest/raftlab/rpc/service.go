@@ -19,9 +19,10 @@ type method struct {
 	isRaft            bool
 	requests, replies inspect.Message
 	// The types are nil unless a declared service has this method.
-	args, reply reflect.Type
-	position    int
-	handler     reflect.Value
+	args, reply        reflect.Type
+	function, receiver reflect.Value
+	// The same function, if all its parameters are pointers. Calling it is much faster than reflection.
+	direct func(receiver, args, reply unsafe.Pointer)
 }
 
 var (
@@ -66,7 +67,12 @@ func Declare(kind reflect.Type) {
 	for i := range kind.NumMethod() {
 		if found := kind.Method(i); found.Type.NumIn() == 3 && found.Type.In(2).Kind() == reflect.Pointer && found.Type.NumOut() == 0 {
 			method := methodNamed(service + "." + found.Name)
-			method.args, method.reply, method.position = found.Type.In(1), found.Type.In(2).Elem(), i
+			method.args, method.reply, method.function = found.Type.In(1), found.Type.In(2).Elem(), found.Func
+			if kind.Kind() == reflect.Pointer && method.args.Kind() == reflect.Pointer {
+				// The second word of an interface is the function itself.
+				function := found.Func.Interface()
+				*(*unsafe.Pointer)(unsafe.Pointer(&method.direct)) = (*[2]unsafe.Pointer)(unsafe.Pointer(&function))[1]
+			}
 			services[service], handled[method.requests.Method] = append(services[service], method), method
 			host.Handles(method.requests.Method)
 		}
@@ -78,7 +84,7 @@ func Register(object any) (handlers []inspect.Handler) {
 	value := reflect.ValueOf(object)
 	Declare(value.Type())
 	for _, method := range services[serviceName(value.Type())] {
-		method.handler = value.Method(method.position)
+		method.receiver = value
 		handlers = append(handlers, inspect.Handler{Name: method.requests.Method, Args: method.args, Reply: method.reply})
 	}
 	return handlers
@@ -141,7 +147,11 @@ func Handle(id uint32, name, request []byte) {
 	if method.isRaft {
 		method.requests.Heard(args)
 	}
-	method.handler.Call([]reflect.Value{args.Elem(), reply})
+	if method.direct != nil {
+		method.direct(method.receiver.UnsafePointer(), *(*unsafe.Pointer)(args.UnsafePointer()), reply.UnsafePointer())
+	} else {
+		method.function.Call([]reflect.Value{method.receiver, args.Elem(), reply})
+	}
 	var buffer bytes.Buffer
 	if err := labgob.NewEncoder(&buffer).EncodeValue(reply); err != nil {
 		// As in the course, only the caller fails, if the reply arrives.

@@ -2,6 +2,8 @@ package server
 
 import (
 	"encoding/binary"
+	"reflect"
+	"unsafe"
 
 	"guest/raftlab/command"
 	"guest/raftlab/host"
@@ -28,9 +30,9 @@ func RunRaft[M any](start func(*Boot, chan M) Raft) {
 	})
 	raft := m.service.(Raft)
 	go func() {
-		read, message := observe.Reader[M](), new(M)
+		read, message := observe.Reader(reflect.TypeFor[M]()), new(M)
 		for *message = range applied {
-			if deliver(raft, read(message)) {
+			if deliver(raft, read(unsafe.Pointer(message))) {
 				<-taken
 			}
 		}
