@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs all checks, on a developer's machine and in CI.
-# Needs Rust (cargo, rustfmt, clippy), a C compiler for zstd and the linker, and Go 1.21 or later.
+# Needs Rust (cargo, rustfmt, clippy), a C compiler for zstd and the linker, and pip, with which ci/go.sh can install Go.
 # If the compiler cannot compile for WebAssembly, WASM_RUSTC names another one that can: see ci/wasm.sh.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -8,12 +8,21 @@ cd "$(dirname "$0")/.."
 # Prints the next step, and the seconds since the start. This shows which steps have become slow.
 step() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
 
+# The oldest and the newest version that raftlab supports.
+step "Go"
+oldest=$(ci/go.sh 1.22 "$HOME/.go-toolchains")
+newest=$(ci/go.sh 1.27 "$HOME/.go-toolchains")
+export TEST_GOROOTS=$oldest:$newest PATH=$newest/bin:$PATH
+
 step "format"
 cargo fmt --all -- --check
+unformatted=$(gofmt -l src/golang/guest)
+[ -z "$unformatted" ] || { echo "run gofmt on $unformatted"; exit 1; }
 
 # The lints, the documentation, the package and the tests have the same features, so that they share the libraries.
 step "lints"
 cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
+GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
 
 step "documentation"
 RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --all-features --no-deps --quiet

@@ -156,6 +156,12 @@ pub(crate) fn installed(program: &str, says: &str) -> bool {
     found
 }
 
+/// Reports that a test lacks a tool. CI has all of them, so there the test fails.
+pub(crate) fn skip(reason: &str) {
+    assert!(std::env::var_os("CI").is_none(), "{reason}");
+    let _ = writeln!(std::io::stderr(), "skipped {}: {reason}", std::thread::current().name().unwrap_or("a test"));
+}
+
 /// How long a process may take before it counts as hanging. A busy machine needs minutes to compile solutions in Go.
 const HANG: std::time::Duration = std::time::Duration::from_secs(900);
 

@@ -1,7 +1,11 @@
 //! Solutions in Go, played without changes to their files. The tests need `go`, and raftlab with the feature `go`.
 #![cfg(feature = "go")]
 
+#[path = "../common/mod.rs"]
 mod common;
+mod search;
+mod toolchains;
+mod verdict;
 
 use std::path::{Path, PathBuf};
 
@@ -73,6 +77,12 @@ impl Solution {
     fn run(&self, arguments: &[&str]) -> Ended {
         run(&self.0, arguments)
     }
+
+    fn run_in(&self, folder: &str, arguments: &[&str]) -> Ended {
+        let mut process = process(&self.0, arguments);
+        process.current_dir(self.0.path(folder));
+        common::run(process)
+    }
 }
 
 /// Copies the files of a folder.
@@ -83,10 +93,18 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-fn run(bench: &Bench, arguments: &[&str]) -> Ended {
+fn cache() -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join("go")
+}
+
+fn process(bench: &Bench, arguments: &[&str]) -> std::process::Command {
     let mut process = bench.process(arguments);
-    process.env("XDG_CACHE_HOME", Path::new(env!("CARGO_TARGET_TMPDIR")).join("go"));
-    common::run(process)
+    process.env("XDG_CACHE_HOME", cache());
+    process
+}
+
+fn run(bench: &Bench, arguments: &[&str]) -> Ended {
+    common::run(process(bench, arguments))
 }
 
 #[test]
@@ -94,7 +112,21 @@ fn go_reference_passes() {
     let reference = reference();
     let folder = reference.to_str().expect("it is text");
     // Runs of part 5B take the longest, so only some of them are played here.
-    let parts = ["3A", "3B", "3C", "3D", "3X", "4A", "4B", "4X", "5A", "5B/shards-snapshot", "5B/shards-partial", "5X"];
+    let parts = [
+        "3A",
+        "3B",
+        "3C",
+        "3D",
+        "3X",
+        "4A",
+        "4B",
+        "4X",
+        "5A",
+        "5B/shards-snapshot",
+        "5B/shards-partial",
+        "5B/shards-rejection",
+        "5X",
+    ];
     let options = ["-n", "1", "--traces", "none", "--go", folder];
     let ended = run(&Bench::new(), &[&["test"], &parts[..], &options].concat());
     ended.says(
@@ -141,18 +173,6 @@ fn own_tests_can_be_played_and_replayed() {
     ended.says(1, &["FAILED mine/own", "\"c\" was applied at index 1; expected 1"]);
     let seed = ended.json_of("run")[0]["seed"].as_str().expect("it has one").to_owned();
     solution.run(&["replay", "mine.toml", "--seed", &seed]).says(1, &["FAILED mine/own"]);
-}
-
-#[test]
-fn nothing_is_written_to_the_students_folder() {
-    let solution = Solution::new();
-    let files = || {
-        let list = solution.0.shell("find . -type f -newermt 2000-01-01 -printf '%p %T@ %s\\n' | sort");
-        list.text().to_owned()
-    };
-    let before = files();
-    solution.run(&["test", "3A", "-n", "1", "--traces", "none"]).says(0, &[]);
-    assert_eq!(files(), before);
 }
 
 #[test]
@@ -284,7 +304,7 @@ func whisper(me int) {
 	heard := 0
 	for i := 1; i <= 200; i++ {
 		if me == 0 {
-			labgob.RegisterName(word(i).String(), Reply{})
+			labgob.Register(reflect.Zero(word(i)).Interface())
 		} else if labgob.NewEncoder(new(bytes.Buffer)).Encode([]interface{}{reflect.Zero(word(i)).Interface()}) == nil {
 			heard++
 		}
@@ -338,13 +358,6 @@ fn exit_is_reported_with_the_last_output() {
     let solution = solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"log\"\n\t\"math/rand\"");
     let failure = failure(&solution, "3A/initial-election");
     assert!(failure["evidence"].to_string().contains("no more"), "{failure}");
-}
-
-#[test]
-fn busy_goroutine_does_not_block_the_run() {
-    let busy = "\tgo func() {\n\t\tfor !rf.killed() {\n\t\t\trf.mu.Lock()\n\t\t\trf.mu.Unlock()\n\t\t}\n\t}()\n\tgo rf.apply()";
-    let solution = Solution::new().with("raft/raft.go", "\tgo rf.apply()", busy);
-    solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
 }
 
 /// Many solutions do this. While a server waits for its service, it cannot be asked for its term.
@@ -416,7 +429,7 @@ fn methods_in_replaced_files_are_named() {
     let solution = Solution::new();
     std::fs::rename(solution.0.path("src/raft/persist.go"), solution.0.path("src/raft/persister.go"))
         .expect("it can be renamed");
-    solution.run(&["test", "3A"]).says(2, &["move these methods to another file: ", "restore"]);
+    solution.run(&["test", "3A", "-n", "1", "--traces", "none"]).says(0, &["move these to another file: ", "restore"]);
 }
 
 #[test]
@@ -481,19 +494,19 @@ fn a_solution_without_a_module_is_played_without_snapshots() {
     let solution = solution.with("raft/election.go", "\t\tgo func() {", "\t\tpeer := peer\n\t\tgo func() {");
     solution
         .run(&["test", "2A", "2B", "2D", "-n", "1", "--traces", "none"])
-        .says(0, &["(2020 edition)", "2A 2B: 13 tests"]);
+        .says(0, &["(2020 edition)", "2A 2B: 10 tests", "assumes `go 1.21`"]);
     solution.run(&["test", "2D"]).says(2, &["Snapshot"]);
 }
 
 /// The `go` line of a module sets the language version, also for the files that raftlab adds.
 #[test]
 fn solution_for_go_1_15_is_played() {
-    let solution = Solution::new().with("go.mod", "go 1.22", "go 1.15");
+    let solution = Solution::new().with_services().with("go.mod", "go 1.22", "go 1.15");
     let solution = solution.with("raft/election.go", "\t\tgo func() {", "\t\tpeer := peer\n\t\tgo func() {");
     // The reference uses functions that were added to the language later.
     let added = "func min(a, b int) int {\n\tif a < b {\n\t\treturn a\n\t}\n\treturn b\n}\n\nfunc max(a, b int) int { return a + b - min(a, b) }\n\n";
     let solution = solution.with("raft/raft.go", RESTART, &format!("{added}{RESTART}"));
-    solution.run(&["test", "3A", "-n", "1", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "4A/kv-one-key", "-n", "1", "--traces", "none"]).says(0, &[]);
 }
 
 /// The rules that look inside servers see the saved state.
@@ -563,29 +576,6 @@ fn server_may_work_for_seconds_while_it_saves() {
     solution.run(&["test", "3B/basic-agree", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
 }
 
-/// Compiles raftlab's version of `labgob` for this machine, and runs its tests.
-#[test]
-fn labgob_encodes_and_decodes_everything() {
-    let bench = Bench::new();
-    let guest = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/golang/guest");
-    let put = |file: &str, text: String| {
-        let path = bench.path(file);
-        std::fs::create_dir_all(path.parent().expect("it is in a folder")).expect("it can be created");
-        std::fs::write(path, text).expect("it can be written");
-    };
-    for file in ["labgob.go", "codec.go", "memo.go", "types.go", "values.go"] {
-        let text = std::fs::read_to_string(guest.join(file)).expect("it is there");
-        put(&format!("labgob/{file}"), text.replace("MODULE/", "test/"));
-    }
-    put("go.mod", "module test\n\ngo 1.21\n".to_owned());
-    put("raftlab/host/host.go", include_str!("labgob/host.go").to_owned());
-    put("labgob/labgob_test.go", include_str!("labgob/labgob_test.go").to_owned());
-    let mut process = std::process::Command::new("go");
-    process.args(["test", "./labgob"]).current_dir(bench.path("")).env("GOFLAGS", "").env("GOWORK", "off");
-    let output = process.output().expect("go is installed");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
-}
-
 #[test]
 fn missing_go_is_reported_with_a_download_link() {
     let solution = Solution::new();
@@ -633,7 +623,7 @@ fn hostile_submissions_do_not_affect_others() {
     for (name, solution, _) in &submissions {
         std::fs::rename(solution.0.path("src"), school.path(name)).expect("it can be handed in");
     }
-    let cache = Path::new(env!("CARGO_TARGET_TMPDIR")).join("go");
+    let cache = cache();
     let cache = cache.to_str().expect("it is text");
     let names = submissions.iter().map(|(name, ..)| *name);
     let options = ["--test", "2A", "-n", "1", "--out", "grades", "--cache", cache, "--no-progress"];
@@ -646,6 +636,7 @@ fn hostile_submissions_do_not_affect_others() {
     assert!(told("eats").contains("out of memory"), "{}", told("eats"));
     assert!(told("reaches").contains("uses functions of the host"), "{}", told("reaches"));
     assert!(told("misspells").contains("raft/raft.go:"), "{}", told("misspells"));
+    assert!(told("exits").contains("--go-version go1."), "{}", told("exits"));
 }
 
 /// A student must not get points for a wrong solution by giving a field a name that raftlab does not know.
@@ -659,7 +650,7 @@ fn lab_may_require_servers_to_show_their_state() {
     let part = std::fs::read_to_string(reference().join("../2A.toml")).expect("it is there");
     let asks = part.replacen("[[test]]", "[grading]\ninspect = \"required\"\n\n[[test]]", 1);
     std::fs::write(school.path("lab.toml"), asks).expect("it can be written");
-    let cache = Path::new(env!("CARGO_TARGET_TMPDIR")).join("go");
+    let cache = cache();
     let mut grade = school.process(&["grade", "shows", "hides", "-n", "1", "--no-progress", "--lab", "lab.toml"]);
     grade.arg("--cache").arg(cache);
     let ended = common::run(grade);

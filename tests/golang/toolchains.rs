@@ -1,0 +1,139 @@
+//! Versions of Go, and the surroundings of a build.
+
+use std::path::Path;
+
+use super::{Ended, RESTART, Solution, common, process};
+
+const SHORT: [&str; 6] = ["test", "initial-election", "-n", "1", "--traces", "none"];
+
+/// Runs raftlab after a shell command that changes its surroundings.
+fn after(solution: &Solution, command: &str) -> Ended {
+    let cache = super::cache();
+    solution.0.shell(&format!(
+        "export XDG_CACHE_HOME='{}'; {command} && \"$PROGRAM\" {}",
+        cache.display(),
+        SHORT.join(" ")
+    ))
+}
+
+/// Returns a command that installs a `go` which reports this version and root folder.
+fn fake_go(version: &str, root: &str) -> String {
+    format!(
+        "printf '#!/bin/sh\\necho {version}; echo %s; echo; echo off\\n' \"{root}\" > go && chmod +x go && PATH=$PWD:$PATH"
+    )
+}
+
+/// Each goroutine waits in another way that a real machine would interrupt.
+const SPINS: &str = "
+func (rf *Raft) spin() {
+	var shared sync.RWMutex
+	for _, lock := range []sync.Locker{&rf.mu, &shared, shared.RLocker()} {
+		go func() {
+			for range 1 << 40 {
+				lock.Lock()
+				lock.Unlock()
+			}
+		}()
+	}
+	for !rf.killed() {
+	}
+}
+
+";
+
+#[test]
+fn busy_waiting_passes_with_every_toolchain() {
+    let solution = Solution::new().with_services().with("raft/raft.go", RESTART, &format!("{SPINS}{RESTART}"));
+    let solution = solution.with(
+        "raft/raft.go",
+        "\tgo rf.apply()",
+        "\tif len(peers) == 3 && me == 0 {\n\t\tgo rf.spin()\n\t}\n\tgo rf.apply()",
+    );
+    let Some(roots) = std::env::var_os("TEST_GOROOTS") else {
+        return common::skip("TEST_GOROOTS names no installations of Go");
+    };
+    for root in std::env::split_paths(&roots) {
+        let version = std::fs::read_to_string(root.join("VERSION")).expect("it is an installation");
+        let version = version.lines().next().expect("it has one");
+        let mut test = process(
+            &solution.0,
+            &[&SHORT[..], &["figure8", "snapshot-init", "kv-snapshot-unreliable-recover"]].concat(),
+        );
+        test.env("PATH", root.join("bin")).env_remove("GOROOT");
+        common::run(test).says(0, &["4 runs passed", version]);
+    }
+}
+
+#[test]
+fn problems_of_the_toolchain_are_not_the_students() {
+    let solution = Solution::new();
+    after(&solution, &fake_go("go1.21.13", "/")).says(3, &["go1.21.13 is too old", "GOTOOLCHAIN=go1."]);
+    after(&solution, &fake_go("go1.99.0", "/")).says(3, &["go1.99.0 is unknown", "GOTOOLCHAIN=go1."]);
+    after(&solution, &fake_go("go1.22.0", "$PWD")).says(3, &["stack.go is not what raftlab expects of go1.22.0"]);
+    after(&solution, "export GOCACHE=off").says(3, &["cannot build raftlab's own code"]);
+    let solution = solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"math/rand\"\n\t_ \"example.invalid/library\"");
+    after(&solution, "export GOPROXY=off").says(3, &["cannot get the solution's libraries", "raft/raft.go:"]);
+    let solution = solution.with("go.mod", "go 1.22", "go 1.99");
+    after(&solution, "export GOTOOLCHAIN=local").says(3, &["1.99"]);
+}
+
+#[test]
+fn surroundings_do_not_change_a_run() {
+    let solution = Solution::new();
+    let digest = |command| {
+        let ended = after(&solution, command);
+        ended.says(0, &[]);
+        ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
+    };
+    let plain = digest("true");
+    for command in [
+        "ln -s src link && cd link",
+        "export GOMODCACHE=$(dirname \"$(go env GOROOT)\")",
+        "ulimit -v 8000000",
+        "export GOFLAGS=-race GO111MODULE=off",
+        "printf 'go 1.22\\nuse ./src\\n' > go.work",
+    ] {
+        assert_eq!(digest(command), plain, "{command}");
+    }
+}
+
+/// Go would add a `require` line for this library.
+#[test]
+fn read_only_folder_with_a_library_stays_as_it_is() {
+    let solution = Solution::new()
+        .with("go.mod", "go 1.22", "go 1.22\nreplace example.invalid/library => ../library")
+        .with("raft/raft.go", "\t\"math/rand\"", "\t\"math/rand\"\n\t_ \"example.invalid/library\"");
+    let library = "mkdir library && echo 'module example.invalid/library' > library/go.mod && echo 'package library' > library/a.go";
+    solution.0.shell(&format!("{library} && chmod -R a-w .")).says(0, &[]);
+    let files = || solution.0.shell("find . -printf '%p %T@ %s\\n' | sort").stdout;
+    let before = files();
+    after(&solution, "export GOPROXY=off").says(0, &[]);
+    assert_eq!(files(), before);
+    solution.0.shell("chmod -R u+w .").says(0, &[]);
+}
+
+#[test]
+fn a_lost_module_gets_the_current_language() {
+    let solution = Solution::new();
+    after(&solution, "rm src/go.mod").says(0, &["there is no go.mod, so raftlab assumes `go 1.2"]);
+}
+
+#[test]
+fn a_replay_insists_on_its_version() {
+    let solution = Solution::new();
+    solution.0.write("mine.toml", "[[test]]\nname = \"own\"\nservers = 3\nsteps = \"start 1 on S0 at index 1\"\n");
+    solution.run(&["test", "mine.toml", "-n", "1", "--out", "out"]).says(1, &["replay --go-version go1."]);
+    assert!(solution.0.shell("cat out/campaign.json").text().contains("--go-version"));
+    let other = ["replay", "mine.toml", "--seed", "1", "--go-version", "go1.22.99"];
+    solution.run(&other).says(3, &["GOTOOLCHAIN=go1.22.99"]);
+}
+
+/// This includes the comparison with `encoding/gob`.
+#[test]
+fn tests_of_the_guest_module_pass() {
+    let mut go = std::process::Command::new("go");
+    go.args(["test", "./labgob", "./raftlab/gob"]).envs([("GOFLAGS", ""), ("GOWORK", "off"), ("CGO_ENABLED", "0")]);
+    go.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/golang/guest"));
+    let ended = common::run(go);
+    assert_eq!(ended.code, Some(0), "{}{}", ended.text(), ended.stderr);
+}
