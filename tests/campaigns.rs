@@ -85,7 +85,7 @@ mod resume {
         let resumed = play(&bench, "out", &["--resume", "-q"]);
         resumed.says(0, &["10 runs passed, 0 failed (4 played before, 6 in "]);
         assert_eq!(resumed.stderr.lines().count(), 1, "{}", resumed.stderr);
-        play(&bench, "out", &["--resume", "-q"]).says(0, &["10 runs passed, 0 failed (all played before)\n"]);
+        play(&bench, "out", &["--resume", "-q"]).says(0, &["10 runs passed, 0 failed (all played before) · tested "]);
     }
 
     #[test]
@@ -110,7 +110,7 @@ mod resume {
         // A run that is played again overwrites its old trace, and uses no more of the budget.
         keep(3);
         let again = play("1GiB", &["--resume"]);
-        let told = |ended: &Ended| ended.stderr.lines().last().map(str::to_owned);
+        let told = |ended: &Ended| ended.stderr.lines().nth_back(1).map(str::to_owned);
         assert!(told(&whole).is_some_and(|line| line.contains("traces in out (4 files, ")), "{}", whole.stderr);
         assert_eq!(told(&again), told(&whole));
     }

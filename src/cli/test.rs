@@ -74,7 +74,7 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let account = Account { manifest: &manifest, summary: &summary, replay: &plan.replay, comparison };
     reporter.lost_something |= !report::write(&plan.reports, &account);
     reporter.compared(comparison, plan);
-    if !plan.quiet || plan.shrinks || comparison.is_some() {
+    if (!plan.quiet || plan.shrinks) && comparison.is_none() {
         reporter.human.line(&format!("tested {}", plan.subject.name));
     }
     Ok(reporter.exit(&summary, comparison, interrupted.load(Ordering::Relaxed)))
@@ -187,7 +187,9 @@ impl Reporter {
         let Some(comparison) = comparison else { return };
         self.json.iter_mut().for_each(|json| json.comparison(comparison));
         self.human.begin("");
-        self.human.line(&comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay));
+        // Scripts read the verdict of the comparison from the last line.
+        let text = comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay);
+        self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.name));
     }
 
     /// Stores a result. Stops after the first error, because the file may now end with an incomplete line.
