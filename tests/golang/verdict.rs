@@ -63,7 +63,7 @@ func indexOf(snapshot []byte) (index int) {
 }
 
 func (rf *Raft) Compare(sent any, _ *int) {
-	if age := time.Since(sent.(time.Time)); age < 0 || age > time.Second {
+	if age := time.Since(time.Unix(0, sent.(int64))); age < 0 || age > time.Second {
 		panic(age)
 	}
 }
@@ -78,7 +78,11 @@ fn habits_of_correct_rafts_pass() {
         .with_file("raft/test_test.go", "package raft\n\nfunc TestSnapshotInit3D() {}\n")
         .with("raft/persist.go", "rf.persister.Save(", "rf.keep(")
         .beginning("raft/snapshot.go", "snapshot []byte)", "index = indexOf(snapshot)")
-        .beginning("raft/election.go", "campaign()", "go rf.peers[0].Call(\"Raft.Compare\", time.Now(), new(int))")
+        .beginning(
+            "raft/election.go",
+            "campaign()",
+            "go rf.peers[0].Call(\"Raft.Compare\", time.Now().UnixNano(), new(int))",
+        )
         // In the course, servers share the generator.
         .with("raft/raft.go", "\trf.restore()", "\trand.Seed(time.Now().Unix())\n\trf.restore()")
         // The commit index stays behind a snapshot.
