@@ -1,6 +1,7 @@
 //! Collects the files of a build. Raftlab's tester replaces the course's, as the course's hand-in check replaces it
 //! (`lab-spec/go.md`, §4). All lines of the student's files keep their numbers.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -75,11 +76,11 @@ fn packages(paths: &Paths<'_>, part: Part) -> BTreeMap<PathBuf, Package> {
     let tested = open[0].clone();
     open.extend([root.join("labgob"), root.join("labrpc"), paths.persister()]);
     while let Some(folder) = open.pop() {
-        if !packages.contains_key(&folder) {
+        if let Entry::Vacant(unread) = packages.entry(folder.clone()) {
             let package = package(&folder, folder == tested);
             let imports = package.own.iter().flat_map(|(_, source)| &source.imports);
             open.extend(imports.filter_map(|import| paths.target(&import.path, &folder)));
-            packages.insert(folder, package);
+            unread.insert(package);
         }
     }
     packages
