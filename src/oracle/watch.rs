@@ -260,8 +260,8 @@ mod tests {
         history.event(&Event::Crashed { server: ghost });
         let command = crate::base::Command::integer(1);
         history.event(&Event::CommandAccepted { server: ghost, index: u64::MAX, term: u64::MAX, command: &command });
-        history.event(&Event::SnapshotRestored { server: ghost, index: u64::MAX, snapshot: b"" });
-        history.event(&Event::SnapshotApplied { server: ghost, index: u64::MAX, term: 0, snapshot: b"" });
+        history.event(&Event::SnapshotRestored { server: ghost, index: u64::MAX, snapshot: b"s" });
+        history.event(&Event::SnapshotApplied { server: ghost, index: u64::MAX, term: 0, snapshot: b"s" });
         history.event(&Event::StateChanged { server: ghost, term: u64::MAX, is_leader: true }).at(100_000).legal();
     }
 }
