@@ -16,15 +16,21 @@
 //! - The leader receives any reply before the peer has acknowledged these, or a late reply to an older request.
 //! - The leader sends the peer a higher commit index, or goes further back in the log after a reply.
 //!
-//! A leader may also repeat a call that has failed (§5.5). That excuses one request, but does not restart the count.
+//! A leader may also repeat a call that has failed (§5.5). That excuses one request in the next second, but does not
+//! restart the count.
+
+use std::time::Duration;
 
 use super::window::{LIMIT, Window};
 use super::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
-use crate::trace::{Call, Computed, Description, Event};
+use crate::trace::{Call, Computed, Description, Event, RpcKind};
 
 pub(super) const RULE: &str = "heartbeat rate";
+
+/// Time after a failed call in which a request can be its repetition.
+const RETRY: Duration = Duration::from_secs(1);
 
 /// Checks the heartbeats of every leader to every peer.
 #[derive(Debug, Default)]
@@ -58,6 +64,8 @@ struct Peer {
     causes: u32,
     /// Number of failed calls that no request has followed yet.
     failures: u32,
+    /// When the last call failed.
+    failed_at: Option<Instant>,
     /// Whether the leader has sent the peer anything.
     spoken_to: bool,
     /// The `prev_log_index` of the last AppendEntries.
@@ -179,7 +187,11 @@ impl HeartbeatRate {
         if !tenure.enter(call.from.life, term) {
             return Ok(());
         }
-        let is_heartbeat = tenure.peer(call.to).appended(call.number, prev_log_index, entries, leader_commit);
+        let peer = tenure.peer(call.to);
+        if peer.failed_at.is_some_and(|failed| failed + RETRY < at) {
+            peer.failures = 0;
+        }
+        let is_heartbeat = peer.appended(call.number, prev_log_index, entries, leader_commit);
         // A leader that follows a fixed schedule has missed its heartbeats during a pause, and sends them all now.
         if !is_heartbeat || self.resumed == Some(at) {
             return Ok(());
@@ -208,6 +220,14 @@ impl HeartbeatRate {
                 peer.is_behind = true;
                 peer.begin_anew();
             }
+        }
+    }
+
+    fn failed(&mut self, at: Instant, call: Call) {
+        let tenure = self.tenure(call.from.server);
+        if tenure.life == call.from.life && call.kind == RpcKind::AppendEntries {
+            let peer = tenure.peer(call.to);
+            (peer.failures, peer.failed_at) = (peer.failures + 1, Some(at));
         }
     }
 
@@ -262,7 +282,7 @@ impl Oracle for HeartbeatRate {
                 return self.sent((at, computed), call, description);
             }
             Event::ReplyDelivered { call, .. } => self.replied(call),
-            Event::CallFailed { call } => self.tenure(call.from.server).peer(call.to).failures += 1,
+            Event::CallFailed { call } => self.failed(at, call),
             Event::CommandAccepted { server, index, term, .. } => self.accepted(server, term, index),
             Event::StateChanged { server, term, is_leader } => self.reported(at, server, term, is_leader),
             Event::Crashed { server } => self.tenure(server.server).end(),
@@ -283,6 +303,24 @@ mod tests {
         let mut history = History::new(HeartbeatRate::default(), 3);
         history.at(300).elected(0, 1);
         history
+    }
+
+    #[test]
+    fn only_a_recent_failure_of_an_append_excuses_a_request() {
+        let after = |failure: fn(&mut History<HeartbeatRate>), from: u64| {
+            let mut history = led();
+            history.heartbeats(0, 1, 300, 400, 100);
+            (0..5).for_each(|_| failure(&mut history));
+            history.at(from);
+            history
+        };
+        let burst = |mut history: History<HeartbeatRate>, count| {
+            (0..count).for_each(|_| _ = history.heartbeat(0, 1, 1));
+            history
+        };
+        burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 500), 10).legal();
+        burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 2_000), 11).violation();
+        burst(after(|history| _ = history.fail(0, 1), 500), 11).violation();
     }
 
     #[test]
