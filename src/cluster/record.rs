@@ -9,8 +9,8 @@ use crate::api::SnapshotFormat;
 use crate::base::{Command, Index, ServerId};
 use crate::fact::Fact;
 
-/// What each server's service has applied, as the lab's tester records it. A server's record survives its crashes.
-/// Only a snapshot replaces it.
+/// What each server's service has applied, as the lab's tester records it. A server's record survives its crashes,
+/// unless the edition `forgets` it. A snapshot replaces it.
 #[derive(Debug, Default)]
 pub(super) struct Record {
     /// For each server, the command at each index. The tester never uses index 0, but a Raft may apply a no-op there.
@@ -102,8 +102,7 @@ impl Record {
         self.apply(server, index, command)
     }
 
-    /// Returns the snapshot that a server's service makes of everything through `index` (2022 and later). It contains
-    /// the index, followed by the commands 0 to `index`.
+    /// Returns the snapshot that a server's service makes of everything through `index`, in the edition's `format`.
     pub(super) fn snapshot(&mut self, server: ServerId, index: Index) -> Bytes {
         let commands = &self.logs[server.number()][..=index as usize];
         if self.format == SnapshotFormat::Own {
@@ -165,7 +164,7 @@ impl Record {
     }
 }
 
-/// Decodes a snapshot that [`Record::snapshot`] made. Returns none for any other bytes.
+/// Decodes a snapshot that [`Record::snapshot`] made in raftlab's own format. Returns none for any other bytes.
 fn decode(snapshot: &[u8]) -> Option<(Index, Vec<Option<Command>>)> {
     let (index, commands): (Index, Vec<Option<Command>>) = postcard::from_bytes(snapshot).ok()?;
     // A snapshot contains the commands 0 to `index`. This check also keeps absurd indices out of later calculations.

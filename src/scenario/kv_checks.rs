@@ -55,9 +55,14 @@ fn numbers_of(value: &str, client: usize) -> impl Iterator<Item = usize> {
 pub(super) async fn check_value(t: &Tester, client: &Client, key: &str, expected: &str) -> Step {
     let value = client.get(key).await;
     client.count();
+    expect_value(t, client, key, &value, expected)
+}
+
+/// Checks a value that a client has read.
+pub(super) fn expect_value(t: &Tester, client: &Client, key: &str, value: &str, expected: &str) -> Step {
     let evidence = || Fact::ReadOtherValue {
         client: client.id(),
-        value: value.clone(),
+        value: value.to_owned(),
         key: key.to_owned(),
         expected: expected.to_owned(),
     };

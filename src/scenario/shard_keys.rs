@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::Tester;
-use super::kv_checks::{check_value, put};
+use super::kv_checks::{check_value, expect_value, put};
 use crate::base::{Random, shard_of};
 use crate::cluster::{Client, Step};
 use crate::fact::Fact;
@@ -52,6 +52,12 @@ impl Keys {
     /// Reads a key, and checks its value.
     pub(super) async fn check(&self, key: usize) -> Step {
         check_value(&self.t, &self.client, &key.to_string(), &self.values[key]).await
+    }
+
+    /// Checks a key with another client. The course does not count this operation.
+    pub(super) fn read_by(&self, client: Client, key: usize) -> impl Future<Output = Step> + use<> {
+        let (t, expected, key) = (self.t.clone(), self.values[key].clone(), key.to_string());
+        async move { expect_value(&t, &client, &key, &client.get(&key).await, &expected) }
     }
 
     pub(super) async fn check_all(&self) -> Step {

@@ -20,17 +20,12 @@ pub(super) async fn static_shards(t: Tester) -> Step {
     keys.check_all().await?;
     service.crash(1);
     check_sizes(&t)?;
-    let reading: Vec<_> = (0..keys.len())
-        .map(|key| {
-            let client = service.client();
-            t.spawn(async move { client.get(&key.to_string()).await })
-        })
-        .collect();
-    half_are_served(&t, &keys, &reading).await?;
+    let reading = (0..keys.len()).map(|key| t.spawn(keys.read_by(service.client(), key))).collect();
+    let waiting = half_are_served(&t, &keys, reading).await?;
     service.start(1).await?;
     if !t.has(Variant::OnlyCourseChecks) {
-        for client in reading {
-            client.await;
+        for client in waiting {
+            client.await?;
         }
     }
     keys.check_all().await
@@ -44,12 +39,12 @@ pub(super) async fn rejection(t: Tester) -> Step {
     let keys = Keys::write(&t, 10, 20).await;
     keys.check_all().await?;
     let clients = service.misled_clients(0, keys.len()).await.into_iter().enumerate();
-    let reading = clients.map(|(key, client)| t.spawn(async move { client.get(&key.to_string()).await }));
-    half_are_served(&t, &keys, &reading.collect::<Vec<_>>()).await
+    let reading = clients.map(|(key, client)| t.spawn(keys.read_by(client, key)));
+    half_are_served(&t, &keys, reading.collect()).await.map(drop)
 }
 
-/// Checks that exactly half of the reads of all keys return.
-async fn half_are_served(t: &Tester, keys: &Keys, reading: &[JoinHandle<String>]) -> Step {
+/// Checks that exactly half of the reads of all keys return, with the right values. Returns the others.
+async fn half_are_served(t: &Tester, keys: &Keys, reading: Vec<JoinHandle<Step>>) -> Step<Vec<JoinHandle<Step>>> {
     let mut done = Vec::new();
     loop {
         t.sleep(2 * SECOND).await;
@@ -61,7 +56,12 @@ async fn half_are_served(t: &Tester, keys: &Keys, reading: &[JoinHandle<String>]
         }
     }
     let evidence = || Fact::KeysServed { keys: done.clone(), expected: keys.len() / 2 };
-    t.expect(done.len() == keys.len() / 2, "served keys", &[], evidence)
+    t.expect(done.len() == keys.len() / 2, "served keys", &[], evidence)?;
+    let (served, waiting): (Vec<_>, Vec<_>) = reading.into_iter().partition(JoinHandle::is_finished);
+    for read in served {
+        read.await?;
+    }
+    Ok(waiting)
 }
 
 /// `TestJoinLeave`: a group takes over all shards from another one, which then crashes.
