@@ -8,6 +8,7 @@ use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
 use super::inspect::{Check, Glass, learn};
 use super::run::engine::Program;
+use super::run::native::Usage;
 use super::run::programs::Programs;
 use super::{Part, Solution, Trouble};
 
@@ -56,7 +57,8 @@ impl<'a> Loader<'a> {
     /// # Errors
     /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
     pub fn load(&self, part: Part, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
-        start(self.solution, part, compile(self.solution, part, &self.go, self.cache, tell)?, self.cache, self.runs)
+        let usage = Usage { runs: self.runs, is_confined: false };
+        start(self.solution, part, compile(self.solution, part, &self.go, self.cache, tell)?, self.cache, usage)
     }
 }
 
@@ -107,11 +109,17 @@ pub fn compile_into(solution: &Solution, part: Part, out: &Path) -> Result<(), T
 pub fn load_compiled(solution: &Solution, part: Part, out: &Path) -> Result<Loaded, Trouble> {
     let file = description(part, out);
     let compiled = std::fs::read(&file).and_then(|text| Ok(serde_json::from_slice(&text)?));
-    start(solution, part, compiled.map_err(|error| Trouble::Cache(file, error))?, out, runs())
+    start(
+        solution,
+        part,
+        compiled.map_err(|error| Trouble::Cache(file, error))?,
+        out,
+        Usage { runs: runs(), is_confined: true },
+    )
 }
 
-fn start(solution: &Solution, part: Part, compiled: Compiled, cache: &Path, runs: usize) -> Result<Loaded, Trouble> {
-    let mut program = Program::load(solution, part, &compiled, cache, runs).map_err(Trouble::Engine)?;
+fn start(solution: &Solution, part: Part, compiled: Compiled, cache: &Path, usage: Usage) -> Result<Loaded, Trouble> {
+    let mut program = Program::load(solution, part, &compiled, cache, usage).map_err(Trouble::Engine)?;
     program.glass = learn(&program);
     let Glass { missing, names, unknown, .. } = &program.glass;
     if !unknown.is_empty() {

@@ -49,7 +49,7 @@ pub(in crate::golang) fn compile(
     ];
     let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
     let unwritable = |error| Trouble::Cache(folder.clone(), error);
-    let folder = std::fs::create_dir_all(&folder).and_then(|()| folder.canonicalize()).map_err(unwritable)?;
+    let folder = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder)).map_err(unwritable)?;
     let paths = Paths::of(solution, &go.root);
     let mut build = Build { solution, part, go, folder: &folder, sources: Sources::of(&paths, part, tell) };
     build.describe_module(&paths, tell)?;

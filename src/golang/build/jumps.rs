@@ -25,7 +25,8 @@
 //! loop. The table is also for goroutines that continue after a pause in the middle of a function. All other calls begin
 //! at target 0, so they can skip it.
 //!
-//! Jumps backwards could get loops of their own. We tried that, and programs did not become faster.
+//! Cranelift checks the fuel when it copies, fills or grows memory, and Winch does not. Both check it at a loop. So these
+//! instructions get an empty loop before them, and both compilers interrupt a program at the same places.
 
 use std::ops::Range;
 
@@ -134,6 +135,10 @@ impl Function {
                 } else {
                     targets.into_iter().for_each(|target| self.jumps(target));
                 }
+            }
+            Operator::MemoryCopy { .. } | Operator::MemoryFill { .. } | Operator::MemoryGrow { .. } => {
+                let check = encoded(&[Instruction::Loop(wasm_encoder::BlockType::Empty), Instruction::End]);
+                self.changes.push((bytes.start..bytes.start, check));
             }
             Operator::BrIf { relative_depth } => self.jumps(self.label(*relative_depth)),
             Operator::Br { relative_depth } => {

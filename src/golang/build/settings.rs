@@ -10,9 +10,10 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 
 use crate::golang::Solution;
+use crate::lab::{Source, read_text};
 
 /// The variables in Figure 2, and the arguments and results of the RPCs.
 const PAPER: [&str; 22] = [
@@ -45,17 +46,31 @@ const PAPER: [&str; 22] = [
 #[serde(deny_unknown_fields)]
 pub(in crate::golang) struct Settings {
     /// The paper's names of fields. A key consists of the struct's name, a point and the field's name.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "dotted")]
     pub(super) names: BTreeMap<String, String>,
+    #[serde(rename = "format")]
+    _format: Option<u32>,
+}
+
+/// Reads names. Without quotes, TOML takes `Raft.highest` as a key of the table `Raft`.
+fn dotted<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, String>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged, expecting = "expected a name in quotes, as in `Raft.highest = \"commitIndex\"`")]
+    enum Entry {
+        Name(String),
+        Struct(BTreeMap<String, String>),
+    }
+    let flat = |(key, entry): (String, Entry)| match entry {
+        Entry::Name(name) => vec![(key, name)],
+        Entry::Struct(fields) => fields.into_iter().map(|(field, name)| (format!("{key}.{field}"), name)).collect(),
+    };
+    Ok(BTreeMap::deserialize(deserializer)?.into_iter().flat_map(flat).collect())
 }
 
 /// An error in `raftlab.toml`.
 #[derive(Debug, thiserror::Error)]
-#[error("{}: {problem}", file.display())]
-pub struct WrongSettings {
-    file: PathBuf,
-    problem: String,
-}
+#[error("{0}")]
+pub struct WrongSettings(String);
 
 impl Settings {
     /// Reads `raftlab.toml`, if the solution has one.
@@ -64,13 +79,14 @@ impl Settings {
     /// If the file cannot be read, or contains an unknown name.
     pub(super) fn of(solution: &Solution) -> Result<Settings, WrongSettings> {
         let file = Settings::file(solution);
-        let wrong = |problem: String| WrongSettings { file: file.clone(), problem };
-        let text = match std::fs::read_to_string(&file) {
+        let wrong = |problem: String| WrongSettings(format!("{}: {problem}", file.display()));
+        let text = match read_text(&file) {
             Ok(text) => text,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Settings::default()),
             Err(error) => return Err(wrong(error.to_string())),
         };
-        let settings: Settings = toml::from_str(&text).map_err(|error| wrong(error.to_string()))?;
+        let source = Source { name: file.display().to_string(), text };
+        let settings: Settings = source.toml().map_err(|error| WrongSettings(error.to_string()))?;
         settings.check().map_err(wrong)?;
         Ok(settings)
     }
@@ -97,7 +113,7 @@ impl Settings {
     /// Returns the error for fields that the solution does not have.
     pub(in crate::golang) fn unknown(solution: &Solution, fields: &[String]) -> WrongSettings {
         let problem = format!("the solution has no field {}", fields.join(" and no "));
-        WrongSettings { file: Settings::file(solution), problem }
+        WrongSettings(format!("{}: {problem}", Settings::file(solution).display()))
     }
 
     /// Returns the names as `guest/raftlab/inspect/names.go` reads them.

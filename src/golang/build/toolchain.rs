@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use super::trouble::Trouble;
 
-/// The minor versions of Go whose runtime raftlab can patch. `ci/check.sh` tests the first and the last.
+/// The minor versions of Go whose runtime raftlab can patch. `ci/tools.sh` installs the first and the last.
 pub(super) const OLDEST: u32 = 22;
 const NEWEST: u32 = 27;
 

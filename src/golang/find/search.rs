@@ -27,7 +27,8 @@ pub(crate) enum Found {
 
 /// Searches in a folder, then below it, and then in the repository around it.
 pub(crate) fn search(folder: &Path) -> Found {
-    let Ok(folder) = folder.canonicalize() else { return Found::Nothing };
+    // On Windows, the standard function returns paths with `\\?\`, which Go does not find in an overlay.
+    let Ok(folder) = dunce::canonicalize(folder) else { return Found::Nothing };
     let around = || folder.ancestors().take(ABOVE);
     let own = Solution::of_package(&folder).map(Found::One);
     let in_root = |root: &Path| choose(Solution::all_in(root));
@@ -75,7 +76,7 @@ fn below(top: &Path) -> (Vec<Solution>, Vec<PathBuf>) {
             // Deeper links can lead in a circle.
             let entries = entries
                 .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir() || depth == 0 && kind.is_symlink()));
-            let mut inside: Vec<PathBuf> = entries.filter_map(|entry| entry.path().canonicalize().ok()).collect();
+            let mut inside: Vec<PathBuf> = entries.filter_map(|entry| dunce::canonicalize(entry.path()).ok()).collect();
             inside.sort();
             inside.dedup();
             open.extend(inside.into_iter().map(|inside| (inside, depth + 1)));

@@ -150,7 +150,7 @@ impl Solution {
 
     fn shown(&self, package: &str) -> PathBuf {
         let package = self.root.join(package);
-        let here = std::env::current_dir().and_then(|here| here.canonicalize());
+        let here = std::env::current_dir().and_then(dunce::canonicalize);
         let below = here.ok().and_then(|here| package.strip_prefix(here).ok().map(Path::to_owned));
         below.filter(|below| !below.as_os_str().is_empty()).unwrap_or(package)
     }

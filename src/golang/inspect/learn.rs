@@ -16,7 +16,7 @@ use super::fields::{Fields, Pattern, ROLE, VOTED_FOR};
 use super::saved::Form;
 use super::state::{Layout, State, Whereabouts};
 use crate::base::{Instant, ServerId};
-use crate::golang::run::engine::Program;
+use crate::golang::run::engine::{Machine, Program};
 use crate::golang::run::frame::Frame;
 use crate::golang::run::guest::{Guest, Lesson, Mailbox};
 use crate::golang::run::shards::alone;
@@ -102,8 +102,9 @@ impl Alone {
         mailbox.lesson = Some(Lesson::default());
         mailbox.frames.push_back(Frame::boot(whereabouts.me, SERVERS, None, &alone(part), Default::default()));
         let guest = Guest::new(mailbox);
-        let mut store = program.store(guest.clone()).ok()?;
-        live(program, &mut store, &guest, Instant::START + time)?;
+        let mut machine = program.machine(guest.clone());
+        live(&mut machine, &guest, Instant::START + time)?;
+        let store = machine.store;
         let memory = store.data().memory?;
         Some(Alone { store, memory })
     }
@@ -126,8 +127,8 @@ impl Alone {
 }
 
 /// Runs the server from one timer to the next, up to `until`. Returns none if the server ends before.
-fn live(program: &Program, store: &mut Store<Guest>, guest: &Guest, until: Instant) -> Option<()> {
-    let mut life = pin!(program.run(store));
+fn live(machine: &mut Machine, guest: &Guest, until: Instant) -> Option<()> {
+    let mut life = pin!(machine.run());
     let mut now = Instant::START;
     while now <= until {
         guest.open().begin(now);

@@ -21,6 +21,9 @@ const OVERLOADED_STEP: u64 = 2_000_000;
 /// Time that gob needs for one entry of a log.
 const ENCODING: u64 = 200;
 
+/// Time for each byte that is saved or sent. It is copied several times on its way, which takes no fuel.
+const COPYING: u64 = 4;
+
 /// Additional time for an entry that is saved, as on a machine whose servers share two cores. It limits how many commands
 /// a test submits, and so its processor time. A faster machine would not fail a solution that saves often, so a step is
 /// delayed by at most `SAVING_PER_STEP`.
@@ -83,6 +86,11 @@ impl Clock {
     pub(super) fn encodes(&mut self, entries: u32) {
         self.entries += u64::from(entries);
         self.encoding += u64::from(entries) * ENCODING;
+    }
+
+    /// Adds the time for copying what the server saves or sends.
+    pub(super) fn copies(&mut self, bytes: usize) {
+        self.encoding += bytes as u64 * COPYING;
     }
 
     /// Notes that the encoded entries are used now. `is_slow` adds the time for saving them.

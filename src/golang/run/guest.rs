@@ -10,7 +10,7 @@ use bytes::Bytes;
 use wasmtime::Memory;
 
 use super::clock::Clock;
-use super::frame::{Deed, Frame, Kind};
+use super::frame::{Call, Deed, Frame, Kind};
 use super::output::Output;
 use super::questions::Questions;
 use super::shared::Shared;
@@ -176,6 +176,7 @@ impl Mailbox {
     /// Records what the server saves.
     pub(super) fn saves(&mut self, memory: &[u8], state: Vec<u8>, snapshot: Option<Bytes>) {
         self.has_saved = true;
+        self.clock.copies(state.len() + snapshot.as_ref().map_or(0, Bytes::len));
         self.clock.uses_entries(self.frames.len() < BACKLOG);
         if let Some(lesson) = &mut self.lesson {
             lesson.saved = Some(state.clone());
@@ -202,6 +203,9 @@ impl Mailbox {
 
     /// Records an action.
     pub(super) fn does(&mut self, deed: Deed) {
+        if let Deed::Called(Call { args: bytes, .. }) | Deed::Answered { reply: bytes, .. } = &deed {
+            self.clock.copies(bytes.len());
+        }
         match &deed {
             Deed::Called(call) => {
                 self.clock.uses_entries(false);

@@ -51,6 +51,13 @@ pub(super) struct Instance {
     /// Whether that was so long ago that the instance counts as paused.
     is_busy: Cell<bool>,
     bell: Notify,
+    instructions: Cell<u64>,
+}
+
+impl Drop for Instance {
+    fn drop(&mut self) {
+        self.program.native.count(self.instructions.get());
+    }
 }
 
 /// A server or a clerk, whose steps have effects.
@@ -111,8 +118,8 @@ impl Instance {
         let date = shared.date(environment.random_bits());
         let seeds = [environment.random_bits(), environment.random_bits()];
         let guest = Guest::new(Mailbox::new(shared, seeds, date, program.glass.layout.clone(), whereabouts));
-        let (own, running) = (guest.clone(), program.clone());
-        let fiber = async move { running.run(&mut running.store(own)?).await };
+        let mut machine = program.machine(guest.clone());
+        let fiber = async move { machine.run().await };
         Instance {
             program,
             fiber: RefCell::new(Box::pin(fiber)),
@@ -120,6 +127,7 @@ impl Instance {
             began: Cell::new(environment.now()),
             is_busy: Cell::new(false),
             bell: Notify::new(),
+            instructions: Cell::new(0),
             environment,
         }
     }
@@ -206,7 +214,9 @@ impl Instance {
                 self.end(end);
             }
             let mut mailbox = self.guest.open();
-            self.environment.count_instructions(std::mem::take(&mut mailbox.clock.instructions));
+            let instructions = std::mem::take(&mut mailbox.clock.instructions);
+            self.environment.count_instructions(instructions);
+            self.instructions.update(|sum| sum + instructions);
             // An interruption lets virtual time pass. That must not happen while the instance's clock is stopped.
             if mailbox.wait.is_some() || mailbox.clock.stopped.is_none() {
                 return mailbox.wait.is_some();

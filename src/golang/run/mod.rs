@@ -2,7 +2,7 @@
 //!
 //! | Purpose | Files |
 //! |---|---|
-//! | Native code, and the loaded programs | `engine`, `programs` |
+//! | Native code, and the loaded programs | `native`, `engine`, `programs` |
 //! | One instance of a program | `instance`, with `output` and `death` |
 //! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions` and `shared` |
 //! | Functions that it calls | `wasi` and `door`, with `memory` |
@@ -24,6 +24,7 @@ mod kv;
 pub(super) mod memory;
 mod messages;
 pub(super) mod names;
+pub(super) mod native;
 mod output;
 pub(super) mod programs;
 mod questions;

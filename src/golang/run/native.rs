@@ -1,0 +1,151 @@
+//! Compiles WebAssembly to native code, and caches the result.
+//!
+//! Winch compiles several times as fast as Cranelift, but its code is slower. So a program starts with Winch's code, and
+//! gets Cranelift's when it has run long enough. Both count the same instructions, so a run does not depend on the choice.
+
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use wasmtime::{
+    Cache, CacheConfig, Config, Engine, InstanceAllocationStrategy, InstancePre, Linker, Module, OperatorCost,
+    PoolingAllocationConfig, Result, Strategy,
+};
+
+use super::guest::Guest;
+use super::{door, wasi};
+use crate::trace::Digest;
+
+/// Number of instances of a program for each run that is played at the same time. The largest run has three groups of
+/// seven servers, and the clerks. The rest is for stuck runs, which never return theirs.
+const INSTANCES_PER_RUN: u32 = 48;
+
+/// Maximum memory of one server, in bytes.
+pub(super) const MEMORY: usize = 1 << 30;
+
+/// Number of instructions after which Cranelift starts. By then, Winch's code has lost a good part of the time that
+/// Cranelift needs.
+const WORTH_OPTIMISING: u64 = 20_000_000_000;
+
+/// Chooses `winch` or `cranelift` for all runs.
+const VARIABLE: &str = "RAFTLAB_COMPILER";
+
+/// How a process uses a program.
+#[derive(Clone, Copy)]
+pub(in crate::golang) struct Usage {
+    /// Number of runs at the same time.
+    pub(in crate::golang) runs: usize,
+    /// Whether the process is confined after it has loaded the program, so that it cannot compile later.
+    pub(in crate::golang) is_confined: bool,
+}
+
+/// The best native code that a module has so far.
+pub(super) struct Native {
+    code: Mutex<InstancePre<Guest>>,
+    /// What Cranelift has yet to compile.
+    postponed: Mutex<Option<Source>>,
+    instructions: AtomicU64,
+}
+
+impl Native {
+    pub(super) fn new(module: Vec<u8>, cache: &Path, usage: Usage) -> Result<Arc<Native>> {
+        let source = Source { module, cache: cache.to_owned(), runs: usage.runs };
+        let (code, postponed) = match std::env::var(VARIABLE).unwrap_or_default().as_str() {
+            "winch" => (source.compile(Strategy::Winch)?, None),
+            "cranelift" => (source.compile(Strategy::Cranelift)?, None),
+            "" if usage.is_confined || source.marker().exists() => (source.compile(Strategy::Cranelift)?, None),
+            "" => match source.compile(Strategy::Winch) {
+                Ok(code) => (code, Some(source)),
+                // Winch supports fewer processors.
+                Err(_) => (source.compile(Strategy::Cranelift)?, None),
+            },
+            other => wasmtime::bail!("{VARIABLE} is `{other}`; use `winch` or `cranelift`, or remove it"),
+        };
+        Ok(Arc::new(Native { code: Mutex::new(code), postponed: Mutex::new(postponed), instructions: 0.into() }))
+    }
+
+    /// Returns the code for a new instance.
+    pub(super) fn code(&self) -> InstancePre<Guest> {
+        self.code.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Counts the instructions of an instance that has ended. Starts Cranelift if it is time.
+    pub(super) fn count(self: &Arc<Native>, instructions: u64) {
+        if self.instructions.fetch_add(instructions, Ordering::Relaxed) + instructions < WORTH_OPTIMISING {
+            return;
+        }
+        let Some(source) = self.postponed.lock().unwrap_or_else(PoisonError::into_inner).take() else { return };
+        let native = self.clone();
+        // If any of this fails, the runs only stay slower.
+        let _ = std::thread::Builder::new().spawn(move || {
+            if let Ok(code) = source.compile(Strategy::Cranelift) {
+                *native.code.lock().unwrap_or_else(PoisonError::into_inner) = code;
+                let _ = std::fs::write(source.marker(), "");
+            }
+        });
+    }
+}
+
+struct Source {
+    module: Vec<u8>,
+    cache: PathBuf,
+    runs: usize,
+}
+
+impl Source {
+    /// Returns the file that exists if the cache probably has Cranelift's code.
+    fn marker(&self) -> PathBuf {
+        let mut digest = Digest::EMPTY;
+        digest.bytes(&self.module);
+        self.cache.join(format!("{digest}.optimised"))
+    }
+
+    fn compile(&self, compiler: Strategy) -> Result<InstancePre<Guest>> {
+        let config = config(&self.cache, compiler);
+        let engine = Engine::new(&pooled(config.clone(), self.runs)).or_else(|_| Engine::new(&compact(config)))?;
+        let module = Module::new(&engine, &self.module)?;
+        let mut linker = Linker::new(&engine);
+        // Later definitions replace earlier ones.
+        linker.allow_shadowing(true);
+        wasi::refuse(&mut linker, &module)?;
+        wasi::define(&mut linker)?;
+        door::define(&mut linker)?;
+        linker.instantiate_pre(&module)
+    }
+}
+
+fn config(cache: &Path, compiler: Strategy) -> Config {
+    // Only Cranelift can charge for each byte. `build/jumps.rs` needs these instructions to be free.
+    let mut cost = OperatorCost::default();
+    (cost.MemoryCopy, cost.MemoryFill, cost.MemoryGrow) = (0, 0, 0);
+    (cost.variable.memory_copy_per_byte, cost.variable.memory_fill_per_byte) = (0, 0);
+    let mut config = Config::new();
+    config.strategy(compiler).consume_fuel(true).operator_cost(cost);
+    // Go prints its own stacks, so raftlab only needs the names of functions.
+    config.generate_address_map(false);
+    config.max_wasm_stack(3 << 20).async_stack_size(4 << 20);
+    let mut kept = CacheConfig::new();
+    kept.with_directory(cache.join("native")).with_baseline_compression_level(1);
+    // Without a cache folder, each process compiles the module again.
+    config.cache(Cache::new(kept).ok());
+    config
+}
+
+/// The fastest configuration. It reserves 4 GiB of address space for each instance, so that no access needs a check.
+fn pooled(mut config: Config, runs: usize) -> Config {
+    // One more run explains a failure.
+    let instances = u32::try_from(runs + 1).unwrap_or(u32::MAX).saturating_mul(INSTANCES_PER_RUN);
+    let mut pool = PoolingAllocationConfig::default();
+    pool.total_core_instances(instances).total_memories(instances).total_tables(instances).total_stacks(instances);
+    // Clearing memory is cheaper than requesting it from the operating system for each server.
+    pool.linear_memory_keep_resident(24 << 20).table_keep_resident(1 << 20);
+    pool.max_memory_size(MEMORY).table_elements(50_000).max_core_instance_size(1 << 20);
+    config.allocation_strategy(InstanceAllocationStrategy::Pooling(pool));
+    config
+}
+
+/// The configuration for processes with limited address space. It plays the same runs, but more slowly.
+fn compact(mut config: Config) -> Config {
+    config.memory_reservation(0).memory_reservation_for_growth(32 << 20).memory_guard_size(64 << 10);
+    config
+}
