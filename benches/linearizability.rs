@@ -1,5 +1,5 @@
 //! Measures the check for linearizability, per history. The histories are random ones and, if present, public ones
-//! (see `tests/histories.rs`).
+//! (see `tests/suite/histories.rs`).
 //!
 //! `cargo bench --bench linearizability`. Add `-- --quick` for a rough result.
 

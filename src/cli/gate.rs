@@ -62,7 +62,7 @@ impl Gate {
             self.not_done();
             return Ok(None);
         }
-        let played = self.played.finish();
+        let played = self.played.finish().ended();
         let comparison = match &self.baseline {
             Some((baseline, name)) => {
                 Some(compare(baseline, &played, [name, HERE], &self.thresholds).map_err(Failed::usage)?)

@@ -35,12 +35,15 @@ pub(super) fn run(args: &GrepArgs, color: ColorChoice) -> Result<Exit, Failed> {
     let jobs = args.jobs.map_or_else(cores, usize::from);
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
     let pool = pool.map_err(|error| Failed::trouble(format!("cannot start {jobs} threads: {error}")))?;
-    let mut found = false;
+    let (mut found, mut is_whole) = (false, true);
     for batch in traces.chunks(BATCH * jobs) {
-        let texts: Vec<io::Result<Vec<u8>>> =
+        let texts: Vec<(Vec<u8>, io::Result<()>)> =
             pool.install(|| batch.par_iter().map(|trace| search(trace, &root, &pattern, view.clone(), args)).collect());
-        for (trace, text) in batch.iter().zip(texts) {
-            let text = text.map_err(|error| Failed::trouble(format!("cannot read {}: {error}", trace.display())))?;
+        for (trace, (text, read)) in batch.iter().zip(texts) {
+            if let Err(error) = read {
+                output::warning(&format!("cannot read {} to its end: {error}", trace.display()));
+                is_whole = false;
+            }
             found |= !text.is_empty();
             match io::stdout().write_all(&text) {
                 Ok(()) => {}
@@ -49,18 +52,24 @@ pub(super) fn run(args: &GrepArgs, color: ColorChoice) -> Result<Exit, Failed> {
             }
         }
     }
-    // As with grep, 1 means that nothing was found.
-    Ok(if found { Exit::Passed } else { Exit::Failed })
+    // As with grep, 1 means that nothing was found. A damaged trace leaves that open.
+    Ok(if found {
+        Exit::Passed
+    } else if is_whole {
+        Exit::Failed
+    } else {
+        Exit::Trouble
+    })
 }
 
 /// Searches one trace. Returns a line `test/iteration-seed:line:text` for each match. With columns, the trace's name
 /// appears once above its matches instead.
-fn search(trace: &Path, root: &Path, pattern: &Regex, mut view: View, args: &GrepArgs) -> io::Result<Vec<u8>> {
+fn search(trace: &Path, root: &Path, pattern: &Regex, mut view: View, args: &GrepArgs) -> (Vec<u8>, io::Result<()>) {
     let name = shown_name(trace, root);
     let mut output = Vec::new();
     let mut number = 0_u64;
     let mut matches = 0_u64;
-    lines_of(trace, |line| {
+    let read = lines_of(trace, |line| {
         number += 1;
         // People look for the line above it, which says the same.
         if !view.keeps(line) || !pattern.is_match(line) || is_finding_line(line) {
@@ -79,14 +88,14 @@ fn search(trace: &Path, root: &Path, pattern: &Regex, mut view: View, args: &Gre
             view.draw(line, &mut output);
         }
         true
-    })?;
+    });
     if matches > 0 && (args.count || args.files_with_matches) {
         // A list of names is meant for other programs, which need real paths.
         let text = if args.count { format!("{name}:{matches}") } else { trace.display().to_string() };
         output.extend_from_slice(text.as_bytes());
         output.push(b'\n');
     }
-    Ok(output)
+    (output, read)
 }
 
 /// Returns `test/iteration-seed`, whichever folder the search started in. If that folder contains several campaigns,

@@ -7,7 +7,7 @@ use super::error::{Exit, Failed};
 use super::output;
 use super::subject::lab_of;
 use crate::golang::Solution;
-use crate::lab::Lab;
+use crate::lab::{Lab, Points};
 use crate::oracle::{self, Rule};
 
 pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
@@ -37,7 +37,7 @@ fn tests(lab: &Lab) -> String {
     let course_width = lab.tests().map(|test| test.info.course_name.len()).max().unwrap_or(0);
     let mut text = String::new();
     for part in &lab.parts {
-        let points: u32 = part.tests.iter().map(|test| test.info.points).sum();
+        let points: Points = part.tests.iter().map(|test| test.points()).sum();
         let _ = writeln!(text, "{}  {} ({points} points)", part.name, part.title);
         for test in &part.tests {
             let _ = writeln!(
@@ -45,7 +45,7 @@ fn tests(lab: &Lab) -> String {
                 "  {:width$}  {:course_width$}  {:>3}  {}",
                 test.path(),
                 test.info.course_name,
-                test.info.points,
+                test.points().to_string(),
                 test.info.title
             );
         }

@@ -6,7 +6,7 @@
 //!
 //! | file | content |
 //! |---|---|
-//! | `args` | arguments, and their help texts |
+//! | `args`, `spelling` | arguments, and their help texts |
 //! | `error` | exit codes, and errors that end a command |
 //! | `output` | writing to stdout and stderr |
 //! | `plan` | from the arguments of `raftlab test` to a plan |
@@ -49,6 +49,7 @@ mod show;
 mod shrink;
 mod single_run;
 mod solution;
+mod spelling;
 mod subject;
 #[cfg(all(unix, feature = "grade"))]
 mod task;
@@ -91,7 +92,7 @@ fn command_line(own: Own<'_>, bugs: Option<Bugs>) -> ExitCode {
     if let Some(exit) = serve_a_grader() {
         return exit;
     }
-    let args = match Args::try_parse() {
+    let args = match Args::try_parse_from(spelling::arguments()) {
         Ok(args) => args,
         Err(error) => return usage(&error),
     };

@@ -78,6 +78,7 @@ impl Plan {
 pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> {
     check_stdout(&args)?;
     args.lab.take_files(&mut args.names);
+    args.names = super::spelling::split_lists(&args.names);
     let last = args.failed.clone().map(|folder| Last::find(folder.as_deref())).transpose()?;
     if let Some(Some(last)) = &last {
         last.fill(&mut args)?;

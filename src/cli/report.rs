@@ -18,7 +18,11 @@ const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
     let stored = StoredCampaign::open(&args.folder).map_err(merge::wrong)?;
     let summary = stored.progress().map_err(merge::wrong)?.summary;
-    let comparison = args.baseline.as_deref().map(|baseline| compare(args, baseline)).transpose()?;
+    let mut baseline = args.baseline.as_deref();
+    if let Some(baseline) = baseline.take_if(|_| summary.is_incomplete()) {
+        output::warning(&format!("not compared with {}: the campaign is incomplete", baseline.display()));
+    }
+    let comparison = baseline.map(|baseline| compare(args, baseline)).transpose()?;
     let replay = ReplayCommand::of_this_program(&stored.manifest.options);
     let (manifest, comparison) = (&stored.manifest, comparison.as_ref());
     let account = Account { manifest, summary: &summary, replay: &replay, comparison };

@@ -719,4 +719,7 @@ facts! {
             solution in Go, `raftlab test` lists the fields that it does not recognise, and raftlab.toml can name them";
     Shortened { text: String }
         => "{text}";
+    /// A sentence from a file of format 1, with the instants that it mentions.
+    Migrated { text: String, instants: Vec<Instant> }
+        => "{text}";
 }

@@ -12,10 +12,11 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::lab::utf8;
 use crate::runner::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
 use crate::trace::Digest;
 
-/// The columns of a run's line, in order.
+/// The columns of a run's line, in order. Format 1 lacks the last one, because it had no warnings.
 const COLUMNS: [&str; 10] = [
     "iteration",
     "digest",
@@ -85,7 +86,7 @@ pub struct Played {
 
 /// The JSON form of a run. Its fields are the [`COLUMNS`].
 #[derive(Clone, Serialize, Deserialize)]
-struct Line(u64, String, Option<String>, u64, u64, u64, u64, Option<u64>, Option<u64>, u64);
+struct Line(u64, String, Option<String>, u64, u64, u64, u64, Option<u64>, Option<u64>, #[serde(default)] u64);
 
 /// Why a baseline cannot be read or written.
 #[derive(Debug, thiserror::Error)]
@@ -138,7 +139,7 @@ impl Baseline {
         } else {
             bytes
         };
-        parse(&text).map_err(|text| BaselineError::Unreadable { path: path.to_owned(), text })
+        parse(&utf8(&text)).map_err(|text| BaselineError::Unreadable { path: path.to_owned(), text })
     }
 
     /// Writes the baseline atomically. After an error, the old file is unchanged.
@@ -177,6 +178,14 @@ impl Baseline {
     /// Returns the number of runs that failed.
     pub fn failed(&self) -> u64 {
         self.tests.iter().flat_map(|test| test.runs.values()).filter(|run| run.failure.is_some()).count() as u64
+    }
+
+    /// Marks a campaign as complete whose ending is not recorded. If it lacks runs, its time budget has ended it.
+    pub(crate) fn ended(mut self) -> Baseline {
+        if self.missing() > 0 {
+            self.manifest.ending.get_or_insert(Ending::TimeBudget);
+        }
+        self
     }
 
     /// Returns how many planned runs are missing. Nothing is missing if the time budget ended the campaign, or if the
@@ -224,6 +233,18 @@ struct Sums {
     cpu_us: u64,
 }
 
+/// The part of the file that never changes. A baseline has the format of its campaign.
+#[derive(Deserialize)]
+struct Head {
+    campaign: Version,
+}
+
+#[derive(Deserialize)]
+struct Version {
+    #[serde(default)]
+    format: u32,
+}
+
 /// The structure of the file.
 #[derive(Deserialize)]
 struct BaselineFile {
@@ -240,8 +261,14 @@ struct TestFile {
 }
 
 fn parse(text: &[u8]) -> Result<Baseline, String> {
-    let file: BaselineFile = serde_json::from_slice(text).map_err(|error| error.to_string())?;
-    if file.columns != COLUMNS {
+    let problem =
+        |error: serde_json::Error| if error.is_eof() { format!("it is cut off: {error}") } else { error.to_string() };
+    let Head { campaign: Version { format } } = serde_json::from_slice(text).map_err(problem)?;
+    if format > Manifest::FORMAT {
+        return Err(format!("it has format {format}, which needs a later raftlab"));
+    }
+    let file: BaselineFile = serde_json::from_slice(text).map_err(problem)?;
+    if file.columns != COLUMNS && file.columns != COLUMNS[..COLUMNS.len() - 1] {
         return Err(format!("its columns are {}", file.columns.join(", ")));
     }
     let planned: Vec<String> = file.campaign.tests.iter().map(|test| test.info.path()).collect();
@@ -249,12 +276,15 @@ fn parse(text: &[u8]) -> Result<Baseline, String> {
     if !planned.iter().eq(there) {
         return Err("its runs do not match its tests".to_owned());
     }
+    let is_whole = file.tests.iter().all(|test| test.sums.runs == test.runs.len() as u64);
     let tests = file.tests.into_iter().map(|test| TestRuns {
         cpu_us: test.sums.cpu_us,
         reelections: test.sums.reelections,
         runs: test.runs.into_iter().map(|run| (run.iteration, run)).collect(),
     });
-    Ok(Baseline { tests: tests.collect(), manifest: file.campaign })
+    let baseline = Baseline { tests: tests.collect(), manifest: file.campaign };
+    // Only complete campaigns are saved.
+    Ok(if is_whole { baseline.ended() } else { baseline })
 }
 
 impl From<Played> for Line {

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use super::baseline::{Baseline, Played};
 use super::figure::Figure;
-use super::pairing::{Failures, Incomparable, Paired, pair};
+use super::pairing::{Failures, Incomparable, Paired, pair, seeds_agree};
 use super::stats::{holm, sign_test, signed_rank_test};
 use super::thresholds::Thresholds;
+use super::unpaired;
 use crate::base::Seed;
 use crate::lab::TestInfo;
 
@@ -78,6 +79,7 @@ pub struct Row {
     /// The verdict, or none if the figure is only shown.
     pub verdict: Option<Verdict>,
     evidence: Evidence,
+    is_paired: bool,
 }
 
 /// The probabilities that chance alone explains a change. A small value is strong evidence.
@@ -117,6 +119,11 @@ impl Comparison {
         self.tests.iter().map(|test| test.identical).sum()
     }
 
+    /// Returns whether runs with the same seed were compared with each other.
+    pub fn is_paired(&self) -> bool {
+        self.rows().all(|(_, row)| row.is_paired)
+    }
+
     fn rows_mut(&mut self) -> impl Iterator<Item = &mut Row> {
         self.overall.iter_mut().chain(self.tests.iter_mut().flat_map(|test| &mut test.rows))
     }
@@ -139,8 +146,24 @@ pub fn compare(
     let overall = if tests.len() > 1 { overall(&paired, &tests) } else { Vec::new() };
     let names = names.map(str::to_owned);
     let mut comparison = Comparison { names, remarks, tests, overall, failures };
+    if !seeds_agree(&baseline.manifest, &campaign.manifest) && comparison.identical() < comparison.pairs() {
+        without_pairs(&mut comparison, &paired);
+    }
     judge(&mut comparison, thresholds);
     Ok(comparison)
+}
+
+/// Replaces the evidence of all rows by that of tests for independent runs.
+fn without_pairs(comparison: &mut Comparison, paired: &[Paired<'_>]) {
+    let remark = "seeds give other runs with another version of raftlab or Go, so the runs are compared without pairs";
+    comparison.remarks.push(remark.to_owned());
+    let single = comparison.tests.iter_mut().map(|test| &mut test.rows).zip(paired.chunks(1));
+    for (rows, tests) in single.chain([(&mut comparison.overall, paired)]) {
+        for row in rows.iter_mut() {
+            (row.evidence.worse, row.evidence.better) = unpaired::chances(row.figure, tests);
+            row.is_paired = false;
+        }
+    }
 }
 
 fn is_identical((one, other): &(&Played, &Played)) -> bool {
@@ -235,7 +258,7 @@ impl Row {
             (false, true) => None,
             (false, false) => Some(now / before - 1.0),
         });
-        Row { figure, baseline, campaign, change, chance: None, verdict: None, evidence }
+        Row { figure, baseline, campaign, change, chance: None, verdict: None, evidence, is_paired: true }
     }
 
     /// Returns whether the mean has changed in this direction by enough to matter.
@@ -292,7 +315,7 @@ fn judge_cpu(comparison: &mut Comparison, thresholds: &Thresholds) {
 fn remark_on_certainty(comparison: &mut Comparison, questions: &[Evidence], thresholds: &Thresholds) {
     let Some(most) = questions.iter().map(|evidence| evidence.pairs).max() else { return };
     let surest = f64::powf(0.5, most as f64) * questions.len() as f64;
-    if surest > thresholds.false_alarms {
+    if surest > thresholds.false_alarms && (comparison.is_paired() || comparison.verdict() == Verdict::Same) {
         comparison.remarks.push(format!(
             "too few runs differ to call any figure better or worse ({most} at most); use more --iterations"
         ));

@@ -5,7 +5,7 @@
 //! | `baseline` | the figures of a campaign, and their file |
 //! | `figure` | the figures that are compared |
 //! | `pairing` | finds the runs that two campaigns have in common |
-//! | `stats` | the statistical tests |
+//! | `stats`, `unpaired` | the statistical tests |
 //! | `thresholds` | how significant and how large a change must be |
 //! | `compare` | the verdicts |
 //!
@@ -24,6 +24,9 @@
 //! because the two runs of a pair could then just as well be swapped. A test on means would depend too much on the
 //! longest elections. The sign test assumes even less, but it ignores the size of differences, and needs far more
 //! runs.
+//!
+//! *Other versions* of raftlab or Go can give a seed another run. Then Fisher's exact test and the Mann-Whitney test
+//! replace these two.
 //!
 //! *Changes that matter.* With enough runs, even a difference of 0.1 % is significant. So a figure only gets better
 //! or worse if its mean has also changed by the minimum in the thresholds.
@@ -44,6 +47,7 @@ mod figure;
 mod pairing;
 mod stats;
 mod thresholds;
+mod unpaired;
 
 pub use baseline::{Baseline, BaselineError, Collector, Played, TestRuns};
 pub use compare::{Comparison, Row, TestComparison, Verdict, compare};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::baseline::{Baseline, Played, TestRuns};
 use crate::base::Seed;
 use crate::lab::TestInfo;
-use crate::runner::{Manifest, TestPlan};
+use crate::runner::{Ending, Manifest, TestPlan};
 
 /// Why two campaigns cannot be compared, and what the user can do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -78,16 +78,23 @@ pub fn check(baseline: &Manifest, campaign: &Manifest, names: [&str; 2]) -> Resu
     if common.is_empty() {
         return differ("what is played", &parts(baseline), &parts(campaign), remedy(baseline, campaign));
     }
-    if let Some((one, _)) =
-        common.iter().find(|(one, other)| baseline.tests[*one].digest != campaign.tests[*other].digest)
-    {
+    let changed = common.iter().filter(|(one, other)| baseline.tests[*one].digest != campaign.tests[*other].digest);
+    let changed: Vec<String> = changed.map(|(one, _)| baseline.tests[*one].info.path()).collect();
+    if !changed.is_empty() && baseline.is_of_same_release(campaign) {
         return Err(Incomparable(format!(
             "cannot compare: {there} and {here} have different versions of {}: use the same --lab file and the same \
              raftlab, or save a new baseline with --save-baseline",
-            baseline.tests[*one].info.path()
+            changed[0]
         )));
     }
-    Ok(remarks(baseline, campaign, names))
+    let changed =
+        (!changed.is_empty()).then(|| format!("these tests are defined differently in both: {}", changed.join(", ")));
+    Ok(remarks(baseline, campaign, names).into_iter().chain(changed).collect())
+}
+
+/// Returns whether a seed plays the same run in both campaigns, unless the implementation has changed.
+pub(super) fn seeds_agree(baseline: &Manifest, campaign: &Manifest) -> bool {
+    baseline.is_of_same_release(campaign) && baseline.go_version() == campaign.go_version()
 }
 
 /// Returns what the user can do if the campaigns have no test in common.
@@ -148,9 +155,18 @@ pub(super) fn pair<'a>(
     let mut remarks = check(&baseline.manifest, &campaign.manifest, names)?;
     let [there, here] = names;
     for (side, name) in [(baseline, there), (campaign, here)] {
-        if side.missing() > 0 {
-            remarks.push(format!("{name} is incomplete: {} of its runs were not played", side.missing()));
-        }
+        let lack = match (side.missing(), side.manifest.ending) {
+            (0, Some(Ending::Interrupted | Ending::Stuck))
+                if side.manifest.tests.iter().any(|test| test.iterations.is_none()) =>
+            {
+                "it was stopped".to_owned()
+            }
+            (0, _) => continue,
+            (missing, _) => format!("{missing} of its runs were not played"),
+        };
+        return Err(Incomparable(format!(
+            "cannot compare: {name} is incomplete: {lack}; `raftlab test --resume` finishes a campaign"
+        )));
     }
     let (mut tests, mut has) = (Vec::new(), [0, 0]);
     for (one, other) in common(&baseline.manifest, &campaign.manifest) {

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use super::figure::Figure;
-use crate::lab::Source;
+use crate::lab::{Source, read_text};
 
 /// The conditions for a verdict.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -53,6 +53,8 @@ pub struct ThresholdsError(String);
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct GateFile {
+    #[serde(rename = "format")]
+    _format: Option<u32>,
     false_alarms: Option<Spanned<f64>>,
     cpu_ratio: Option<Spanned<f64>>,
     #[serde(default)]
@@ -66,8 +68,8 @@ impl Thresholds {
     /// If the file cannot be read or contains an invalid value. The message says where, and which values are allowed.
     pub fn read(path: &Path) -> Result<Thresholds, ThresholdsError> {
         let name = path.display().to_string();
-        let text = std::fs::read_to_string(path)
-            .map_err(|error| ThresholdsError(format!("cannot read the thresholds {name}: {error}")))?;
+        let text =
+            read_text(path).map_err(|error| ThresholdsError(format!("cannot read the thresholds {name}: {error}")))?;
         parse(&Source { name, text })
     }
 
@@ -88,8 +90,7 @@ impl Thresholds {
 }
 
 fn parse(source: &Source) -> Result<Thresholds, ThresholdsError> {
-    let file: GateFile =
-        toml::from_str(&source.text).map_err(|error| ThresholdsError(source.toml_error(&error).to_string()))?;
+    let file: GateFile = source.toml().map_err(|error| ThresholdsError(error.to_string()))?;
     let built_in = Thresholds::default();
     let false_alarms = number(source, &file.false_alarms, "false_alarms", |value| value > 0.0 && value < 1.0)
         .map_err(|wrong| wrong.say("expected a probability between 0 and 1"))?;

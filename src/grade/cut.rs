@@ -1,4 +1,5 @@
 //! When a test of a submission ends early, because further runs would be too expensive or could not earn any points.
+#![cfg(unix)]
 
 use std::collections::BTreeSet;
 

@@ -98,7 +98,7 @@ impl Ledger {
             grading: test.grading,
             state: State::Open,
             score: Points::default(),
-            max: Points::whole(test.info.points),
+            max: test.points(),
         };
         let marks = tests.iter().map(mark).collect();
         let manifest = manifest.clone();
@@ -158,7 +158,7 @@ impl Ledger {
         }
         let summary = &grade.summary.tests[place];
         let planned = self.pages[place].planned;
-        let score = self.tests[place].grading.credit.earned(summary.test.points, summary.passed, planned);
+        let score = self.tests[place].grading.credit.share_of(self.tests[place].points(), summary.passed, planned);
         let mark = &mut grade.marks[place];
         (mark.state, mark.score) = (state, score);
         self.tidy_traces(grade, place);
@@ -193,7 +193,7 @@ impl Ledger {
                 let summary = &grade.summary.tests[place];
                 let credit = self.tests[place].grading.credit;
                 let mark = &mut grade.marks[place];
-                mark.score = credit.earned(summary.test.points, summary.passed, summary.played);
+                mark.score = credit.share_of(self.tests[place].points(), summary.passed, summary.played);
                 mark.state = State::Cut;
             }
         }
@@ -260,7 +260,8 @@ fn empty(manifest: &Manifest) -> Summary {
 /// Returns whether the results in a folder belong to the same program. Also true if there are no results.
 fn is_the_same(folder: &Path, manifest: &Manifest) -> Result<bool, StoreError> {
     match StoredCampaign::open(folder) {
-        Ok(stored) => Ok(stored.manifest.program == manifest.program),
+        // The results of another release must stay. `Store::resume` explains why it cannot continue them.
+        Ok(stored) => Ok(stored.manifest.program == manifest.program || !manifest.is_of_same_release(&stored.manifest)),
         Err(StoreError::Missing { .. }) => Ok(true),
         Err(error) => Err(error),
     }

@@ -4,7 +4,7 @@ use super::file::{self, LabError, Source};
 use super::{Edition, Lab, Part};
 
 /// The course's labs and raftlab's additional parts, as they were when this program was built.
-const EMBEDDED: [(&str, &str); 11] = [
+pub(super) const EMBEDDED: [(&str, &str); 11] = [
     ("labs/2A.toml", include_str!("../../labs/2A.toml")),
     ("labs/2B.toml", include_str!("../../labs/2B.toml")),
     ("labs/2C.toml", include_str!("../../labs/2C.toml")),

@@ -10,11 +10,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use toml::Spanned;
 
 use super::grading::{PartGrading, TestGrading};
 use super::literal::characters;
-use super::{Edition, Part, Test, TestInfo};
+use super::{Edition, Part, Points, Test, TestInfo, former, utf8};
 use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError};
@@ -34,6 +35,8 @@ pub(crate) struct Source {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct PartFile {
+    #[serde(rename = "format")]
+    _format: Option<u32>,
     /// By default, the name of the file.
     part: Option<Spanned<String>>,
     #[serde(default = "default_title")]
@@ -56,7 +59,7 @@ struct TestFile {
     /// By default, the words of the name.
     title: Option<String>,
     #[serde(default)]
-    points: u32,
+    points: Points,
     /// The name of a scenario in Rust. A test has either this or steps.
     scenario: Option<Spanned<String>>,
     steps: Option<Spanned<String>>,
@@ -97,6 +100,21 @@ const LATENCY: [u64; 2] = [50, 500];
 /// Number of servers that a test may have.
 const SERVERS: RangeInclusive<usize> = 1..=7;
 
+/// The version of the TOML files that users write. A file without the key `format` has this one.
+const FORMAT: i64 = 1;
+
+/// No run reaches this virtual time. Sums of longer times could overflow.
+const LONGEST: Duration = Duration::from_secs(1_000_000_000);
+
+/// Returns the largest value of a parameter of a built-in scenario. Larger ones could exhaust the memory.
+fn most(parameter: &str) -> u64 {
+    match parameter {
+        "clients" => 1_000,
+        limit if limit.ends_with("_max") || limit.starts_with("max_") => 1 << 40,
+        _ => 1_000_000,
+    }
+}
+
 /// Maximum size of a lab file in bytes.
 const SIZE: u64 = 256 << 10;
 
@@ -110,14 +128,14 @@ pub(super) fn read(path: &Path) -> Result<Source, LabError> {
     if text.len() as u64 > SIZE {
         return Err(LabError(format!("the lab file {name} is larger than 256 KiB")));
     }
-    let text =
-        String::from_utf8(text).map_err(|error| LabError(format!("the lab file {name} is not text: {error}")))?;
+    let text = String::from_utf8(utf8(&text).into_owned())
+        .map_err(|error| LabError(format!("the lab file {name} is not text: {error}; save it as UTF-8")))?;
     Ok(Source { name, text })
 }
 
 /// Parses one part. `earlier` contains the parts that were parsed before, whose names cannot be used again.
 pub(super) fn parse(source: &Source, edition: Edition, earlier: &[Part]) -> Result<Part, LabError> {
-    let file: PartFile = toml::from_str(&source.text).map_err(|error| source.toml_error(&error))?;
+    let file: PartFile = source.toml()?;
     let name = file.part.as_ref().map_or_else(|| source.part_name(), |part| edition.part_name(part.get_ref()));
     if earlier.iter().any(|part| part.name == name) {
         let place = file.part.as_ref().map_or(0..0, Spanned::span);
@@ -156,7 +174,7 @@ impl Source {
             let text = format!("{servers} servers; {} to {} are allowed", SERVERS.start(), SERVERS.end());
             return Err(self.wrong(&test.servers, "servers", &text));
         }
-        let time_limit = Duration::from_secs(file.time_limit_s);
+        let time_limit = Duration::from_secs(file.time_limit_s).min(LONGEST);
         let script = self.script(test, Frame { servers, time_limit })?;
         Ok(Test {
             info: Arc::new(TestInfo {
@@ -164,7 +182,7 @@ impl Source {
                 name: name.clone(),
                 course_name: test.course.as_ref().map_or_else(String::new, |course| format!("{course}{part}")),
                 title: test.title.clone().unwrap_or_else(|| name.replace('-', " ")),
-                points: test.points,
+                points: 0,
                 seed: test.seed,
             }),
             parameters: Arc::new(self.parameters(&script, test)?),
@@ -175,12 +193,19 @@ impl Source {
             latency: self.latency(test.latency_us.as_ref().or(file.latency_us.as_ref()))?,
             time_limit,
             grading: file.grading.of_test(&test.grading),
-        })
+        }
+        .with_points(test.points))
     }
 
     fn script(&self, test: &TestFile, frame: Frame) -> Result<Script, LabError> {
         match (&test.scenario, &test.steps) {
-            (Some(scenario), None) => self.scenario(scenario).map(Script::Rust),
+            (Some(scenario), None) => self.scenario(scenario).map(Script::Rust).or_else(|unknown| {
+                let commands = test.parameters.as_ref().and_then(|all| all.get_ref().get(former::COMMANDS));
+                let steps = former::steps(scenario.get_ref(), commands.copied()).ok_or(unknown)?;
+                let steps =
+                    Steps::parse_text(&steps, frame).map_err(|error| self.wrong(scenario, "scenario", &error.text))?;
+                Ok(Script::Steps(Arc::new(steps)))
+            }),
             (None, Some(steps)) => {
                 let text = characters(&self.text, steps.span().start, steps.get_ref());
                 match Steps::parse(text, frame) {
@@ -202,6 +227,9 @@ impl Source {
             let text = "the smallest latency comes first: [least, most], in microseconds";
             return Err(self.wrong_at(place, "latency_us", text));
         }
+        if let Some(latency) = latency.filter(|_| Duration::from_micros(high) > LONGEST) {
+            return Err(self.wrong(latency, "latency_us", "no message would ever arrive; the unit is microseconds"));
+        }
         Ok(Duration::from_micros(low)..=Duration::from_micros(high))
     }
 
@@ -219,6 +247,9 @@ impl Source {
         let (declared, needed): (&[&str], bool) = match script {
             Script::Rust(scenario) => (scenario.parameters, true),
             Script::Steps(steps) if steps.service() == Some(ServiceKind::KeyValue) => (&["max_raft_state"], false),
+            Script::Steps(_) if test.scenario.as_ref().is_some_and(|name| name.get_ref() == "snapshot-init") => {
+                (&[former::COMMANDS], false)
+            }
             Script::Steps(_) => (&[], false),
         };
         let name = test.scenario.as_ref().unwrap_or(&test.name);
@@ -226,10 +257,15 @@ impl Source {
             [] => format!("`{}` takes none", name.get_ref()),
             names => format!("`{}` takes exactly: {}", name.get_ref(), names.join(", ")),
         };
+        let is_built_in = scenario::SCENARIOS.iter().any(|scenario| scenario.name == name.get_ref());
         let mut parameters = Parameters::new();
         for (name, value) in test.parameters.iter().flat_map(|parameters| parameters.get_ref()) {
             if !declared.contains(&name.get_ref().as_str()) {
                 let text = format!("there is no parameter `{}`; {}", name.get_ref(), allowed());
+                return Err(self.wrong(name, "parameters", &text));
+            }
+            if is_built_in && *value > most(name.get_ref()) {
+                let text = format!("`{}` is {value}; at most {} is allowed", name.get_ref(), most(name.get_ref()));
                 return Err(self.wrong(name, "parameters", &text));
             }
             parameters.insert(name.get_ref().clone(), *value);
@@ -249,19 +285,39 @@ impl Source {
         LabError(format!("{}:{}: key `{key}`: {text}", self.name, self.line(place.start)))
     }
 
+    /// Parses the text, unless it is of a later format.
+    pub(crate) fn toml<T: DeserializeOwned>(&self) -> Result<T, LabError> {
+        #[derive(Deserialize)]
+        struct Head {
+            format: Option<Spanned<i64>>,
+        }
+        let Head { format } = toml::from_str(&self.text).map_err(|error| self.toml_error(&error))?;
+        if let Some(format) = format.filter(|format| *format.get_ref() > FORMAT) {
+            return Err(self.wrong(
+                &format,
+                "format",
+                &format!("this raftlab reads format {FORMAT}; install a later one"),
+            ));
+        }
+        toml::from_str(&self.text).map_err(|error| self.toml_error(&error))
+    }
+
     /// Converts an error of the TOML parser. Adds the file's name, and shows the wrong line in a shorter form.
-    pub(crate) fn toml_error(&self, error: &toml::de::Error) -> LabError {
-        let mut text = self.name.clone();
+    fn toml_error(&self, error: &toml::de::Error) -> LabError {
+        let (mut text, mut hint) = (self.name.clone(), "");
         if let Some(place) = error.span() {
             let line = self.line(place.start);
             let _ = write!(text, ":{line}");
             let shown = self.text.lines().nth(line - 1).unwrap_or_default().trim();
+            if shown.contains(['“', '”', '„', '‘', '’']) {
+                hint = "; TOML needs straight quotes, not typographic ones";
+            }
             // The line of a missing key can be empty.
             if !shown.is_empty() {
                 let _ = write!(text, ": in `{shown}`");
             }
         }
-        let _ = write!(text, ": {}", error.message());
+        let _ = write!(text, ": {}{hint}", error.message());
         LabError(text)
     }
 
@@ -354,7 +410,7 @@ parameters = { commands = 50 }
     fn errors_name_line_key_and_allowed_values() {
         let cases = [
             ("points = 1", "point = 1", &["my.toml:10:", "point", "expected one of", "`points`"][..]),
-            ("points = 1", "points = \"one\"", &["my.toml:10:", "points", "expected u32"]),
+            ("points = 1", "points = \"one\"", &["my.toml:10:", "points", "such as 5 or 2.5"]),
             ("network = \"reliable\"", "network = \"flaky\"", &["my.toml:13:", "`reliable`", "`unreliable`"]),
             ("scenario = \"backup\"", "scenario = \"backups\"", &["my.toml:11:", "key `scenario`", "backup, count"]),
             ("servers = 5", "servers = 50", &["my.toml:12:", "key `servers`", "1 to 7"]),

@@ -129,6 +129,17 @@ impl fmt::Display for Points {
     }
 }
 
+impl<'de> Deserialize<'de> for Points {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Points, D::Error> {
+        let is_valid =
+            |points: &f64| (0.0..=f64::from(u32::MAX)).contains(points) && (points * 100.0).round() / 100.0 == *points;
+        let points = f64::deserialize(deserializer).ok().filter(is_valid);
+        let points =
+            points.ok_or_else(|| D::Error::custom("expected points such as 5 or 2.5, with up to two decimals"))?;
+        Ok(Points((points * 100.0).round() as u64))
+    }
+}
+
 impl std::iter::Sum for Points {
     fn sum<I: Iterator<Item = Points>>(points: I) -> Points {
         Points(points.map(|points| points.0).sum())
@@ -142,8 +153,12 @@ impl Credit {
     /// # Panics
     /// If `passed` is greater than `of`.
     pub fn earned(self, points: u32, passed: u64, of: u64) -> Points {
+        self.share_of(Points::whole(points), passed, of)
+    }
+
+    /// Like [`Credit::earned`], for points with decimals.
+    pub(crate) fn share_of(self, all: Points, passed: u64, of: u64) -> Points {
         assert!(passed <= of, "{passed} of {of}");
-        let all = Points::whole(points);
         let [passed, of] = [passed, of].map(u128::from);
         let is_earned = match self {
             Credit::All => passed == of,

@@ -1,12 +1,28 @@
-//! The handout, `labs/README.md`, split into its chapters and sections.
+//! The handout in `labs/handout`, with one file for each chapter.
 //!
-//! Its headings have a fixed format. A chapter is a part (`## 2C Persistence`), or one of `## Rules`, `## Checks` and
-//! `## Outcomes`. It contains one section (`### NAME`) for each test, rule, check or outcome. Alternative names
-//! follow in brackets.
+//! Its headings have a fixed format. A chapter is a part (`# 2C Persistence`), or one of `# Rules`, `# Checks` and
+//! `# Outcomes`. It contains one section (`## NAME`) for each test, rule, check or outcome. Alternative names follow in
+//! brackets. A paragraph that begins with `*Go:*` or `*Rust:*` is only for readers of that language.
 
 use super::Edition;
+use crate::fact::in_language;
 
-const EMBEDDED: &str = include_str!("../../labs/README.md");
+const EMBEDDED: [&str; 14] = [
+    include_str!("../../labs/handout/2A.md"),
+    include_str!("../../labs/handout/2B.md"),
+    include_str!("../../labs/handout/2C.md"),
+    include_str!("../../labs/handout/2D.md"),
+    include_str!("../../labs/handout/2X.md"),
+    include_str!("../../labs/handout/3A.md"),
+    include_str!("../../labs/handout/3B.md"),
+    include_str!("../../labs/handout/3X.md"),
+    include_str!("../../labs/handout/4A.md"),
+    include_str!("../../labs/handout/4B.md"),
+    include_str!("../../labs/handout/4X.md"),
+    include_str!("../../labs/handout/rules.md"),
+    include_str!("../../labs/handout/checks.md"),
+    include_str!("../../labs/handout/outcomes.md"),
+];
 
 /// A chapter of the handout.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -34,13 +50,17 @@ pub struct Section {
 
 /// Returns all chapters, in the numbering of `edition`.
 pub fn handout(edition: Edition) -> Vec<Chapter> {
-    let text = edition.renumber(EMBEDDED);
-    let (_, text) = text.split_once("\n## ").unwrap_or_default();
-    text.split("\n## ").map(chapter).collect()
+    EMBEDDED.iter().map(|text| chapter(&edition.renumber(&for_reader(text.trim_start_matches("# "))))).collect()
+}
+
+fn for_reader(text: &str) -> String {
+    let (own, other) = (in_language("*Rust:* ", "*Go:* "), in_language("*Go:* ", "*Rust:* "));
+    let paragraphs = text.split("\n\n").filter(|paragraph| !paragraph.starts_with(other));
+    paragraphs.map(|paragraph| paragraph.trim_start_matches(own)).collect::<Vec<_>>().join("\n\n")
 }
 
 fn chapter(text: &str) -> Chapter {
-    let mut pieces = text.split("\n### ");
+    let mut pieces = text.split("\n## ");
     let (heading, text) = heading_and_text(pieces.next().unwrap_or_default());
     let (name, title) = heading.split_once(' ').unwrap_or((heading, ""));
     let [name, title, text] = [name, title, text].map(str::to_owned);
@@ -92,7 +112,7 @@ mod tests {
             let [wanted, found] =
                 [expected, &sections].map(|names| names.get(place).copied().unwrap_or("(no section)"));
             let (number, chapter) = (place + 1, &chapter.name);
-            assert_eq!(found, wanted, "labs/README.md, chapter {chapter}: section {number} must be `{wanted}`");
+            assert_eq!(found, wanted, "labs/handout, chapter {chapter}: section {number} must be `{wanted}`");
         }
     }
 
@@ -139,7 +159,7 @@ mod tests {
         for (section, test) in chapters().iter().flat_map(|chapter| &chapter.sections).zip(lab.tests()) {
             let first = section.text.split("\n\n").next().unwrap_or_default();
             let first = first.split_whitespace().collect::<Vec<_>>().join(" ");
-            assert_eq!(first, facts(test), "labs/README.md, {}: the first sentences are wrong", test.path());
+            assert_eq!(first, facts(test), "labs/handout, {}: the first sentences are wrong", test.path());
         }
     }
 

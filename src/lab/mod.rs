@@ -5,6 +5,8 @@
 //! | `test` | Labs, parts and tests |
 //! | `course` | The labs of the course |
 //! | `file` | Reads and checks lab files |
+//! | `former` | Scenarios of earlier lab files |
+//! | `encoding` | Byte order marks |
 //! | `literal` | Where the characters of a string are in its file |
 //! | `texts` | Labs as text, for other processes |
 //! | `edition` | The numbering of the course's labs |
@@ -19,7 +21,9 @@
 
 mod course;
 mod edition;
+mod encoding;
 mod file;
+mod former;
 mod grading;
 mod handout;
 mod literal;
@@ -30,6 +34,7 @@ mod test;
 mod texts;
 
 pub use edition::Edition;
+pub(crate) use encoding::{read_text, utf8};
 pub use file::LabError;
 pub(crate) use file::Source;
 pub use grading::{Conditions, Credit, Grading, Inspection, Points, Seeds, UnsafeCode, Visibility};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use regex::Regex;
 
-use super::{Lab, Test, TestInfo};
+use super::{Edition, Lab, Test, TestInfo};
 
 /// Minimum similarity of the names that are suggested for an unknown one.
 const SIMILAR: f64 = 0.65;
@@ -37,15 +37,20 @@ impl Lab {
     /// only the tests whose path or course name matches. Each test appears once, in the course's order.
     ///
     /// A name is a part (`2C`), a test (`2C/figure8-unreliable` or `figure8-unreliable`), the course's name of a
-    /// test, or `all`. Case does not matter.
+    /// test in any edition, or `all`. Case does not matter.
     ///
     /// # Errors
     /// If a name is unknown.
     pub fn select(&self, names: &[String], filter: Option<&Regex>) -> Result<Vec<Arc<Test>>, SelectError> {
-        if let Some(unknown) = names.iter().find(|name| !self.tests().any(|test| means(name, test))) {
-            return Err(SelectError::Unknown { name: unknown.clone(), nearest: self.nearest(unknown) });
+        let mut meant = Vec::new();
+        for name in names {
+            let matching =
+                |way: &fn(&str, &Test) -> bool| self.tests().filter(|test| way(name, test)).collect::<Vec<_>>();
+            let found = WAYS.iter().map(matching).find(|found| !found.is_empty());
+            meant
+                .extend(found.ok_or_else(|| SelectError::Unknown { name: name.clone(), nearest: self.nearest(name) })?);
         }
-        let named = |test: &&Arc<Test>| names.is_empty() || names.iter().any(|name| means(name, test));
+        let named = |test: &&Arc<Test>| names.is_empty() || meant.iter().any(|one| Arc::ptr_eq(one, test));
         let kept = |test: &&Arc<Test>| {
             filter.is_none_or(|filter| filter.is_match(&test.path()) || filter.is_match(&test.info.course_name))
         };
@@ -63,6 +68,31 @@ impl Lab {
             .collect();
         scored.sort_by(|(a, _), (b, _)| b.total_cmp(a));
         scored.into_iter().take(SUGGESTIONS).map(|(_, known)| known).collect()
+    }
+}
+
+/// The ways in which a name can mean a test. The first one that fits any test counts.
+const WAYS: [fn(&str, &Test) -> bool; 3] = [means, is_renumbered, is_in_any_part];
+
+fn is_renumbered(name: &str, test: &Test) -> bool {
+    let (part, own) = (split(name).1.to_uppercase(), &test.info.part);
+    let later = |part: &str| Edition::From2024.part_name(part);
+    is_in_any_part(name, test) && (later(&part) == *own || later(own) == part)
+}
+
+/// Editions also move tests to other parts, or leave the part out of their names.
+fn is_in_any_part(name: &str, test: &Test) -> bool {
+    let own = split(&test.info.course_name).0;
+    !own.is_empty() && split(name).0.eq_ignore_ascii_case(own)
+}
+
+/// Splits the course's name of a test before its part, which can be missing.
+fn split(name: &str) -> (&str, &str) {
+    match name.as_bytes() {
+        [rest @ .., b'2'..=b'5', b'A'..=b'D' | b'a'..=b'd'] => {
+            (name[..rest.len()].trim_end_matches('_'), &name[rest.len()..])
+        }
+        _ => (name, ""),
     }
 }
 

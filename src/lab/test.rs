@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Conditions, Grading};
+use super::{Conditions, Grading, Points};
 use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::scenario::{Parameters, Script};
@@ -67,7 +67,7 @@ pub struct TestInfo {
     pub course_name: String,
     /// What the test checks.
     pub title: String,
-    /// Number of points.
+    /// Number of whole points. [`Test::points`] also has the decimals.
     pub points: u32,
     /// The seed of all runs, if the test has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -91,7 +91,27 @@ impl TestInfo {
     }
 }
 
+/// The entry of the parameters with the decimals of a test's points. A new field would break programs that create tests.
+const HUNDREDTHS: &str = "hundredths of a point";
+
 impl Test {
+    /// Returns the points that the test is worth.
+    pub fn points(&self) -> Points {
+        Points(Points::whole(self.info.points).0 + self.parameters.get(HUNDREDTHS).unwrap_or(&0))
+    }
+
+    /// Sets the points that the test is worth.
+    #[must_use]
+    pub fn with_points(mut self, points: Points) -> Test {
+        Arc::make_mut(&mut self.info).points = u32::try_from(points.floor()).unwrap_or(u32::MAX);
+        let parameters = Arc::make_mut(&mut self.parameters);
+        match points.0 % 100 {
+            0 => parameters.remove(HUNDREDTHS),
+            decimals => parameters.insert(HUNDREDTHS.to_owned(), decimals),
+        };
+        self
+    }
+
     /// Returns `part/name`, which users see and type.
     pub fn path(&self) -> String {
         self.info.path()
@@ -100,6 +120,11 @@ impl Test {
     /// Returns the service that the test needs, or none if it tests only Raft.
     pub fn service(&self) -> Option<ServiceKind> {
         self.script.service()
+    }
+
+    /// Returns whether the test needs a key/value service without shards.
+    pub fn needs_kv(&self) -> bool {
+        self.service() == Some(ServiceKind::KeyValue)
     }
 
     /// Returns whether Raft must support snapshots: those of the tester's service, or of the implementation's own.
@@ -118,7 +143,8 @@ impl Test {
     /// Returns a digest of everything that decides how the test is played, except the seed.
     pub fn digest(&self) -> Digest {
         // Grading does not affect how the test is played.
-        let Test { info, script, parameters, servers, unreliable, snapshots, latency, time_limit, grading: _ } = self;
+        let Test { info, script, parameters, servers, unreliable, snapshots, latency, time_limit, grading: _ } =
+            self.clone().with_points(Points::default());
         let mut digest = Digest::EMPTY;
         let what = (script, parameters, servers, unreliable, snapshots, latency, time_limit);
         digest.bytes(format!("{} {what:?}", info.path()).as_bytes());

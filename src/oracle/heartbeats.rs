@@ -318,7 +318,7 @@ mod tests {
             (0..count).for_each(|_| _ = history.heartbeat(0, 1, 1));
             history
         };
-        burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 500), 10).legal();
+        burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 500), 9).legal();
         burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 2_000), 11).violation();
         burst(after(|history| _ = history.fail(0, 1), 500), 11).violation();
     }

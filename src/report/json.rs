@@ -71,6 +71,7 @@ impl<W: Write> Json<W> {
             "baseline": comparison.names[0],
             "campaign": comparison.names[1],
             "verdict": comparison.verdict().name(),
+            "paired": comparison.is_paired(),
             "pairs": comparison.pairs(),
             "identical": comparison.identical(),
             "new_failures": failures.new.len(),

@@ -29,7 +29,13 @@ pub fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
     for part in tests.chunk_by(|one, other| one.test.part == other.test.part) {
         report.add_test_suite(suite(account, part));
     }
-    report.to_string()
+    xml(&report)
+}
+
+/// Writes a report. Replaces the characters that XML 1.0 forbids, which can come from the implementation.
+pub(super) fn xml(report: &Report) -> Result<String, SerializeError> {
+    let is_allowed = |letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..);
+    Ok(report.to_string()?.replace(|letter| !is_allowed(letter), "\u{fffd}"))
 }
 
 /// Creates the suite of one part.

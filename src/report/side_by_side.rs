@@ -64,7 +64,11 @@ impl SideBySide {
             rows: rows.map(|(test, row)| Figures::of(test, row)).collect(),
             failures: failures(comparison, replay),
             remarks: comparison.remarks.iter().map(|remark| line(remark)).collect(),
-            pairs: format!("{} of runs compared, of which {identical} are identical", count(pairs, "pair")),
+            pairs: if comparison.is_paired() {
+                format!("{} of runs compared, of which {identical} are identical", count(pairs, "pair"))
+            } else {
+                format!("{} of each campaign compared", count(pairs, "run"))
+            },
         }
     }
 }

@@ -39,12 +39,16 @@ fn finding_in(line: &[u8]) -> Option<(&str, &str)> {
 /// Finds the failure in a stored trace. Returns it with the lines that its evidence refers to, or none if the trace
 /// contains no failure.
 pub fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
-    let (at, finding) = trace.lines().rev().find_map(|line| finding_in(line.as_bytes()))?;
-    let (at, Line { rule, servers, facts }) = (at.parse().ok()?, serde_json::from_str(finding).ok()?);
-    let finding = Finding { at: Some(at), servers, ..Finding::new(&rule, facts) };
-    let references = finding.references(at);
+    let finding = typed_finding(trace).or_else(|| super::migrate::finding(trace))?;
+    let references = finding.references(finding.at?);
     let cited = trace.lines().filter(|line| is_cited(line, &references)).take(CITED).map(str::to_owned).collect();
     Some((finding, cited))
+}
+
+fn typed_finding(trace: &str) -> Option<Finding> {
+    let (at, finding) = trace.lines().rev().find_map(|line| finding_in(line.as_bytes()))?;
+    let (at, Line { rule, servers, facts }) = (at.parse().ok()?, serde_json::from_str(finding).ok()?);
+    Some(Finding { at: Some(at), servers, ..Finding::new(&rule, facts) })
 }
 
 /// Returns whether the evidence refers to the event of this line.

@@ -69,8 +69,8 @@ pub struct TestPlan {
 }
 
 impl Manifest {
-    /// The version of the files of a campaign. Increase it if this raftlab cannot read earlier files any more, for
-    /// example because a kind of fact has another name.
+    /// The version of the files of a campaign. If their form changes, for example because a kind of fact has another
+    /// name, increase it, and convert the earlier form in `migrate.rs`.
     pub const FORMAT: u32 = 3;
 
     /// Describes a campaign that tests `implementation`. `options` are the command-line options that select the same
@@ -104,6 +104,15 @@ impl Manifest {
     /// Returns the slice, or the whole campaign if the text is not a slice.
     pub fn slice(&self) -> Slice {
         self.slice.parse().unwrap_or(Slice::WHOLE)
+    }
+
+    pub(crate) fn is_of_same_release(&self, other: &Manifest) -> bool {
+        (&self.raftlab, self.format) == (&other.raftlab, other.format)
+    }
+
+    /// Returns the version of Go that compiled the solution, if it is known.
+    pub(crate) fn go_version(&self) -> Option<&str> {
+        self.options.iter().skip_while(|option| *option != "--go-version").nth(1).map(String::as_str)
     }
 
     /// Returns the differences between two campaigns, one clause each, with the value of `self` first. Ignores the

@@ -94,7 +94,7 @@ impl Merged {
     /// # Errors
     /// If the folder already contains a campaign, or those of the file system.
     pub fn write(&self, folder: &Path) -> Result<(), StoreError> {
-        let mut store = Store::create(folder, &self.manifest)?;
+        let mut store = Store::create(folder, &Manifest { format: Manifest::FORMAT, ..self.manifest.clone() })?;
         let mut runs: BTreeMap<(usize, u64), RunResult> = BTreeMap::new();
         for slice in &self.slices {
             slice.read(|result| {

@@ -61,6 +61,7 @@ mod inevitable;
 mod manifest;
 mod member;
 mod merge;
+mod migrate;
 mod outcome;
 mod panics;
 mod play;

@@ -15,7 +15,7 @@ use super::files::write_whole;
 use super::manifest::{Format, Manifest};
 use super::progress::Progress;
 use super::record::Record;
-use crate::lab::TestInfo;
+use crate::lab::{TestInfo, read_text, utf8};
 
 /// The file that describes the campaign.
 const MANIFEST: &str = "campaign.json";
@@ -51,9 +51,9 @@ pub enum StoreError {
         /// The differences between both campaigns.
         differences: Vec<String>,
     },
-    /// The folder contains a campaign of another version of raftlab.
+    /// The folder contains a campaign of a later version of raftlab.
     #[error(
-        "{} contains a campaign of another version of raftlab ({raftlab}, format {format}; this one reads format {}): \
+        "{} contains a campaign of another version of raftlab ({raftlab}, format {format}; this one reads up to format {}): \
          use that version, or play the campaign again in another folder",
         .folder.display(),
         Manifest::FORMAT
@@ -121,6 +121,14 @@ impl Store {
         }
         let results = open_results(folder)?;
         let stored = StoredCampaign::open(folder)?;
+        if !manifest.is_of_same_release(&stored.manifest) {
+            let reason = format!(
+                "raftlab {} began it, and {} can play other runs with the same seeds, so it cannot continue it. Use that \
+                 version, or another --out. `report`, `compare` and `grep` still open this folder",
+                stored.manifest.raftlab, manifest.raftlab
+            );
+            return Err(StoreError::Another { folder: folder.to_owned(), differences: vec![reason] });
+        }
         let mut differences = manifest.differences(&stored.manifest);
         if manifest.slice != stored.manifest.slice {
             differences.push(format!("it is {} here and {} there", manifest.slice, stored.manifest.slice));
@@ -196,13 +204,13 @@ impl StoredCampaign {
     /// If the folder does not contain a campaign, or it cannot be read.
     pub fn open(folder: &Path) -> Result<StoredCampaign, StoreError> {
         let path = folder.join(MANIFEST);
-        let text = fs::read_to_string(&path).map_err(|error| match error.kind() {
+        let text = read_text(&path).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => StoreError::Missing { folder: folder.to_owned() },
             _ => at(&path)(error),
         })?;
         let no_campaign = |error| unreadable(&path, None, format!("this is not a campaign: {error}"));
         let Format { format, raftlab } = serde_json::from_str(&text).map_err(no_campaign)?;
-        if format != Manifest::FORMAT {
+        if format > Manifest::FORMAT {
             return Err(StoreError::Format { folder: folder.to_owned(), format, raftlab });
         }
         let manifest = serde_json::from_str(&text).map_err(no_campaign)?;
@@ -227,8 +235,9 @@ impl StoredCampaign {
             number += 1;
             // The last line is incomplete. Its run counts as not played.
             let Some(text) = line.strip_suffix(b"\n") else { break };
-            let result = self.result(text).map_err(|text| unreadable(&path, Some(number), text))?;
-            each(&line, result);
+            if !text.trim_ascii().is_empty() {
+                each(&line, self.result(text).map_err(|text| unreadable(&path, Some(number), text))?);
+            }
             whole += line.len() as u64;
             line.clear();
         }
@@ -248,7 +257,13 @@ impl StoredCampaign {
     }
 
     fn result(&self, line: &[u8]) -> Result<RunResult, String> {
-        let record: Record = serde_json::from_slice(line).map_err(|error| format!("this is not a result: {error}"))?;
+        let line = utf8(line);
+        let record = match self.manifest.format {
+            Manifest::FORMAT => serde_json::from_slice(&line),
+            _ => serde_json::from_slice(&line)
+                .and_then(|old| serde_json::from_slice(super::migrate::record(old).to_string().as_bytes())),
+        };
+        let record: Record = record.map_err(|error| format!("this is not a result: {error}"))?;
         let (test, iteration) = (self.test(&record)?, record.iteration);
         let path = test.path();
         record.result(test, &self.folder).ok_or_else(|| format!("iteration {iteration} of {path} makes no sense"))

@@ -234,7 +234,9 @@ pub fn lines_of(path: &Path, mut each: impl FnMut(&[u8]) -> bool) -> io::Result<
         if compressed { Box::new(BufReader::new(zstd::Decoder::new(file)?)) } else { Box::new(BufReader::new(file)) };
     let mut line = Vec::new();
     while reader.read_until(b'\n', &mut line)? > 0 {
-        if !each(line.strip_suffix(b"\n").unwrap_or(&line)) {
+        // An editor, or Git on Windows, may have saved the trace.
+        let text = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line);
+        if !each(text.strip_suffix(b"\r\n").or(text.strip_suffix(b"\n")).unwrap_or(text)) {
             break;
         }
         line.clear();

@@ -55,7 +55,7 @@ pub(super) async fn one_partition(t: Tester) -> Step {
     let wrote = t.within(HEALED, &mut write).await;
     t.expect(wrote.is_some(), "completion", &[], || late("Put"))?;
     // The course does not wait for the Get, and never checks the value that it returns. But the lab demands that it
-    // completes (`lab-spec/kv.md` §9, 9).
+    // completes (`lab-spec/kv.md` §8, 9).
     let got = t.within(HEALED, &mut read).await;
     t.expect(got.is_some() || t.has(Variant::OnlyCourseChecks), "completion", &[], || late("Get"))?;
     check_value(&t, &anybody, "1", "15").await

@@ -20,14 +20,22 @@ const WIDTH: usize = 80;
 const WIDTH_MAX: usize = 100;
 
 pub(super) fn run(args: &ExplainArgs, color: ColorChoice) -> Result<Exit, Failed> {
-    if solution(&SubjectArgs::default()).is_ok_and(|solution| solution.is_some()) {
+    let solution = solution(&SubjectArgs::default()).ok().flatten();
+    if solution.is_some() {
         speak_go(&[]);
     }
     let page = Page { width: width(), styled: output::colours_stdout(color) };
-    let topics = Topics::of(numbering(args.edition));
+    let own = solution.filter(|_| args.edition.is_none()).map(|solution| solution.edition.numbering());
+    let topics = Topics::of(own.unwrap_or(numbering(args.edition)));
     let markdown = match &args.name[..] {
         [] => index::markdown(&topics),
-        words => topics.named(&words.join(" ")).map_err(Failed::usage)?,
+        words => {
+            let name = words.join(" ");
+            topics
+                .named(&name)
+                .or_else(|unknown| Topics::of(numbering(args.edition)).named(&name).or(Err(unknown)))
+                .map_err(Failed::usage)?
+        }
     };
     output::print(page.render(&markdown).as_bytes())
 }

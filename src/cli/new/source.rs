@@ -41,6 +41,6 @@ pub(in super::super) fn folder(folder: &Path) -> Result<Raftlab, Failed> {
     if version != own {
         output::warning(&format!("this is raftlab {own}, but {} holds version {version}", folder.display()));
     }
-    let whole = folder.canonicalize().map_err(|error| wrong(error.to_string()))?;
+    let whole = dunce::canonicalize(folder).map_err(|error| wrong(error.to_string()))?;
     Ok(Raftlab::Folder(whole))
 }

@@ -31,7 +31,7 @@ pub(super) fn report(name: &str, suites: impl Iterator<Item = TestSuite>) -> Res
     let mut report = Report::new(format!("raftlab: {}", line(name)));
     report.set_time(Duration::ZERO);
     report.add_test_suites(suites);
-    report.to_string()
+    crate::report::junit::xml(&report)
 }
 
 /// Creates a suite with tests of a submission.

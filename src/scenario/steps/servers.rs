@@ -49,10 +49,10 @@ const ROLES: [(&str, Role); 4] = [
 
 impl Words {
     fn take_server_number(&mut self) -> Result<Option<ServerId>, SyntaxError> {
-        let is_server = |text: &str| is_numbered(text, 'S');
+        let is_server = |text: &str| is_numbered(&text.to_uppercase(), 'S');
         let last = self.servers - 1;
         let Some(text) = self.take_if(Kind::Word, &format!("`S0` to `S{last}`"), is_server) else { return Ok(None) };
-        match text.parse::<ServerId>() {
+        match text.to_uppercase().parse::<ServerId>() {
             Ok(server) if server.number() <= last => Ok(Some(server)),
             _ => self.wrong(format!("there is no such server; this test has S0 to S{last}")),
         }
@@ -262,7 +262,7 @@ impl Part for Client {
                                 client performs one operation at a time.";
 
     fn read(words: &mut Words) -> Result<Client, SyntaxError> {
-        let number = |text: &str| text.strip_prefix('C')?.parse::<u32>().ok();
+        let number = |text: &str| text.strip_prefix(['C', 'c'])?.parse::<u32>().ok();
         let Some(text) = words.take_if(Kind::Word, "`C0`, `C1`, …", |text| number(text).is_some()) else {
             return Err(words.unexpected());
         };

@@ -1,4 +1,4 @@
-//! Tests of the language. `tests/steps.rs` plays scenarios.
+//! Tests of the language. `tests/suite/steps.rs` plays scenarios.
 
 use std::time::Duration;
 
@@ -19,80 +19,7 @@ fn mistake(text: &str) -> String {
 }
 
 /// Every step with all its clauses, in the usual form. No step needs a key/value service.
-const COMMANDS: &str = r#"one
-one 7
-one "a" on 4 servers without retry
-one on 1 server
-one 8 on all servers at index 2
-start "b" on S2
-start 5 to 9 commands on all at index 2 to 30
-expect nothing at index 4
-expect a leader
-expect no leader
-expect the same term
-expect something at index 1
-expect "c" at index 2 on all servers within 5 s
-let old = leader + 1
-disconnect all but old, S3
-connect 2 followers
-crash a server, a follower
-crash new leader before its next save
-crash old after its 22nd save
-crash S1 after its next accepting RequestVote reply to old
-crash S1 after its 3rd AppendEntries request with entries
-restart all
-restart S0 without connecting
-pause 3 servers
-resume all
-elect old + 2
-slow services to 2 ms
-stop snapshots on S1, old
-lose the next request
-lose the reply to the 12th AppendEntries request with entries from S0 to old
-delay the 3rd RequestVote request to S1 by 300 ms
-duplicate the 2nd InstallSnapshot request after 1 to 2 s
-network reliable
-network unreliable
-network reordering
-partition S0, S1 from S2 from S3 as halves
-cut requests to old
-cut requests from S1, S2 as silent
-lose next reply from S1 to S0
-lose next 3 refusing replies
-lose InstallSnapshot requests as lost
-hold requests as held
-copy AppendEntries requests from old as copies
-release held
-release first of copies
-release 21st of copies
-close copies
-duplicate 50 of 1000 requests
-delay 1 of 1000 requests as late
-end held
-end late
-heal
-sleep 300 ms
-sleep 250 us
-sleep 1 election
-sleep 1 to 2 elections
-repeat 2 to 3 times {
-  either {
-    one
-  } or {
-  } or {
-    let inner = S4
-    crash inner
-  }
-  with chance 1 in 3 {
-    heal
-  }
-}
-background {
-  one
-}
-wait for background
-wait for background within 10 s
-"#;
+const COMMANDS: &str = include_str!("every-step.txt");
 
 const CLIENTS: &str = r#"put "k" "" by C1 within 5 s
 append "k" "x"
@@ -142,6 +69,24 @@ fn spaces_comments_and_line_breaks_do_not_matter() {
     let usual = "let old = leader\nrepeat 2 times {\n  crash old, S1\n}\nsleep 2 elections\n";
     assert_eq!(parse(written).expect("it is sound").to_string(), usual);
     assert_eq!(parse("one \"# no comment\"").expect("it is sound").to_string(), "one \"# no comment\"\n");
+}
+
+#[test]
+fn other_spellings_mean_the_usual_form() {
+    for (typed, usual) in [
+        ("sleep 1.5 s", "sleep 1500 ms"),
+        ("sleep 0.1 to 2 seconds", "sleep 100 to 2000 ms"),
+        ("sleep 0.25ms", "sleep 250 us"),
+        ("Sleep\u{a0}5 sec", "sleep 5 s"),
+        ("sleep 1 min", "sleep 60 s"),
+        ("crash s1", "crash S1"),
+        ("let s1 = S2\ncrash s1, S1", "let s1 = S2\ncrash s1, S1"),
+        ("put “k” 'v' by c1", "put \"k\" \"v\" by C1"),
+        ("one \"“a”\"", "one \"“a”\""),
+    ] {
+        assert_eq!(parse(typed).expect(typed).to_string().trim_end(), usual);
+    }
+    assert!(mistake("sleep 1.5 us").contains("whole microseconds"));
 }
 
 #[test]

@@ -38,14 +38,19 @@ pub(super) fn tokens(text: impl IntoIterator<Item = (Position, char)>) -> Result
         last = at;
         let mut push = |kind, text| tokens.push(Token { at, kind, text });
         match first {
-            ' ' | '\t' | '\r' => {}
             '\n' => push(Kind::End, String::new()),
+            space if space.is_whitespace() => {}
             '#' => drop(run(&mut rest, |letter| letter != '\n')),
-            '"' => push(Kind::Quoted, quoted(&mut rest, at)?),
+            '"' => push(Kind::Quoted, quoted(&mut rest, at, &['"'])?),
+            '“' | '”' | '„' => push(Kind::Quoted, quoted(&mut rest, at, &['“', '”', '"'])?),
+            '\'' | '‘' | '’' => push(Kind::Quoted, quoted(&mut rest, at, &['\'', '’', '"'])?),
             sign if SIGNS.contains(&sign) => push(Kind::Word, sign.to_string()),
             // `5s` is a number and a unit.
-            '0'..='9' => push(Kind::Word, format!("{first}{}", run(&mut rest, |letter| letter.is_ascii_digit()))),
-            'a'..='z' | 'A'..='Z' => push(Kind::Word, format!("{first}{}", run(&mut rest, is_of_word))),
+            '0'..='9' => push(
+                Kind::Word,
+                format!("{first}{}", run(&mut rest, |letter| letter.is_ascii_digit() || letter == '.')),
+            ),
+            'a'..='z' | 'A'..='Z' | 'µ' | 'μ' => push(Kind::Word, format!("{first}{}", run(&mut rest, is_of_word))),
             _ => {
                 let text = format!("{} is not allowed here; texts are in double quotes", shown(&first.to_string()));
                 return Err(SyntaxError { at, text });
@@ -62,15 +67,19 @@ fn is_of_word(letter: char) -> bool {
 }
 
 /// Takes characters while they match.
-fn run<I: Iterator<Item = (Position, char)>>(rest: &mut Peekable<I>, matches: fn(char) -> bool) -> String {
+fn run<I: Iterator<Item = (Position, char)>>(rest: &mut Peekable<I>, matches: impl Fn(char) -> bool) -> String {
     from_fn(|| rest.next_if(|(_, letter)| matches(*letter))).map(|(_, letter)| letter).collect()
 }
 
 /// Takes a text up to its closing quote. `at` is the position of the opening one.
-fn quoted<I: Iterator<Item = (Position, char)>>(rest: &mut Peekable<I>, at: Position) -> Result<String, SyntaxError> {
-    let text = run(rest, |letter| letter != '"' && !letter.is_control());
+fn quoted<I: Iterator<Item = (Position, char)>>(
+    rest: &mut Peekable<I>,
+    at: Position,
+    closing: &[char],
+) -> Result<String, SyntaxError> {
+    let text = run(rest, |letter| !closing.contains(&letter) && !letter.is_control());
     match rest.next() {
-        Some((_, '"')) => Ok(text),
+        Some((_, quote)) if closing.contains(&quote) => Ok(text),
         None | Some((_, '\n' | '\r')) => Err(SyntaxError { at, text: "this text has no closing quote".to_owned() }),
         Some((at, control)) => {
             let control = shown(&control.to_string());

@@ -19,6 +19,16 @@ impl Words {
         }
     }
 
+    /// Reads a number that can have decimals.
+    fn need_decimal(&mut self) -> Result<f64, SyntaxError> {
+        let digits =
+            self.take_if(Kind::Word, "a number", |text| text.starts_with(|first: char| first.is_ascii_digit()));
+        match digits.ok_or_else(|| self.unexpected())?.parse() {
+            Ok(number) => Ok(number),
+            Err(_) => self.wrong("write a number such as 2 or 1.5"),
+        }
+    }
+
     /// Reads a whole number of at least 1.
     pub(super) fn need_positive(&mut self) -> Result<u64, SyntaxError> {
         match self.take_number()? {
@@ -162,6 +172,14 @@ const UNITS: [(&str, &str, Duration); 4] = [
     ("us", "us", Duration::from_micros(1)),
 ];
 
+/// Other words for each of the units.
+const SYNONYMS: [&[&str]; 4] = [
+    &["msec", "msecs", "millis", "millisecond", "milliseconds"],
+    &["sec", "secs", "second", "seconds"],
+    &[],
+    &["µs", "μs", "usec", "micros", "microsecond", "microseconds"],
+];
+
 /// A time, or a range of times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Time {
@@ -194,13 +212,31 @@ impl Time {
 
 impl Part for Time {
     const NAME: &'static str = "TIME";
-    const SAYS: &'static str = "a time such as `300 ms`, `5 s` or `2 elections`, or a range such as `1 to 5 s`. There are also microseconds, `us`. An \
+    const SAYS: &'static str = "a time such as `300 ms`, `1.5 s` or `2 elections`, or a range such as `1 to 5 s`. There are also microseconds, `us`. An \
                                 election takes 1 s, as in the course's tester.";
 
     fn read(words: &mut Words) -> Result<Time, SyntaxError> {
-        let range = Range::read(words)?;
-        let unit = UNITS.iter().position(|(several, one, _)| words.take(several) || words.take(one));
-        Ok(Time { range, unit: unit.ok_or_else(|| words.unexpected())? })
+        let least = words.need_decimal()?;
+        let most = if words.take("to") { words.need_decimal()? } else { least };
+        if most < least {
+            return words.wrong(format!("a range begins with its smaller number: {most} to {least}"));
+        }
+        let is_next = |((several, one, _), synonyms): (&(&str, &str, Duration), &[&str])| {
+            words.take(several) || words.take(one) || words.take_synonym(synonyms)
+        };
+        let (unit, factor) = match UNITS.iter().zip(SYNONYMS).position(is_next) {
+            Some(unit) => (unit, 1.0),
+            None if words.take_synonym(&["min", "mins", "minute", "minutes"]) => (1, 60.0),
+            None => return Err(words.unexpected()),
+        };
+        // A time with decimals gets a smaller unit.
+        let in_unit = |smaller: usize| {
+            let counts = [least, most].map(|count| count * factor * UNITS[unit].2.div_duration_f64(UNITS[smaller].2));
+            let [least, most] =
+                counts.map(|count| ((count - count.round()).abs() < 1e-7).then(|| count.round() as u64));
+            Some(Time { range: Range { least: least?, most: most? }, unit: smaller })
+        };
+        [unit, 0, 3].into_iter().find_map(in_unit).map_or_else(|| words.wrong("a time must be whole microseconds"), Ok)
     }
 
     fn write(&self, page: &mut Page) {

@@ -76,7 +76,7 @@ impl Words {
     pub(super) fn take(&mut self, phrase: &str) -> bool {
         let start = self.next;
         for word in phrase.split_whitespace() {
-            if !self.is_next(Kind::Word, |text| text == word) {
+            if !self.is_next(Kind::Word, |text| self.spells(text, word)) {
                 self.expect(format!("`{word}`"));
                 self.next = start;
                 return false;
@@ -84,6 +84,19 @@ impl Words {
             self.next += 1;
         }
         true
+    }
+
+    /// Letter case only matters for names, which can differ in nothing else.
+    fn spells(&self, text: &str, word: &str) -> bool {
+        let is_name = |text: &str| self.names.iter().any(|(name, _)| *name.0 == *text);
+        text == word || text.eq_ignore_ascii_case(word) && !is_name(text) && !is_name(word)
+    }
+
+    /// Takes one of these words. Messages do not suggest them.
+    pub(super) fn take_synonym(&mut self, synonyms: &[&str]) -> bool {
+        let is_next = self.is_next(Kind::Word, |text| synonyms.iter().any(|word| self.spells(text, word)));
+        self.next += usize::from(is_next);
+        is_next
     }
 
     /// Takes these words, which must come next.

@@ -54,6 +54,10 @@ impl Server {
                 }
             });
         }
+        // In a cluster of one server, its own vote is a majority.
+        if self.peers.len() == 1 {
+            self.lead(state);
+        }
     }
 
     /// Handles the reply to a vote request that was sent in `term`.

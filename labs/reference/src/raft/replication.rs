@@ -42,6 +42,10 @@ pub(super) async fn run_replicator(server: Rc<Server>) {
         for peer in server.peers.others() {
             server.replicate(&mut state, peer);
         }
+        // Without followers, no reply will commit the entries.
+        if server.peers.len() == 1 {
+            server.advance_commit(&mut state);
+        }
     }
 }
 

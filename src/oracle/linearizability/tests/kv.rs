@@ -305,7 +305,7 @@ fn long_values_are_shortened() {
     );
 }
 
-/// `lab-spec/kv.md` §8.4, "Partial linearizations".
+/// `lab-spec/kv.md` §7.4, "Partial linearizations".
 #[test]
 fn key_value_history_from_porcupine() {
     let on = |key: &str, value: &str| KvInput::Put { key: key.to_owned(), value: value.to_owned() };

@@ -42,7 +42,7 @@ fn write(value: i64, from: u64, to: u64) -> Call {
     (Write(value), from, Some((to, Done)))
 }
 
-/// `lab-spec/kv.md` §8.4, "Small vectors".
+/// `lab-spec/kv.md` §7.4, "Small vectors".
 #[test]
 fn small_register_histories_from_porcupine() {
     legal(&[write(100, 0, 100), read(100, 25, 75), read(0, 30, 60)]);

@@ -14,6 +14,7 @@ use crate::runner::{Ending, Record, RunResult, TestSummary};
 pub fn class_json(grades: &[Grade], replay: impl Fn(&Grade) -> ReplayCommand) -> String {
     let submissions: Vec<Value> = grades.iter().map(|grade| submission(grade, &replay(grade))).collect();
     let class = json!({
+        "format": 1,
         "submissions": submissions,
         "tests": tests_of_class(grades),
         "causes": causes_of_class(grades),
