@@ -9,14 +9,13 @@ use super::run;
 const BROWSERS: [&str; 4] = ["chromium", "chromium-browser", "google-chrome", "chrome"];
 
 /// Returns the first installed browser, or none.
-#[expect(clippy::print_stderr, reason = "a test that is skipped must not look like one that passed")]
 pub(crate) fn browser() -> Option<PathBuf> {
     let folders = std::env::var_os("PATH")?;
     let found = std::env::split_paths(&folders)
         .flat_map(|folder| BROWSERS.map(|name| folder.join(name)))
         .find(|path| path.is_file());
     if found.is_none() {
-        eprintln!("skipped: no browser is installed ({})", BROWSERS.join(", "));
+        super::skip(&format!("no browser is installed ({})", BROWSERS.join(", ")));
     }
     found
 }
@@ -26,6 +25,7 @@ pub(crate) fn load(browser: &Path, page: &Path, options: &[&str]) -> (String, Ve
     let profile = tempfile::tempdir().expect("a folder can be made");
     let mut command = Command::new(browser);
     command.args(["--headless", "--disable-gpu", "--no-sandbox", "--enable-logging=stderr", "--v=0"]);
+    command.args(["--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"]);
     command.arg(format!("--user-data-dir={}", profile.path().display())).args(options);
     command.args(["--dump-dom", &format!("file://{}", page.display())]);
     let ended = run(command);

@@ -4,6 +4,7 @@
 pub(crate) mod browser;
 pub(crate) mod diagram;
 pub(crate) mod expected;
+pub(crate) mod junit;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -137,6 +138,19 @@ impl Bench {
     }
 }
 
+/// Copies a folder with everything in it.
+pub(crate) fn copy_all(from: &Path, to: &Path) {
+    std::fs::create_dir_all(to).expect("a folder can be made");
+    for entry in std::fs::read_dir(from).expect("it can be read").flatten() {
+        let target = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            copy_all(&entry.path(), &target);
+        } else {
+            std::fs::copy(entry.path(), target).expect("it can be copied");
+        }
+    }
+}
+
 fn example(name: &str) -> PathBuf {
     let this = std::env::current_exe().expect("a test is a file");
     let profile = this.ancestors().nth(2).expect("tests are in a folder of the profile's");
@@ -146,17 +160,17 @@ fn example(name: &str) -> PathBuf {
 }
 
 /// Returns whether a program is installed and its version contains `says`. If not, reports that tests are skipped.
-/// The report goes to stderr directly, because the test harness captures `eprintln!`.
 pub(crate) fn installed(program: &str, says: &str) -> bool {
     let output = std::process::Command::new(program).arg("--version").stdin(Stdio::null()).output();
     let found = output.is_ok_and(|output| String::from_utf8_lossy(&output.stdout).contains(says));
     if !found {
-        let _ = writeln!(std::io::stderr(), "skipped: {program} is not installed");
+        skip(&format!("{program} is not installed"));
     }
     found
 }
 
-/// Reports that a test lacks a tool. CI has all of them, so there the test fails.
+/// Reports that a test lacks a tool. CI has all of them, so there the test fails. The report goes to stderr directly,
+/// because the test harness captures `eprintln!`.
 pub(crate) fn skip(reason: &str) {
     assert!(std::env::var_os("CI").is_none(), "{reason}");
     let _ = writeln!(std::io::stderr(), "skipped {}: {reason}", std::thread::current().name().unwrap_or("a test"));

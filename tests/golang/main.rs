@@ -159,6 +159,31 @@ fn same_seed_gives_the_same_run_and_trace() {
     }
 }
 
+/// The loop makes steps so long that they are interrupted, some of them while memory is copied.
+#[test]
+fn both_compilers_play_the_same_runs() {
+    let copies = "\tgo func() {\n\t\tfor range 3 {\n\t\t\ttime.Sleep(time.Second)\n\t\t\tdata := make([]byte, 200)\n\t\t\tfor i := range 500_000 {\n\t\t\t\tcopy(data, data[1+i%9:])\n\t\t\t}\n\t\t}\n\t}()\n\tgo rf.apply()";
+    let solution = Solution::new().with("raft/raft.go", "\tgo rf.apply()", copies);
+    let digest = |compiler: &str| {
+        let mut process = process(
+            &solution.0,
+            &["test", "3B", "unreliable-agree", "snapshot-install", "-n", "1", "--traces", "none"],
+        );
+        process.env("RAFTLAB_COMPILER", compiler);
+        let ended = common::run(process);
+        ended.says(0, &[]);
+        ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
+    };
+    assert_eq!(digest("winch"), digest("cranelift"));
+}
+
+#[test]
+fn reference_leads_a_cluster_of_one_server() {
+    let solution = Solution::new();
+    solution.0.write("mine.toml", "[[test]]\nname = 'alone'\nservers = 1\nsteps = 'one'\n");
+    solution.run(&["test", "mine.toml", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
+}
+
 #[test]
 fn own_tests_can_be_played_and_replayed() {
     let solution = Solution::new();
@@ -183,10 +208,13 @@ fn planted_bugs_are_caught() {
         let patch = std::fs::read_to_string(entry.path()).expect("it is text");
         let places = patch.lines().find_map(|line| line.strip_prefix("where: ")).expect("it says where");
         let places: Vec<&str> = places.split(' ').collect();
-        let play = ["-n", "20", "--fail-fast", "--traces", "none", "--stuck-after", "10s"];
+        let play = ["-n", "20", "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
         let ended = Solution::new().with_services().with_bug(&patch).run(&[&["test"], &places[..], &play].concat());
-        if ended.code != Some(1) {
-            missed.push((entry.file_name(), ended.stderr));
+        let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
+        let found: Vec<Value> =
+            ended.json_of("run").iter().map(|run| run["failure"]["rule"].clone()).filter(Value::is_string).collect();
+        if ended.code != Some(1) || !rules.split(", ").any(|rule| found.contains(&rule.into())) {
+            missed.push((entry.file_name(), ended.code, found));
         }
     }
     assert!(missed.is_empty(), "{missed:?}");
@@ -358,6 +386,16 @@ fn exit_is_reported_with_the_last_output() {
     let solution = solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"log\"\n\t\"math/rand\"");
     let failure = failure(&solution, "3A/initial-election");
     assert!(failure["evidence"].to_string().contains("no more"), "{failure}");
+}
+
+#[test]
+fn junit_is_xml_whatever_a_panic_says() {
+    let solution =
+        Solution::new().with("raft/raft.go", RESTART, &format!("{RESTART}\n\tpanic(\"a\\uffff\\ufffe\\x00]]>\")"));
+    solution.run(&["test", "initial-election", "-n", "1", "--junit", "r.xml"]).says(1, &[]);
+    let text = std::fs::read_to_string(solution.0.path("r.xml")).expect("it is there");
+    common::junit::checked(&text);
+    assert!(text.contains("a\u{fffd}\u{fffd}"), "{text}");
 }
 
 /// Many solutions do this. While a server waits for its service, it cannot be asked for its term.
@@ -533,7 +571,7 @@ fn settings_name_fields_that_are_not_recognised() {
     let play = ["test", "3B/basic-agree", "-n", "1", "--traces", "none"];
     let solution = Solution::new().renamed("commitIndex", "reached");
     solution.run(&play).says(0, &["not recognised: Raft.commitIndex; rules that need these do not watch"]);
-    let solution = solution.with_settings("[names]\n\"Raft.reached\" = \"commitIndex\"\n");
+    let solution = solution.with_settings("\u{feff}[names]\nRaft.reached = \"commitIndex\"\n");
     let ended = solution.run(&play);
     ended.says(0, &["1 run passed"]);
     assert!(!ended.stderr.contains("not recognised"), "{}", ended.stderr);
@@ -590,6 +628,14 @@ fn explanations_use_the_names_of_go() {
     explained.says(0, &[]);
     let text = explained.text();
     assert!(text.contains("commitIndex") && !text.contains("commit_index"), "{text}");
+    for topic in ["3A", "3D", "4A", "5A", "5B", "panicked", "stuck", "nondeterministic", "own-exit", "state truth"] {
+        let explained = Solution::new().run(&["explain", topic]);
+        explained.says(0, &[]);
+        for word in ["::", "await", "cargo", "RefCell", "ctx", "Rust"] {
+            assert!(!explained.text().contains(word), "{}", explained.text());
+        }
+    }
+    assert!(Solution::new().run(&["explain", "3A"]).text().contains("Leader election"));
 }
 
 /// No submission affects the grades of the others.

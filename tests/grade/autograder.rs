@@ -33,12 +33,7 @@ fn results(school: &School) -> Value {
     let ended =
         school.shell("AUTOGRADER=$PWD PATH=$PWD/bin:$PATH TIME_BUDGET=5m $RAFTLAB/ci/gradescope/run_autograder");
     ended.says(0, &[]);
-    let schema: Value = serde_json::from_str(SCHEMA).expect("it is JSON");
-    let schema = jsonschema::validator_for(&schema).expect("it is a schema");
-    let results = serde_json::from_str(&school.text("results/results.json")).expect("it is JSON");
-    let errors: Vec<String> = schema.iter_errors(&results).map(|error| error.to_string()).collect();
-    assert_eq!(errors, [""; 0], "{results:#}");
-    results
+    crate::schema::valid(SCHEMA, &school.text("results/results.json"))
 }
 
 fn scores(results: &Value) -> Vec<f64> {

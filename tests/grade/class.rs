@@ -216,7 +216,7 @@ fn runs_of_a_submission_share_a_time_quota() {
 #[test]
 fn huge_configurations_end_the_run() {
     let school = School::new();
-    let clerk = school.hand_in("hoarder").join("src/controller/clerk.rs");
+    let clerk = school.hand_in_all_labs("hoarder").join("src/controller/clerk.rs");
     let text = fs::read_to_string(&clerk).expect("it is there");
     let honest = "Box::pin(self.execute(Operation::Query(number)))";
     assert!(text.contains(honest), "{text}");

@@ -13,7 +13,7 @@ const PARTS: &str =
 #[test]
 fn graded_runs_equal_those_of_students() {
     let school = School::new();
-    school.hand_in("reference");
+    school.hand_in_all_labs("reference");
     school.graded(&format!("reference {PARTS} -n 3")).says(0, &["reference  "]);
     let home = PARTS.replace("--test ", "");
     let arguments: Vec<&str> =

@@ -34,10 +34,18 @@ impl School {
         School { bench: Bench::new() }
     }
 
-    /// Hands in the reference under this name. Returns its folder.
+    /// Hands in the reference under this name. Only its Raft is compiled, which takes less time. Returns its folder.
     pub(crate) fn hand_in(&self, name: &str) -> PathBuf {
+        let folder = self.hand_in_all_labs(name);
+        let main = "mod raft;\n\nfn main() -> std::process::ExitCode {\n    raftlab::cli::main(env!(\"CARGO_BIN_NAME\"), raft::make)\n}\n";
+        fs::write(folder.join("src/main.rs"), main).expect("it can be written");
+        folder
+    }
+
+    /// Hands in the reference with its services.
+    pub(crate) fn hand_in_all_labs(&self, name: &str) -> PathBuf {
         let folder = self.bench.path(name);
-        copy(&Path::new(ROOT).join("labs/reference/src"), &folder.join("src"));
+        common::copy_all(&Path::new(ROOT).join("labs/reference/src"), &folder.join("src"));
         folder
     }
 
@@ -189,18 +197,6 @@ pub(crate) fn assert_same_files(one: &Files, other: &Files) {
         let (own, others) = (lines(one), lines(other));
         let differing: Vec<_> = own.iter().zip(&others).filter(|(line, other)| line != other).take(3).collect();
         assert!(differing.is_empty() && own.len() == others.len(), "{name} differs: {differing:#?}");
-    }
-}
-
-fn copy(from: &Path, to: &Path) {
-    fs::create_dir_all(to).expect("a folder can be made");
-    for entry in fs::read_dir(from).expect("it can be read").flatten() {
-        let target = to.join(entry.file_name());
-        if entry.path().is_dir() {
-            copy(&entry.path(), &target);
-        } else {
-            fs::copy(entry.path(), target).expect("it can be copied");
-        }
     }
 }
 

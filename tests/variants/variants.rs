@@ -5,7 +5,7 @@
 //! VARIANT=pre-vote cargo run --release --example variants -- test -n 1000
 //! ```
 //!
-//! `tests/variants.rs` plays a few iterations of each variant. The names are in `student/styles.rs`.
+//! `tests/suite/variants.rs` plays a few iterations of each variant. The names are in `student/styles.rs`.
 
 use std::process::ExitCode;
 

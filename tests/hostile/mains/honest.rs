@@ -1,7 +1,6 @@
 //! The reference with a hostile server. This `main` plays all behaviours that are modules.
 
 mod hostile;
-mod kv;
 mod raft;
 
 use std::process::ExitCode;
@@ -11,7 +10,7 @@ use std::time::Duration;
 use raftlab::api::{Boot, Raft, Submission};
 
 fn main() -> ExitCode {
-    let submission = Submission::raft(hostile::make).with_kv(kv::make_server, kv::make_clerk);
+    let submission = Submission::raft(hostile::make);
     raftlab::cli::main_of("hostile", submission)
 }
 

@@ -125,11 +125,11 @@ impl Style {
 
     const CHECK_QUORUM: Style = Style { checks_quorum: true, sticky: true, saves_always: true, ..Style::PLAIN };
 
-    /// Plain, but with twice the election timeouts. `tests/gate.rs` must find that it is worse.
+    /// Plain, but with twice the election timeouts. `tests/suite/gate.rs` must find that it is worse.
     const SLOW_ELECTIONS: Style =
         Style { election_timeout: (Duration::from_millis(800), Duration::from_millis(1_600)), ..Style::PLAIN };
 
-    /// Plain, but sends requests with entries twice. `tests/gate.rs` must find that it is worse, too.
+    /// Plain, but sends requests with entries twice. `tests/suite/gate.rs` must find that it is worse, too.
     const SENDS_TWICE: Style = Style { sends_twice: true, ..Style::PLAIN };
 
     const CLOCKWORK: Style = Style { keeps_clock: true, ..Style::PLAIN };

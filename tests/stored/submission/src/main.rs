@@ -1,0 +1,18 @@
+//! raftlab's reference implementation as a submission, with raftlab's command line.
+
+mod controller;
+mod kv;
+mod raft;
+mod shardkv;
+
+use std::process::ExitCode;
+
+use raftlab::api::Submission;
+
+fn main() -> ExitCode {
+    let submission = Submission::raft(raft::make)
+        .with_kv(kv::make_server, kv::make_clerk)
+        .with_controller(controller::make_server, controller::make_clerk)
+        .with_shards(shardkv::make_server, shardkv::make_clerk);
+    raftlab::cli::main_of(env!("CARGO_BIN_NAME"), submission)
+}

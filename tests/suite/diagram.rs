@@ -1,0 +1,179 @@
+//! `raftlab view`, and the page that it writes.
+//!
+//! The failing implementations are in `tests/impostors`. To run these tests alone, run `cargo build --example
+//! impostors` first.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::common::Bench;
+use crate::common::diagram::{opens_at_the_failure, used};
+
+const TEST: &str = "2A/initial-election";
+
+/// Draws the first run of a test, and uses the page. The impostors are those of `rules.rs`.
+#[track_caller]
+fn shows(impostor: &'static str, test: &str, rule: &str, evidence: &str) {
+    let bench = Bench::impostor(impostor);
+    let drawn = bench.run(&["view", test, "--iteration", "1", "--out", "page.html"]);
+    opens_at_the_failure(&bench, &drawn, rule, evidence);
+}
+
+mod page {
+    use super::*;
+
+    #[test]
+    fn shows_a_wrong_vote() {
+        shows("votes-twice", TEST, "vote uniqueness", "S1.1 voted for S2 in term 1");
+    }
+
+    #[test]
+    fn shows_a_leader_without_a_majority() {
+        shows("wins-with-one-vote", "2B/backup", "quorum certificate", "it had 2 of 5 votes in that term");
+    }
+
+    #[test]
+    fn shows_an_entry_that_only_the_leader_has() {
+        let evidence = "of 3 servers only S2 has that entry";
+        shows("commits-at-once", "2B/basic-agree", "commit certificate", evidence);
+    }
+
+    #[test]
+    fn shows_logs_that_do_not_match() {
+        let evidence = "they begin at index 1 in the log of S0.3";
+        shows("restamps-log", "2C/persist1", "log matching", evidence);
+    }
+
+    #[test]
+    fn shows_a_term_lost_in_a_crash() {
+        shows("forgets-everything", "2C/persist1", "term monotonicity", "S0.2 reported term 0");
+    }
+
+    #[test]
+    fn shows_an_acknowledged_entry_lost_in_a_crash() {
+        let evidence = "after a restart, the log of S1.2 ends at index 0";
+        shows("forgets-log", "2C/persist1", "durable acknowledgements", evidence);
+    }
+
+    #[test]
+    fn shows_a_wrong_snapshot() {
+        let evidence = "S1.1 applied a snapshot through index 9";
+        shows("spoils-snapshots", "2D/snapshot-install", "snapshot", evidence);
+    }
+
+    #[test]
+    fn shows_a_duplicate_write() {
+        shows("kv-repeats-writes", "3A/kv-one-key", "exactly once", "2 times, but was written once");
+    }
+
+    #[test]
+    fn shows_a_stale_read() {
+        let evidence = "although before that C1 read key 1 from";
+        shows("kv-reads-its-own-state", "3A/kv-one-partition", "stale read", evidence);
+    }
+
+    /// Only a run that raftlab plays itself shows the true state of every server.
+    #[test]
+    fn opens_a_stored_trace_at_its_failure() {
+        let bench = Bench::impostor("forgets-everything");
+        bench.run(&["test", "2C/persist1", "-n", "1", "--out", "out"]).says(1, &[]);
+        let trace = format!("out/{}", bench.traces("out")[0]);
+        for (source, has_states) in [(&*trace, false), ("2C/persist1 --iteration 1", true)] {
+            bench.shell(&format!("\"$PROGRAM\" view {source} --out page.html")).says(0, &[]);
+            let Some(found) = used(&bench, "page.html") else { return };
+            assert_eq!(found["rule"], "term monotonicity", "{found}");
+            assert_eq!((&found["hasStates"], &found["broken"]), (&json!(has_states), &json!([])), "{found}");
+        }
+    }
+
+    #[test]
+    fn opens_at_the_time_in_a_link() {
+        let bench = Bench::new();
+        bench.run(&["view", TEST, "--seed", "1", "--out", "page.html"]).says(0, &["passed"]);
+        let Some(found) = used(&bench, "page.html#t=0.200000") else { return };
+        assert_eq!((&found["rule"], &found["at"]), (&Value::Null, &json!(200_000)), "{found}");
+    }
+
+    /// Text from an implementation is only text.
+    #[test]
+    fn runs_no_script_from_a_trace() {
+        let bench = Bench::new();
+        let hostile = "</script><script>document.title = 1</script><img src=x onerror=alert(1)>";
+        let trace = format!(
+            "000.000000 TEST begin, servers: 3\n000.000000 TEST start S0.1\n000.100000 INFO S0.1 T0 {hostile}\n\
+             000.200000 TEST check failed: {hostile}: S0.1 {hostile}\n000.200000 TEST finding {}\n",
+            json!({ "rule": hostile, "servers": ["S0"], "facts": [{ "kind": "not-written", "text": hostile }] })
+        );
+        bench.write("hostile.log", &trace);
+        bench.run(&["view", "hostile.log", "--out", "page.html"]).says(0, &[]);
+        let Some(found) = used(&bench, "page.html") else { return };
+        assert_eq!(found["rule"], hostile, "{found}");
+    }
+}
+
+mod command {
+    use super::*;
+
+    #[test]
+    fn writes_a_new_file_unless_told_otherwise() {
+        let bench = Bench::new();
+        let ended = bench.shell(&format!("TMPDIR=. \"$PROGRAM\" view {TEST} --seed 1 --no-open"));
+        ended.says(0, &["passed 2A/initial-election, seed 0x0000000000000001"]);
+        let path = ended.text().trim_end();
+        assert!(path.contains("raftlab-2A-initial-election-0x0000000000000001-"), "{path}");
+        let page = fs::read_to_string(bench.path(path)).expect("the page was written");
+        assert!(page.starts_with("<!DOCTYPE html>") && page.trim_end().ends_with("</html>"));
+    }
+
+    #[test]
+    fn draws_the_same_page_for_the_same_run() {
+        let bench = Bench::new();
+        let [first, second] = ["a.html", "b.html"].map(|name| {
+            bench.run(&["view", TEST, "--seed", "7", "--out", name]).says(0, &[]);
+            fs::read(bench.path(name)).expect("the page was written")
+        });
+        assert!(first == second);
+    }
+
+    /// The page contains everything up to the endless step.
+    #[test]
+    fn draws_a_run_that_never_ends() {
+        let bench = Bench::impostor("never-yields");
+        let many = ["view", "2A/many-elections", "--iteration", "1", "--stuck-after", "1s", "--out", "page.html"];
+        bench.run(&many).says(0, &["STUCK 2A/many-elections"]);
+        let page = fs::read_to_string(bench.path("page.html")).expect("the page was written");
+        assert!(page.contains("\"outcome\":\"stuck\"") && page.contains("\"servers\":7"), "{page}");
+    }
+
+    #[test]
+    fn reports_wrong_usage() {
+        let bench = Bench::new();
+        bench.run(&["view", TEST]).says(2, &["there is no file 2A/initial-election", "--seed"]);
+        bench.run(&["view", "2A", "--seed", "1"]).says(2, &["is not one test"]);
+        bench.run(&["view", "."]).says(2, &[". is a folder"]);
+        bench.write("notes.txt", "no trace\n");
+        bench.run(&["view", "notes.txt"]).says(2, &["notes.txt is not a trace"]);
+        bench.run(&["view", TEST, "--seed", "1", "--out", "missing/page.html"]).says(3, &["cannot write the page"]);
+    }
+
+    #[test]
+    fn is_linked_in_reports() {
+        let bench = Bench::impostor("votes-twice");
+        bench.run(&["test", TEST, "-n", "2", "--out", "out", "--html", "last night.html"]).says(1, &[]);
+        let report = fs::read_to_string(bench.path("last night.html")).expect("the report was written");
+        let link = report.split("<a href=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("it has a link");
+        assert!(link.starts_with("last%20night-diagrams/initial-election-0x"), "{link}");
+        let Some(found) = used(&bench, &link.replace("%20", " ")) else { return };
+        assert_eq!((&found["rule"], &found["broken"]), (&json!("vote uniqueness"), &json!([])), "{found}");
+    }
+
+    #[test]
+    fn is_named_in_reports() {
+        let bench = Bench::impostor("votes-twice");
+        bench.run(&["test", TEST, "-n", "1", "--traces", "none", "--html", "night.html"]).says(1, &[]);
+        let report = fs::read_to_string(bench.path("night.html")).expect("the report was written");
+        let command = report.lines().find_map(|line| line.strip_prefix("  view    ")).expect("it names the command");
+        bench.shell(&format!("{command} --out page.html")).says(0, &["VIOLATED 2A/initial-election"]);
+    }
+}

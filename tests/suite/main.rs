@@ -1,0 +1,48 @@
+//! The tests that need no feature. They are one program, so that the reference is compiled and linked once.
+
+#[path = "../common/mod.rs"]
+mod common;
+// The reference's sharded service expects this name.
+#[path = "../../labs/reference/src/controller/mod.rs"]
+mod controller;
+#[path = "../common/histories.rs"]
+mod generated_histories;
+#[path = "../../labs/reference/src/kv/mod.rs"]
+mod reference_kv;
+#[path = "../../labs/reference/src/raft/mod.rs"]
+mod reference_raft;
+#[path = "../../labs/reference/src/shardkv/mod.rs"]
+mod reference_shardkv;
+#[path = "../variants/student/mod.rs"]
+mod variant;
+
+mod bugs;
+mod campaigns;
+mod cli;
+mod damaged;
+mod determinism;
+mod diagram;
+mod directed;
+mod explain;
+mod failed;
+mod gate;
+mod histories;
+mod inputs;
+mod kv;
+mod layers;
+mod likely;
+mod outcomes;
+mod package;
+mod pinned;
+mod reference;
+mod reports;
+mod rules;
+mod shard_controller;
+mod shards;
+mod shrink;
+mod steps;
+mod stored;
+mod student;
+mod variants;
+mod verdicts;
+mod views;

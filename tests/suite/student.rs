@@ -1,0 +1,263 @@
+//! A student's way from an empty folder to a passing 4B. The tests run `raftlab new`, compile the new crate with
+//! cargo, and run every command in its README.
+//!
+//! The patches in `tests/student` write a Raft and a service into the skeleton, part by part. They may have to change
+//! when the skeleton changes.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use diffy::patch_set::{FileOperation, ParseOptions, PatchSet};
+
+use crate::common;
+use crate::common::{Bench, Ended};
+
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+
+/// The parts of the labs, each with the patch that implements it.
+const PARTS: [(&str, &str); 8] = [
+    ("2A", include_str!("../student/2A.patch")),
+    ("2B", include_str!("../student/2B.patch")),
+    ("2C", include_str!("../student/2C.patch")),
+    ("2D", include_str!("../student/2D.patch")),
+    ("3A", include_str!("../student/3A.patch")),
+    ("3B", include_str!("../student/3B.patch")),
+    ("4A", include_str!("../student/4A.patch")),
+    ("4B", include_str!("../student/4B.patch")),
+];
+
+/// A new crate in its own folder.
+struct Crate {
+    bench: Bench,
+    name: &'static str,
+}
+
+impl Crate {
+    fn new(name: &'static str, options: &[&str]) -> Crate {
+        let bench = Bench::new();
+        let arguments = [&["new", name, "--raftlab", ROOT], options].concat();
+        bench.run(&arguments).says(0, &[&format!("crate `{name}`"), &format!("cd {name}"), "test 2A"]);
+        Crate { bench, name }
+    }
+
+    /// Runs a shell command in the crate's folder. There is no timeout, because the first command builds raftlab.
+    fn types(&self, line: &str) -> Ended {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", line]).current_dir(self.bench.path(self.name)).stdin(Stdio::null());
+        // The variables of the cargo that runs this test must not affect the command.
+        for (variable, _) in std::env::vars_os() {
+            let name = variable.to_string_lossy();
+            if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+                shell.env_remove(&variable);
+            }
+        }
+        // All crates share one target folder with `raftlab bugs`, so that raftlab is built only once.
+        shell.env("CARGO_TARGET_DIR", common::cache().join("target")).envs(common::QUICKLY).env("NO_COLOR", "1");
+        shell.output().expect("there is a shell").into()
+    }
+
+    /// Runs the crate with raftlab's command line.
+    fn raftlab(&self, arguments: &str) -> Ended {
+        self.types(&format!("cargo run --quiet --release -- {arguments}"))
+    }
+
+    /// Asserts that the code is formatted, and that clippy has no warnings.
+    fn is_tidy(&self) {
+        if common::installed("rustfmt", "rustfmt") {
+            self.types("cargo fmt --check").says(0, &[]);
+        }
+        if common::installed("cargo-clippy", "clippy") {
+            self.types("cargo clippy --quiet --release --all-targets -- -D warnings").says(0, &[]);
+        }
+    }
+
+    fn apply(&self, patch: &str) {
+        for change in PatchSet::parse(patch, ParseOptions::unidiff()) {
+            let change = change.expect("it is a unified diff");
+            let FileOperation::Modify { original, .. } = change.operation() else { panic!("a file is changed") };
+            let file = self.bench.path(self.name).join(original.strip_prefix("a/").expect("paths begin so"));
+            let text = fs::read_to_string(&file).expect("it is in the skeleton");
+            let changed = diffy::apply(&text, change.patch().as_text().expect("it is text"))
+                .unwrap_or_else(|error| panic!("{original} has changed, so tests/student must: {error}"));
+            fs::write(&file, changed).expect("it can be written");
+        }
+    }
+}
+
+#[test]
+fn new_crate_says_what_to_write_first() {
+    let student = Crate::new("my-raft", &[]);
+    student.is_tidy();
+    locks_what_raftlab_locks(&student);
+    let tests = student.types("cargo test --quiet --release");
+    tests.says(0, &[]);
+    assert!(tests.text().contains("2 passed; 0 failed; 15 ignored"), "{}", tests.text());
+    let ended = student.raftlab("test 2A");
+    ended
+        .says(1, &["not written yet at 000.000000, S", "2A: draw a random duration", "300 runs: 0 passed, 300 failed"]);
+    let place = ended.stderr.lines().find_map(|line| line.trim().strip_prefix("write this at src/raft/state.rs:"));
+    let line: usize = place.and_then(|place| place.split(':').next()?.parse().ok()).expect("the place is named");
+    let source = fs::read_to_string(student.bench.path("my-raft/src/raft/state.rs")).expect("it is there");
+    assert_eq!(source.lines().nth(line - 1).map(str::trim), Some("todo!("));
+    assert_eq!(ended.stderr.matches("not written yet").count(), 1, "it is only reported once:\n{}", ended.stderr);
+    for readme in [student.bench.path("my-raft/README.md"), Path::new(ROOT).join("README.md")] {
+        shows_what_is_printed(&fs::read_to_string(readme).expect("it is there"), &ended.stderr);
+    }
+    let again = student.raftlab("replay 2A/initial-election --iteration 1");
+    again.says(1, &["not written yet", "src/raft/state.rs:"]);
+}
+
+/// Asserts that the crate locks the same versions of all packages as raftlab itself.
+#[track_caller]
+fn locks_what_raftlab_locks(student: &Crate) {
+    let packages = |path: &Path| {
+        let lock: toml::Table = fs::read_to_string(path).expect("it is there").parse().expect("it is TOML");
+        let packages = lock["package"].as_array().expect("there are packages").clone();
+        let named = |package: &toml::Value| format!("{} {}", package["name"], package["version"]);
+        packages.iter().map(named).collect::<BTreeSet<String>>()
+    };
+    let own = packages(&Path::new(ROOT).join("Cargo.lock"));
+    let others: Vec<String> =
+        packages(&student.bench.path(student.name).join("Cargo.lock")).difference(&own).cloned().collect();
+    assert_eq!(others, [format!("\"{}\" \"0.1.0\"", student.name)]);
+}
+
+/// Asserts that the failure in a README matches what raftlab prints. `…` stands for the omitted end of a line.
+#[track_caller]
+fn shows_what_is_printed(readme: &str, printed: &str) {
+    let sample = readme.lines().skip_while(|line| !line.starts_with("    PANICKED 2A/initial-election"));
+    let sample: Vec<&str> = sample.map_while(|line| line.strip_prefix("    ")).collect();
+    assert_eq!(sample.len(), 4, "it shows a failure: {sample:?}");
+    let first = printed.lines().position(|line| line == sample[0]).expect("the run and its seed are printed");
+    for (shown, line) in sample.iter().zip(printed.lines().skip(first)) {
+        let is_so = shown.strip_suffix('…').map_or(line == *shown, |begin| line.starts_with(begin));
+        assert!(is_so, "the README has {shown:?}, and this is printed: {line:?}");
+    }
+}
+
+#[test]
+fn each_part_passes_once_it_is_written() {
+    let student = Crate::new("step-by-step", &[]);
+    for (number, (part, patch)) in PARTS.iter().enumerate() {
+        student.apply(patch);
+        // This Raft always saves its whole log, so runs of 3A take long.
+        let iterations = if part.starts_with('2') { 3 } else { 1 };
+        student.raftlab(&format!("test {part} -n {iterations} --traces none")).says(0, &["0 failed"]);
+        if let Some((next, _)) = PARTS.get(number + 1) {
+            let folder = match *next {
+                "4A" => "controller",
+                "4B" => "shardkv",
+                part if part.starts_with('3') => "kv",
+                _ => "raft",
+            };
+            let ended = student.raftlab(&format!("test {next} -n 1 --traces none"));
+            ended.says(1, &["not written yet", &format!("\n    {next}: "), &format!("write this at src/{folder}/")]);
+        }
+    }
+    student.is_tidy();
+    let ended = student.raftlab("test 2A 2B 2C 2D 2X 3B -n 1 --traces none");
+    ended.says(0, &["0 failed"]);
+    assert!(!ended.stderr.contains("could not check anything"), "all rules watch:\n{}", ended.stderr);
+    every_command_works(&student);
+}
+
+/// Runs every command in the crate's README.
+#[track_caller]
+fn every_command_works(student: &Crate) {
+    let readme = fs::read_to_string(student.bench.path(student.name).join("README.md")).expect("there is one");
+    let commands: Vec<&str> = readme
+        .lines()
+        .filter(|line| line.starts_with("    "))
+        .map(str::trim)
+        .filter(|line| line.starts_with("cargo "))
+        .collect();
+    assert!(commands.len() > 2, "{commands:?}");
+    for command in commands {
+        if command.starts_with("cargo clippy") {
+            // `is_tidy` has run it, with the libraries that are already compiled.
+            continue;
+        }
+        // A few iterations are enough to show that the command works.
+        let command = command.split(" -n ").next().expect("there is something before");
+        let shortened = if command.contains(" test ") && command.contains(" -- ") { " -n 1" } else { "" };
+        student.types(&format!("{command}{shortened}")).says(0, &[]);
+    }
+}
+
+#[test]
+fn solution_passes_and_its_readme_commands_work() {
+    let solution = Crate::new("solution", &["--solution"]);
+    solution.is_tidy();
+    solution.raftlab("test 2A 2B -n 2 --traces none").says(0, &["0 failed"]);
+    every_command_works(&solution);
+}
+
+#[test]
+fn submission_for_an_earlier_release_passes() {
+    let student = Crate::new("earlier", &[]);
+    fs::remove_dir_all(student.bench.path("earlier/src")).expect("it is there");
+    common::copy_all(&Path::new(ROOT).join("tests/stored/submission"), &student.bench.path("earlier"));
+    student.raftlab("test 2D kv-one-key 4A shards-static -n 1 --traces none").says(0, &["12 runs passed"]);
+}
+
+mod bad_input {
+    use super::*;
+
+    #[test]
+    fn existing_files_are_not_overwritten() {
+        let bench = Bench::new();
+        bench.write("notes.txt", "mine");
+        bench.run(&["new", "."]).says(2, &[". is not empty", "name a new folder"]);
+        bench.run(&["new", "notes.txt"]).says(2, &["notes.txt is not a folder"]);
+        bench.run(&["new", "notes.txt/my-raft"]).says(2, &["notes.txt/my-raft is not a folder"]);
+        assert_eq!(fs::read_to_string(bench.path("notes.txt")).expect("it is still there"), "mine");
+    }
+
+    #[test]
+    fn crate_can_be_created_in_an_empty_folder() {
+        let bench = Bench::new();
+        fs::create_dir(bench.path("empty")).expect("it can be made");
+        bench
+            .shell("cd empty && $PROGRAM new .")
+            .says(0, &["created .: crate `empty`", &format!("It depends on the raftlab in {ROOT}")]);
+        assert!(bench.path("empty/src/raft/mod.rs").is_file());
+        let manifest = fs::read_to_string(bench.path("empty/Cargo.toml")).expect("it is there");
+        assert!(manifest.contains(&format!("raftlab = {{ path = \"{ROOT}\" }}")), "{manifest}");
+    }
+
+    #[test]
+    fn crate_name_is_made_valid_or_rejected() {
+        let bench = Bench::new();
+        bench.run(&["new", "6.824"]).says(0, &["created 6.824: crate `raft-6-824`"]);
+        bench.run(&["new", "some where/My Raft"]).says(0, &["crate `my-raft`", "cd 'some where/My Raft'"]);
+        bench
+            .run(&["new", "筏"])
+            .says(2, &["a crate cannot have the name of the folder 筏", "use only letters from a to z"]);
+        assert!(!bench.path("筏").exists());
+        bench.run(&["new"]).says(2, &["<DIR>"]);
+    }
+
+    #[test]
+    fn folder_without_raftlab_is_reported() {
+        let bench = Bench::new();
+        bench.run(&["new", "x", "--raftlab", "nowhere"]).says(2, &["--raftlab nowhere: there is no raftlab here"]);
+        bench.write("Cargo.toml", "[package]\nname = \"other\"\n");
+        bench.run(&["new", "x", "--raftlab", "."]).says(2, &["--raftlab .: this is `other`, not raftlab"]);
+        bench.write("Cargo.toml", "[package]\nname = \"raftlab\"\nversion = \"99.0.0\"\n");
+        bench.run(&["new", "y", "--raftlab", "."]).says(0, &["warning: this is raftlab", "holds version 99.0.0"]);
+        bench.write("Cargo.toml", "[package");
+        bench.run(&["new", "x", "--raftlab", "."]).says(2, &["is not valid TOML"]);
+        assert!(!bench.path("x").exists());
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn unwritable_folder_is_reported() {
+        let bench = Bench::new();
+        // Not even root can create a folder here.
+        let ended = bench.run(&["new", "/proc/my-raft"]);
+        ended.says(3, &["cannot create /proc/my-raft"]);
+    }
+}

@@ -1,0 +1,50 @@
+//! A run has two verdicts: that of the course's tester, and that of raftlab's own rules.
+
+use serde_json::Value;
+
+use crate::common;
+use crate::common::Bench;
+
+const TEST: &str = "2A/initial-election";
+
+/// Plays one run of `TEST` with an impostor. Returns the result of the command, and the record of the run.
+fn play(impostor: &'static str, more: &[&str]) -> (common::Ended, Value) {
+    let mut arguments = vec!["test", TEST, "-n", "1", "--traces", "none", "--message-format", "json"];
+    arguments.extend(more);
+    let ended = Bench::impostor(impostor).run(&arguments);
+    let run = ended.json_of("run").remove(0);
+    (ended, run)
+}
+
+fn rules(findings: &Value) -> Vec<&str> {
+    findings.as_array().into_iter().flatten().filter_map(|finding| finding["rule"].as_str()).collect()
+}
+
+#[test]
+fn broken_rules_are_listed_by_severity() {
+    let (ended, run) = play("beats-beside-another", &["--keep-going"]);
+    ended.says(1, &["election safety", "heartbeat rate"]);
+    assert_eq!(run["failure"]["rule"], "election safety", "{run}");
+    assert!(rules(&run["also"]).contains(&"heartbeat rate"), "{run}");
+}
+
+#[test]
+fn warnings_only_fail_runs_in_strict_mode() {
+    let (ended, run) = play("repeats-snapshot", &[]);
+    ended.says(0, &["WARNING", "snapshot traffic", "course tests: 1/1 passed"]);
+    assert_eq!((&run["outcome"], &run["checks_met"]), (&"passed".into(), &true.into()), "{run}");
+    let (ended, run) = play("repeats-snapshot", &["--strict"]);
+    ended.says(1, &["VIOLATED", "snapshot traffic"]);
+    assert_eq!(run["outcome"], "violated", "{run}");
+}
+
+#[test]
+fn rules_can_be_selected_by_name() {
+    let (ended, run) = play("repeats-snapshot", &["--rules", "course", "--strict"]);
+    ended.says(0, &["course tests: 1/1 passed"]);
+    assert_eq!(run["outcome"], "passed", "{run}");
+    play("beats-too-often", &["--rules", "heartbeat rate"]).0.says(1, &["heartbeat rate"]);
+    play("beats-too-often", &["--rules", "all,-heartbeat-rate,-idle-traffic"]).0.says(0, &[]);
+    let ended = Bench::impostor("beats-too-often").run(&["test", TEST, "--rules", "heartbeat-rat"]);
+    ended.says(2, &["there is `heartbeat-rate`"]);
+}
