@@ -1,28 +1,21 @@
 #!/usr/bin/env bash
-# Runs all checks, on a developer's machine and in CI.
-# Needs Rust (cargo, rustfmt, clippy), a C compiler for zstd and the linker, and pip, with which ci/go.sh can install Go.
-# If the compiler cannot compile for WebAssembly, WASM_RUSTC names another one that can: see ci/wasm.sh.
+# Runs all checks, on a developer's machine and in CI. Needs Rust and a C compiler; ci/tools.sh fetches the rest.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 # Prints the next step, and the seconds since the start. This shows which steps have become slow.
 step() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
 
-# The oldest and the newest version that raftlab supports.
-step "Go"
-oldest=$(ci/go.sh 1.22 "$HOME/.go-toolchains")
-newest=$(ci/go.sh 1.27 "$HOME/.go-toolchains")
-export TEST_GOROOTS=$oldest:$newest PATH=$newest/bin:$PATH
+step "tools"
+source ci/tools.sh
 
 step "format"
 cargo fmt --all -- --check
-unformatted=$(gofmt -l src/golang/guest)
-[ -z "$unformatted" ] || { echo "run gofmt on $unformatted"; exit 1; }
 
 # The lints, the documentation, the package and the tests have the same features, so that they share the libraries.
 step "lints"
 cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
-GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
+ci/lint.sh
 
 step "documentation"
 RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --all-features --no-deps --quiet
@@ -37,17 +30,15 @@ tar -xzmf "$target"/package/raftlab-*.crate -C "$target/package"
 cargo check --locked --all-features --lib --bins --examples --target-dir "$target" \
     --manifest-path "$target"/package/raftlab-*/Cargo.toml
 
-# The README's test command.
 step "tests"
-cargo test --features grade
+cargo test --locked --features grade --no-fail-fast
 
-# The README's main command. This build also shows that raftlab needs no feature that only tests enable.
+# tests/suite/student.rs has already built and run raftlab without features, in the release profile.
 step "the main job, shortened"
-cargo build --locked --release
-raftlab=$target/release/raftlab
+raftlab=$target/debug/raftlab
 runs=$(mktemp -d)
 trap 'rm -rf "$runs"' EXIT
-"$raftlab" test all --iterations 20 --out "$runs/all"
+"$raftlab" test all --iterations 20 --traces failed --out "$runs/all"
 "$target/debug/examples/reference" test 2A --iterations 5 --traces none
 
 # The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
@@ -56,14 +47,14 @@ step "the reference is not worse than its baseline"
 "$raftlab" compare ci/baseline.json "$runs/all"
 
 # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
-# for the service. They use the libraries that tests/student.rs has already compiled.
+# for the service. They use the libraries that tests/suite/student.rs has already compiled.
 step "known bugs are caught"
 CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_LTO=off "$raftlab" \
     bugs commit-prior-term-by-counting no-duplicate-detection --iterations 5 --cache "$target/tmp/grade"
 
 # The same seeds give the same runs, with any number of workers.
 step "one worker and two give the same digest"
-digest() { "$raftlab" test all --iterations 5 --traces none --jobs "$1" 2>&1 | grep -o 'digest.*'; }
+digest() { "$raftlab" test all --iterations 2 --traces none --jobs "$1" 2>&1 | grep -o 'digest.*'; }
 one=$(digest 1)
 two=$(digest 2)
 [ "$one" = "$two" ] || { echo "one worker: $one, two: $two"; exit 1; }

@@ -33,10 +33,11 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component llvm-tools --target ${{ matrix.target }}
       - if: contains(matrix.target, 'musl')
         run: sudo apt-get update && sudo apt-get install -y musl-tools
-      - run: ci/build.sh ${{ matrix.target }} --features grade
+      # Not every platform can record a profile.
+      - run: ci/build.sh ${{ matrix.target }} --features grade || cargo build --locked --release --target ${{ matrix.target }} --features grade
       - run: |
           program=target/${{ matrix.target }}/release/raftlab
-          [ -e "$program" ] || program=$program.exe
+          [ "$RUNNER_OS" != Windows ] || program=$program.exe
           ci/release.sh "$program" ${{ matrix.target }} dist
       - uses: actions/upload-artifact@v4
         with:
@@ -44,7 +45,8 @@ jobs:
           path: dist
 
   publish:
-    if: startsWith(github.ref, 'refs/tags/')
+    # A platform that fails must not hold back the others.
+    if: ${{ !cancelled() && startsWith(github.ref, 'refs/tags/') }}
     needs: build
     runs-on: ubuntu-latest
     permissions:

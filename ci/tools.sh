@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# Fetches what the checks need beside Rust and a C compiler, and adds it to the environment.
+#
+# Usage: source ci/tools.sh
+# Go and Python's packages go to a cache folder. Missing programs come from the system's packages, if it has apt.
+
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
+mkdir -p "$tools"
+
+has() { command -v "$1" >/dev/null; }
+
+# Reports that a check lacks a tool. In CI, that is a failure.
+skip() {
+    echo "skipped: $*" >&2
+    [ -z "${CI:-}" ]
+}
+
+missing=()
+for program in curl git jq parallel shellcheck unzip; do
+    has $program || missing+=("$program")
+done
+python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
+has script || missing+=(bsdutils)
+has chromium || has chromium-browser || has google-chrome || has chrome || missing+=(chromium)
+if [ ${#missing[@]} -gt 0 ]; then
+    echo "installing ${missing[*]}"
+    [ "$(id -u)" = 0 ] && root="env" || root=sudo
+    { has apt-get && $root apt-get update -qq && $root apt-get install -y -qq --no-install-recommends ca-certificates "${missing[@]}"; } >/dev/null ||
+        skip "the checks that need ${missing[*]}"
+fi
+
+{ cargo fmt --version && cargo clippy --version; } >/dev/null 2>&1 || rustup component add rustfmt clippy
+WASM_RUSTC=$(ci/wasm.sh "$tools/rust")
+
+if [ ! -x "$tools/python/bin/ruff" ]; then
+    { python3 -m venv "$tools/python" && "$tools/python/bin/pip" install --quiet 'jsonschema==4.*' 'mypy==1.*' 'ruff==0.14.*'; } ||
+        skip "the checks that need Python"
+fi
+PATH=$tools/python/bin:$PATH
+
+# The oldest and the newest version that raftlab supports.
+oldest=$(ci/go.sh 1.22 "$tools")
+newest=$(ci/go.sh 1.27 "$tools")
+export WASM_RUSTC TEST_GOROOTS=$oldest:$newest PATH=$newest/bin:$PATH
