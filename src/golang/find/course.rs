@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::edition::Edition;
+use super::solution::Solution;
 use crate::lab::{Lab, Test};
 use crate::scenario::{REJECTION, Script, Variant};
 
@@ -45,6 +46,25 @@ impl Edition {
     }
 }
 
+impl Solution {
+    /// Turns the course's labs into those of this solution's tester.
+    pub fn adapt(&self, lab: &mut Lab) {
+        self.edition.adapt(lab);
+        // The course revised the tests of 2021 during the term, and renamed this one at the same time.
+        let shards = std::fs::read_to_string(self.root.join("shardkv/test_test.go")).unwrap_or_default();
+        if self.edition == Edition::Spring2021 && shards.contains("TestChallenge1Concurrent") {
+            for test in lab
+                .parts
+                .iter_mut()
+                .flat_map(|part| &mut part.tests)
+                .filter(|test| test.info.name == "controller-multi")
+            {
+                Variant::KeepsLeader.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
+            }
+        }
+    }
+}
+
 fn rejection(mut test: Test) -> Test {
     let info = Arc::make_mut(&mut test.info);
     (info.name, info.course_name) = (REJECTION.name.to_owned(), "TestRejection5A".to_owned());
@@ -62,6 +82,22 @@ mod tests {
         let mut lab = Lab::course(edition.numbering());
         edition.adapt(&mut lab);
         lab.tests().filter(|test| test.info.is_of_course()).cloned().collect()
+    }
+
+    #[test]
+    fn first_revision_of_2021_keeps_the_leader_of_the_controller() {
+        let keeps_leader = |test: &str| {
+            let root = tempfile::tempdir().unwrap();
+            std::fs::create_dir(root.path().join("shardkv")).unwrap();
+            std::fs::write(root.path().join("shardkv/test_test.go"), format!("func {test}(t *testing.T) {{}}"))
+                .unwrap();
+            let edition = Edition::Spring2021;
+            let mut lab = Lab::course(edition.numbering());
+            Solution { root: root.path().into(), package: "raft".into(), edition, is_started: true, services: vec![] }
+                .adapt(&mut lab);
+            lab.tests().any(|test| Variant::KeepsLeader.is_in(&test.parameters))
+        };
+        assert_eq!(["TestChallenge1Concurrent", "TestConcurrent3"].map(keeps_leader), [true, false]);
     }
 
     /// The numbers are from `lab-spec/go.md`, §8.
