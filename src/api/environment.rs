@@ -32,6 +32,15 @@ impl Environment {
         Environment { group: self.sim.group(name), ..self.clone() }
     }
 
+    /// Returns what reports call the server or clerk.
+    pub(crate) fn name(&self) -> Rc<str> {
+        self.sim.name_of(self.group)
+    }
+
+    pub(crate) fn is_paused(&self) -> bool {
+        self.sim.is_paused(self.group)
+    }
+
     /// Returns the next 64 bits of the random stream.
     pub(crate) fn random_bits(&self) -> u64 {
         self.random.borrow_mut().bits()

@@ -15,6 +15,10 @@ pub(super) fn arguments() -> Vec<OsString> {
             *argument = format!("{own}{value}").into();
         }
     }
+    // The detector is always on.
+    if all.get(1).is_some_and(|command| command == "test") {
+        all.retain(|argument| argument != "-race");
+    }
     all
 }
 

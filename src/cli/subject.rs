@@ -135,7 +135,7 @@ pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>) -> Result<Lab,
     let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default());
     let mut lab = texts.and_then(|texts| texts.lab()).map_err(Failed::usage)?;
     if let Some(solution) = solution.filter(|_| args.labs.is_empty()) {
-        solution.edition.adapt(&mut lab);
+        solution.adapt(&mut lab);
     }
     Ok(lab)
 }
@@ -195,6 +195,7 @@ impl Subject {
         let loader = Loader::new(solution, &cache, jobs.max(rayon::current_num_threads()))?;
         let go = loader.version();
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
+        loader.prepare(super::output::setting_up_go)?;
         let parts: BTreeSet<Part> = tests.iter().flat_map(|test| parts_of(test)).collect();
         let (mut names, mut digests, mut notes) = (vec![], vec![], BTreeSet::new());
         // Most notes are about the Raft, which every part contains.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Retry;
+use super::{Retry, Stall, Stalling};
 use crate::base::{ClientId, Command, ControllerRequest, Instant, ServerId};
 use crate::disk::Moment;
 use crate::net::{Fault, Messages};
@@ -67,6 +67,12 @@ pub enum Action {
     Append(ClientId, String, String),
     /// Lets a client begin a request to the shard controller.
     Configure(ClientId, ControllerRequest),
+    /// Sets how goroutines stall at random.
+    Stalling(Stalling),
+    /// Lets a goroutine stall.
+    Stall(Stall),
+    /// A goroutine has stalled at random. This causes it again if it begins together with the recording.
+    DrawnStall(Stall),
 }
 
 /// Actions, and when they were performed.

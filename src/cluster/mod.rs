@@ -24,6 +24,7 @@
 //! | `leaders` | `check_one_leader`, `check_terms`, `check_no_leader` |
 //! | `agreement` | `submit`, `one`, `wait`, `n_committed` |
 //! | `gob_snapshots` | The snapshots that solutions in Go get |
+//! | `concurrency`, `stalls` | What a run shares with servers that have goroutines; where these stall |
 //! | `failure` | A failed check |
 //! | `circumstances` | The situation in which a run failed |
 //! | `deadlock` | Servers whose tasks wait for each other |
@@ -38,6 +39,8 @@ mod circumstances;
 mod client;
 #[expect(clippy::module_inception, reason = "the cluster is what this layer is about")]
 mod cluster;
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
+mod concurrency;
 mod controller_client;
 mod deadlock;
 mod failure;
@@ -53,6 +56,8 @@ mod sampler;
 mod service;
 mod setup;
 mod sharded;
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
+mod stalls;
 mod surroundings;
 #[cfg(test)]
 mod tests;
@@ -61,6 +66,7 @@ pub use actions::{Action, Actions};
 pub use agreement::Retry;
 pub use circumstances::{Circumstances, Phase};
 pub use cluster::{Cluster, Figures};
+pub(crate) use concurrency::{Concurrency, Observation};
 pub use controller_client::ControllerClient;
 pub use deadlock::Deadlocked;
 pub use failure::{Failure, Step};
@@ -68,3 +74,9 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 pub use kv_client::Client;
 pub use setup::{KvSetup, MakeAnyClerk, MakeAnyServer, Setup};
 pub use sharded::Sharded;
+pub use stalls::{Stall, Stalling};
+#[cfg(feature = "go")]
+pub(crate) use {
+    concurrency::Probe,
+    stalls::{Drawn, StallPlan},
+};

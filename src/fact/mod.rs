@@ -35,3 +35,13 @@ pub use terms::{Text, in_language, speak_go};
 pub fn sentences(facts: &[Fact]) -> Vec<String> {
     facts.iter().map(Fact::to_string).collect()
 }
+
+/// Returns the two lines of a data race in a fixed order, if that is what this evidence describes.
+pub(crate) fn race_in(evidence: &[Fact]) -> Option<[&str; 2]> {
+    match evidence {
+        [Fact::DataRace { .. }, Fact::Accessed { place: one, .. }, Fact::Accessed { place: other, .. }, ..] => {
+            Some([one.min(other), one.max(other)])
+        }
+        _ => None,
+    }
+}

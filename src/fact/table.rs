@@ -656,6 +656,37 @@ facts! {
             spawned.as_ref().map_or_else(|| format!("in a call from outside of any {TASK}"),
                 |place| format!("in the {TASK} spawned at {place}"));
 
+    // Goroutines
+
+    DataRace { variable: String }
+        => "two goroutines use {variable}, and nothing orders them";
+    Accessed { writes: bool, encodes: bool, place: String, function: String, locks: Vec<String> }
+        => "{} at {place} in {function}, holding {}",
+            if *writes { "written" } else if *encodes { "encoded" } else { "read   " },
+            if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
+    CommandChanged { index: Index, before: String, now: String, place: String }
+        => "the command at index {index} was `{before}`, and is now `{now}`: it shares memory with the service, which \
+            takes it at {place}";
+    NestedLocks { function: String, outer: String, inner: String, place: String }
+        => "{function} takes {inner} at {place}, holding {outer}";
+    EndedWithLock { function: String, lock: String, place: String }
+        => "{function} took {lock} at {place}, and its goroutine has returned without unlocking";
+    WaitsWithLock { function: String, waits_for: String, place: String, lock: String, taken: String }
+        => "{function} waits for {waits_for} at {place}, holding {lock} since {taken}";
+    WaitsForLock { function: String, lock: String, place: String, count: usize }
+        => "{function} waits for {lock} at {place}{}", if *count > 1 { format!(" ({count} goroutines)") } else { String::new() };
+    BusyWaiting { function: String, place: String }
+        => "a loop passes {place} in {function} thousands of times, and never waits";
+    RunsAfterKill { function: String, place: String, time: Duration }
+        => "{} ms after Kill, a loop still passes {place} in {function}", time.as_millis();
+    GoroutinesPileUp { count: usize, age: Duration, function: String, place: String, started: Option<String> }
+        => "{count} goroutines{} are older than {age:?}, and wait at {place} in {function}",
+            started.as_ref().map_or_else(String::new, |started| format!(" from {started}"));
+    Stalled { server: Incarnation, time: Duration, after: Option<String>, place: String, arrived: Option<String> }
+        => "{server} waited {:.1} ms {} {place}{}", time.as_secs_f64() * 1e3,
+            after.as_ref().map_or_else(|| "at".to_owned(), |after| format!("between {after} and")),
+            arrived.as_ref().map_or_else(String::new, |arrived| format!(", and {arrived} arrived"));
+
     // Nondeterminism
 
     RunsDiffer { first: String }

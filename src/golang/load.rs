@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use super::build::compile::{Compiled, compile};
+use super::build::compiler::compiler;
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
 use super::inspect::{Check, Glass, learn};
@@ -50,6 +51,15 @@ impl<'a> Loader<'a> {
     /// Returns the version of Go, such as `go1.22.12`. With another one, a seed plays another run.
     pub fn version(&self) -> &str {
         &self.go.version
+    }
+
+    /// Builds the compiler for the race detector, which takes a while once for each version of Go. In that case, it first
+    /// calls `announce`, and keeps the result meanwhile. [`Loader::load`] would do this silently.
+    ///
+    /// # Errors
+    /// If Go cannot build it.
+    pub fn prepare<T>(&self, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
+        compiler(&self.go, announce).map(drop)
     }
 
     /// Compiles and loads a part, or replaces it. `tell` receives notes for the user.

@@ -10,6 +10,7 @@
 //! | Compiling it | `build` |
 //! | Running its servers and clerks | `run` |
 //! | Reading their state | `inspect` |
+//! | Watching and stalling their goroutines | `monitor` |
 //! | The Go module that the build adds | `guest` |
 //!
 //! `load` takes a solution through these stages. All but the first need the feature `go`, because the WebAssembly
@@ -32,11 +33,13 @@ mod inspect;
 #[cfg(feature = "go")]
 mod load;
 #[cfg(feature = "go")]
+mod monitor;
+#[cfg(feature = "go")]
 mod run;
 
 #[cfg(feature = "grade")]
 pub(crate) use {
-    build::{guest::private_names, toolchain::version_at},
+    build::{compiler::prepare_compiler, guest::private_names, toolchain::version_at},
     run::names::are_many as names_are_many,
 };
 #[cfg(feature = "go")]

@@ -18,6 +18,7 @@ use crate::api::{ServiceKind, Submission, install_logger};
 use crate::golang::Edition;
 use crate::lab::{Lab, Test};
 use crate::runner::{Attempt, Patience, Played, Player, Pulse, Record, Recording, Run, RunResult, Suspects, Watch};
+use crate::scenario::Variant;
 
 /// Real time limit of a step, as a multiple of its processor time limit.
 const REAL_PER_PROCESSOR: u32 = 3;
@@ -75,6 +76,14 @@ impl Supervised {
         let mut played = lab.clone();
         if let Some(edition) = self.edition.filter(|_| self.hello.labs.is_course()) {
             edition.adapt(&mut played);
+        }
+        for test in played
+            .parts
+            .iter_mut()
+            .flat_map(|part| &mut part.tests)
+            .filter(|test| !Variant::RacesCost.is_in(&test.parameters))
+        {
+            Variant::RacesAreFree.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
         }
         thread::spawn(move || work([&lab, &played], Player::of(submission), &beat, &requests, &answers));
         while let Some(request) = self.frames.receive::<Request>()? {

@@ -13,12 +13,12 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml::Spanned;
 
-use super::grading::{PartGrading, TestGrading};
+use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
 use super::{Edition, Part, Points, Test, TestInfo, former, utf8};
 use crate::api::ServiceKind;
 use crate::base::Seed;
-use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError};
+use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
 
 /// Why a lab file is invalid. The message contains the file, the line, the key, and what is allowed.
 #[derive(Debug, thiserror::Error)]
@@ -176,6 +176,10 @@ impl Source {
         }
         let time_limit = Duration::from_secs(file.time_limit_s).min(LONGEST);
         let script = self.script(test, Frame { servers, time_limit })?;
+        let mut parameters = self.parameters(&script, test)?;
+        if matches!(file.grading.races, Races::Fail) {
+            Variant::RacesCost.set(&mut parameters);
+        }
         Ok(Test {
             info: Arc::new(TestInfo {
                 part: part.to_owned(),
@@ -185,7 +189,7 @@ impl Source {
                 points: 0,
                 seed: test.seed,
             }),
-            parameters: Arc::new(self.parameters(&script, test)?),
+            parameters: Arc::new(parameters),
             script,
             servers,
             unreliable: matches!(test.network, Network::Unreliable),

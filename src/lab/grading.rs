@@ -246,6 +246,16 @@ pub(super) struct PartGrading {
     dependencies: Vec<String>,
     unsafe_code: UnsafeCode,
     inspect: Inspection,
+    pub(super) races: Races,
+}
+
+/// How to treat data races and changed commands in Go.
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Races {
+    #[default]
+    Report,
+    Fail,
 }
 
 /// The format of a test's `grading`, which overrides that of the part.

@@ -192,6 +192,12 @@ pub struct Responder {
 }
 
 impl Responder {
+    /// Returns the number that the call has in the trace.
+    #[cfg(feature = "go")]
+    pub(crate) fn number(&self) -> u64 {
+        self.flight.call.number()
+    }
+
     /// Sends the reply.
     pub fn answer(self, reply: OutgoingReply<'_>) {
         self.fabric.answer(self.flight, reply);

@@ -7,12 +7,13 @@
 //! A correct Raft may send its first heartbeats in the very step in which it wins. The requests of a step are
 //! reported before the state that the step leads to. So requests at the same instant count.
 //!
-//! The rule ignores leaders that are deposed, crash or pause before their time is up.
+//! The rule ignores leaders that are deposed, crash or pause before their time is up. The time in which one of their
+//! goroutines stalls does not count.
 
 use std::time::Duration;
 
 use super::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::base::{Incarnation, Instant, ServerId, Term};
+use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::trace::{Event, RpcKind};
 
@@ -31,6 +32,8 @@ pub(super) struct FirstHeartbeat {
     /// instant.
     spoke_at: Instant,
     spoke: Vec<(Incarnation, ServerId)>,
+    /// When the last stall of each server ends.
+    stalled_until: PerServer<Instant>,
 }
 
 /// A leader that has just won an election.
@@ -39,6 +42,7 @@ struct Fresh {
     leader: Incarnation,
     term: Term,
     since: Instant,
+    deadline: Instant,
     unheard: Vec<ServerId>,
 }
 
@@ -50,8 +54,18 @@ impl FirstHeartbeat {
             let others = (0..self.servers).map(ServerId::new).filter(|peer| *peer != leader.server);
             let unheard: Vec<ServerId> = others.filter(|peer| !has_heard(peer)).collect();
             if !unheard.is_empty() {
-                self.fresh.push(Fresh { leader, term, since: at, unheard });
+                let deadline = at.max(*self.stalled_until.of(leader.server)) + PATIENCE;
+                self.fresh.push(Fresh { leader, term, since: at, deadline, unheard });
             }
+        }
+    }
+
+    fn stalled(&mut self, at: Instant, server: Incarnation, time: Duration) {
+        let until = self.stalled_until.of(server.server);
+        let before = at.max(*until);
+        *until = before.max(at + time);
+        for fresh in self.fresh.iter_mut().filter(|fresh| fresh.leader == server) {
+            fresh.deadline += *until - before;
         }
     }
 
@@ -72,16 +86,16 @@ impl FirstHeartbeat {
     }
 
     fn look_who_is_late(&self, at: Instant) -> Result<(), Violation> {
-        let late = self.fresh.iter().find(|fresh| at > fresh.since + PATIENCE);
+        let late = self.fresh.iter().find(|fresh| at > fresh.deadline);
         late.map_or(Ok(()), |fresh| Err(silent(fresh)))
     }
 }
 
-fn silent(Fresh { leader, term, since, unheard }: &Fresh) -> Violation {
+fn silent(Fresh { leader, term, since, deadline, unheard }: &Fresh) -> Violation {
     let (millis, servers) = (PATIENCE.as_millis() as u64, unheard.to_vec());
     let evidence =
         vec![Fact::BecameLeader { leader: *leader, term: *term, at: *since }, Fact::SentNothing { millis, servers }];
-    Violation { rule: RULE, at: *since + PATIENCE, servers: vec![leader.server], evidence }
+    Violation { rule: RULE, at: *deadline, servers: vec![leader.server], evidence }
 }
 
 impl Oracle for FirstHeartbeat {
@@ -107,6 +121,7 @@ impl Oracle for FirstHeartbeat {
             Event::StateChanged { server, term, is_leader } => self.reported(at, server, term, is_leader),
             Event::RequestSent { call, .. } if call.kind != RpcKind::RequestVote => self.spoke(at, call.from, call.to),
             Event::Crashed { server } | Event::Paused { server } => self.forget(server.server),
+            Event::Stalled { server, time, .. } => self.stalled(at, server, time),
             _ => {}
         }
         Ok(())

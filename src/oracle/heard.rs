@@ -74,7 +74,7 @@ impl Heard {
     /// Number of kinds.
     pub(super) const KINDS: usize = 27;
 
-    const NOTHING: Heard = Heard(0);
+    pub(super) const NOTHING: Heard = Heard(0);
 
     /// Returns the union of both sets.
     pub(super) const fn and(self, other: Heard) -> Heard {
@@ -118,7 +118,7 @@ impl Heard {
             Event::Applied { .. } => Heard::APPLIED,
             Event::SnapshotTaken { .. } => Heard::SNAPSHOT.and(Heard::TAKEN),
             Event::SnapshotApplied { .. } | Event::SnapshotRestored { .. } => Heard::SNAPSHOT,
-            Event::Paused { .. } => Heard::PAUSED,
+            Event::Paused { .. } | Event::Stalled { .. } => Heard::PAUSED,
             Event::Resumed { .. } => Heard::RESUMED,
             Event::Saved { .. } => Heard::SAVED,
             Event::SavedInspected { .. } => Heard::DISK,

@@ -39,6 +39,7 @@ mod election_safety;
 mod findings;
 mod first_heartbeat;
 mod glass;
+pub(crate) mod goroutines;
 mod groups;
 mod heard;
 mod heartbeats;
@@ -115,6 +116,7 @@ pub const AT_ONCE: &[&str] = &[
 ];
 
 pub use catch_up::CATCH_UP_BOUND;
+pub use goroutines::OF_GOROUTINES;
 pub use groups::SHARD_BOUND;
 pub use reelection::ELECTION_BOUND;
 pub use rule::{Needs, Rule, Severity};

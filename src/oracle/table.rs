@@ -131,6 +131,7 @@ rules! {
     commit_rule: glass::commit_rule::CommitRule,
     falling_commit: glass::falling_commit::FallingCommit,
     timer_rule: glass::timer_rule::TimerRule,
+    goroutines: goroutines::Goroutines,
 }
 
 /// Returns all rules that can be checked.

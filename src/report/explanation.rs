@@ -61,7 +61,7 @@ fn played_on(later: &Later) -> String {
         Some(false) => "the test's own checks fail",
         None => "the test does not end",
     };
-    let findings: String = later.findings.iter().map(beside).collect();
+    let findings: String = later.findings.iter().filter(|finding| !finding.is_race()).map(beside).collect();
     format!("  {} {checks}\n{findings}", "played on,".cyan())
 }
 

@@ -10,6 +10,7 @@ use super::explanation::explanation_text;
 use super::finding::{beside, contradiction, rule_line};
 use super::likely::likely;
 use super::units::{count, percent};
+use crate::fact::Fact;
 use crate::lab::Mistake;
 use crate::runner::{BrokenRule, Cause, Explanation, Group, RunResult, Summary, failure_rate_upper_95};
 
@@ -38,7 +39,10 @@ pub fn group_block(
     replay: &ReplayCommand,
 ) -> String {
     let share = format!("  {}\n", share(group, summary).dimmed());
-    block(&group.shortest, replay, &(share + &surroundings(&group.shortest, explanation)))
+    // The campaign lists its races separately.
+    let mut shortest = group.shortest.clone();
+    shortest.run.also.retain(|finding| !finding.is_race());
+    block(&shortest, replay, &(share + &surroundings(&group.shortest, explanation)))
 }
 
 /// Describes a failed run in one line.
@@ -79,7 +83,11 @@ pub(super) fn head(result: &RunResult) -> String {
 
 /// Formats outcome and test, such as `VIOLATED 2C/persist1`.
 pub(super) fn title(result: &RunResult) -> String {
-    format!("{} {}", result.run.outcome.name().to_uppercase(), result.test.path()).red().bold().to_string()
+    let name = match result.run.outcome.finding().and_then(|finding| finding.evidence.first()) {
+        Some(Fact::WaitsWithLock { .. } | Fact::EndedWithLock { .. }) => "deadlock",
+        _ => result.run.outcome.name(),
+    };
+    format!("{} {}", name.to_uppercase(), result.test.path()).red().bold().to_string()
 }
 
 /// Describes a rule that was broken but made no run fail: how often that happened, and all details of the first run.

@@ -9,10 +9,12 @@ use colored::Colorize as _;
 use comfy_table::{CellAlignment, Table, presets};
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
+use super::races::races_text;
 use super::row::Row;
 use super::units::{count, seconds};
 use super::verdict::{note, rates, verdict, verdicts};
 use super::{ReplayCommand, failure_block, failure_line, group_block, group_line, warning_block};
+use crate::oracle::goroutines::DATA_RACE;
 use crate::runner::{Cause, Explanation, Group, NOT_WRITTEN, RunResult, Summary, TestSummary, TraceFolder};
 
 /// Maximum number of causes whose first failure is shown immediately.
@@ -82,7 +84,10 @@ impl Human {
         }
         self.progress.set_message(format!(", {}", format!("{} failed", summary.failed()).red()));
         // Runs that end at a `todo!` are expected at first. The end of the campaign reports them.
-        let is_news = |cause: &Cause| cause.rule != NOT_WRITTEN;
+        let is_news = |cause: &Cause| {
+            cause.rule != NOT_WRITTEN
+                && !(cause.rule == DATA_RACE && self.causes.iter().any(|known| known.rule == DATA_RACE))
+        };
         let is_new = Cause::of(result).filter(is_news).is_some_and(|cause| self.causes.insert(cause));
         if self.verbose {
             self.line(&failure_block(result, &self.replay));
@@ -94,7 +99,10 @@ impl Human {
     /// Shows the shortest failure of each cause. `explain` returns the explanation of such a failure, if any.
     pub fn failures(&self, summary: &Summary, explain: impl Fn(&Group) -> Option<Explanation>) {
         self.progress.finish_and_clear();
-        let (main, others) = summary.main_groups();
+        let (mut main, mut others) = summary.main_groups();
+        for groups in [&mut main, &mut others] {
+            groups.retain(|group| group.cause.rule != DATA_RACE);
+        }
         if summary.broken_rules().next().is_some() || !main.is_empty() {
             self.line("");
         }
@@ -102,8 +110,9 @@ impl Human {
             self.line(&group_block(group, summary, explain(group).as_ref(), &self.replay));
         }
         self.other_groups(&others, summary);
+        races_text(summary, &self.replay).iter().for_each(|text| self.line(text));
         // The failures above already describe the rules that made runs fail.
-        for broken in summary.broken_rules().filter(|broken| broken.failed == 0) {
+        for broken in summary.broken_rules().filter(|broken| broken.failed == 0 && broken.rule != DATA_RACE) {
             self.line(&warning_block(broken, summary, &self.replay));
         }
     }

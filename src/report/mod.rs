@@ -35,6 +35,7 @@ mod junit;
 mod likely;
 mod markdown;
 mod plain;
+mod races;
 mod replay;
 mod row;
 mod scenario;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::campaign::RunResult;
 use super::outcome::{Finding, Outcome};
+use crate::fact::race_in;
 use crate::oracle::{Severity, severity};
 
 /// One broken rule, summed up over all runs.
@@ -29,6 +30,8 @@ pub struct BrokenRule {
 #[derive(Debug, Default)]
 pub(super) struct BrokenRules {
     rules: BTreeMap<(Severity, String), BrokenRule>,
+    /// The data races, by their two lines.
+    pub(super) races: BTreeMap<[String; 2], BrokenRule>,
     /// Number of runs that broke a rule whose severity is an error.
     pub(super) runs_with_errors: u64,
 }
@@ -38,13 +41,13 @@ impl BrokenRules {
     pub(super) fn add(&mut self, test: usize, result: &RunResult) {
         let run = &result.run;
         let failed = matches!(run.outcome, Outcome::Violated(_)).then(|| run.outcome.finding()).flatten();
-        let mut has_error = false;
+        let (mut has_error, mut counted) = (false, BTreeSet::new());
         for (finding, failed) in
             failed.map(|finding| (finding, 1)).into_iter().chain(run.also.iter().map(|also| (also, 0)))
         {
             let Some(severity) = severity(&finding.rule) else { continue };
             has_error |= severity.is_error();
-            let broken = self.rules.entry((severity, finding.rule.clone())).or_insert_with(|| BrokenRule {
+            let new = || BrokenRule {
                 rule: finding.rule.clone(),
                 severity,
                 runs: 0,
@@ -52,13 +55,20 @@ impl BrokenRules {
                 tests: BTreeSet::new(),
                 first: result.clone(),
                 finding: finding.clone(),
-            });
-            (broken.runs, broken.failed) = (broken.runs + 1, broken.failed + failed);
-            // Choose the first run by test and iteration, so that the order in which runs end does not matter.
-            if (Some(&test), result.iteration) < (broken.tests.first(), broken.first.iteration) {
-                (broken.first, broken.finding) = (result.clone(), finding.clone());
+            };
+            let rule = counted
+                .insert(&finding.rule)
+                .then(|| self.rules.entry((severity, finding.rule.clone())).or_insert_with(new));
+            let race =
+                race_in(&finding.evidence).map(|lines| self.races.entry(lines.map(str::to_owned)).or_insert_with(new));
+            for broken in rule.into_iter().chain(race) {
+                (broken.runs, broken.failed) = (broken.runs + 1, broken.failed + failed);
+                // Choose the first run by test and iteration, so that the order in which runs end does not matter.
+                if (Some(&test), result.iteration) < (broken.tests.first(), broken.first.iteration) {
+                    (broken.first, broken.finding) = (result.clone(), finding.clone());
+                }
+                broken.tests.insert(test);
             }
-            broken.tests.insert(test);
         }
         self.runs_with_errors += u64::from(has_error);
     }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::campaign::RunResult;
 use super::outcome::Finding;
 use crate::cluster::Circumstances;
+use crate::oracle::goroutines::DATA_RACE;
 use crate::oracle::severity;
 
 /// The properties that failures of the same cause share.
@@ -77,7 +78,9 @@ impl Causes {
     /// Returns the groups, the most serious first. Groups of equal severity are sorted by size, the largest first.
     pub(super) fn groups(&self) -> Vec<&Group> {
         let mut groups: Vec<&Group> = self.0.values().collect();
-        groups.sort_by_key(|group| (severity(&group.cause.rule), std::cmp::Reverse(group.count)));
+        groups.sort_by_key(|group| {
+            (group.cause.rule == DATA_RACE, severity(&group.cause.rule), std::cmp::Reverse(group.count))
+        });
         groups
     }
 }

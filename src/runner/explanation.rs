@@ -65,12 +65,14 @@ pub struct LastLines {
 /// - A run does not end within `patience` of real time.
 /// - The instant of the failure is unknown.
 /// - The run was aborted, or is nondeterministic.
+/// - A rule about goroutines has already named the lines.
 /// - The run only failed because the implementation is not written yet.
 pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience: Duration) -> Option<Explanation> {
     let finding = run.outcome.finding().filter(|finding| finding.rule != NOT_WRITTEN)?;
     finding.at?;
     let was_given_up = run.events == 0;
-    if was_given_up || matches!(run.outcome, Outcome::Nondeterministic(_)) {
+    let names_its_lines = crate::oracle::OF_GOROUTINES.iter().any(|rule| rule.name == finding.rule);
+    if was_given_up || names_its_lines || matches!(run.outcome, Outcome::Nondeterministic(_)) {
         return None;
     }
     let (again, first) = (test.clone(), run.clone());

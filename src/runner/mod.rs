@@ -56,6 +56,7 @@ mod engine;
 mod explanation;
 mod files;
 mod finding_line;
+mod goroutines;
 mod histogram;
 mod inevitable;
 mod manifest;

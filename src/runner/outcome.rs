@@ -63,6 +63,10 @@ impl Finding {
         references
     }
 
+    pub(crate) fn is_race(&self) -> bool {
+        crate::fact::race_in(&self.evidence).is_some()
+    }
+
     /// Returns the severity. Findings that are not about a rule, such as failed checks and panics, have the highest
     /// severity.
     pub fn severity(&self) -> Severity {

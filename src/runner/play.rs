@@ -7,20 +7,21 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::blocked;
 use super::finding_line::finding_line;
 use super::member::Member;
 use super::outcome::{Finding, NOT_WRITTEN, Outcome, server_of_group};
 use super::panics::{self, Panic};
 use super::referee::{Referee, Rules};
+use super::{blocked, goroutines};
 use crate::api::{MakeController, MakeKv, MakeRaft, MakeShardKv, ServiceKind, Submission};
 use crate::base::{Clock, Incarnation, Instant, Seed, ServerId, Streams, Turn};
 use crate::cluster::{
-    Actions, Circumstances, Deadlocked, Failure, Figures, KvSetup, MakeAnyClerk, MakeAnyServer, Setup, Sharded, Step,
+    Actions, Circumstances, Concurrency, Deadlocked, Failure, Figures, KvSetup, MakeAnyClerk, MakeAnyServer, Setup,
+    Sharded, Step,
 };
 use crate::fact::{Fact, sentences};
 use crate::lab::Test;
-use crate::oracle::{ACROSS_GROUPS, LIVENESS, Shown, Watch};
+use crate::oracle::{ACROSS_GROUPS, LIVENESS, Severity, Shown, Watch};
 use crate::scenario::{Tester, Variant};
 use crate::sim::{Beat, End, Limit, Limits, Place, Pulse, Sim, Simulation, TaskStatus};
 use crate::trace::{Digest, Disturbed, Event, Forward, Sink, Trace, Wants};
@@ -177,10 +178,13 @@ fn perform(
     // The course's tester checks the time limit when a test ends. A run that never ends is stopped at that limit.
     let limits = Limits { virtual_time: test.time_limit, ..Limits::default() };
     let simulation = Simulation::new(clock.clone(), streams.stream("scheduler"), limits, pulse.clone());
-    let parts = RunParts::set(simulation.handle(), clock, listener, test, player, streams);
+    let parts = RunParts::set(simulation.handle(), clock, listener, test, player, streams.clone());
+    goroutines::begin(&parts.sim.shared(), test, player.rules, &parts.members, streams.stream("stalls"));
     let ended = panics::catch(|| simulation.run(parts.sim.group("scenario"), parts.perform(test, variation.records)));
     let run = parts.conclude(test, ended, pulse.as_deref());
-    let (actions, instructions) = (parts.members[0].cluster.recorded_actions(), parts.sim.instructions());
+    let stalls = if variation.records { goroutines::recorded(&parts.sim.shared(), test) } else { vec![] };
+    let (actions, instructions) =
+        ([stalls, parts.members[0].cluster.recorded_actions()].concat(), parts.sim.instructions());
     // The implementation's destructors run here, and can panic, too.
     let _ = panics::catch(|| drop(simulation));
     let _ = panics::catch(|| drop(parts));
@@ -332,14 +336,17 @@ impl RunParts {
         if !undecided.is_empty() {
             outcome = unless_undecided(outcome, self.undecided(undecided));
         }
+        // The rules about goroutines change neither the run nor its digest.
+        let tell = if outcome.passed() { Trace::show } else { Trace::emit };
         for finding in outcome.finding_mut().into_iter().chain(&mut also) {
             if finding.rule != NOT_WRITTEN && finding.circumstances.is_none() {
                 finding.circumstances = Some(self.circumstances(&finding.servers));
             }
         }
+        goroutines::conclude(&self.sim.shared(), test, self.rules, &mut outcome, &mut also);
         if let Some(finding) = outcome.finding() {
             let text = format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; "));
-            self.trace.emit(&Event::RunFailed { text: &text, finding: &finding_line(finding) });
+            tell(&self.trace, &Event::RunFailed { text: &text, finding: &finding_line(finding) });
         }
         let watches = || self.members.iter().map(|member| member.watch.borrow());
         Run {
@@ -442,7 +449,10 @@ impl RunParts {
                 let failure = self.members[0].cluster.out_of_time(test.time_limit);
                 self.or_deadlock(Outcome::Failed, (&failure).into())
             }
-            End::Deadlocked => Outcome::Stuck(self.deadlocked(test)),
+            End::Deadlocked => {
+                let finding = self.deadlocked(test);
+                Outcome::Stuck(goroutines::deadlock(&self.sim.shared(), &finding).unwrap_or(finding))
+            }
             End::OverLimit(limit, culprit) => Outcome::OverLimit(self.over(limit, &culprit)),
         })
     }
@@ -457,11 +467,16 @@ impl RunParts {
         if LIVENESS.contains(&&*finding.rule) {
             return self.or_deadlock(Outcome::Violated, finding);
         }
-        Outcome::Violated(finding)
+        let deadlock =
+            goroutines::deadlock(&self.sim.shared(), &finding).filter(|_| finding.severity() != Severity::Safety);
+        deadlock.map_or(Outcome::Violated(finding), Outcome::Stuck)
     }
 
     /// Returns the deadlock that caused a finding. If there is none, returns the finding as an `outcome`.
     fn or_deadlock(&self, outcome: fn(Finding) -> Outcome, finding: Finding) -> Outcome {
+        if let Some(deadlock) = goroutines::deadlock(&self.sim.shared(), &finding) {
+            return Outcome::Stuck(deadlock);
+        }
         let dead = self.waiting_for_each_other();
         if dead.is_empty() { outcome(finding) } else { Outcome::Stuck(blocked::deadlock(&dead, &finding)) }
     }
@@ -518,7 +533,9 @@ impl RunParts {
         }
         let mut evidence = evidence(who, panic);
         let mut rule = if panic.not_written().is_some() { NOT_WRITTEN } else { "panic" };
+        // The tasks of a server in Go are raftlab's own.
         if rule != NOT_WRITTEN
+            && !self.sim.shared::<Concurrency>().is_used()
             && let Some(spawned) = self.sim.task_at_work()
         {
             evidence.push(Fact::TaskAtWork { spawned: spawned.to_string() });

@@ -79,6 +79,7 @@ impl<'a> Search<'a> {
         self.rewrite(Steps::in_sequence);
         self.cut_down();
         self.minimise();
+        self.choose_stalls();
         self.make_explicit();
         self.rewrite(Steps::united);
     }
@@ -110,7 +111,12 @@ impl<'a> Search<'a> {
         let FailedSteps { test, steps, seed, .. } = &self.best;
         let (_, actions) = play_recorded(test, self.player, *seed);
         let Some(explicit) = steps.with_explicit_mishaps(&actions) else { return };
-        let (test, random, tell) = (Test { unreliable: false, ..Test::clone(test) }, self.best.clone(), self.tell);
+        self.try_explicit(Test { unreliable: false, ..Test::clone(test) }, &explicit);
+    }
+
+    /// Keeps steps that replace random decisions, if few of them are necessary.
+    fn try_explicit(&mut self, test: Test, explicit: &Steps) {
+        let (random, tell) = (self.best.clone(), self.tell);
         // At first, there are many more steps than before. A search that ends meanwhile must not return them.
         self.tell = &|_, _| ();
         if self.find(1, |_, _| Some((test.clone(), explicit.clone()))).is_some() {
@@ -121,6 +127,17 @@ impl<'a> Search<'a> {
         }
         self.tell = tell;
         tell(&self.best, self.played.load(Ordering::Relaxed));
+    }
+
+    /// Replaces the random stalls of goroutines by steps, and omits those that do not matter.
+    fn choose_stalls(&mut self) {
+        let (_, actions) = play_recorded(&self.best.test, self.player, self.best.seed);
+        let [calm, explicit] = [&[], &actions[..]].map(|actions| self.best.steps.with_chosen_stalls(actions));
+        if let (Some(calm), Some(explicit)) = (calm, explicit)
+            && !self.find_among(&[calm])
+        {
+            self.try_explicit(Test::clone(&self.best.test), &explicit);
+        }
     }
 
     /// Omits steps: first many at once, then fewer, down to `least`. Returns whether this has succeeded.
@@ -200,7 +217,9 @@ impl<'a> Search<'a> {
                 return None;
             }
             let (place, seed) = (number / seeds, number % seeds);
-            let (test, steps) = candidate(best, place)?;
+            // Without this step, the stalls would depend on the name of the part.
+            let (test, steps) =
+                candidate(best, place).filter(|(_, steps)| steps.sets_stalling() == best.steps.sets_stalling())?;
             self.played.fetch_add(1, Ordering::Relaxed);
             let seed = if seed == 0 { best.seed } else { best.seed.of_run("shrink", seed as u64) };
             Some((place, try_steps(test, steps, self.player, seed, &self.first)?))

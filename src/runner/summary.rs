@@ -112,6 +112,13 @@ impl Summary {
         (main, others)
     }
 
+    /// Returns each pair of lines with a data race, the most frequent first.
+    pub fn races(&self) -> Vec<&BrokenRule> {
+        let mut races: Vec<&BrokenRule> = self.broken.races.values().collect();
+        races.sort_by_key(|race| std::cmp::Reverse(race.runs));
+        races
+    }
+
     /// Returns all broken rules, the most serious first.
     pub fn broken_rules(&self) -> impl Iterator<Item = &BrokenRule> {
         self.broken.all()

@@ -1,4 +1,4 @@
-//! The ways in which an edition of the course plays a test differently from its lab file.
+//! The ways in which an edition of the course, or grading, plays a test differently from its lab file.
 
 use super::Parameters;
 
@@ -21,6 +21,10 @@ pub(crate) enum Variant {
     KeepsLeader,
     /// A sharded service has another shard controller, which the groups do not know.
     SecondController,
+    /// The lab file says that data races and changed commands cost points.
+    RacesCost,
+    /// They do not fail this run, because it is graded without that.
+    RacesAreFree,
 }
 
 impl Variant {

@@ -1,6 +1,5 @@
 //! The main loop of a simulation.
 
-#[cfg(feature = "go")]
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::future::Future;
@@ -60,7 +59,6 @@ impl Simulation {
             spinning: RefCell::new(None),
             after_step: RefCell::default(),
             instructions: Cell::new(0),
-            #[cfg(feature = "go")]
             shared: RefCell::default(),
         };
         Simulation { sim: Sim(Rc::new(core)) }
@@ -127,7 +125,6 @@ pub(super) struct Core {
     after_step: RefCell<Vec<Box<dyn FnOnce()>>>,
     instructions: Cell<u64>,
     /// At most one value of each type; see [`Sim::shared`].
-    #[cfg(feature = "go")]
     shared: RefCell<Vec<Rc<dyn Any>>>,
 }
 
@@ -151,7 +148,6 @@ impl Sim {
     }
 
     /// Returns the value of this type that the whole run shares. The first call creates it.
-    #[cfg(feature = "go")]
     pub fn shared<T: Default + 'static>(&self) -> Rc<T> {
         let mut shared = self.0.shared.borrow_mut();
         if let Some(known) = shared.iter().find_map(|value| value.clone().downcast().ok()) {
@@ -315,6 +311,11 @@ impl Sim {
     /// Returns the name of the group whose code is running. After a panic, this is the group that panicked.
     pub fn at_work(&self) -> Option<Rc<str>> {
         self.0.at_work.get().map(|at_work| self.0.group_name(at_work.group))
+    }
+
+    #[cfg(feature = "go")]
+    pub(crate) fn name_of(&self, group: GroupId) -> Rc<str> {
+        self.0.group_name(group)
     }
 
     /// Returns where the running task was spawned. After a panic, this is the task that panicked.

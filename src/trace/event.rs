@@ -448,6 +448,19 @@ pub enum Event<'a> {
         /// The text of the log line.
         text: fmt::Arguments<'a>,
     },
+    /// A goroutine loses the processor.
+    Stalled {
+        /// Its server.
+        server: Incarnation,
+        /// For how long.
+        time: Duration,
+        /// Whether the next message ends the stall earlier.
+        awaits_message: bool,
+        /// The line at which it has last synchronised, if it has.
+        after: Option<&'a str>,
+        /// The line at which it stalls.
+        place: &'a str,
+    },
 }
 
 impl Event<'_> {
@@ -534,7 +547,7 @@ impl Event<'_> {
                 }
             }
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
-            Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
+            Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } | Event::Stalled { .. } => {}
         }
     }
 }

@@ -66,6 +66,7 @@ impl Sink for Forward {
         event.renumbered(self.first, &mut |event| match event {
             Event::Inspected { .. }
             | Event::Obscured { .. }
+            | Event::Stalled { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. }
             | Event::RuleBroken { .. }
@@ -132,6 +133,9 @@ impl Event<'_> {
             Event::Inspected { server, inspection, log, progress } => {
                 let inspection = &Inspection { voted_for: inspection.voted_for.map(id), ..*inspection };
                 tell(&Event::Inspected { server: life(server), inspection, log, progress });
+            }
+            Event::Stalled { server, time, awaits_message, after, place } => {
+                tell(&Event::Stalled { server: life(server), time, awaits_message, after, place })
             }
             Event::Obscured { server } => tell(&Event::Obscured { server: life(server) }),
             Event::SavedInspected { server, saved, terms, snapshot } => {

@@ -29,6 +29,7 @@ impl Event<'_> {
             | Event::ReplySent { server, .. }
             | Event::Inspected { server, .. }
             | Event::Obscured { server }
+            | Event::Stalled { server, .. }
             | Event::SavedInspected { server, .. }
             | Event::ShardsShown { server, .. }
             | Event::Log { server: Some(server), .. }

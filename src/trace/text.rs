@@ -356,6 +356,20 @@ impl<D: Destination> Sink for TextSink<D> {
             | Event::Obscured { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. } => return,
+            Event::Stalled { server, time, awaits_message, after, place } => {
+                self.server(at, Topic::Timr, server);
+                self.line.text("stalls at ");
+                self.line.text(place);
+                self.line.field(
+                    if awaits_message { " until a message, at most " } else { " for " },
+                    time.as_micros() as u64,
+                );
+                self.line.text(" us");
+                if let Some(after) = after {
+                    self.line.text(", after ");
+                    self.line.text(after);
+                }
+            }
             Event::StateChanged { server, term, is_leader } => self.state_changed(at, server, term, is_leader),
             Event::Log { server, target, level, text } => {
                 self.log(at, server, Topic::of_log_line(target, level), text);

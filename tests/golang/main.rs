@@ -3,6 +3,7 @@
 
 #[path = "../common/mod.rs"]
 mod common;
+mod concurrency;
 mod search;
 mod toolchains;
 mod verdict;
@@ -65,11 +66,12 @@ impl Solution {
 
     /// Adds one of the bugs in `labs/go/bugs`.
     fn with_bug(self, patch: &str) -> Solution {
-        let patch =
-            diffy::Patch::from_str(&patch[patch.find("--- a/").expect("it is a patch")..]).expect("it is sound");
-        let file = self.0.path(patch.original().and_then(|name| name.strip_prefix("a/")).expect("it names a file"));
-        let text = std::fs::read_to_string(&file).expect("the file is there");
-        std::fs::write(file, diffy::apply(&text, &patch).expect("it applies")).expect("it can be written");
+        for part in patch.split("--- a/").skip(1).map(|part| format!("--- {part}")) {
+            let patch = diffy::Patch::from_str(&part).expect("it is sound");
+            let file = self.0.path(patch.original().expect("it names a file"));
+            let text = std::fs::read_to_string(&file).expect("the file is there");
+            std::fs::write(file, diffy::apply(&text, &patch).expect("it applies")).expect("it can be written");
+        }
         self
     }
 
@@ -208,7 +210,9 @@ fn planted_bugs_are_caught() {
         let patch = std::fs::read_to_string(entry.path()).expect("it is text");
         let places = patch.lines().find_map(|line| line.strip_prefix("where: ")).expect("it says where");
         let places: Vec<&str> = places.split(' ').collect();
-        let play = ["-n", "20", "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
+        let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
+        let play =
+            ["-n", iterations, "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
         let ended = Solution::new().with_services().with_bug(&patch).run(&[&["test"], &places[..], &play].concat());
         let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
         let found: Vec<Value> =
@@ -587,7 +591,7 @@ fn deadlock_is_reported_with_the_waiting_goroutines() {
     let failure = failure(&Solution::new().with("raft/raft.go", RESTART, &locks), "3A/initial-election");
     assert_eq!(failure["rule"], "deadlock", "{failure}");
     let evidence = failure["evidence"].to_string();
-    assert!(evidence.contains("raft.(*Raft).restartTimer waits (sync.Mutex.Lock) at raft/raft.go:"), "{failure}");
+    assert!(evidence.contains("restartTimer waits for rf.mu at raft/raft.go:"), "{failure}");
 }
 
 /// A common mistake: `Make` calls the ticker without `go`.

@@ -4,24 +4,24 @@
 use super::{Ended, RESTART, Solution};
 
 impl Solution {
-    fn with_file(self, file: &str, text: &str) -> Solution {
+    pub(super) fn with_file(self, file: &str, text: &str) -> Solution {
         self.0.shell(&format!("mkdir -p \"$(dirname src/{file})\"")).says(0, &[]);
         self.0.write(&format!("src/{file}"), text);
         self
     }
 
     /// Adds statements at the beginning of the function whose first line ends with `head`.
-    fn beginning(self, file: &str, head: &str, statements: &str) -> Solution {
+    pub(super) fn beginning(self, file: &str, head: &str, statements: &str) -> Solution {
         self.with(file, &format!("{head} {{\n"), &format!("{head} {{\n{statements}\n"))
     }
 
     /// Plays tests once.
-    fn test(&self, arguments: &str) -> Ended {
+    pub(super) fn test(&self, arguments: &str) -> Ended {
         self.run(&["test", "-n", "1", "--traces", "none"].into_iter().chain(arguments.split(' ')).collect::<Vec<_>>())
     }
 
     /// Lets a cluster of this size agree on a command.
-    fn test_with(&self, servers: usize) -> Ended {
+    pub(super) fn test_with(&self, servers: usize) -> Ended {
         self.0.write("mine.toml", &format!("[[test]]\nname = \"own\"\nservers = {servers}\nsteps = \"one\"\n"));
         self.test("mine.toml")
     }
@@ -215,4 +215,28 @@ fn solution_of_2025_may_use_the_testers_package() {
     solution.test("persist1 persist2 unreliable-churn snapshot-init").says(0, &["2025 edition", "course tests: 4/4"]);
     let trace = solution.run(&["replay", "persist2", "--seed", "1"]);
     assert_eq!(trace.text().matches("crash").count(), 25, "all five servers crash in each round");
+}
+
+/// In the course, the tester's loop keeps the lock, so that ten commands need one announcement.
+#[test]
+fn commands_of_one_loop_travel_together() {
+    let sends = "package raft
+
+func (rf *Raft) later(peer int) {
+\trf.mu.Lock()
+\tdefer rf.mu.Unlock()
+\tprintln(\"sends through\", rf.log.lastIndex())
+\trf.replicate(peer)
+}
+";
+    let solution = Solution::new().with_file("raft/later.go", sends).with(
+        "raft/raft.go",
+        "rf.replicate(peer)",
+        "go rf.later(peer)",
+    );
+    let steps = format!("stalls none\none\nlet first = leader\n{}sleep 1 s", "start 7 on first\n".repeat(6));
+    solution.0.write("mine.toml", &format!("[[test]]\nname = 'loop'\nservers = 3\nsteps = '''\n{steps}'''\n"));
+    let ended = solution.run(&["replay", "mine.toml", "--seed", "1"]);
+    ended.says(0, &[]);
+    assert_eq!(ended.text().matches("sends through 7").count(), 15, "{}", ended.text());
 }

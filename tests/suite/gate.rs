@@ -294,7 +294,7 @@ mod files {
         ended.says(1, &["not compared with base.json: the campaign is incomplete", "new.json is not written"]);
         assert!(!bench.path("new.json").exists());
         let ended = bench.run(&["compare", "base.json", "stopped"]);
-        ended.says(0, &["stopped is incomplete", "of its runs were not played", "are in both are compared"]);
+        ended.says(2, &["stopped is incomplete", "of its runs were not played", "--resume"]);
     }
 
     /// The comparison includes the runs that were played before the campaign was resumed.

@@ -22,7 +22,9 @@ macro_rules! broken {
 
 #[test]
 fn every_rule_has_an_implementation_that_breaks_it() {
-    let broken: BTreeSet<&str> = BROKEN.iter().map(|expected| expected.rule).collect();
+    // tests/golang/concurrency.rs breaks the rules that only Go can break.
+    let in_go = raftlab::oracle::OF_GOROUTINES.iter().map(|rule| rule.name);
+    let broken: BTreeSet<&str> = BROKEN.iter().map(|expected| expected.rule).chain(in_go).collect();
     let rules: BTreeSet<&str> = raftlab::oracle::rules().map(|rule| rule.name).collect();
     let missing: Vec<&&str> = rules.difference(&broken).collect();
     assert!(missing.is_empty(), "tests/suite/rules.rs has no implementation that breaks {missing:?}");

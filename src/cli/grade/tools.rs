@@ -6,7 +6,7 @@ use super::super::args::GradeArgs;
 use super::super::error::Failed;
 use super::super::output;
 use super::place;
-use crate::golang::go_root;
+use crate::golang::{go_root, prepare_compiler};
 use crate::grade::{GoTools, Library, library as compiled};
 use crate::lab::Conditions;
 
@@ -24,6 +24,7 @@ pub(super) fn go(args: &GradeArgs) -> Result<GoTools, Failed> {
     std::fs::create_dir_all(&cache).map_err(|error| Failed::trouble(format!("{}: {error}", cache.display())))?;
     // Not in a submission's folder, where a file could select another Go version.
     let root = go_root(&cache)?;
+    prepare_compiler(&cache, &cache.join("go"), output::setting_up_go)?;
     let named = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     let home = || Some(named("GOPATH").or_else(|| named("HOME").map(|home| home.join("go")))?.join("pkg/mod"));
     let modules = named("GOMODCACHE").or_else(home).filter(|folder| folder.is_dir());

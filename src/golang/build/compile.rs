@@ -1,5 +1,6 @@
 //! Compiles a solution to a WebAssembly module with `go build`, which only recompiles what has changed.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -12,7 +13,7 @@ use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice};
 use super::trouble::Trouble;
-use super::{guest, runtime, tester};
+use super::{compiler, guest, runtime, tester};
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::{Part, Solution};
 
@@ -30,6 +31,9 @@ pub(in crate::golang) struct Compiled {
     /// The environment variables that describe the edition and the settings to the program.
     #[serde(default)]
     pub(in crate::golang) environment: Vec<String>,
+    /// The student's code, by the paths in the module.
+    #[serde(default)]
+    pub(in crate::golang) files: BTreeMap<String, String>,
 }
 
 /// Compiles a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
@@ -60,7 +64,14 @@ pub(in crate::golang) fn compile(
     let file = folder.join(part.name()).with_extension("wasm");
     write_once(&file, &bytes).map_err(unwritable)?;
     let digest = format!("{:016x}", hash(&bytes) ^ hash(environment.concat().as_bytes()));
-    Ok(Compiled { file, module: paths.module, digest, version: go.version.clone(), environment })
+    Ok(Compiled {
+        file,
+        module: paths.module,
+        digest,
+        version: go.version.clone(),
+        environment,
+        files: build.sources.files,
+    })
 }
 
 fn guest_traits(solution: &Solution) -> Vec<&'static str> {
@@ -135,6 +146,16 @@ impl Build<'_> {
         Ok(command)
     }
 
+    /// Lets the student's packages report their accesses, and the libraries whose objects students share without a lock.
+    fn instrument(&self, build: &mut Command) -> Result<(), Trouble> {
+        build.arg(format!("-toolexec=\"{}\"", compiler::compiler(self.go, || ())?.display()));
+        for package in self.sources.packages.iter().map(String::as_str).chain(["container/list", "math/rand"]) {
+            // The revision keeps Go from reusing what another raftlab has compiled.
+            build.arg(format!("-gcflags={package}=-race -dwarf=false -env=RAFTLAB={}", compiler::revision()));
+        }
+        Ok(())
+    }
+
     fn program(&self) -> String {
         format!("./raftlab/cmd/{}", self.part.name())
     }
@@ -142,6 +163,7 @@ impl Build<'_> {
     fn run(&mut self, out: &Path) -> Result<(), Trouble> {
         let mut overlay = std::mem::take(&mut self.sources.overlay);
         let mut build = self.for_wasm(self.in_module("build"), &mut overlay)?;
+        self.instrument(&mut build)?;
         let Some(errors) = errors_of(build.arg("-o").arg(out).arg(self.program()))? else { return Ok(()) };
         let errors = overlay.readable(&errors, &self.solution.root);
         let not_the_students = |problem: &str| Err(Trouble::GoFailed(format!("{problem}:\n{errors}")));
@@ -179,7 +201,7 @@ impl Build<'_> {
 }
 
 /// Runs a command of Go. Returns none if it succeeds.
-fn errors_of(command: &mut Command) -> Result<Option<String>, Trouble> {
+pub(super) fn errors_of(command: &mut Command) -> Result<Option<String>, Trouble> {
     let output = command.output().map_err(Trouble::CannotStart)?;
     match output.status.code() {
         Some(0) => Ok(None),

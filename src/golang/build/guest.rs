@@ -6,9 +6,13 @@ macro_rules! embed {
 
 /// All files that are compiled to WebAssembly.
 const FILES: &[(&str, &str)] = embed![
+    "_goroot/internal/race/norace.go",
     "_goroot/math/rand/raftlab.go",
+    "_goroot/runtime/race0.go",
     "_goroot/runtime/raftlab.go",
+    "_goroot/runtime/raftlab_stall.go",
     "_goroot/runtime/raftlab_watch.go",
+    "_goroot/sync/atomic/raftlab.go",
     "_goroot/sync/raftlab.go",
     "_goroot/time/raftlab.go",
     "labgob/labgob.go",
@@ -33,10 +37,12 @@ const FILES: &[(&str, &str)] = embed![
     "raftlab/gob/wire.go",
     "raftlab/gob/write.go",
     "raftlab/host/host.go",
+    "raftlab/host/monitor.go",
     "raftlab/host/service.go",
     "raftlab/inspect/describe.go",
     "raftlab/inspect/fields.go",
     "raftlab/inspect/names.go",
+    "raftlab/observe/commands.go",
     "raftlab/observe/message.go",
     "raftlab/observe/observe.go",
     "raftlab/observe/raft.go",

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `compile` | runs `go build`, and finds out whose fault an error is |
 //! | `toolchain`, `runtime` | the version of Go, and the patches for it |
+//! | `compiler` | Go's compiler with `-race` |
 //! | `sources` | all files of a build, from `guest` and from the solution |
 //! | `paths` | import paths |
 //! | `tester` | what remains of the course's files |
@@ -14,6 +15,7 @@
 //! | `trouble` | errors |
 
 pub(super) mod compile;
+pub(super) mod compiler;
 pub(super) mod guest;
 mod hooks;
 mod jumps;

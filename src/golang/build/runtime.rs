@@ -7,13 +7,15 @@
 //! There is no second thread for the garbage collector either. It runs when `guest/raftlab/host` calls it.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use regex::Regex;
 use serde::Deserialize;
 
 use super::guest;
 use super::toolchain::{Toolchain, advice};
 use super::trouble::Trouble;
+use crate::golang::find::source::go_files;
 
 #[derive(Deserialize)]
 struct Patches {
@@ -27,6 +29,9 @@ struct Patch {
     file: String,
     /// The first and the last minor version that it is for.
     go: Option<[u32; 2]>,
+    /// Whether `from` is a regular expression, all of whose matches are replaced.
+    #[serde(default)]
+    all: bool,
     from: String,
     to: String,
 }
@@ -36,20 +41,41 @@ struct Patch {
 /// # Errors
 /// If a patch does not apply. Without it, correct solutions would fail.
 pub(super) fn patched(go: &Toolchain) -> Result<BTreeMap<PathBuf, String>, Trouble> {
-    let library = go.root.join("src");
-    let Patches { patch } =
-        toml::from_str(include_str!("../guest/_goroot/patches.toml")).expect("every build reads it");
-    let mut files: BTreeMap<PathBuf, String> =
-        guest::files("_goroot/").map(|(name, text)| (library.join(name), text.to_owned())).collect();
+    let mut files = apply(go, include_str!("../guest/_goroot/patches.toml"))?;
+    files.extend(guest::files("_goroot/").map(|(name, text)| (go.root.join("src").join(name), text.to_owned())));
+    Ok(files)
+}
+
+/// Returns the files of Go's sources that a list of patches changes.
+pub(super) fn apply(go: &Toolchain, patches: &str) -> Result<BTreeMap<PathBuf, String>, Trouble> {
+    let Patches { patch } = toml::from_str(patches).expect("every build reads it");
+    let mut files: BTreeMap<PathBuf, String> = BTreeMap::new();
     let is_needed = |patch: &Patch| patch.go.is_none_or(|[first, last]| (first..=last).contains(&go.minor));
-    for Patch { file, from, to, .. } in patch.into_iter().filter(is_needed) {
-        let file = library.join(file);
-        let text = files.remove(&file).or_else(|| std::fs::read_to_string(&file).ok()).unwrap_or_default();
-        if text.matches(&from).count() != 1 {
-            let (file, version) = (file.display(), &go.version);
+    for Patch { file, all, from, to, .. } in patch.into_iter().filter(is_needed) {
+        let from = Regex::new(&if all { from } else { regex::escape(&from) }).expect("every build reads it");
+        let (path, mut matches) = (go.root.join("src").join(file), 0);
+        for file in expand(&path) {
+            let text = files.get(&file).cloned().or_else(|| std::fs::read_to_string(&file).ok()).unwrap_or_default();
+            if let count @ 1.. = from.find_iter(&text).count() {
+                matches += count;
+                files.insert(file, from.replace_all(&text, &to).into_owned());
+            }
+        }
+        if matches == 0 || matches > 1 && !all {
+            let (file, version) = (path.display(), &go.version);
             return Err(Trouble::GoFailed(format!("{file} is not what raftlab expects of {version}: {}", advice())));
         }
-        files.insert(file, text.replace(&from, &to));
     }
     Ok(files)
+}
+
+/// Returns the files that a path stands for, which can end with `*`.
+pub(super) fn expand(path: &Path) -> Vec<PathBuf> {
+    let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    match (name(path).strip_suffix('*'), path.parent()) {
+        (Some(start), Some(folder)) => {
+            go_files(folder).into_iter().filter(|file| name(file).starts_with(start)).collect()
+        }
+        _ => vec![path.to_owned()],
+    }
 }

@@ -39,6 +39,8 @@ pub(in crate::golang) struct Toolchain {
     pub(super) minor: u32,
     /// Its root folder, `GOROOT`.
     pub(super) root: PathBuf,
+    /// Where it keeps what it has compiled, `GOCACHE`.
+    pub(super) cache: PathBuf,
     /// Where it keeps libraries, and where it gets them.
     modules: PathBuf,
     proxy: String,
@@ -52,13 +54,16 @@ impl Toolchain {
     /// If Go is not installed, fails, or is not supported.
     pub(in crate::golang) fn find(folder: &Path) -> Result<Toolchain, Trouble> {
         let mut go = Command::new("go");
-        go.args(["env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOPROXY"]).current_dir(folder).stdin(Stdio::null());
+        go.args(["env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOPROXY", "GOCACHE"])
+            .current_dir(folder)
+            .stdin(Stdio::null());
         let output = go.output().map_err(|error| match error.kind() {
             std::io::ErrorKind::NotFound => Trouble::NoGo,
             _ => Trouble::CannotStart(error),
         })?;
         let text = String::from_utf8_lossy(&output.stdout);
-        let (&[version, root, modules, proxy], true) = (&text.lines().collect::<Vec<_>>()[..], output.status.success())
+        let (&[version, root, modules, proxy, cache], true) =
+            (&text.lines().collect::<Vec<_>>()[..], output.status.success())
         else {
             let (folder, errors) = (folder.display(), String::from_utf8_lossy(&output.stderr));
             return Err(Trouble::GoFailed(format!("`go env` fails in {folder}:\n{}", errors.trim())));
@@ -66,9 +71,14 @@ impl Toolchain {
         // Go 1.15 and earlier do not report their version. Some builds add their experiments to it.
         let version = version.split([' ', '-']).find(|word| !word.is_empty()).unwrap_or("go1.15 or earlier").to_owned();
         match number(&version) {
-            Some((1, minor @ OLDEST..=NEWEST)) => {
-                Ok(Toolchain { version, minor, root: root.into(), modules: modules.into(), proxy: proxy.to_owned() })
-            }
+            Some((1, minor @ OLDEST..=NEWEST)) => Ok(Toolchain {
+                version,
+                minor,
+                root: root.into(),
+                cache: cache.into(),
+                modules: modules.into(),
+                proxy: proxy.to_owned(),
+            }),
             Some((1, ..OLDEST)) => Err(Trouble::OldGo(version)),
             _ => Err(Trouble::GoFailed(format!("{version} is unknown to this raftlab: {}", advice()))),
         }
@@ -87,6 +97,7 @@ impl Toolchain {
         // Go prefers `PWD` to the real path, and then does not find the files of an overlay.
         go.current_dir(folder).env("PWD", folder).env("GOROOT", &self.root).stdin(Stdio::null());
         go.envs([("GOTOOLCHAIN", "local"), ("GOWORK", "off"), ("GO111MODULE", "on")]);
+        go.env("GOCACHE", &self.cache);
         // Go would otherwise look for a repository around the solution, and add its state to the program.
         go.env("GOFLAGS", "-buildvcs=false").env_remove("GOEXPERIMENT").env_remove("GOWASM");
         if self.modules.is_absolute() && self.root.starts_with(&self.modules) {

@@ -140,6 +140,11 @@ impl Edition {
         self.traits().find_map(|one| if let Trait::Snapshots(format) = one { Some(format) } else { None })
     }
 
+    /// Whether each server is a process, which ends without a call of `Kill`.
+    pub(in crate::golang) fn has_processes(self) -> bool {
+        self.guest_traits().contains(&"processes")
+    }
+
     pub(in crate::golang) fn has_tester_package(self) -> bool {
         self.traits().any(|one| matches!(one, Trait::TesterPackage))
     }

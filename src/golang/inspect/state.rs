@@ -171,6 +171,13 @@ impl Layout {
         Some(LogBase { index: index(stored.saturating_sub(log.first_base())), term: term.map_or(0, index), stored })
     }
 
+    pub(in crate::golang) fn is_locked(&self, memory: &[u8], root: u32) -> bool {
+        self.rest
+            .iter()
+            .flat_map(|rest| &rest.locks)
+            .any(|lock| lock.read(memory, root).is_some_and(|lock| lock & 1 != 0))
+    }
+
     /// Reads the state of a server. `has_saved` tells whether the server has saved something since the last call. A
     /// server that replaces an entry in place also saves it. So without a save, the log is only read again if its
     /// address or length has changed.
@@ -183,7 +190,7 @@ impl Layout {
         let vote = rest.voted_for.read(memory, root).and_then(|vote| usize::try_from(vote).ok());
         let voted_for = vote.filter(|vote| *vote < servers).map(ServerId::new);
         let is_candidate = state.role != self.follower && voted_for == Some(me);
-        state.is_locked = rest.locks.iter().any(|lock| lock.read(memory, root).is_some_and(|lock| lock & 1 != 0));
+        state.is_locked = self.is_locked(memory, root);
         rest.log.read(memory, root, has_saved, state);
         state.inspection = Inspection {
             voted_for,

@@ -10,6 +10,7 @@ use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
 use crate::golang::build::compile::Compiled;
 use crate::golang::inspect::Glass;
+use crate::golang::monitor::symbols::Code;
 use crate::golang::{Edition, Part, Solution};
 
 /// Memory from which Go collects garbage all the time, in bytes.
@@ -29,6 +30,7 @@ pub(in crate::golang) struct Program {
     pub(in crate::golang) glass: Glass,
     pub(super) native: Arc<Native>,
     environment: Arc<[String]>,
+    code: Arc<Code>,
 }
 
 impl Program {
@@ -53,6 +55,7 @@ impl Program {
             name: compiled.module.clone(),
             packages: solution.packages(part),
             glass: Glass::default(),
+            code: Arc::new(Code { module: compiled.module.clone(), files: compiled.files.clone(), ..Code::default() }),
             native: Native::new(std::fs::read(&compiled.file)?, cache, usage)?,
             environment: collector.map(str::to_owned).into_iter().chain(compiled.environment.clone()).collect(),
         })
@@ -60,7 +63,7 @@ impl Program {
 
     /// Creates a server that has not run yet.
     pub(in crate::golang) fn machine(&self, mut guest: Guest) -> Machine {
-        guest.environment = self.environment.clone();
+        (guest.environment, guest.code) = (self.environment.clone(), self.code.clone());
         let code = self.native.code();
         let mut store = Store::new(code.module().engine(), guest);
         store.limiter(|guest| guest);

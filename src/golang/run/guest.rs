@@ -16,6 +16,8 @@ use super::questions::Questions;
 use super::shared::Shared;
 use crate::base::{Index, Instant, Random};
 use crate::golang::inspect::{Layout, State, Whereabouts};
+use crate::golang::monitor::Monitor;
+use crate::golang::monitor::symbols::Code;
 
 /// The state of a server whose goroutines all wait.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,6 +46,7 @@ pub(in crate::golang) struct Lesson {
 /// The state that raftlab and one server share.
 pub(in crate::golang) struct Mailbox {
     pub(super) shared: Shared,
+    pub(in crate::golang) monitor: Monitor,
     /// Frames that the server has not received yet.
     pub(in crate::golang) frames: VecDeque<Frame>,
     /// The last frame that the server was told about, until it fetches the data.
@@ -97,6 +100,7 @@ impl Mailbox {
     ) -> Mailbox {
         Mailbox {
             shared,
+            monitor: Monitor::default(),
             frames: VecDeque::new(),
             told: None,
             allowance: 0,
@@ -134,8 +138,17 @@ impl Mailbox {
     pub(in crate::golang) fn begin(&mut self, now: Instant) {
         if self.wait.take().is_some() || self.clock.time == 0 {
             self.clock.wake(nanos(now));
+            self.monitor.now = now;
         }
         self.allowance = if self.was_overloaded { self.frames.len().max(1) } else { 1 };
+    }
+
+    /// Returns the monitor, and a function that tells whether Raft's lock is held. Returns none while a stall would disturb
+    /// raftlab itself.
+    pub(in crate::golang) fn for_stall(&mut self, memory: &[u8]) -> Option<(&mut Monitor, impl Fn() -> bool)> {
+        let is_free = !self.hurries && !self.questions.is_open && self.clock.stopped.is_none();
+        let (layout, root) = (self.layout.as_deref(), self.whereabouts.root);
+        is_free.then_some((&mut self.monitor, move || layout.is_some_and(|layout| layout.is_locked(memory, root))))
     }
 
     /// Returns whether the step has to end now, because the server's goroutines never all wait.
@@ -259,11 +272,17 @@ pub(in crate::golang) struct Guest {
     pub(in crate::golang) memory: Option<Memory>,
     /// Its environment variables.
     pub(super) environment: Arc<[String]>,
+    pub(in crate::golang) code: Arc<Code>,
 }
 
 impl Guest {
     pub(in crate::golang) fn new(mailbox: Mailbox) -> Guest {
-        Guest { mailbox: Arc::new(Mutex::new(mailbox)), memory: None, environment: Arc::default() }
+        Guest {
+            mailbox: Arc::new(Mutex::new(mailbox)),
+            memory: None,
+            environment: Arc::default(),
+            code: Arc::default(),
+        }
     }
 
     /// Locks the mailbox.

@@ -19,6 +19,7 @@ use super::engine::Program;
 use super::frame::{Deed, Frame};
 use super::guest::{Guest, Mailbox, Wait};
 use super::output::topic;
+use super::reporter::Reporter;
 use super::shared::Shared;
 use crate::api::{Environment, OutOfMemory};
 use crate::base::Instant;
@@ -40,6 +41,9 @@ const BUSY: Duration = Duration::from_millis(50);
 /// is a server that starts.
 const PATIENCE: usize = 100;
 
+/// How long a killed server goes on running, in virtual time and in steps.
+const AFTER_KILL: (Duration, usize) = (Duration::from_secs(2), 300);
+
 /// An instance of a program.
 pub(super) struct Instance {
     pub(super) program: Arc<Program>,
@@ -51,6 +55,7 @@ pub(super) struct Instance {
     /// Whether that was so long ago that the instance counts as paused.
     is_busy: Cell<bool>,
     bell: Notify,
+    reporter: Rc<Reporter>,
     instructions: Cell<u64>,
 }
 
@@ -90,6 +95,7 @@ pub(super) fn live(it: &Rc<impl Living>) {
                 instance.environment.set_busy(false);
             }
             living.perform();
+            instance.reporter.report();
         }
     });
 }
@@ -107,6 +113,7 @@ pub(super) fn ask(it: &Rc<impl Living>, frame: Frame) {
     (1..).any(|slice| instance.work() || slice >= PATIENCE && !instance.guest.open().hurries);
     it.look();
     it.perform();
+    instance.reporter.report();
     // It may wait for something else now.
     instance.bell.notify();
 }
@@ -122,6 +129,7 @@ impl Instance {
         let fiber = async move { machine.run().await };
         Instance {
             program,
+            reporter: Reporter::attach(guest.clone(), environment.clone()),
             fiber: RefCell::new(Box::pin(fiber)),
             guest,
             began: Cell::new(environment.now()),
@@ -138,10 +146,11 @@ impl Instance {
         self.environment.spawn(Place::caller(), task);
     }
 
-    /// Returns how long the instance has computed since its last step began, and how far its clock is ahead.
+    /// Returns how long the instance has computed or stalled up to now, and how far its clock is ahead.
     pub(super) fn computed(&self) -> Computed {
         let (now, ends) = (self.environment.now(), self.guest.open().ends());
-        Computed { before: now - self.began.get(), after: ends.max(now) - now }
+        let stalled = self.guest.open().monitor.stalls.since.unwrap_or(now);
+        Computed { before: now - self.began.get().min(stalled), after: ends.max(now) - now }
     }
 
     /// Returns the virtual time that one slice takes.
@@ -159,6 +168,27 @@ impl Instance {
             self.environment.set_busy(true);
         }
         self.environment.sleep_until(instant).await;
+    }
+
+    /// Lets a killed server run for a while. Nothing reaches it or leaves it, so it needs none of the run's time.
+    pub(super) fn run_out(&self) {
+        let mut now = self.environment.now();
+        let end = now + AFTER_KILL.0;
+        for _ in 0..AFTER_KILL.1 {
+            let mut mailbox = self.guest.open();
+            mailbox.frames.clear();
+            mailbox.deeds.clear();
+            let Some(Wait { until, .. }) = mailbox.wait else { break };
+            now = until.unwrap_or(end).clamp(now, end);
+            if now == end {
+                break;
+            }
+            mailbox.begin(now);
+            drop(mailbox);
+            self.work();
+        }
+        self.guest.open().monitor.find_survivors(now);
+        self.reporter.report();
     }
 
     /// Delivers a frame with the next step.
@@ -226,6 +256,7 @@ impl Instance {
 
     /// Reports that the program has ended. A correct program never ends.
     fn end(&self, end: wasmtime::Result<()>) -> ! {
+        self.reporter.report();
         let mailbox = self.guest.open();
         let printed =
             mailbox.deeds.iter().filter_map(|deed| if let Deed::Printed(line) = deed { Some(line) } else { None });

@@ -5,7 +5,7 @@ use wasmtime::{Caller, Error, Memory, Result};
 use super::guest::Guest;
 
 /// The caller's context in a function that raftlab provides.
-pub(super) type Call<'a> = Caller<'a, Guest>;
+pub(in crate::golang) type Call<'a> = Caller<'a, Guest>;
 
 /// Returns the server's memory.
 pub(super) fn memory(call: &Call<'_>) -> Result<Memory> {
@@ -13,7 +13,7 @@ pub(super) fn memory(call: &Call<'_>) -> Result<Memory> {
 }
 
 /// Returns the bytes of the server's memory, and the state that it shares with raftlab.
-pub(super) fn open<'a>(call: &'a mut Call<'_>) -> Result<(&'a mut [u8], &'a Guest)> {
+pub(in crate::golang) fn open<'a>(call: &'a mut Call<'_>) -> Result<(&'a mut [u8], &'a Guest)> {
     let memory = memory(call)?;
     let (bytes, guest) = memory.data_and_store_mut(call);
     Ok((bytes, guest))
@@ -32,7 +32,7 @@ pub(in crate::golang) fn slice(memory: &[u8], address: u32, length: u32) -> Resu
 }
 
 /// Writes bytes to an address.
-pub(super) fn write(memory: &mut [u8], address: u32, bytes: &[u8]) -> Result<()> {
+pub(in crate::golang) fn write(memory: &mut [u8], address: u32, bytes: &[u8]) -> Result<()> {
     let start = address as usize;
     memory.get_mut(start..start + bytes.len()).ok_or_else(outside)?.copy_from_slice(bytes);
     Ok(())

@@ -41,6 +41,9 @@ pub(super) fn send(
     let (id, caller) = (*id, from.clone());
     from.instance().spawn(async move {
         let reply = answer.await;
+        if reply.is_some() {
+            caller.instance().guest.open().monitor.stalls.arrives(|| format!("a reply to {name}"));
+        }
         returns(&*caller, id, reply);
     });
 }

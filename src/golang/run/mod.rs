@@ -3,7 +3,7 @@
 //! | Purpose | Files |
 //! |---|---|
 //! | Native code, and the loaded programs | `native`, `engine`, `programs` |
-//! | One instance of a program | `instance`, with `output` and `death` |
+//! | One instance of a program | `instance`, with `output`, `reporter` and `death` |
 //! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions` and `shared` |
 //! | Functions that it calls | `wasi` and `door`, with `memory` |
 //! | Its messages | `messages`, with `facts`, `names` and `words` |
@@ -29,6 +29,7 @@ mod output;
 pub(super) mod programs;
 mod questions;
 mod raft;
+mod reporter;
 mod server;
 mod service;
 pub(super) mod shards;

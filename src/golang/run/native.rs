@@ -110,6 +110,7 @@ impl Source {
         wasi::refuse(&mut linker, &module)?;
         wasi::define(&mut linker)?;
         door::define(&mut linker)?;
+        crate::golang::monitor::hooks::define(&mut linker)?;
         linker.instantiate_pre(&module)
     }
 }

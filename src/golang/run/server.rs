@@ -198,6 +198,7 @@ impl Server {
         let data = [Bytes::copy_from_slice(command.as_bytes()), Bytes::new()];
         let call = self.last_start.get() + 1;
         self.last_start.set(call);
+        self.instance.guest.open().monitor.stalls.start(self.boot.ctx.now());
         ask(self, Frame { numbers: [call, is_text.into(), 0], data, ..Frame::new(Kind::Start) });
         call
     }
@@ -239,7 +240,12 @@ impl Server {
 
     /// Announces the crash.
     pub(super) fn kill(self: &Rc<Server>) {
+        self.instance.guest.open().monitor.kill(self.boot.ctx.now());
         ask(self, Frame::new(Kind::Kill));
+        // A server that is still starting has not heard of it.
+        if !self.instance.program.edition.has_processes() && self.is_ready() {
+            self.instance.run_out();
+        }
     }
 
     /// Returns the server if the rules can look into it.
@@ -417,6 +423,7 @@ impl Server {
     fn requested(&self, method: &'static str, request: Request, responder: Responder) {
         let id = self.last_request.get() + 1;
         self.last_request.set(id);
+        self.instance.guest.open().monitor.stalls.arrives(|| format!("{method}#{}", responder.number()));
         self.requests.borrow_mut().insert(id, responder);
         let data = [Bytes::from_static(method.as_bytes()), request.args];
         self.instance.tell(Frame { numbers: [id, method.len() as u32, 0], data, ..Frame::new(Kind::Request) });

@@ -14,7 +14,7 @@
         [Group.APPLIED, "applied", "apply", "Applied commands (CMIT)"],
         [Group.ROLES, "roles", "", "Reported roles and terms (LEAD, TERM)"],
         [Group.TESTER, "tester", "", "Actions of the tester (TEST)"],
-        [Group.OWN, "own log", "log", "Log lines of the implementation"],
+        [Group.OWN, "own log", "log", "Log lines of the implementation, and stalls of its goroutines"],
     ].map(([group, name, sign, title]) => ({ group, name, sign, title }));
 
     class Filters {

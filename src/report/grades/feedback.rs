@@ -68,7 +68,21 @@ pub(super) fn of_submission(grade: &Grade) -> String {
     for line in unfinished(grade) {
         let _ = write!(text, "\n{line}");
     }
+    for race in races(grade) {
+        let _ = write!(text, "\n{race}");
+    }
     text
+}
+
+/// Describes data races in passed runs of the visible tests, as plain text.
+pub(super) fn races(grade: &Grade) -> Vec<String> {
+    let is_shown =
+        |run: &RunResult| grade.tests().any(|(test, mark)| test.test.path() == run.test.path() && mark::is_shown(mark));
+    let free =
+        grade.summary.races().into_iter().filter(|race| race.first.run.outcome.passed() && is_shown(&race.first));
+    free.take(SHOWN)
+        .map(|race| format!("This costs no points:\n{}", clipped(&plain(&contradiction(&race.finding)), BLOCK_MAX)))
+        .collect()
 }
 
 /// Says whether the submission builds, and how far it has been graded.

@@ -10,7 +10,7 @@ use super::servers::{Server, Servers};
 use super::table::Step;
 use super::value::{Text, Time};
 use crate::base::{ControllerRequest, ServerId};
-use crate::cluster::Step as Outcome;
+use crate::cluster::{Stall, Step as Outcome};
 use crate::trace::Operation;
 
 impl Player {
@@ -40,6 +40,12 @@ impl Player {
             Step::SlowServices { time } => t.slow_services(self.draw(|random| time.draw(random))),
             Step::StopSnapshots { servers } => self.each(servers, |server| t.stop_snapshots(server)).await?,
 
+            Step::Stalls { stalling } => t.cluster().set_stalling(*stalling),
+            Step::Stall { servers, place: Text(place), time, pass } => {
+                let (time, pass) = (self.draw(|random| time.draw(random)), pass.map_or(1, |pass| pass.0));
+                self.each(servers, |server| t.cluster().stall(Stall { server, place: place.clone(), pass, time }))
+                    .await?;
+            }
             Step::Network { network } => self.set_network(*network),
             Step::Partition { sides, name } => self.partition(sides, name.as_ref()).await?,
             Step::Cut { direction, name } => self.cut(direction, name.as_ref()).await?,

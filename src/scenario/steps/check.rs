@@ -135,6 +135,15 @@ impl Check {
             }
             // The rules allow a server 10 s to make progress. A slower service would make correct ones fail.
             Step::SlowServices { time } if time.most() > Duration::from_secs(1) => "services can take at most 1 s",
+            // A leader would lose its role, although the rules know of no fault.
+            Step::Stall { time, .. } if time.most() > Duration::from_millis(50) => {
+                "a stall takes at most 50 ms; `pause` stops a server for longer"
+            }
+            Step::Stall { place, .. }
+                if place.0.rsplit_once(".go:").is_none_or(|(_, line)| line.parse::<u32>().is_err()) =>
+            {
+                "name a file and a line, such as \"raft.go:101\""
+            }
             _ => return None,
         };
         Some(text.to_owned())

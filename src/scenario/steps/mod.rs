@@ -15,6 +15,7 @@
 //! | `value` | Numbers, times, texts and commands |
 //! | `servers` | Servers: by number, by name or by role |
 //! | `messages` | Which messages a fault affects |
+//! | `stalls` | Goroutines that lose the processor |
 //! | `block` | Steps that belong together, and choices between them |
 //! | `check` | Mistakes that concern several steps, and limits |
 //! | `recorded` | Turns what any scenario has done into steps |
@@ -49,6 +50,7 @@ mod play;
 mod recorded;
 mod servers;
 mod smaller;
+mod stalls;
 mod table;
 #[cfg(test)]
 mod tests;

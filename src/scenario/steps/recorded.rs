@@ -137,6 +137,10 @@ impl Writer {
     /// Submits the same commands, and checks the index of the last one. This index depends on all earlier commands, so
     /// each of them waits for the one before.
     fn agreements(&mut self, actions: &[(Instant, Action)], index: Index) {
+        actions
+            .iter()
+            .filter(|(_, action)| matches!(action, Action::Stalling(_)))
+            .for_each(|(_, action)| self.action(self.now, action));
         let agreements: Vec<&Action> =
             actions.iter().map(|(_, action)| action).filter(|action| matches!(action, Action::Agree(..))).collect();
         let Some((last, earlier)) = agreements.split_last() else { return };
@@ -153,12 +157,12 @@ impl Writer {
     }
 
     fn action(&mut self, at: Instant, action: &Action) {
-        if matches!(action, Action::Agree(..) | Action::FindLeader | Action::Drawn(_)) {
+        if matches!(action, Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_)) {
             return;
         }
         self.wait_until(at);
         match action {
-            Action::Agree(..) | Action::FindLeader | Action::Drawn(_) => {}
+            Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_) => {}
             Action::Start(server) => self.step(Step::Restart { servers: one(*server), apart: Some(Connecting) }),
             Action::Crash(server) => self.step(Step::Crash { servers: one(*server), point: None }),
             Action::Connect(server) => self.connect(*server),
@@ -180,6 +184,8 @@ impl Writer {
                 self.refer(*number, |name| Step::Release { messages: KeptMessages { only: *only, name } });
             }
             Action::Close(number) => self.refer(*number, |name| Step::Close { name: Keeper(name) }),
+            Action::Stalling(stalling) => self.step(Step::Stalls { stalling: *stalling }),
+            Action::Stall(stall) => self.step(super::stalls::step(stall)),
             Action::SlowServices(time) => self.step(Step::SlowServices { time: Time::exactly(*time) }),
             Action::StopSnapshots(server) => self.step(Step::StopSnapshots { servers: one(*server) }),
             Action::End(number) => {
@@ -353,7 +359,7 @@ impl From<ServerId> for Server {
     }
 }
 
-fn one(server: ServerId) -> Servers {
+pub(super) fn one(server: ServerId) -> Servers {
     Servers::These(vec![server.into()])
 }
 

@@ -345,6 +345,7 @@ impl Step {
             | Step::Pause { servers }
             | Step::Resume { servers }
             | Step::StopSnapshots { servers }
+            | Step::Stall { servers, .. }
             | Step::Reach { servers, .. } => vec![servers],
             Step::Cut { direction, .. } => vec![&mut direction.servers],
             Step::Partition { sides: Sides(sides), .. } => sides.iter_mut().collect(),

@@ -12,6 +12,7 @@ use super::part::{Clause, Page};
 use super::servers::{Client, Count, Direction, Server, Servers, Sides};
 use super::value::{Chance, Commands, Connecting, Content, Index, Network, Range, Retry, Text, Time, Times, Value};
 use super::words::Words;
+use crate::cluster::Stalling;
 
 steps! {
     "Commands" {
@@ -63,6 +64,12 @@ steps! {
         SlowServices("slow services") { "to" time: Time }
         /// Lets the tester's services on these servers take no more snapshots.
         StopSnapshots("stop snapshots") { "on" servers: Servers }
+        /// Sets how goroutines lose the processor at random: never, for up to 3 ms, which is the default, or as in the X
+        /// parts. Servers in Rust never stall.
+        Stalls("stalls") { "" stalling: Stalling }
+        /// Stalls the next goroutine that reaches a line such as `"raft.go:101"`, or the N-th one. The line must lock, use a
+        /// channel or a `Cond`, start a goroutine or send a request.
+        Stall("stall") { "" servers: Servers, "at" place: Text, "for" time: Time, "on pass" pass: Option<Index> }
     }
     "Network" {
         /// Makes the network `reliable`, `unreliable` (it loses a tenth of the messages and delays requests) or `reordering` (it

@@ -20,6 +20,7 @@ func raftlabCount(times *uint32) {
 		*times = 0
 		pause := int64(50_000) << min(raftlabForced, 4)
 		raftlabForced++
+		raftlabBusy()
 		timeSleep(pause)
 	}
 }

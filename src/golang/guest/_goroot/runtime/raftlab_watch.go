@@ -16,6 +16,7 @@ func raftlabWatch(channel unsafe.Pointer, taken func(unsafe.Pointer)) {
 }
 
 func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {
+	raftlabStall(raftlabAtReceive)
 	if c == nil || c != raftlabWatched {
 		return raftlabReceive(c, ep, block)
 	}
@@ -30,6 +31,7 @@ func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool)
 }
 
 func selectgo(cas0 *scase, order0 *uint16, pc0 *uintptr, nsends, nrecvs int, block bool) (int, bool) {
+	raftlabStall(raftlabAtSelect)
 	chosen, received := raftlabSelect(cas0, order0, pc0, nsends, nrecvs, block)
 	if received && chosen >= nsends {
 		cas := (*scase)(add(unsafe.Pointer(cas0), uintptr(chosen)*unsafe.Sizeof(scase{})))

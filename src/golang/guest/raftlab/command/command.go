@@ -22,6 +22,16 @@ func Text(command interface{}) []byte {
 	return text
 }
 
+// hasReference is set when a text contains something behind a pointer, a map or a slice.
+var hasReference bool
+
+// Describe returns the text of a command, and whether it can change.
+func Describe(command interface{}) (text []byte, canChange bool) {
+	_, hasReference = command.([]byte)
+	text = Text(command)
+	return text, hasReference
+}
+
 func plain(command interface{}) []byte {
 	switch command := command.(type) {
 	case []byte:
@@ -47,12 +57,16 @@ func add(to []byte, value reflect.Value, depth int) []byte {
 			return strconv.AppendQuote(to, string(bytes))
 		}
 	}
+	if kind := value.Kind(); kind == reflect.Ptr || kind == reflect.Map || kind == reflect.Slice {
+		hasReference = hasReference || !value.IsNil()
+	}
 	switch value.Kind() {
 	case reflect.Interface, reflect.Ptr:
 		if value.IsNil() || value.Kind() == reflect.Ptr && isLeftOut(value.Elem()) {
 			return append(to, '-')
 		}
 		if value.Kind() == reflect.Interface {
+			hasReference = hasReference || value.Elem().Kind() == reflect.Ptr
 			// Whether the value arrives behind a pointer depends on how its type was registered.
 			if value = reflect.Indirect(value.Elem()); !value.IsValid() {
 				return append(to, '-')

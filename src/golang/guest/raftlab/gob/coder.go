@@ -2,6 +2,7 @@ package gob
 
 import (
 	"reflect"
+	"slices"
 	"unsafe"
 )
 
@@ -13,8 +14,10 @@ type coder struct {
 	custom          custom
 	isDirect        bool
 	needsDefinition bool
-	fields          []field
-	wire            *wireType
+	// Whether encoding reads all of a value's own memory.
+	isReadWhole bool
+	fields      []field
+	wire        *wireType
 	// The encoded definition, and the types whose definitions follow it.
 	definition []byte
 	parts      []*coder
@@ -97,6 +100,31 @@ func (c *coder) compile() {
 	made := writers{}
 	made.add(c)
 	for part, write := range made {
-		part.write, part.isDirect = write, isDirect(part.kind)
+		part.write, part.isDirect, part.isReadWhole = write, isDirect(part.kind), part.readsWhole()
+	}
+}
+
+func (c *coder) readsWhole() bool {
+	switch {
+	case c.custom.form != formBasic:
+		return false
+	case c.kind.Kind() == reflect.Array:
+		return coderOf(c.kind.Elem()).readsWhole()
+	case c.kind.Kind() != reflect.Struct:
+		return true
+	}
+	return len(c.fields) == c.kind.NumField() && !slices.ContainsFunc(c.fields, func(f field) bool { return !f.coder.readsWhole() })
+}
+
+// reportReads tells the race detector about values that are encoded. If they have fields that are not sent, it only hears
+// of the last value.
+func (c *coder) reportReads(first unsafe.Pointer, count int) {
+	size := c.kind.Size()
+	if c.isReadWhole {
+		reads(first, size*uintptr(count))
+	} else if count > 0 && c.custom.form == formBasic {
+		for _, field := range c.fields {
+			field.coder.reportReads(unsafe.Add(first, size*uintptr(count-1)+field.offset), 1)
+		}
 	}
 }

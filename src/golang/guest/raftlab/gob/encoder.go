@@ -130,6 +130,7 @@ func (enc *Encoder) appendWhole(to []byte, c *coder, held unsafe.Pointer) []byte
 	if c.target != nil {
 		enc.isAddressable = true
 		enc.needs |= uncached
+		c.target.reportReads(held, 1)
 		return c.target.write(enc, to, held, 0)
 	}
 	value := held

@@ -23,6 +23,8 @@ func find(list unsafe.Pointer, length int, cached unsafe.Pointer, cachedLength i
 
 func encodes(int) {}
 
+func reads(unsafe.Pointer, uintptr) {}
+
 func share(_, _ string) {}
 
 func shared() []registration { return nil }

@@ -2,6 +2,7 @@ package gob
 
 import (
 	"strings"
+	"unsafe"
 
 	"guest/raftlab/host"
 )
@@ -10,6 +11,8 @@ var (
 	find    = host.Find
 	encodes = host.Encodes
 )
+
+func reads(at unsafe.Pointer, size uintptr) { host.Reads(at, size) }
 
 func share(name, kind string) { host.Registers(kind + "\n" + name) }
 

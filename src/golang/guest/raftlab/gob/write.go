@@ -77,6 +77,7 @@ func basicWriter(kind reflect.Type, id int) writer {
 				return to
 			}
 			if id == idBytes {
+				reads(*(*unsafe.Pointer)(at), uintptr(len(text)))
 				enc.needs |= uncached
 			}
 			return appendText(begin(to, delta), text)
@@ -159,6 +160,7 @@ func pointerWriter(target *coder) writer {
 		}
 		before := enc.isAddressable
 		enc.isAddressable, enc.needs = true, enc.needs|uncached
+		target.reportReads(at, 1)
 		to = target.write(enc, to, at, delta)
 		enc.isAddressable = before
 		return to
@@ -174,6 +176,7 @@ func sliceWriter(kind reflect.Type, element *coder) writer {
 			return to
 		}
 		to = appendUint(begin(to, delta), uint64(list.len))
+		element.reportReads(list.data, list.len)
 		if isSlow && list.len >= worthwhile {
 			encodes(list.len)
 		}
@@ -203,6 +206,7 @@ func mapWriter(kind reflect.Type, keyCoder, valueCoder *coder) writer {
 		if *(*unsafe.Pointer)(at) == nil && delta != 0 {
 			return to
 		}
+		reads(*(*unsafe.Pointer)(at), 1)
 		table := tables.at(at)
 		to = appendUint(begin(to, delta), uint64(table.Len()))
 		enc.needs |= uncached

@@ -154,6 +154,7 @@ func Next(frame *Frame) bool {
 
 // Serve passes each frame to handle until raftlab ends the server. The function handle must not block.
 func Serve(handle func(Frame)) {
+	dispatches()
 	connection, err := os.NewFile(4, "raftlab").SyscallConn()
 	if err != nil {
 		panic(err)

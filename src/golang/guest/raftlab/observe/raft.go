@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"unsafe"
 
-	"guest/raftlab/command"
 	"guest/raftlab/host"
 	"guest/raftlab/rpc"
 )
@@ -15,6 +14,9 @@ var hasSnapshots = host.Has("snapshots")
 
 // Raft is the Raft of this server, once it has been made.
 var Raft any
+
+// Made puts the constructors before the tester's calls.
+var Made host.Order
 
 var (
 	isMaking bool
@@ -47,6 +49,7 @@ func Make(applied, result any) func() {
 		if !made.IsNil() {
 			Raft = made.Interface()
 			rpc.RegisterRaft(Raft)
+			Made.Pass()
 		}
 	}
 }
@@ -54,12 +57,15 @@ func Make(applied, result any) func() {
 // Started is called at the end of Start.
 func Started(started any, index, term *int, isLeader *bool) {
 	if *isLeader && *index >= 0 {
-		host.Aside(func() { host.Accepted(*index, max(*term, 0), command.Text(started)) })
+		host.Aside(func() { host.Accepted(*index, max(*term, 0), entered(*index, started)) })
 	}
 }
 
 // Snapshot is called at the beginning of Snapshot.
-func Snapshot(index int, snapshot []byte) { host.Compacted(max(index, 0), snapshot) }
+func Snapshot(index int, snapshot []byte) {
+	compacted = max(compacted, index)
+	host.Compacted(max(index, 0), snapshot)
+}
 
 // Asked is called at the end of CondInstallSnapshot.
 func Asked(installs *bool) { settle(*installs) }
@@ -69,7 +75,7 @@ func taken(message Message) {
 	settle(offered.Index > lastApplied)
 	if message.IsCommand {
 		lastApplied = message.Index
-		host.Apply(message.Index, command.Text(message.Command))
+		host.Apply(message.Index, applied(message.Index, message.Command))
 	} else if offered = message; !canAsk {
 		settle(true)
 	}
@@ -77,7 +83,7 @@ func taken(message Message) {
 
 func settle(isUsed bool) {
 	if offered.IsSnapshot && isUsed {
-		lastApplied = offered.Index
+		lastApplied, compacted = offered.Index, max(compacted, offered.Index)
 		host.ApplySnapshot(offered.Index, offered.Term, offered.Snapshot)
 	}
 	offered = Message{}

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"fmt"
 	"reflect"
+	"time"
 
 	"guest/labgob"
 	"guest/raftlab/host"
@@ -30,12 +31,18 @@ type outcome struct {
 }
 
 var (
+	isCutOff bool
 	lastCall uint32
 	waiting  = map[uint32]chan outcome{}
 )
 
 // Call sends a request and waits for the reply. It returns false if none arrives.
 func (end End) Call(name string, args, reply any) bool {
+	host.StallAtCall()
+	if isCutOff {
+		time.Sleep(failure)
+		return false
+	}
 	method := methodNamed(name)
 	outcome := <-end.send(method, args)
 	if !outcome.arrived {
@@ -43,6 +50,9 @@ func (end End) Call(name string, args, reply any) bool {
 	}
 	if err := labgob.NewDecoder(bytes.NewBuffer(outcome.reply)).Decode(reply); err != nil {
 		panic(fmt.Sprintf("ClientEnd.Call(): decode reply: %v", err))
+	}
+	if target := reflect.ValueOf(reply); target.Kind() == reflect.Pointer {
+		host.Writes(target.UnsafePointer(), target.Type().Elem().Size())
 	}
 	if method.isRaft {
 		method.replies.Heard(reflect.ValueOf(reply))
@@ -70,6 +80,19 @@ func (end End) send(method *method, args any) chan outcome {
 
 // Returned delivers the outcome of a call.
 func Returned(id uint32, arrived bool, reply []byte) {
-	waiting[id] <- outcome{arrived, reply}
-	delete(waiting, id)
+	if done := waiting[id]; done != nil {
+		done <- outcome{arrived, reply}
+		delete(waiting, id)
+	}
+}
+
+// failure is the time after which a call of a killed server fails.
+const failure = 100 * time.Millisecond
+
+// CutOff lets all calls fail from now on, because the server is killed.
+func CutOff() {
+	isCutOff = true
+	for id := range waiting {
+		Returned(id, false, nil)
+	}
 }

@@ -83,6 +83,7 @@ func Declare(kind reflect.Type) {
 func Register(object any) (handlers []inspect.Handler) {
 	value := reflect.ValueOf(object)
 	Declare(value.Type())
+	host.Name(value)
 	for _, method := range services[serviceName(value.Type())] {
 		method.receiver = value
 		handlers = append(handlers, inspect.Handler{Name: method.requests.Method, Args: method.args, Reply: method.reply})

@@ -19,6 +19,8 @@ type Clerk func(operation uint32, arguments Words) Words
 // of its first connection.
 func runClerks(first host.Frame, makeClerk func(*ClerkBoot) Clerk) {
 	clerks := map[uint32]chan Clerk{}
+	// The course's tester holds a lock while it makes a clerk.
+	making := make(chan struct{}, 1)
 	handle := func(frame host.Frame) {
 		switch frame.Kind {
 		case host.Clerk:
@@ -29,7 +31,11 @@ func runClerks(first host.Frame, makeClerk func(*ClerkBoot) Clerk) {
 			}
 			clerks[frame.ID] = made
 			// Many students' MakeClerk waits for an answer.
-			go func() { made <- makeClerk(boot) }()
+			go func() {
+				making <- struct{}{}
+				made <- makeClerk(boot)
+				<-making
+			}()
 		case host.Operate:
 			go func(made chan Clerk) {
 				clerk := <-made

@@ -32,6 +32,8 @@ func RunService(constructor any, start func(*Boot) any, makeClerk func(*ClerkBoo
 type member struct {
 	service any
 	early   []host.Frame
+	// Whether the race detector knows that the service has started before its handlers.
+	isOrdered bool
 }
 
 func (m *member) begin(boot *Boot, start func(*Boot) any) {
@@ -43,14 +45,24 @@ func (m *member) begin(boot *Boot, start func(*Boot) any) {
 		panic("the service has started without a call of raft.Make")
 	}
 	rpc.Register(m.service)
+	observe.Made.Pass()
 	host.Ready()
 	for _, frame := range m.early {
-		m.handle(frame)
+		m.start(frame)
 	}
 }
 
-// handle processes a frame. Calls of the student's code get their own goroutine, because they may block.
+// handle processes a frame that has just arrived.
 func (m *member) handle(frame host.Frame) {
+	if !m.isOrdered {
+		observe.Made.Pass()
+		m.isOrdered = m.service != nil
+	}
+	m.start(frame)
+}
+
+// start gives calls of the student's code their own goroutine, because they may block.
+func (m *member) start(frame host.Frame) {
 	switch {
 	case handleCommon(frame):
 	case frame.Kind == host.State && observe.Raft != nil:
@@ -63,6 +75,7 @@ func (m *member) handle(frame host.Frame) {
 		// A process ends without notice.
 		if mortal, ok := m.service.(interface{ Kill() }); ok && !host.Has("processes") {
 			go mortal.Kill()
+			rpc.CutOff()
 		}
 	}
 }

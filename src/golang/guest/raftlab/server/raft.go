@@ -28,12 +28,14 @@ func RunRaft[M any](start func(*Boot, chan M) Raft) {
 		rpc.RegisterRaft(observe.Raft)
 		return observe.Raft
 	})
-	raft := m.service.(Raft)
+	raft, isKilled := m.service.(Raft), false
 	go func() {
 		read, message := observe.Reader(reflect.TypeFor[M]()), new(M)
 		for *message = range applied {
-			if deliver(raft, read(unsafe.Pointer(message))) {
+			if deliver(raft, read(unsafe.Pointer(message))) && !isKilled {
+				applier.Pass()
 				<-taken
+				applier.Pass()
 			}
 		}
 	}()
@@ -44,7 +46,14 @@ func RunRaft[M any](start func(*Boot, chan M) Raft) {
 		case host.Snapshot:
 			go compact(raft, frame)
 		case host.Applied:
-			taken <- struct{}{}
+			if !isKilled {
+				taken <- struct{}{}
+			}
+		case host.Kill:
+			// The course's tester goes on taking messages.
+			isKilled = true
+			close(taken)
+			m.handle(frame)
 		default:
 			m.handle(frame)
 		}
@@ -63,7 +72,11 @@ func submit(raft Raft, frame host.Frame) {
 	host.Started(frame.ID, index, term, isLeader)
 }
 
+// applier is the goroutine that takes the messages in the course. It also calls Snapshot.
+var applier host.Order
+
 func compact(raft Raft, frame host.Frame) {
+	applier.Pass()
 	switch raft := raft.(type) {
 	case interface{ Snapshot(int, []byte) bool }:
 		raft.Snapshot(int(frame.A), frame.Data)
@@ -72,6 +85,7 @@ func compact(raft Raft, frame host.Frame) {
 	default:
 		raft.(interface{ Snapshot(int, []byte) }).Snapshot(int(frame.A), frame.Data)
 	}
+	applier.Pass()
 	host.Snapshotted()
 }
 

@@ -1,0 +1,105 @@
+//! What a run shares with servers that have goroutines: their stalls, and what is wrong inside of them.
+
+use std::cell::RefCell;
+use std::rc::{Rc, Weak};
+
+use super::stalls::{Stall, StallPlan, Stalling};
+use super::{Action, Cluster};
+use crate::base::{Incarnation, Instant, ServerId};
+use crate::fact::{Fact, race_in, sentences};
+use crate::trace::Event;
+
+/// A rule about goroutines is broken.
+#[derive(Clone)]
+pub(crate) struct Observation {
+    pub(crate) rule: &'static str,
+    pub(crate) at: Instant,
+    /// With its number in the run. None for the clerks.
+    pub(crate) server: Option<Incarnation>,
+    pub(crate) place: String,
+    pub(crate) evidence: Vec<Fact>,
+}
+
+/// Looks into a server.
+pub(crate) trait Probe {
+    fn deadlock(&self) -> Option<Observation>;
+}
+
+/// Maximum number of observations in a run.
+const OBSERVATIONS: usize = 100;
+
+/// Each run has one, which `Sim::shared` returns.
+#[derive(Default)]
+pub(crate) struct Concurrency {
+    pub(crate) stalls: StallPlan,
+    /// The rules that watch, each with the level of its lines in the trace.
+    pub(crate) rules: RefCell<Vec<(&'static str, log::Level)>>,
+    pub(crate) clusters: RefCell<Vec<Weak<Cluster>>>,
+    probes: RefCell<Vec<Weak<dyn Probe>>>,
+    /// The first one of each rule, and of each pair of lines that race.
+    pub(crate) observations: RefCell<Vec<Observation>>,
+}
+
+impl Concurrency {
+    fn level(&self, rule: &str) -> Option<log::Level> {
+        self.rules.borrow().iter().find(|(name, _)| *name == rule).map(|(_, level)| *level)
+    }
+
+    pub(crate) fn wants(&self, rule: &str) -> bool {
+        self.level(rule).is_some()
+    }
+
+    pub(crate) fn add_probe(&self, probe: Weak<dyn Probe>) {
+        let mut probes = self.probes.borrow_mut();
+        probes.retain(|probe| probe.strong_count() > 0);
+        probes.push(probe);
+    }
+
+    /// Returns whether any server has had goroutines.
+    pub(crate) fn is_used(&self) -> bool {
+        !self.probes.borrow().is_empty()
+    }
+
+    /// Returns the deadlock of the first server that has one.
+    pub(crate) fn deadlock(&self) -> Option<Observation> {
+        self.probes.borrow().iter().find_map(|probe| probe.upgrade()?.deadlock())
+    }
+
+    pub(crate) fn observe(&self, new: Observation) {
+        let mut all = self.observations.borrow_mut();
+        let is_known = all.iter().any(|old| old.rule == new.rule && race_in(&old.evidence) == race_in(&new.evidence));
+        let Some(level) = self.level(new.rule).filter(|_| !is_known && all.len() < OBSERVATIONS) else { return };
+        let text = format!("{}: {}", new.rule, sentences(&new.evidence).join("; "));
+        // The rules ignore log lines, so a run is the same with and without this one.
+        log::log!(level, "{text}");
+        all.push(new);
+    }
+
+    /// Adds an event to the trace of a server's cluster. `event` gets the server with its number there.
+    pub(crate) fn show<'a>(&self, server: Incarnation, event: impl FnOnce(Incarnation) -> Event<'a>) {
+        let number = server.server.number();
+        let cluster =
+            self.clusters.borrow().iter().filter_map(Weak::upgrade).rfind(|cluster| cluster.setup.first <= number);
+        if let Some(cluster) = cluster {
+            cluster.trace.show(&event(Incarnation { server: ServerId::new(number - cluster.setup.first), ..server }));
+        }
+    }
+}
+
+impl Cluster {
+    fn concurrency(&self) -> Rc<Concurrency> {
+        self.sim.shared()
+    }
+
+    /// Sets how goroutines stall at random from now on. Servers in Rust never stall.
+    pub fn set_stalling(&self, stalling: Stalling) {
+        self.record(|| Action::Stalling(stalling));
+        self.concurrency().stalls.set(stalling);
+    }
+
+    /// Lets a goroutine stall when it reaches a line.
+    pub fn stall(&self, stall: Stall) {
+        self.record(|| Action::Stall(stall.clone()));
+        self.concurrency().stalls.choose(stall);
+    }
+}

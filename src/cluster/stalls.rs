@@ -1,0 +1,197 @@
+//! Decides where goroutines lose the processor for a moment, so that something can happen between two of their statements.
+//!
+//! Each decision depends on the line and on how often the server has passed it. So a run that is shrunk keeps most stalls.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use rustc_hash::FxHashMap;
+
+use crate::base::{Instant, PerServer, Random, Seed, ServerId};
+use crate::fact::Fact;
+
+/// How goroutines stall at random.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Stalling {
+    /// They never do.
+    #[default]
+    None,
+    /// For up to 3 ms, as on a busy laptop.
+    Short,
+    /// For up to 10 ms, or until the next message arrives. In some runs, also while Raft's lock is held.
+    Harsh,
+}
+
+/// One stall at a chosen place.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Stall {
+    /// The server.
+    pub server: ServerId,
+    /// The line, such as `raft/raft.go:101`. Its folders can be missing.
+    pub place: String,
+    /// How often the server reaches the line up to the stall.
+    pub pass: u64,
+    /// How long it takes.
+    pub time: Duration,
+}
+
+/// A stall that begins now.
+#[derive(Clone, Copy)]
+pub(crate) struct Drawn {
+    pub(crate) time: Duration,
+    /// Whether the next message ends it earlier.
+    pub(crate) awaits_message: bool,
+    /// Its position among the random stalls, or none if a step has asked for it.
+    number: Option<usize>,
+}
+
+/// Random stalls take at most this part of a server's time, after the first `BURST`. Otherwise, a solution that locks very
+/// often would seem slow.
+const SHARE: u32 = 10;
+const BURST: Duration = Duration::from_millis(12);
+
+/// Maximum number of chosen stalls that a report names.
+const NAMED: usize = 10;
+
+/// The stalls of a run. Clones refer to the same plan.
+#[derive(Clone, Default)]
+pub(crate) struct StallPlan(Arc<Mutex<Plan>>);
+
+#[derive(Default)]
+struct Plan {
+    stalling: Stalling,
+    random: Option<Random>,
+    /// The bits that choose the rate, the length and the places of this run, and those that choose the stalls.
+    profile: u64,
+    salt: u64,
+    /// By server and line, how often it was passed.
+    passes: FxHashMap<(ServerId, u64), u64>,
+    /// When each server will have earned the time of its stalls so far.
+    earned: PerServer<Instant>,
+    drawn: Vec<Stall>,
+    chosen: Vec<Stall>,
+    facts: Vec<Fact>,
+}
+
+impl StallPlan {
+    fn open(&self) -> MutexGuard<'_, Plan> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn begin(&self, stalling: Stalling, mut random: Random) {
+        let (profile, salt) = (random.bits(), random.bits());
+        *self.open() = Plan { stalling, profile, salt, random: Some(random), ..Plan::default() };
+    }
+
+    pub(super) fn set(&self, stalling: Stalling) {
+        self.open().stalling = stalling;
+    }
+
+    pub(super) fn choose(&self, stall: Stall) {
+        self.open().chosen.push(stall);
+    }
+
+    /// Returns the random stalls so far.
+    pub(crate) fn drawn(&self) -> Vec<Stall> {
+        self.open().drawn.clone()
+    }
+
+    /// Describes the chosen stalls that have ended.
+    pub(crate) fn facts(&self) -> Vec<Fact> {
+        self.open().facts.clone()
+    }
+
+    /// Decides whether a goroutine stalls at a line. `is_locked` tells whether Raft's lock is held.
+    pub(crate) fn draw(
+        &self,
+        server: ServerId,
+        place: &str,
+        now: Instant,
+        is_locked: impl Fn() -> bool,
+    ) -> Option<Drawn> {
+        // Steps cannot choose what happens before the first one.
+        let mut plan = (now > Instant::START).then(|| self.open())?;
+        plan.take_chosen(server, place).or_else(|| plan.at_random(server, place, now, is_locked))
+    }
+
+    /// Notes how long a stall has taken.
+    pub(crate) fn ended(&self, drawn: &Drawn, time: Duration, fact: impl FnOnce() -> Fact) {
+        let mut plan = self.open();
+        match drawn.number {
+            Some(number) if drawn.awaits_message => plan.drawn[number].time = time.min(drawn.time),
+            None if plan.facts.len() < NAMED => plan.facts.push(fact()),
+            _ => {}
+        }
+    }
+}
+
+impl Plan {
+    fn take_chosen(&mut self, server: ServerId, place: &str) -> Option<Drawn> {
+        let is_due = |stall: &mut Stall| {
+            let is_here = stall.server == server
+                && place.strip_suffix(&stall.place).is_some_and(|folder| folder.is_empty() || folder.ends_with('/'));
+            stall.pass = stall.pass.saturating_sub(is_here.into());
+            is_here && stall.pass == 0
+        };
+        let time = self.chosen.extract_if(.., is_due).map(|stall| stall.time).max().filter(|time| !time.is_zero())?;
+        Some(Drawn { time, awaits_message: false, number: None })
+    }
+
+    fn at_random(
+        &mut self,
+        server: ServerId,
+        place: &str,
+        now: Instant,
+        is_locked: impl Fn() -> bool,
+    ) -> Option<Drawn> {
+        let [rate, length, places, aim, ..] = self.profile.to_le_bytes().map(usize::from);
+        let one_in = [None, Some(3), Some(10), Some(50)][rate % 4].filter(|_| self.stalling != Stalling::None)?;
+        let line = Seed(self.profile).of_run(place, 0).0;
+        // With fewer places, each gets more of the time.
+        if !line.is_multiple_of([1, 1, 2, 4][places % 4]) {
+            return None;
+        }
+        if let Some(random) = self.random.as_mut().filter(|random| random.is_at_turn()) {
+            self.salt = random.bits();
+        }
+        let pass = *self.passes.entry((server, line)).and_modify(|pass| *pass += 1).or_insert(1);
+        let bits = Seed(self.salt ^ line).of_run("", pass << 8 | server.number() as u64).0;
+        let (is_harsh, earned) = (self.stalling == Stalling::Harsh, self.earned.of(server));
+        // While Raft's lock is held, the rules cannot read its state, and stop looking inside for the rest of the run.
+        if !bits.is_multiple_of(one_in) || *earned > now + BURST * SHARE || !(is_harsh && aim % 8 == 1) && is_locked() {
+            return None;
+        }
+        let longest = if is_harsh { [1_000, 3_000, 10_000] } else { [300, 1_000, 3_000] }[length % 3];
+        let awaits_message = is_harsh && aim % 2 == 0;
+        let time = Duration::from_micros(if awaits_message { 10_000 } else { 50 + (bits >> 32) % (longest - 50) });
+        *earned = now.max(*earned) + time * SHARE;
+        self.drawn.push(Stall { server, place: place.to_owned(), pass, time });
+        Some(Drawn { time, awaits_message, number: Some(self.drawn.len() - 1) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stalls_of_the_course_are_short_and_vary() {
+        let totals = (0..40).map(|seed| {
+            let plan = StallPlan::default();
+            plan.begin(Stalling::Short, Random::new(seed));
+            let draw = |step: u64| {
+                plan.draw(ServerId::new(0), &format!("a.go:{}", step % 20), Instant::from_micros(step * 200), || {
+                    step % 2 == 1
+                })
+            };
+            let times: Vec<(u64, Duration)> = (1..5_000).filter_map(|step| Some((step, draw(step)?.time))).collect();
+            assert!(times.iter().all(|(step, time)| step % 2 == 0 && time.as_millis() < 3));
+            times.iter().map(|(_, time)| time).sum::<Duration>().as_millis()
+        });
+        let totals: Vec<u128> = totals.collect();
+        assert!(
+            totals.contains(&0) && (100..=115).contains(totals.iter().max().expect("there are runs")),
+            "{totals:?}"
+        );
+    }
+}

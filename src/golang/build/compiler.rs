@@ -1,0 +1,80 @@
+//! Builds a copy of Go's compiler that accepts `-race` for WebAssembly.
+//!
+//! With this option, Go adds a call to each access that `go test -race` checks. The usual compiler only refuses it because
+//! Go has no detector for WebAssembly. Every installation has the compiler's sources, and they need no C compiler.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+
+use super::overlay::{Overlay, hash};
+use super::runtime::{apply, expand};
+use super::toolchain::Toolchain;
+use super::trouble::Trouble;
+use crate::golang::find::source::pattern;
+
+const MAIN: &str = include_str!("../guest/_compiler/main.go");
+const PATCHES: &str = include_str!("../guest/_compiler/patches.toml");
+
+/// Returns a name that changes with raftlab's changes to the compiler.
+pub(super) fn revision() -> String {
+    format!("{:016x}", hash([MAIN, PATCHES].concat().as_bytes()))
+}
+
+fn path(go: &Toolchain) -> PathBuf {
+    go.cache.join(format!("raftlab/{}-{}/compile{}", go.version, revision(), std::env::consts::EXE_SUFFIX))
+}
+
+/// Returns the compiler. The first call for a version of Go builds it in Go's cache, and keeps the result of
+/// `announce` meanwhile.
+pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Result<PathBuf, Trouble> {
+    let program = path(go);
+    let folder = program.parent().unwrap_or(&go.cache);
+    if !program.exists() {
+        let _progress = announce();
+        let unwritable = |error| Trouble::Cache(folder.to_owned(), error);
+        let lock = fs::create_dir_all(folder).and_then(|()| File::create(folder.join("lock"))).map_err(unwritable)?;
+        // Without locks, several processes only do the same work.
+        let _ = lock.lock();
+        if !program.exists() {
+            let work = tempfile::tempdir_in(folder).map_err(unwritable)?;
+            fs::rename(build(go, work.path())?, &program).map_err(unwritable)?;
+        }
+    }
+    Ok(program)
+}
+
+fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
+    let (mut overlay, sources) = (Overlay::default(), go.root.join("src/cmd/compile"));
+    apply(go, PATCHES)?.into_iter().for_each(|(path, text)| overlay.put(path, text));
+    overlay.put(sources.join("main.go"), MAIN.to_owned());
+    // The rules for other processors would take half of the time.
+    for file in expand(&sources.join("internal/ssa/rewrite*")) {
+        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        if let Some(found) = pattern!(r"^rewrite([A-Z0-9]{3}[[:alnum:]]*)\.go$").captures(&name) {
+            let empty = |of: &str| format!("func rewrite{of}{}(*{of}) bool {{ return false }}\n", &found[1]);
+            overlay.put(file, format!("package ssa\n{}{}", empty("Value"), empty("Block")));
+        }
+    }
+    let list = overlay.write(folder).map_err(|error| Trouble::Cache(folder.to_owned(), error))?;
+    let (program, mut command) = (folder.join("compile.exe"), go.command(&sources, folder));
+    command.env("CGO_ENABLED", "0").env_remove("GOOS").env_remove("GOARCH");
+    command
+        .args(["build", "-pgo=off", "-ldflags=-s -w", "-gcflags=cmd/...=-l -dwarf=false", "-overlay"])
+        .arg(list)
+        .arg("-o")
+        .arg(&program);
+    match super::compile::errors_of(&mut command)? {
+        None => Ok(program),
+        Some(errors) => {
+            Err(Trouble::GoFailed(format!("{} cannot build its compiler for the race detector:\n{errors}", go.version)))
+        }
+    }
+}
+
+/// Builds the compiler for confined builds that use `cache` as `GOCACHE`. `folder` selects the version of Go.
+#[cfg(feature = "grade")]
+pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
+    let mut go = Toolchain::find(folder)?;
+    go.cache = cache.to_owned();
+    compiler(&go, announce).map(drop)
+}

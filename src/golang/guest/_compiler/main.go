@@ -1,0 +1,30 @@
+// Command compile is Go's compiler for WebAssembly, with -race allowed. As the -toolexec program of `go build`, it compiles
+// the packages with this option itself, and passes all other work to the usual tools.
+package main
+
+import (
+	"cmd/compile/internal/base"
+	"cmd/compile/internal/gc"
+	"cmd/compile/internal/wasm"
+	"log"
+	"os"
+	"os/exec"
+	"slices"
+)
+
+func main() {
+	log.SetFlags(0)
+	os.Args = os.Args[1:]
+	if slices.Contains(os.Args, "-race") {
+		gc.Main(wasm.Init)
+		base.Exit(0)
+	}
+	tool := exec.Command(os.Args[0], os.Args[1:]...)
+	tool.Stdout, tool.Stderr = os.Stdout, os.Stderr
+	if err := tool.Run(); err != nil {
+		if tool.ProcessState == nil || !tool.ProcessState.Exited() {
+			log.Print(err)
+		}
+		os.Exit(2)
+	}
+}

@@ -1,0 +1,137 @@
+//! Go's "happens before", with vector clocks.
+//!
+//! Time counts the releases of all goroutines. An access has the time of the next release, and is ordered before another
+//! goroutine if its own goroutine has released since, and the other one has learned of that.
+//!
+//! A server has thousands of goroutines, so they share the slots of a clock. That can only add order: it can hide a race,
+//! but never invents one.
+
+use rustc_hash::FxHashMap;
+
+use super::goroutine::Id;
+
+const SLOTS: usize = 32;
+
+pub(super) type Time = u32;
+
+/// For each slot, the last release that is known.
+type Clock = [Time; SLOTS];
+
+/// The last release of a goroutine, and its slot. It gets the slot with its first release.
+#[derive(Clone, Copy, Default)]
+struct Release {
+    time: Time,
+    slot: u8,
+}
+
+#[derive(Default)]
+pub(super) struct Clocks {
+    time: Time,
+    goroutines: FxHashMap<Id, Clock>,
+    /// Of locks, channels and the like, by address.
+    objects: FxHashMap<u32, Clock>,
+    /// By id, also of goroutines that have ended.
+    releases: Vec<Release>,
+    /// The last release in each slot.
+    used: Clock,
+}
+
+/// What one goroutine knows.
+pub(super) struct Knowledge<'a> {
+    clock: &'a Clock,
+    releases: &'a [Release],
+}
+
+impl Knowledge<'_> {
+    /// Returns whether an access of another goroutine happens before the present.
+    #[inline]
+    pub(super) fn includes(&self, goroutine: Id, time: Time) -> bool {
+        let release = self.releases[goroutine as usize];
+        time <= release.time && time <= self.clock[usize::from(release.slot) % SLOTS]
+    }
+
+    /// Returns whether a goroutine has released nothing since this time.
+    #[inline]
+    pub(super) fn is_unreleased(&self, goroutine: Id, time: Time) -> bool {
+        time > self.releases[goroutine as usize].time
+    }
+}
+
+fn join(clock: &mut Clock, other: &Clock) {
+    for slot in 0..SLOTS {
+        clock[slot] = clock[slot].max(other[slot]);
+    }
+}
+
+impl Clocks {
+    /// Returns the time of an access.
+    pub(super) fn now(&self) -> Time {
+        self.time + 1
+    }
+
+    #[inline]
+    pub(super) fn knowledge(&self, goroutine: Id) -> Option<Knowledge<'_>> {
+        Some(Knowledge { clock: self.goroutines.get(&goroutine)?, releases: &self.releases })
+    }
+
+    pub(super) fn spawn(&mut self, parent: Id, child: Id) {
+        let inherited = self.tick(parent).unwrap_or_default();
+        self.releases.resize(child as usize + 1, Release::default());
+        self.goroutines.insert(child, inherited);
+    }
+
+    pub(super) fn exit(&mut self, goroutine: Id) {
+        self.goroutines.remove(&goroutine);
+    }
+
+    /// Returns the clock that a goroutine passes on.
+    fn tick(&mut self, goroutine: Id) -> Option<Clock> {
+        let clock = self.goroutines.get_mut(&goroutine)?;
+        let release = &mut self.releases[goroutine as usize];
+        if release.time == 0 {
+            release.slot = (0..SLOTS).min_by_key(|slot| self.used[*slot]).unwrap_or(0) as u8;
+        }
+        self.time += 1;
+        let slot = usize::from(release.slot);
+        (release.time, clock[slot], self.used[slot]) = (self.time, self.time, self.time);
+        Some(*clock)
+    }
+
+    pub(super) fn acquire(&mut self, goroutine: Id, object: u32) {
+        if let Some(other) = self.objects.get(&object)
+            && let Some(clock) = self.goroutines.get_mut(&goroutine)
+        {
+            join(clock, other);
+        }
+    }
+
+    pub(super) fn release(&mut self, goroutine: Id, object: u32) {
+        if let Some(clock) = self.tick(goroutine) {
+            join(self.objects.entry(object).or_default(), &clock);
+        }
+    }
+
+    /// Releases, and lets the object forget earlier releases. With `acquires`, the goroutine learns of them.
+    pub(super) fn exchange(&mut self, goroutine: Id, object: u32, acquires: bool) {
+        let before = self.tick(goroutine).and_then(|clock| self.objects.insert(object, clock));
+        if let Some(before) = before.filter(|_| acquires)
+            && let Some(clock) = self.goroutines.get_mut(&goroutine)
+        {
+            join(clock, &before);
+        }
+    }
+
+    /// Lets a goroutine forget everything.
+    pub(super) fn reset(&mut self, goroutine: Id) {
+        self.goroutines.entry(goroutine).and_modify(|clock| clock.fill(0));
+    }
+
+    pub(super) fn objects(&self) -> usize {
+        self.objects.len()
+    }
+
+    /// This is only sound if all accesses are forgotten, too.
+    pub(super) fn forget_objects(&mut self) {
+        self.objects.clear();
+    }
+}

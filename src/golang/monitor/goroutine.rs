@@ -1,0 +1,99 @@
+//! What is known about one goroutine.
+
+use super::Monitor;
+use super::stack::Stack;
+use super::symbols::LineId;
+use crate::base::Instant;
+
+/// Goroutines are numbered from 1.
+pub(super) type Id = u32;
+
+/// What a goroutine does, in the same order as in `guest/_goroot/runtime/raftlab_stall.go`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) enum Operation {
+    #[default]
+    Other,
+    Lock,
+    Cond,
+    Call,
+    Send,
+    Receive,
+    Select,
+    Go,
+    Sleep,
+}
+
+impl Operation {
+    pub(super) fn of(number: u32) -> Operation {
+        use Operation::*;
+        [Other, Lock, Cond, Call, Send, Receive, Select, Go, Sleep].get(number as usize).copied().unwrap_or(Other)
+    }
+}
+
+#[derive(Clone, Copy, Default)]
+pub(super) struct Wait {
+    pub(super) operation: Operation,
+    pub(super) line: LineId,
+    pub(super) since: Instant,
+}
+
+#[derive(Default)]
+pub(super) struct Goroutine {
+    /// The student's `go` statement, and when it ran.
+    pub(super) origin: LineId,
+    pub(super) born: Instant,
+    /// Where it has last synchronised.
+    pub(super) line: LineId,
+    /// Its last wait. Between steps, it is still there.
+    pub(super) wait: Wait,
+    /// The lock that it is about to take.
+    pub(super) wants: Option<u32>,
+    /// Whether its next sleep is raftlab's idea.
+    pub(super) is_interrupted: bool,
+    /// How often it had to be interrupted since it has waited by itself.
+    pub(super) interruptions: u32,
+    /// The lines at which it has waited since `Kill`, and how often.
+    pub(super) late_waits: Vec<(LineId, u32)>,
+}
+
+impl Monitor {
+    /// Returns the id of a new goroutine. `caller` is the address of its `go` statement.
+    pub(super) fn spawn(&mut self, parent: Id, caller: u32) -> Id {
+        self.last_id += 1;
+        let origin = self.symbols.frame(caller).map_or(0, |(_, line, _)| line);
+        self.goroutines
+            .insert(self.last_id, Goroutine { origin, line: origin, born: self.now, ..Goroutine::default() });
+        if let Some(detector) = &mut self.detector {
+            detector.clocks.spawn(parent, self.last_id);
+        }
+        self.last_id
+    }
+
+    pub(super) fn exit(&mut self, stack: Stack<'_>) {
+        self.goroutines.remove(&stack.goroutine);
+        if let Some(detector) = &mut self.detector {
+            detector.clocks.exit(stack.goroutine);
+        }
+    }
+
+    pub(super) fn wait(&mut self, stack: Stack<'_>) {
+        let Some(goroutine) = self.goroutines.get_mut(&stack.goroutine) else { return };
+        let operation = match goroutine.wants {
+            Some(_) => Operation::Lock,
+            None if stack.is_of_tester(&self.symbols) => Operation::Call,
+            None => Operation::of(stack.argument(0)),
+        };
+        let line = stack.line(&self.symbols).unwrap_or(0);
+        goroutine.wait = Wait { operation, line, since: self.now };
+        if std::mem::take(&mut goroutine.is_interrupted) || operation == Operation::Lock {
+            return;
+        }
+        goroutine.interruptions = 0;
+        if self.killed.is_some_and(|killed| killed < self.now) && line != 0 {
+            match goroutine.late_waits.iter_mut().find(|(known, _)| *known == line) {
+                Some((_, count)) => *count += 1,
+                None => goroutine.late_waits.push((line, 1)),
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The functions through which a program reports to its monitor. Each gets only the stack pointer.
+
+use std::sync::Arc;
+
+use wasmtime::{Error, Linker, Result};
+
+use super::Monitor;
+use super::races::{ACQUIRES, FORGETS, RELEASES};
+use super::shadow::Kind;
+use super::stack::{Runtime, Stack};
+use super::symbols::Symbols;
+use crate::fact::Fact;
+use crate::golang::run::guest::{Guest, Mailbox};
+use crate::golang::run::memory::{Call, open, write};
+use crate::oracle::goroutines::CHANGED_COMMAND;
+
+/// The module whose functions Go calls in this way.
+const MODULE: &str = "gojs";
+
+/// Lets programs call these functions.
+pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
+    linker.func_wrap(MODULE, "begin", begin)?;
+    // Like Go's own detector, these only watch the first byte of a variable.
+    tells(linker, "read", |monitor, stack| monitor.access(stack, 1, Kind::Read))?;
+    tells(linker, "write", |monitor, stack| monitor.access(stack, 1, Kind::Write))?;
+    tells(linker, "read_range", |monitor, stack| monitor.access(stack, stack.argument(1), Kind::Read))?;
+    tells(linker, "write_range", |monitor, stack| monitor.access(stack, stack.argument(1), Kind::Write))?;
+    tells(linker, "read_for", |monitor, stack| monitor.access_for(stack, Kind::Read))?;
+    tells(linker, "write_for", |monitor, stack| monitor.access_for(stack, Kind::Write))?;
+    tells(linker, "encode", |monitor, stack| monitor.access_by_gob(stack, Kind::Encode))?;
+    tells(linker, "decode", |monitor, stack| monitor.access_by_gob(stack, Kind::Write))?;
+    tells(linker, "edge", |monitor, stack| monitor.edge(stack.argument(0), stack.argument(1), stack.argument(2)))?;
+    tells(linker, "acquire", |monitor, stack| monitor.library_edge(stack, stack.argument(0), ACQUIRES))?;
+    tells(linker, "release", |monitor, stack| monitor.library_edge(stack, stack.argument(0), RELEASES))?;
+    tells(linker, "atomic_load", |monitor, stack| monitor.atomic(stack, ACQUIRES))?;
+    tells(linker, "atomic_store", |monitor, stack| monitor.atomic(stack, RELEASES | FORGETS))?;
+    tells(linker, "atomic_update", |monitor, stack| monitor.atomic(stack, ACQUIRES | RELEASES))?;
+    tells(linker, "order", |monitor, stack| {
+        if let Some(detector) = &mut monitor.detector {
+            detector.clocks.release(stack.goroutine, stack.argument(0));
+            detector.clocks.acquire(stack.goroutine, stack.argument(0));
+        }
+    })?;
+    tells(linker, "dispatch", |monitor, stack| {
+        monitor.detector.iter_mut().for_each(|detector| detector.dispatcher = stack.goroutine)
+    })?;
+    tells(linker, "collected", |monitor, _| {
+        monitor.detector.iter_mut().for_each(|detector| detector.forget());
+        monitor.locks.forget_orders();
+    })?;
+    tells(linker, "name", |monitor, stack| monitor.fields.add(stack))?;
+    tells(linker, "want", Monitor::want)?;
+    tells(linker, "lock", Monitor::lock)?;
+    tells(linker, "unlock", Monitor::unlock)?;
+    tells(linker, "wait", Monitor::wait)?;
+    tells(linker, "busy", Monitor::busy)?;
+    tells(linker, "exit", Monitor::exit)?;
+    tells(linker, "changed", changed)?;
+    asks(linker, "spawn", 2, |mailbox, stack| mailbox.monitor.spawn(stack.argument(0), stack.argument(1)).into())?;
+    asks(linker, "stall", 1, |mailbox, stack| {
+        let time = mailbox.for_stall(stack.memory).and_then(|(monitor, is_locked)| monitor.stall(stack, is_locked));
+        time.unwrap_or_default().as_nanos() as u64
+    })?;
+    asks(linker, "stall_more", 0, |mailbox, stack| mailbox.monitor.stall_more(stack).as_nanos() as u64)
+}
+
+/// Defines a function without a result.
+fn tells(
+    linker: &mut Linker<Guest>,
+    name: &str,
+    hook: impl Fn(&mut Monitor, Stack<'_>) + Send + Sync + 'static,
+) -> Result<()> {
+    let function = move |mut call: Call<'_>, pointer: u32| -> Result<()> {
+        let (memory, guest) = open(&mut call)?;
+        let monitor = &mut guest.open().monitor;
+        hook(monitor, Stack::at(memory, pointer, monitor.runtime));
+        Ok(())
+    };
+    linker.func_wrap(MODULE, name, function).map(drop)
+}
+
+/// Defines a function whose result follows this many arguments on the stack.
+fn asks(
+    linker: &mut Linker<Guest>,
+    name: &str,
+    arguments: u32,
+    hook: fn(&mut Mailbox, Stack<'_>) -> u64,
+) -> Result<()> {
+    let function = move |mut call: Call<'_>, pointer: u32| {
+        let (memory, guest) = open(&mut call)?;
+        let mailbox = &mut *guest.open();
+        let result = hook(mailbox, Stack::at(memory, pointer, mailbox.monitor.runtime));
+        write(memory, pointer.saturating_add(8 + 8 * arguments), &result.to_le_bytes())
+    };
+    linker.func_wrap(MODULE, name, function).map(drop)
+}
+
+fn begin(mut call: Call<'_>, pointer: u32) -> Result<()> {
+    let (memory, guest) = open(&mut call)?;
+    let [header, running, id_offset] =
+        [0, 1, 2].map(|place| Stack::at(memory, pointer, Runtime::default()).argument(place));
+    let symbols = guest.code.symbols.get_or_init(|| Symbols::read(memory, header, &guest.code).map(Arc::new));
+    let monitor = &mut guest.open().monitor;
+    monitor.symbols = symbols.clone().ok_or_else(|| Error::msg("raftlab cannot read the symbols of this Go"))?;
+    monitor.runtime = Runtime { running, id_offset };
+    Ok(())
+}
+
+fn changed(monitor: &mut Monitor, stack: Stack<'_>) {
+    const SHOWN: usize = 80;
+    let texts = [stack.text(1), stack.text(3)];
+    let start = texts[0].iter().zip(texts[1]).take_while(|(one, other)| one == other).count().saturating_sub(SHOWN / 2);
+    let [before, now] = texts.map(|text| {
+        let [head, tail] = [start > 0, text.len() > start + SHOWN].map(|is_cut| if is_cut { "…" } else { "" });
+        format!(
+            "{head}{}{tail}",
+            String::from_utf8_lossy(&text[start..text.len().min(start + SHOWN)]).replace(char::is_control, " ")
+        )
+    });
+    let (index, line) = (stack.argument(0).into(), stack.line(&monitor.symbols).unwrap_or(0));
+    monitor.report(CHANGED_COMMAND, line, |place, _| Fact::CommandChanged { index, before, now, place });
+}

@@ -1,0 +1,98 @@
+//! Watches the goroutines of an instance for data races, deadlocks and waste, and stalls them.
+//!
+//! The program reports its accesses and its synchronisation through `hooks`. All work happens outside of the instance and
+//! takes no fuel, so only stalls change a run.
+//!
+//! | File | Content |
+//! |---|---|
+//! | `hooks` | the functions that the program calls |
+//! | `symbols`, `stack` | whose code has called them, at which line |
+//! | `goroutine` | what is known about one goroutine |
+//! | `clocks`, `shadow` | what happens before what, and the last accesses to memory |
+//! | `races`, `names` | data races, and their variables |
+//! | `locks` | who holds which lock, lock orders and deadlocks |
+//! | `stalls` | goroutines that lose the processor |
+//! | `waste` | busy waiting, and goroutines that do not end |
+
+mod clocks;
+mod goroutine;
+pub(super) mod hooks;
+mod locks;
+mod names;
+mod races;
+mod shadow;
+mod stack;
+mod stalls;
+pub(super) mod symbols;
+mod waste;
+
+use std::sync::Arc;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::goroutine::{Goroutine, Id};
+use self::symbols::{LineId, Symbols};
+use crate::base::{Incarnation, Instant};
+use crate::cluster::StallPlan;
+use crate::fact::Fact;
+
+/// Maximum number of findings of an instance.
+const FINDINGS: usize = 64;
+
+/// A broken rule.
+pub(super) struct Found {
+    pub(super) rule: &'static str,
+    pub(super) place: String,
+    pub(super) evidence: Vec<Fact>,
+}
+
+/// Everything that is known about the goroutines of one instance.
+#[derive(Default)]
+pub(super) struct Monitor {
+    symbols: Arc<Symbols>,
+    runtime: stack::Runtime,
+    /// When the current step began.
+    pub(super) now: Instant,
+    killed: Option<Instant>,
+    goroutines: FxHashMap<Id, Goroutine>,
+    last_id: Id,
+    /// None if nobody wants to know about races.
+    detector: Option<races::Detector>,
+    fields: names::Fields,
+    locks: locks::Locks,
+    pub(super) stalls: stalls::Stalls,
+    next_census: Instant,
+    reported: FxHashSet<(&'static str, LineId, LineId)>,
+    found: Vec<Found>,
+}
+
+impl Monitor {
+    /// Creates the monitor of a server, or of the clerks, which never stall.
+    pub(super) fn new(server: Option<Incarnation>, plan: StallPlan, finds_races: bool) -> Monitor {
+        Monitor {
+            detector: finds_races.then(Default::default),
+            stalls: stalls::Stalls::new(server, plan),
+            ..Monitor::default()
+        }
+    }
+
+    /// Returns the new findings. Call it at the end of a step.
+    pub(super) fn findings(&mut self) -> Vec<Found> {
+        self.describe_races();
+        self.count_goroutines();
+        std::mem::take(&mut self.found)
+    }
+
+    /// Returns whether a rule is broken at these lines for the first time.
+    fn is_new(&mut self, rule: &'static str, one: LineId, other: LineId) -> bool {
+        self.reported.len() < FINDINGS && self.reported.insert((rule, one.min(other), one.max(other)))
+    }
+
+    /// Reports a finding about one line, once. `fact` gets the place and the function.
+    fn report(&mut self, rule: &'static str, line: LineId, fact: impl FnOnce(String, String) -> Fact) {
+        if self.is_new(rule, line, line) {
+            let (place, function) = self.symbols.describe(line);
+            self.found.push(Found { rule, place: place.clone(), evidence: vec![fact(place, function)] });
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! Decides which accesses and which synchronisation count for data races, and describes the races.
+
+use super::clocks::Clocks;
+use super::goroutine::Id;
+use super::shadow::{Access, Kind, Race, Shadow};
+use super::stack::Stack;
+use super::symbols::{LineId, Owner};
+use super::{Found, Monitor, names};
+use crate::fact::Fact;
+use crate::oracle::goroutines::DATA_RACE;
+
+/// Number of blocks and objects after which the detector begins anew. This limits its memory to about 50 MB.
+const CAPACITY: usize = 200_000;
+
+/// The kinds of edges, as in `guest/_goroot/runtime/race0.go`.
+pub(super) const ACQUIRES: u32 = 1;
+pub(super) const RELEASES: u32 = 2;
+pub(super) const FORGETS: u32 = 4;
+
+#[derive(Default)]
+pub(super) struct Detector {
+    pub(super) clocks: Clocks,
+    shadow: Shadow,
+    /// The goroutine that starts all handlers, which must not learn of anything.
+    pub(super) dispatcher: Id,
+    /// The races of this step. A constructor has to return before its fields have names.
+    races: Vec<Race>,
+}
+
+impl Detector {
+    /// Forgets all accesses. After a garbage collection, their addresses can belong to other objects.
+    pub(super) fn forget(&mut self) {
+        self.shadow.clear();
+        self.clocks.forget_objects();
+    }
+
+    fn make_room(&mut self) {
+        if self.shadow.blocks() + self.clocks.objects() > CAPACITY {
+            self.forget();
+        }
+    }
+}
+
+impl Monitor {
+    /// Records an access by instrumented code.
+    #[inline]
+    pub(super) fn access(&mut self, stack: Stack<'_>, size: u32, kind: Kind) {
+        if self.watches(stack)
+            && let Some((Owner::Student, line)) = stack.client(&self.symbols)
+        {
+            self.record(stack, size, kind, line);
+        }
+    }
+
+    /// Records an access that the runtime makes for a caller, for example in a map.
+    pub(super) fn access_for(&mut self, stack: Stack<'_>, kind: Kind) {
+        match self.symbols.frame(stack.argument(2)).filter(|_| self.watches(stack)) {
+            Some((Owner::Student, line, _)) => self.record(stack, stack.argument(1), kind, line),
+            Some((Owner::Collections, ..)) => self.access(stack, stack.argument(1), kind),
+            _ => {}
+        }
+    }
+
+    /// Records an access by gob. A reply is encoded after its handler has returned.
+    pub(super) fn access_by_gob(&mut self, stack: Stack<'_>, kind: Kind) {
+        if self.watches(stack) {
+            let line = stack.line(&self.symbols).or_else(|| Some(self.goroutines.get(&stack.goroutine)?.line));
+            self.record(stack, stack.argument(1), kind, line.unwrap_or(0));
+        }
+    }
+
+    #[inline]
+    fn watches(&self, stack: Stack<'_>) -> bool {
+        self.detector.is_some() && stack.argument(0) != 0 && !stack.contains(stack.argument(0))
+    }
+
+    #[inline]
+    fn record(&mut self, stack: Stack<'_>, size: u32, kind: Kind, line: LineId) {
+        let Some(detector) = &mut self.detector else { return };
+        detector.make_room();
+        let (goroutine, mut races) = (stack.goroutine, Vec::new());
+        let Some(known) = detector.clocks.knowledge(goroutine) else { return };
+        let access =
+            Access { goroutine, time: detector.clocks.now(), kind, line, locks: self.locks.lines_of(goroutine) };
+        detector.shadow.access(stack.argument(0), size, access, &known, &mut races);
+        for race in races {
+            if self.is_new(DATA_RACE, race.accesses[0].line, line)
+                && let Some(detector) = &mut self.detector
+            {
+                detector.races.push(race);
+            }
+        }
+    }
+
+    pub(super) fn edge(&mut self, goroutine: Id, object: u32, kind: u32) {
+        let Some(detector) = &mut self.detector else { return };
+        detector.make_room();
+        let (acquires, clocks) = (kind & ACQUIRES != 0 && goroutine != detector.dispatcher, &mut detector.clocks);
+        match (kind & RELEASES != 0, kind & FORGETS != 0) {
+            (true, true) => return clocks.exchange(goroutine, object, acquires),
+            (true, false) => clocks.release(goroutine, object),
+            (false, true) => clocks.reset(goroutine),
+            (false, false) => {}
+        }
+        if acquires {
+            clocks.acquire(goroutine, object);
+        }
+    }
+
+    /// Records synchronisation in Go's library, unless the tester uses it.
+    pub(super) fn library_edge(&mut self, stack: Stack<'_>, object: u32, kind: u32) {
+        if self.detector.is_some() && !stack.is_of_tester(&self.symbols) {
+            self.edge(stack.goroutine, object, kind);
+        }
+    }
+
+    /// Records an atomic operation. Its own return address and arguments follow the return address of the hook.
+    pub(super) fn atomic(&mut self, stack: Stack<'_>, kind: u32) {
+        let Some((owner, line, _)) = self.symbols.frame(stack.argument(0)).filter(|_| self.detector.is_some()) else {
+            return;
+        };
+        if owner == Owner::Primitive || stack.is_of_tester(&self.symbols) {
+            return;
+        }
+        // It also races with plain accesses. So it comes after what it acquires, and before what it releases.
+        let (stack, object) = (stack.of_caller(), stack.argument(1));
+        self.edge(stack.goroutine, object, kind & ACQUIRES);
+        if line != 0 && self.watches(stack) {
+            self.record(stack, 1, if kind == ACQUIRES { Kind::AtomicRead } else { Kind::AtomicWrite }, line);
+        }
+        self.edge(stack.goroutine, object, kind & !ACQUIRES);
+    }
+
+    pub(super) fn describe_races(&mut self) {
+        let Some(detector) = &mut self.detector else { return };
+        for Race { address, mut accesses } in std::mem::take(&mut detector.races) {
+            let line = |access: &Access| self.symbols.line(access.line);
+            accesses.sort_by_key(|access| (!access.kind.writes(), &line(access).place));
+            let variable = self
+                .fields
+                .name(address)
+                .unwrap_or_else(|| names::variable(accesses.each_ref().map(|access| &*line(access).code)));
+            let fact = |access: &Access| {
+                let (place, function) = self.symbols.describe(access.line);
+                let mut locks: Vec<String> = access
+                    .locks
+                    .iter()
+                    .filter(|line| **line != 0)
+                    .map(|line| names::lock(self.symbols.line(*line)))
+                    .collect();
+                locks.dedup();
+                Fact::Accessed {
+                    writes: access.kind.writes(),
+                    encodes: access.kind == Kind::Encode,
+                    place,
+                    function,
+                    locks,
+                }
+            };
+            let evidence = std::iter::once(Fact::DataRace { variable }).chain(accesses.iter().map(fact)).collect();
+            // The access without a lock is usually the mistake.
+            let suspect = accesses.iter().find(|access| access.locks[0] == 0).unwrap_or(&accesses[0]);
+            self.found.push(Found { rule: DATA_RACE, place: line(suspect).place.to_string(), evidence });
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Reads the stack of the goroutine that has called raftlab.
+
+use super::goroutine::Id;
+use super::symbols::{LineId, Owner, Symbols};
+
+/// Maximum number of frames in which the student's code is searched.
+const DEPTH: usize = 48;
+
+/// Where Go's runtime keeps the running goroutine, and where a goroutine has its id.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Runtime {
+    pub(super) running: u32,
+    pub(super) id_offset: u32,
+}
+
+/// The stack at a call. It begins with the return address, which the arguments follow.
+#[derive(Clone, Copy)]
+pub(super) struct Stack<'a> {
+    pub(super) memory: &'a [u8],
+    pointer: u32,
+    /// The running goroutine, or 0 if the scheduler has called.
+    pub(super) goroutine: Id,
+    low: u32,
+    high: u32,
+}
+
+/// A program can pass any address. Outside of its memory, everything is zero.
+#[inline]
+fn word(memory: &[u8], at: u32, offset: u32) -> u32 {
+    memory
+        .get(at as usize + offset as usize..)
+        .and_then(<[u8]>::first_chunk)
+        .map_or(0, |bytes| u32::from_le_bytes(*bytes))
+}
+
+impl<'a> Stack<'a> {
+    #[inline]
+    pub(super) fn at(memory: &'a [u8], pointer: u32, runtime: Runtime) -> Stack<'a> {
+        let running = word(memory, runtime.running, 0);
+        let (low, high) = (word(memory, running, 0), word(memory, running, 8));
+        let goroutine = if (low..high).contains(&pointer) { word(memory, running, runtime.id_offset) } else { 0 };
+        Stack { memory, pointer, goroutine, low, high }
+    }
+
+    /// Returns the stack at the call of the caller, which must not have a frame.
+    pub(super) fn of_caller(self) -> Stack<'a> {
+        Stack { pointer: self.pointer.saturating_add(8), ..self }
+    }
+
+    /// Returns an argument. Each takes eight bytes, and a string takes two places.
+    #[inline]
+    pub(super) fn argument(&self, place: u32) -> u32 {
+        word(self.memory, self.pointer, 8 + 8 * place)
+    }
+
+    pub(super) fn text(&self, place: u32) -> &'a [u8] {
+        self.memory
+            .get(self.argument(place) as usize..)
+            .and_then(|rest| rest.get(..self.argument(place + 1) as usize))
+            .unwrap_or_default()
+    }
+
+    /// Returns whether an address is a local variable that no other goroutine can reach.
+    #[inline]
+    pub(super) fn contains(&self, address: u32) -> bool {
+        (self.low..self.high).contains(&address)
+    }
+
+    /// Returns the callers, the innermost first.
+    #[inline]
+    pub(super) fn frames(self, symbols: &Symbols) -> impl Iterator<Item = (Owner, LineId)> {
+        let mut pointer = self.pointer;
+        let next = move || {
+            let (owner, line, size) =
+                symbols.frame(word(self.memory, pointer, 0)).filter(|_| self.contains(pointer))?;
+            pointer = pointer.saturating_add(8 + size);
+            Some((owner, line))
+        };
+        std::iter::from_fn(next).take(DEPTH)
+    }
+
+    /// Returns for whom Go's library works: the student, with the line, or the tester.
+    #[inline]
+    pub(super) fn client(self, symbols: &Symbols) -> Option<(Owner, LineId)> {
+        self.frames(symbols).find(|(owner, _)| matches!(owner, Owner::Student | Owner::Tester))
+    }
+
+    pub(super) fn is_of_tester(self, symbols: &Symbols) -> bool {
+        matches!(self.client(symbols), Some((Owner::Tester, _)))
+    }
+
+    /// Returns the student's innermost line.
+    pub(super) fn line(self, symbols: &Symbols) -> Option<LineId> {
+        self.frames(symbols).find(|(owner, _)| *owner == Owner::Student).map(|(_, line)| line)
+    }
+
+    /// Returns the student's line if it has the operation itself, and not a library or the garbage collector.
+    pub(super) fn own_line(self, symbols: &Symbols) -> Option<LineId> {
+        let mut frames = self.frames(symbols).take(4);
+        frames
+            .find(|(owner, _)| !matches!(owner, Owner::Runtime | Owner::Primitive))
+            .map(|(_, line)| line)
+            .filter(|line| *line != 0)
+    }
+}

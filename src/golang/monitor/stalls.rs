@@ -1,0 +1,130 @@
+//! Takes the processor from goroutines, as the plan of the run says.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::Monitor;
+use super::goroutine::{Id, Operation};
+use super::stack::Stack;
+use crate::base::{Incarnation, Instant};
+use crate::cluster::{Drawn, StallPlan};
+use crate::fact::Fact;
+
+/// How often a goroutine looks whether the message has arrived for which it stalls.
+const POLL: Duration = Duration::from_micros(300);
+
+/// Calls of `Start` with less time between them come from a loop of the tester.
+const IN_A_ROW: Duration = Duration::from_micros(300);
+
+/// How long Go lets a running goroutine take a mutex again before those that wait for it: `starvationThresholdNs`.
+const STARVATION: Duration = Duration::from_millis(1);
+
+/// A stall that has begun.
+#[derive(Clone)]
+pub(in crate::golang) struct Stall {
+    goroutine: Id,
+    since: Instant,
+    pub(in crate::golang) drawn: Drawn,
+    /// Where the goroutine has last synchronised, if it has, and where it stalls.
+    pub(in crate::golang) after: Option<Arc<str>>,
+    pub(in crate::golang) place: Arc<str>,
+    /// The first message that has arrived meanwhile.
+    arrived: Option<String>,
+}
+
+#[derive(Default)]
+pub(in crate::golang) struct Stalls {
+    plan: Option<(Incarnation, StallPlan)>,
+    active: Vec<Stall>,
+    /// When the tester has last called `Start`, and whether it does so in a loop.
+    last_start: Option<(Instant, bool)>,
+    /// The stalls that the trace does not have yet.
+    pub(in crate::golang) begun: Vec<Stall>,
+    /// Since when some goroutine has stalled without a gap, up to this step. What the step sends was not due earlier.
+    pub(in crate::golang) since: Option<Instant>,
+}
+
+impl Stalls {
+    pub(super) fn new(server: Option<Incarnation>, plan: StallPlan) -> Stalls {
+        Stalls { plan: server.map(|server| (server, plan)), ..Stalls::default() }
+    }
+
+    pub(in crate::golang) fn end_step(&mut self) {
+        self.since = self.since.filter(|_| !self.active.is_empty());
+    }
+
+    /// Notes that the server gets a message. `name` returns what reports call it.
+    pub(in crate::golang) fn arrives(&mut self, name: impl Fn() -> String) {
+        for stall in &mut self.active {
+            stall.arrived.get_or_insert_with(&name);
+        }
+    }
+
+    /// Notes that the tester calls `Start`.
+    pub(in crate::golang) fn start(&mut self, now: Instant) {
+        self.last_start = Some((now, self.last_start.is_some_and(|(last, _)| last < now && now < last + IN_A_ROW)));
+        self.arrives(|| "a call of Start".to_owned());
+    }
+
+    /// Returns how much longer a goroutine stalls that has just woken up.
+    fn more(&mut self, goroutine: Id, now: Instant) -> Duration {
+        let (Some(place), Some((server, plan))) =
+            (self.active.iter().position(|stall| stall.goroutine == goroutine), &self.plan)
+        else {
+            return Duration::ZERO;
+        };
+        let Stall { since, drawn, arrived, .. } = &self.active[place];
+        let time = now.max(*since) - *since;
+        if drawn.awaits_message && arrived.is_none() && time < drawn.time {
+            return POLL;
+        }
+        let Stall { drawn, after, place, arrived, .. } = self.active.swap_remove(place);
+        let fact = || Fact::Stalled {
+            server: *server,
+            time,
+            after: after.map(|after| after.to_string()),
+            place: place.to_string(),
+            arrived,
+        };
+        plan.ended(&drawn, time, fact);
+        Duration::ZERO
+    }
+}
+
+impl Monitor {
+    /// Returns how long a goroutine stalls before an operation. `is_locked` tells whether Raft's lock is held.
+    pub(super) fn stall(&mut self, stack: Stack<'_>, is_locked: impl Fn() -> bool) -> Option<Duration> {
+        let operation = Operation::of(stack.argument(0));
+        let line =
+            if operation == Operation::Call { stack.line(&self.symbols) } else { stack.own_line(&self.symbols) }?;
+        let goroutine = self.goroutines.get_mut(&stack.goroutine)?;
+        let before = std::mem::replace(&mut goroutine.line, line);
+        let (server, plan) = self.stalls.plan.as_ref().filter(|_| self.killed.is_none())?;
+        // A loop around `Start` keeps the lock from the student's goroutines, so that they send its commands together.
+        if self.stalls.last_start == Some((self.now, true))
+            && operation == Operation::Lock
+            && goroutine.origin != 0
+            && self.locks.addresses().next().is_none()
+        {
+            goroutine.is_interrupted = true;
+            return Some(STARVATION);
+        }
+        let place = &self.symbols.line(line).place;
+        let is_locked = || is_locked() || self.locks.addresses().any(|lock| self.fields.is_of_raft(lock));
+        let drawn = plan.draw(server.server, place, self.now, is_locked)?;
+        let after = (before != 0 && before != line).then(|| self.symbols.line(before).place.clone());
+        let stall =
+            Stall { goroutine: stack.goroutine, since: self.now, drawn, after, place: place.clone(), arrived: None };
+        goroutine.is_interrupted = true;
+        self.stalls.since.get_or_insert(self.now);
+        self.stalls.begun.push(stall.clone());
+        self.stalls.active.push(stall);
+        Some(if drawn.awaits_message { POLL } else { drawn.time })
+    }
+
+    pub(super) fn stall_more(&mut self, stack: Stack<'_>) -> Duration {
+        let more = self.stalls.more(stack.goroutine, self.now);
+        self.goroutines.entry(stack.goroutine).and_modify(|goroutine| goroutine.is_interrupted = !more.is_zero());
+        more
+    }
+}

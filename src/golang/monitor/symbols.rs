@@ -1,0 +1,185 @@
+//! Finds the student's lines for addresses of code, with the tables that Go's runtime uses for stack traces.
+//!
+//! `runtime/symtab.go` describes them. They are read before any of the student's code has run.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use crate::golang::find::source::pattern;
+use crate::golang::run::memory::word;
+
+/// The position of a line in [`Symbols`]. 0 is an unknown line.
+pub(super) type LineId = u32;
+
+/// The sources of a program, and its symbols once an instance has started.
+#[derive(Default)]
+pub(in crate::golang) struct Code {
+    /// The import path of the solution's packages.
+    pub(in crate::golang) module: String,
+    /// The student's files, by their paths in the module.
+    pub(in crate::golang) files: BTreeMap<String, String>,
+    pub(in crate::golang) symbols: OnceLock<Option<Arc<Symbols>>>,
+}
+
+/// Whose code a function is.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Owner {
+    Student,
+    /// Raftlab, or the course's persister. Their synchronisation must not hide the student's races.
+    Tester,
+    /// A type of the package `sync` that reports its own meaning, so that its atomic operations do not count.
+    Primitive,
+    Runtime,
+    /// A generic library that works on the student's slices and maps.
+    Collections,
+    Library,
+}
+
+#[derive(Clone)]
+struct Function {
+    owner: Owner,
+    frame_size: u32,
+    /// For the student's functions, the line of each address.
+    lines: Vec<LineId>,
+}
+
+/// A line of the student.
+pub(super) struct Line {
+    /// Such as `raft/raft.go:88`.
+    pub(super) place: Arc<str>,
+    pub(super) receiver: String,
+    pub(super) function: String,
+    pub(super) code: String,
+}
+
+/// The functions of a program.
+pub(in crate::golang) struct Symbols {
+    /// By the upper half of their addresses.
+    functions: Vec<Function>,
+    lines: Vec<Line>,
+}
+
+impl Default for Symbols {
+    fn default() -> Symbols {
+        let (place, function) = ("an unknown place".into(), "a goroutine".to_owned());
+        Symbols {
+            functions: vec![],
+            lines: vec![Line { place, function, receiver: String::new(), code: String::new() }],
+        }
+    }
+}
+
+impl Symbols {
+    /// Reads the tables that begin at `header`. Returns none if they do not have the expected form.
+    pub(super) fn read(memory: &[u8], header: u32, code: &Code) -> Option<Symbols> {
+        let word = |at: u32| word(memory, at).ok();
+        let [units, names, values, list] = [40, 48, 56, 64].map(|field| header + word(header + field).unwrap_or(0));
+        // Later versions of Go store the number of a function instead of its address.
+        let shift = if word(list + 8)? < 1 << 16 { 0 } else { 16 };
+        let (mut symbols, mut known) = (Symbols::default(), BTreeMap::new());
+        for entry in (0..word(header + 8)?).map(|number| list + 8 * number) {
+            let at = list + word(entry + 4)?;
+            let table = |field: u32| Some(decode(memory.get((values + word(at + field)?) as usize..)?));
+            let file = |number: i32| {
+                let name = names.checked_add(word(units + 4 * (word(at + 32)? + u32::try_from(number).ok()?))?)?;
+                std::ffi::CStr::from_bytes_until_nul(memory.get(name as usize..)?).ok()?.to_str().ok()
+            };
+            let files = table(20)?;
+            let owner = code.owner(files.first().and_then(|number| file(*number)).unwrap_or_default());
+            let mut line = |(number, line): (i32, i32)| {
+                let name = file(number).unwrap_or_default();
+                *known.entry((name, line)).or_insert_with(|| symbols.add(code.line(name, line)))
+            };
+            let lines = if owner == Owner::Student {
+                files.into_iter().zip(table(24)?).map(&mut line).collect()
+            } else {
+                vec![]
+            };
+            let frame_size = table(16)?.into_iter().max().unwrap_or(0).max(0).cast_unsigned();
+            symbols.functions.resize((word(entry + 8)? >> shift) as usize, Function { owner, frame_size, lines });
+        }
+        Some(symbols)
+    }
+
+    fn add(&mut self, line: Option<Line>) -> LineId {
+        line.map_or(0, |line| {
+            self.lines.push(line);
+            self.lines.len() as LineId - 1
+        })
+    }
+
+    /// Returns the owner, the line and the size of the frame to which a call returns at this address.
+    #[inline]
+    pub(super) fn frame(&self, address: u32) -> Option<(Owner, LineId, u32)> {
+        let function = self.functions.get((address >> 16) as usize)?;
+        let line = function.lines.get((address as u16).saturating_sub(1) as usize).copied().unwrap_or(0);
+        let owner = if function.owner == Owner::Student && line == 0 { Owner::Tester } else { function.owner };
+        Some((owner, line, function.frame_size))
+    }
+
+    pub(super) fn line(&self, line: LineId) -> &Line {
+        &self.lines[line as usize]
+    }
+
+    /// Returns the place and the function of a line.
+    pub(super) fn describe(&self, line: LineId) -> (String, String) {
+        (self.line(line).place.to_string(), self.line(line).function.clone())
+    }
+}
+
+impl Code {
+    fn in_module<'a>(&self, file: &'a str) -> Option<&'a str> {
+        file.strip_prefix(&self.module)?.strip_prefix('/')
+    }
+
+    fn owner(&self, file: &str) -> Owner {
+        let is_in = |places: &[&str]| places.iter().any(|place| file.starts_with(place));
+        match self.in_module(file) {
+            Some(name) if self.files.contains_key(name) => Owner::Student,
+            Some(_) => Owner::Tester,
+            None if is_in(&[
+                "sync/mutex",
+                "sync/rwmutex",
+                "sync/raftlab",
+                "sync/cond",
+                "sync/waitgroup",
+                "sync/pool",
+                "internal/sync/mutex",
+            ]) =>
+            {
+                Owner::Primitive
+            }
+            None if is_in(&["runtime/", "internal/runtime/", "<autogenerated>"]) => Owner::Runtime,
+            None if is_in(&["slices/", "maps/"]) => Owner::Collections,
+            None => Owner::Library,
+        }
+    }
+
+    /// Returns none for lines that are not the student's.
+    fn line(&self, file: &str, number: i32) -> Option<Line> {
+        let name = self.in_module(file)?;
+        let before: Vec<&str> = self.files.get(name)?.lines().take(number.try_into().ok()?).collect();
+        let head = before.iter().rfind(|line| line.starts_with("func "));
+        let head = head.and_then(|head| pattern!(r"^func\s+(?:\([^)]*?(\w+)(?:\[.*\])?\s*\)\s*)?(\w+)").captures(head));
+        let [receiver, function] = [1, 2]
+            .map(|part| head.as_ref().and_then(|head| head.get(part)).map_or("", |part| part.as_str()).to_owned());
+        if receiver == "Persister" || function == "clone" && name.ends_with("persister.go") {
+            return None;
+        }
+        let code = before.last()?.trim().chars().take(300).collect();
+        Some(Line { place: format!("{name}:{number}").into(), receiver, function, code })
+    }
+}
+
+/// Returns a table's value for each address of a function. The table has pairs of a change and a number of addresses.
+fn decode(table: &[u8]) -> Vec<i32> {
+    let mut numbers = table
+        .split_inclusive(|byte| *byte < 0x80)
+        .map(|bytes| bytes.iter().rfold(0, |number, byte| number << 7 | u32::from(byte & 0x7f)));
+    let (mut values, mut value) = (Vec::new(), -1_i32);
+    while let (Some(change @ 1..), Some(count @ ..=0xffff)) = (numbers.next(), numbers.next()) {
+        value = value.wrapping_add((change >> 1 ^ (change & 1).wrapping_neg()).cast_signed());
+        values.extend(std::iter::repeat_n(value, count as usize));
+    }
+    values
+}

@@ -1,0 +1,58 @@
+//! Passes what the monitor of an instance has seen to the run.
+
+use std::rc::{Rc, Weak};
+
+use super::guest::Guest;
+use crate::api::Environment;
+use crate::base::Incarnation;
+use crate::cluster::{Concurrency, Observation, Probe};
+use crate::golang::monitor::{Found, Monitor};
+use crate::oracle::goroutines::DATA_RACE;
+use crate::trace::Event;
+
+pub(super) struct Reporter {
+    guest: Guest,
+    environment: Environment,
+    run: Rc<Concurrency>,
+    /// None for the clerks.
+    server: Option<Incarnation>,
+}
+
+impl Reporter {
+    /// Gives a new instance its monitor.
+    pub(super) fn attach(guest: Guest, environment: Environment) -> Rc<Reporter> {
+        let (run, server) = (environment.shared::<Concurrency>(), environment.name().parse().ok());
+        guest.open().monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
+        let reporter = Rc::new(Reporter { guest, environment, run, server });
+        reporter.run.add_probe(Rc::downgrade(&reporter) as Weak<dyn Probe>);
+        reporter
+    }
+
+    /// Reports the findings and the stalls of a step that has ended.
+    pub(super) fn report(&self) {
+        let (found, stalls) = {
+            let monitor = &mut self.guest.open().monitor;
+            monitor.stalls.end_step();
+            (monitor.findings(), std::mem::take(&mut monitor.stalls.begun))
+        };
+        found.into_iter().for_each(|found| self.run.observe(self.observation(found)));
+        let Some(server) = self.server else { return };
+        for stall in &stalls {
+            let (time, awaits_message, after, place) =
+                (stall.drawn.time, stall.drawn.awaits_message, stall.after.as_deref(), &*stall.place);
+            self.run.show(server, |server| Event::Stalled { server, time, awaits_message, after, place });
+        }
+    }
+
+    fn observation(&self, Found { rule, place, evidence }: Found) -> Observation {
+        Observation { rule, at: self.environment.now(), server: self.server, place, evidence }
+    }
+}
+
+impl Probe for Reporter {
+    fn deadlock(&self) -> Option<Observation> {
+        let mailbox = self.guest.open();
+        let is_at_rest = mailbox.wait.is_some() && !self.environment.is_paused();
+        mailbox.monitor.deadlock(self.environment.now()).filter(|_| is_at_rest).map(|found| self.observation(found))
+    }
+}
