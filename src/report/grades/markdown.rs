@@ -40,6 +40,7 @@ pub fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let blocks: Vec<String> =
         shown.map(|result| account.block_with_mistakes(result, &mistakes.new_ones(result))).collect();
     page.push_str(&failures(&blocks, grade.summary.failed()));
+    page.push_str(&races(grade));
     let _ = writeln!(page, "\n{}", escaped(&account.origin()));
     page
 }
@@ -70,7 +71,13 @@ pub fn feedback_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     page.push_str(&list("Not all runs were played", &feedback::unfinished(grade)));
     let blocks = feedback::blocks(first_failures(shown(), SHOWN), replay);
     page.push_str(&failures(&blocks, shown().map(|(test, _)| test.failed()).sum()));
+    page.push_str(&races(grade));
     page
+}
+
+fn races(grade: &Grade) -> String {
+    let blocks: String = feedback::races(grade).iter().map(|block| format!("\n{}", fenced(block))).collect();
+    if blocks.is_empty() { blocks } else { format!("\n### Data races\n{blocks}") }
 }
 
 fn total(grade: &Grade) -> String {
