@@ -78,8 +78,8 @@ impl<'a> Search<'a> {
     pub(super) fn run(mut self) {
         self.rewrite(Steps::in_sequence);
         self.cut_down();
-        self.minimise();
         self.choose_stalls();
+        self.minimise();
         self.make_explicit();
         self.rewrite(Steps::united);
     }
@@ -91,11 +91,16 @@ impl<'a> Search<'a> {
         {}
     }
 
-    /// Tries all smaller variants until none of them fails.
-    fn minimise(&mut self) {
+    /// Omits the steps without which the same seed still fails.
+    fn omit_quickly(&mut self) {
         self.seeds = 1;
         self.omit_steps(1);
         self.seeds = SEEDS;
+    }
+
+    /// Tries all smaller variants until none of them fails.
+    fn minimise(&mut self) {
+        self.omit_quickly();
         while self.make_calmer()
             | self.rewrite(Steps::in_sequence)
             | self.use_loops()
@@ -111,16 +116,16 @@ impl<'a> Search<'a> {
         let FailedSteps { test, steps, seed, .. } = &self.best;
         let (_, actions) = play_recorded(test, self.player, *seed);
         let Some(explicit) = steps.with_explicit_mishaps(&actions) else { return };
-        self.try_explicit(Test { unreliable: false, ..Test::clone(test) }, &explicit);
+        self.try_explicit(Test { unreliable: false, ..Test::clone(test) }, &explicit, Search::minimise);
     }
 
     /// Keeps steps that replace random decisions, if few of them are necessary.
-    fn try_explicit(&mut self, test: Test, explicit: &Steps) {
+    fn try_explicit(&mut self, test: Test, explicit: &Steps, reduce: fn(&mut Search<'a>)) {
         let (random, tell) = (self.best.clone(), self.tell);
         // At first, there are many more steps than before. A search that ends meanwhile must not return them.
         self.tell = &|_, _| ();
         if self.find(1, |_, _| Some((test.clone(), explicit.clone()))).is_some() {
-            self.minimise();
+            reduce(self);
         }
         if self.best.steps.len() > random.steps.len() + MISHAPS {
             self.best = random;
@@ -131,12 +136,16 @@ impl<'a> Search<'a> {
 
     /// Replaces the random stalls of goroutines by steps, and omits those that do not matter.
     fn choose_stalls(&mut self) {
+        if !self.best.steps.sets_stalling() {
+            return;
+        }
+        self.omit_quickly();
         let (_, actions) = play_recorded(&self.best.test, self.player, self.best.seed);
         let [calm, explicit] = [&[], &actions[..]].map(|actions| self.best.steps.with_chosen_stalls(actions));
         if let (Some(calm), Some(explicit)) = (calm, explicit)
             && !self.find_among(&[calm])
         {
-            self.try_explicit(Test::clone(&self.best.test), &explicit);
+            self.try_explicit(Test::clone(&self.best.test), &explicit, Search::omit_quickly);
         }
     }
 
