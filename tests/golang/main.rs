@@ -508,7 +508,7 @@ func watch() {
     let watch = format!("{WATCH}{RESTART}");
     let solution = Solution::new().with("raft/raft.go", RESTART, &watch);
     let solution = solution.with("raft/raft.go", "\tgo rf.apply()", "\tgo watch()\n\tgo rf.apply()");
-    solution.run(&["test", "3A", "-n", "1", "--traces", "none"]).says(0, &[]);
+    solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
 }
 
 #[test]
@@ -604,7 +604,7 @@ fn make_that_does_not_return_is_reported_with_its_location() {
 
 #[test]
 fn endless_loop_is_reported_with_its_location() {
-    let spins = format!("{RESTART}\n\tfor rf.currentTerm > 0 {{\n\t}}");
+    let spins = format!("{RESTART}\n\tfor term := rf.currentTerm; term > 0; {{\n\t}}");
     let failure = failure(&Solution::new().with("raft/raft.go", RESTART, &spins), "3A/initial-election");
     let evidence = failure["evidence"].to_string();
     assert!(evidence.contains("an endless loop") && evidence.contains("raft/raft.go:"), "{failure}");

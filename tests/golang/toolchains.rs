@@ -19,7 +19,7 @@ fn after(solution: &Solution, command: &str) -> Ended {
 /// Returns a command that installs a `go` which reports this version and root folder.
 fn fake_go(version: &str, root: &str) -> String {
     format!(
-        "printf '#!/bin/sh\\necho {version}; echo %s; echo; echo off\\n' \"{root}\" > go && chmod +x go && PATH=$PWD:$PATH"
+        "printf '#!/bin/sh\\necho {version}; echo %s; echo; echo off; echo %s\\n' \"{root}\" \"$PWD\" > go && chmod +x go && PATH=$PWD:$PATH"
     )
 }
 
@@ -69,8 +69,8 @@ fn problems_of_the_toolchain_are_not_the_students() {
     let solution = Solution::new();
     after(&solution, &fake_go("go1.21.13", "/")).says(3, &["go1.21.13 is too old", "GOTOOLCHAIN=go1."]);
     after(&solution, &fake_go("go1.99.0", "/")).says(3, &["go1.99.0 is unknown", "GOTOOLCHAIN=go1."]);
-    after(&solution, &fake_go("go1.22.0", "$PWD")).says(3, &["stack.go is not what raftlab expects of go1.22.0"]);
-    after(&solution, "export GOCACHE=off").says(3, &["cannot build raftlab's own code"]);
+    after(&solution, &fake_go("go1.22.0", "$PWD")).says(3, &["flag.go is not what raftlab expects of go1.22.0"]);
+    after(&solution, "export GOCACHE=off").says(3, &["set GOCACHE to the absolute path"]);
     let solution = solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"math/rand\"\n\t_ \"example.invalid/library\"");
     after(&solution, "export GOPROXY=off").says(3, &["cannot get the solution's libraries", "raft/raft.go:"]);
     let solution = solution.with("go.mod", "go 1.22", "go 1.99");

@@ -27,6 +27,11 @@ fn path(go: &Toolchain) -> PathBuf {
 /// Returns the compiler. The first call for a version of Go builds it in Go's cache, and keeps the result of
 /// `announce` meanwhile.
 pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Result<PathBuf, Trouble> {
+    if !go.cache.is_absolute() {
+        return Err(Trouble::GoFailed(
+            "Go has no build cache; set GOCACHE to the absolute path of a folder".to_owned(),
+        ));
+    }
     let program = path(go);
     let folder = program.parent().unwrap_or(&go.cache);
     if !program.exists() {
@@ -75,6 +80,6 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
 #[cfg(feature = "grade")]
 pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
     let mut go = Toolchain::find(folder)?;
-    go.cache = cache.to_owned();
+    go.cache = std::path::absolute(cache).map_err(|error| Trouble::Cache(cache.to_owned(), error))?;
     compiler(&go, announce).map(drop)
 }

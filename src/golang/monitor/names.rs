@@ -33,7 +33,7 @@ impl Fields {
 /// Guesses the variable that the first line writes and the second one uses.
 pub(super) fn variable([write, other]: [&str; 2]) -> String {
     let written = pattern!(
-        r"\b(?:delete|close|copy|clear|append)\(([\w.]+)|^(?:if |for )?([^=]*?)\s*(?:[-+*/|&:]?=[^=]|\+\+|--)"
+        r"\b(?:delete|close|copy|clear|append)\(([\w.]+)|(?:^|[{;] )(?:if |for )?([^={;]*?)\s*(?:[-+*/|&:]?=[^=]|\+\+|--)"
     );
     let written =
         written.captures(write).and_then(|found| found.get(1).or(found.get(2))).map_or("", |found| found.as_str());

@@ -56,6 +56,12 @@ impl Monitor {
     pub(super) fn access_for(&mut self, stack: Stack<'_>, kind: Kind) {
         match self.symbols.frame(stack.argument(2)).filter(|_| self.watches(stack)) {
             Some((Owner::Student, line, _)) => self.record(stack, stack.argument(1), kind, line),
+            // One function of a map can call another one.
+            Some((Owner::Runtime, ..)) => {
+                if let Some(line) = stack.own_line(&self.symbols) {
+                    self.record(stack, stack.argument(1), kind, line);
+                }
+            }
             Some((Owner::Collections, ..)) => self.access(stack, stack.argument(1), kind),
             _ => {}
         }
