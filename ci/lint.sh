@@ -15,5 +15,5 @@ unformatted=$(lint '\.go$' gofmt -l)
 GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
 lint '\.sh$|^\.ci/run$' shellcheck --external-sources
 lint '\.py$' ruff check --quiet --no-cache
-lint '^(ci|labs|src)/.*\.py$' mypy --strict --cache-dir /dev/null
+lint '^(benches|ci|labs|src)/.*\.py$' mypy --strict --cache-dir /dev/null
 lint '\.m?js$' npx --yes oxlint@1 --deny-warnings
