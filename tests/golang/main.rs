@@ -284,7 +284,7 @@ fn a_server_may_wait_for_the_controller_before_it_starts() {
     // The tester only goes on when all servers have started. So nothing has joined yet when they ask for the first time.
     let solution = Solution::new()
         .with_services()
-        .with("shardkv/server.go", "\tgroup := newGroup(gid)", "\tisFirst := persister.RaftStateSize() == 0\n\tgroup := newGroup(gid)")
+        .with("shardkv/server.go", "\tgroup := newGroup(gid)", "\tisFirst := persister.RaftStateSize() == 0\n\tif !isFirst {\n\t\ttime.Sleep(time.Millisecond)\n\t}\n\tgroup := newGroup(gid)")
         .with(
             "shardkv/server.go",
             "\tgo kv.lead()",

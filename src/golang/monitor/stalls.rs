@@ -35,6 +35,8 @@ pub(in crate::golang) struct Stall {
 #[derive(Default)]
 pub(in crate::golang) struct Stalls {
     plan: Option<(Incarnation, StallPlan)>,
+    /// Whether the server's constructor has returned. Until then, the rules must not see a half-made Raft.
+    pub(in crate::golang) is_ready: bool,
     active: Vec<Stall>,
     /// When the tester has last called `Start`, and whether it does so in a loop.
     last_start: Option<(Instant, bool)>,
@@ -99,7 +101,7 @@ impl Monitor {
             if operation == Operation::Call { stack.line(&self.symbols) } else { stack.own_line(&self.symbols) }?;
         let goroutine = self.goroutines.get_mut(&stack.goroutine)?;
         let before = std::mem::replace(&mut goroutine.line, line);
-        let (server, plan) = self.stalls.plan.as_ref().filter(|_| self.killed.is_none())?;
+        let (server, plan) = self.stalls.plan.as_ref().filter(|_| self.stalls.is_ready && self.killed.is_none())?;
         // A loop around `Start` keeps the lock from the student's goroutines, so that they send its commands together.
         if self.stalls.last_start == Some((self.now, true))
             && operation == Operation::Lock

@@ -98,6 +98,10 @@ impl Living for Server {
     /// Lets all actions of the last step take effect. Its messages are sent with the state at the end of the step.
     fn perform(self: &Rc<Server>) {
         let deeds = std::mem::take(&mut self.instance.guest.open().deeds);
+        if !self.outside.is_empty() && !self.has_raft() {
+            // The service waits for an answer of another server before it starts its Raft, which has kept its term.
+            self.state.set(ServerState { term: self.saved_term(), is_leader: false });
+        }
         let before = self.state.get();
         let compacts =
             |deed: &Deed| matches!(deed, Deed::Saved { snapshot: Some(snapshot), .. } if !snapshot.is_empty());
@@ -160,10 +164,6 @@ impl Server {
         let Boot { me, peers, persister, .. } = &self.boot;
         let saved = [persister.state(), persister.snapshot()];
         ask(self, Frame::boot(*me, peers.len(), limit, outside, saved));
-        if !self.outside.is_empty() && !self.has_raft() {
-            // The service waits for an answer of another server before it starts its Raft, which has kept its term.
-            self.state.set(ServerState { term: self.saved_term(), is_leader: false });
-        }
         live(self);
     }
 
@@ -345,7 +345,7 @@ impl Server {
     fn show(&self) {
         let (mailbox, mut shown) = (self.instance.guest.open(), self.shown.borrow_mut());
         shown.copy(&mailbox.state);
-        shown.is_locked |= mailbox.wait.is_none();
+        shown.is_locked |= mailbox.wait.is_none() || mailbox.whereabouts.root == 0;
     }
 
     /// Lets actions take effect. If there is a service, the rules must hear the state before they hear what the service
@@ -388,7 +388,10 @@ impl Server {
                 self.goes_on_applying();
             }
             Deed::Printed(line) => log(&line),
-            Deed::Ready => self.is_ready.set(true),
+            Deed::Ready => {
+                self.is_ready.set(true);
+                self.instance.guest.open().monitor.stalls.is_ready = true;
+            }
             // Only clerks perform operations.
             Deed::Returned { .. } => {}
         }
