@@ -47,16 +47,16 @@ fn race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict() {
 #[test]
 fn shrinking_names_the_stall_that_matters() {
     let solution = with_bug("wake-up-lost");
-    let steps = "let first = leader\nstart 2 commands on first\nsleep 200 ms\nstart 7 on first\nstart 8 on first\nexpect 8 at index 4 on all servers within 500 ms";
-    solution.0.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = 3\nsteps = {steps:?}\n"));
     let runs = solution
-        .run(&["test", "mine.toml", "-n", "2000", "--fail-fast", "-j", "1", "--message-format", "json"])
+        .run(&["test", "concurrent-starts", "-n", "2000", "--fail-fast", "-j", "1", "--message-format", "json"])
         .json_of("run");
     let seed =
         runs.iter().find(|run| run["failure"].is_object()).and_then(|run| run["seed"].as_str()).expect("one fails");
-    let trace = solution.run(&["replay", "mine.toml", "--seed", seed]);
+    let trace = solution.run(&["replay", "concurrent-starts", "--seed", seed]);
     assert!(trace.text().contains("stalls at raft/raft.go:"), "{}", trace.text());
-    solution.run(&["shrink", "mine.toml", "--seed", seed, "--out", "small.toml", "--time-budget", "10m"]).says(0, &[]);
+    solution
+        .run(&["shrink", "concurrent-starts", "--seed", seed, "--out", "small.toml", "--time-budget", "10m"])
+        .says(0, &[]);
     solution.test("small.toml").says(1, &[" waited ", " ms between raft/raft.go:13"]);
 }
 

@@ -146,7 +146,11 @@ fn mistakes_that_the_course_rejects_are_named() {
     let solution = Solution::new()
         .beginning("raft/election.go", "campaign()", MISTAKES)
         .beginning("raft/raft.go", "isLeader bool)", "if len(rf.peers) == 7 {\nreturn -1, -1, true\n}")
-        .beginning("raft/raft.go", "GetState() (int, bool)", "if rf.currentTerm == 0 {\nreturn -1, false\n}")
+        .with(
+            "raft/raft.go",
+            "return rf.currentTerm, rf.role",
+            "if rf.currentTerm == 0 {\nreturn -1, false\n}\nreturn rf.currentTerm, rf.role",
+        )
         .with("raft/snapshot.go", "index <= rf.log.baseIndex()", "index < rf.log.baseIndex()+110");
     solution.test_with(1).says(1, &["limit memory", "out of memory"]);
     solution.test_with(2).says(1, &["unknown service raft in raft.RequestVote"]);

@@ -14,7 +14,7 @@ use crate::fact::Fact;
 const POLL: Duration = Duration::from_micros(300);
 
 /// Calls of `Start` with less time between them come from a loop of the tester.
-const IN_A_ROW: Duration = Duration::from_micros(300);
+const IN_A_ROW: Duration = Duration::from_millis(1);
 
 /// How long Go lets a running goroutine take a mutex again before those that wait for it: `starvationThresholdNs`.
 const STARVATION: Duration = Duration::from_millis(1);

@@ -66,7 +66,11 @@ func (m *member) start(frame host.Frame) {
 	switch {
 	case handleCommon(frame):
 	case frame.Kind == host.State && observe.Raft != nil:
-		go func() { host.Reports(observe.Raft.(interface{ GetState() (int, bool) }).GetState()) }()
+		go func() {
+			checks.Pass()
+			host.Reports(observe.Raft.(interface{ GetState() (int, bool) }).GetState())
+			checks.Pass()
+		}()
 	case m.service == nil:
 		m.early = append(m.early, frame)
 	case frame.Kind == host.Request:
@@ -98,3 +102,6 @@ func handleCommon(frame host.Frame) bool {
 	}
 	return true
 }
+
+// checks is the goroutine that calls GetState in the course.
+var checks host.Order
