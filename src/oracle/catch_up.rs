@@ -13,6 +13,7 @@
 //!   own term (§5.4.2)
 //! - the total time that a server needs, as long as it makes progress
 //! - everything that happens while messages are lost or delayed
+//! - the time in which a goroutine of a live server stalls
 
 use std::time::Duration;
 
@@ -29,7 +30,7 @@ pub const CATCH_UP_BOUND: Duration = Duration::from_secs(10);
 
 const NEVER: Instant = Instant::from_micros(u64::MAX);
 
-/// Checks that no server stays behind.
+/// Checks that no server stays behind. Its instants are those of the clock that leaves out stalls.
 #[derive(Debug)]
 pub(super) struct CatchUp {
     leader: Option<Leader>,
@@ -172,12 +173,16 @@ impl Oracle for CatchUp {
     const HAS_CLOCK: bool = true;
 
     #[inline]
-    fn check_clock(&mut self, _: &World, at: Instant) -> Result<(), Violation> {
-        if at < self.deadline { Ok(()) } else { self.look_who_is_late(at) }
+    fn check_clock(&mut self, world: &World, at: Instant) -> Result<(), Violation> {
+        if at < self.deadline {
+            return Ok(());
+        }
+        let clock = &world.stalls().cluster;
+        self.look_who_is_late(clock.read(at)).map_err(|late| Violation { at: late.at + clock.lag(at), ..late })
     }
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
-        let members = world.members();
+        let (members, at) = (world.members(), world.stalls().cluster.read(at));
         match *event {
             Event::CommandAccepted { server, index, term, .. } => self.wants(members, at, server, (Some(term), index)),
             Event::Applied { server, index, .. }
@@ -284,5 +289,12 @@ mod tests {
         let mut history = History::new(CatchUp::default(), 3);
         history.at(300).elected(0, 1).disconnect(0).accept(0, 1, 1, 7).at(700).elected(1, 2);
         history.at(1_000).connect(0).at(60_000).legal();
+    }
+
+    #[test]
+    fn stalls_are_left_out() {
+        let mut history = behind();
+        history.apply(1, 1, 7).apply(1, 2, 8).at(2_000).stall(0).at(2_007).end_stall(0);
+        history.at(11_006).save(0).at(12_000).illegal(11_007, &[2, 0]);
     }
 }

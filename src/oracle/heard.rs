@@ -118,7 +118,7 @@ impl Heard {
             Event::Applied { .. } => Heard::APPLIED,
             Event::SnapshotTaken { .. } => Heard::SNAPSHOT.and(Heard::TAKEN),
             Event::SnapshotApplied { .. } | Event::SnapshotRestored { .. } => Heard::SNAPSHOT,
-            Event::Paused { .. } | Event::Stalled { .. } => Heard::PAUSED,
+            Event::Paused { .. } => Heard::PAUSED,
             Event::Resumed { .. } => Heard::RESUMED,
             Event::Saved { .. } => Heard::SAVED,
             Event::SavedInspected { .. } => Heard::DISK,
@@ -142,6 +142,7 @@ impl Heard {
             Event::Client { message: ClientMessage::Sent { .. } | ClientMessage::ReplyDelivered, .. } => Heard::CLIENT,
             // The rules do not restrict how a client finds the leader.
             Event::Client { .. } => Heard::NOTHING,
+            Event::Stalled { .. } | Event::StallEnded { .. } => Heard::NOTHING,
             Event::Obscured { .. } | Event::Lost { .. } | Event::Log { .. } => Heard::NOTHING,
             Event::Step { .. } | Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::RunFailed { .. } => {
                 Heard::NOTHING

@@ -141,6 +141,16 @@ impl<O: Oracle> History<O> {
         self.event(&Event::StateChanged { server: self.life(number), term, is_leader })
     }
 
+    /// A goroutine begins a stall of at most 10 ms.
+    pub(super) fn stall(&mut self, number: usize) -> &mut Self {
+        let (server, time) = (self.life(number), std::time::Duration::from_millis(10));
+        self.event(&Event::Stalled { server, time, awaits_message: true, after: None, place: "raft.go:1" })
+    }
+
+    pub(super) fn end_stall(&mut self, number: usize) -> &mut Self {
+        self.event(&Event::StallEnded { server: self.life(number) })
+    }
+
     pub(super) fn save(&mut self, number: usize) -> &mut Self {
         let server = self.life(number);
         self.event(&Event::Saved { server, state_len: 0, snapshot_len: None })

@@ -23,6 +23,7 @@
 //!   `configurations`: what a shard controller has shown; `groups`: what the groups of a sharded service have shown
 //! - `heard`: sets of events, by which each rule says what it needs
 //! - `idle`: whether the cluster has anything left to do
+//! - `stalls`: clocks that stand still while goroutines stall
 //! - `window`: at most ten sends in any second
 //! - `suspects`: suspicious events that are judged at the end of their instant
 //! - `unanswered`: requests whose handlers have not returned yet
@@ -66,6 +67,7 @@ mod size_limit;
 mod snapshot_prefix;
 mod snapshot_traffic;
 mod stable_leader;
+mod stalls;
 mod state_machine_safety;
 mod suspects;
 mod table;

@@ -1,7 +1,7 @@
 //! Quorum certificate: a new leader has the votes of a majority.
 //!
 //! Source: Raft paper, §5.2 and Figure 2, rules for candidates. Needs `Rpc::describe` and `Rpc::describe_reply`. The
-//! rule judges nothing until a described reply has granted a vote.
+//! rule judges nothing until a vote request is described, and a described reply has granted a vote.
 //!
 //! For one life of a server in one term, the rule counts the server's own vote and the distinct voters whose granting
 //! replies have arrived. Only replies to calls since the first vote request of that term count. The rule is
@@ -28,6 +28,8 @@ pub(super) struct QuorumCertificate {
     servers: usize,
     /// Whether a described reply has granted a vote.
     votes_are_described: bool,
+    /// Whether a request for a vote was described. Otherwise, nothing tells to which term a vote belongs.
+    requests_are_described: bool,
     /// The latest candidacy of each server.
     candidacies: PerServer<Candidacy>,
 }
@@ -85,6 +87,7 @@ impl QuorumCertificate {
     }
 
     fn asked(&mut self, call: Call, term: Term) {
+        self.requests_are_described = true;
         let candidacy = self.candidacy(call.from);
         if term > candidacy.term {
             candidacy.go_on(term, call.number);
@@ -103,7 +106,7 @@ impl QuorumCertificate {
 
     fn won(&mut self, at: Instant, server: Incarnation, term: Term) -> Result<(), Violation> {
         let servers = self.servers;
-        if servers == 0 || !self.votes_are_described {
+        if servers == 0 || !self.votes_are_described || !self.requests_are_described {
             return Ok(());
         }
         let candidacy = self.candidacy(server);
@@ -262,5 +265,13 @@ mod tests {
     #[test]
     fn single_server_elects_itself() {
         History::new(QuorumCertificate::default(), 1).ask(0, 0, 1).vote(1, true).at(300).state(0, 1, true).legal();
+    }
+
+    /// A student adds the fields for the log to `RequestVoteArgs` only in part B.
+    #[test]
+    fn elections_without_described_requests_are_not_checked() {
+        let mut history = History::new(QuorumCertificate::default(), 3);
+        history.at(300).request(0, 1, &Description::Other).state(0, 1, false).delivered().vote(1, true);
+        history.hear_vote(1, true).state(0, 1, true).legal();
     }
 }

@@ -22,12 +22,13 @@ pub const ELECTION_BOUND: Duration = Duration::from_secs(5);
 ///
 /// The clock restarts whenever the set of live servers changes, because an election may then have to start over.
 /// Without a majority, the clock does not run. While the network is unreliable or reorders messages, several rounds
-/// of an election may fail. The clock then only measures, and there is no violation.
+/// of an election may fail. The clock then only measures, and there is no violation. The time in which
+/// a goroutine of a live server stalls is measured, but does not count against the limit.
 #[derive(Debug)]
 pub(super) struct Reelection {
     vacancy: Option<Vacancy>,
-    /// When the vacancy breaks the rule, or `NEVER` if it cannot. Invariant: updated whenever `vacancy` or the state
-    /// of the network changes.
+    /// When the vacancy breaks the rule, on the clock that leaves out stalls, or `NEVER` if it cannot. Invariant: updated
+    /// whenever `vacancy` or the state of the network changes.
     deadline: Instant,
     durations: Vec<Duration>,
 }
@@ -36,6 +37,8 @@ pub(super) struct Reelection {
 #[derive(Clone, Copy, Debug)]
 struct Vacancy {
     since: Instant,
+    /// The same instant on the clock that leaves out stalls.
+    reading: Instant,
     cause: Cause,
     /// The highest term of the live servers when the vacancy began.
     term: Term,
@@ -67,11 +70,12 @@ impl Reelection {
     }
 
     /// Handles a report, which may end an election or make one necessary.
-    fn reported(&mut self, members: &Members, at: Instant, server: ServerId) {
+    fn reported(&mut self, world: &World, at: Instant, server: ServerId) {
+        let members = world.members();
         match self.vacancy {
             None => {
                 let term = members.live().find(|(live, _)| live.server == server).map_or(0, |(_, term)| term);
-                self.begin_if_vacant(members, at, Cause::Reported(server, term));
+                self.begin_if_vacant(world, at, Cause::Reported(server, term));
             }
             Some(vacancy) if !is_vacant(members) => {
                 self.durations.push(at.since(vacancy.since));
@@ -83,27 +87,35 @@ impl Reelection {
 
     /// Restarts the clock, because a different set of servers can communicate now. If a leader came back, it was not
     /// elected, so this records no duration.
-    fn live_changed(&mut self, members: &Members, at: Instant, server: ServerId) {
+    fn live_changed(&mut self, world: &World, at: Instant, server: ServerId) {
+        let members = world.members();
         self.vacancy = None;
         let cause = if members.is_live(server) { Cause::Came(server) } else { Cause::Gone(server) };
-        self.begin_if_vacant(members, at, cause);
+        self.begin_if_vacant(world, at, cause);
     }
 
     /// Restarts the clock when the network becomes reliable. The time during which messages were lost does not count.
-    fn network_changed(&mut self, members: &Members, at: Instant) {
+    fn network_changed(&mut self, world: &World, at: Instant) {
+        let members = world.members();
         if members.is_network_steady() && self.vacancy.is_some() {
-            self.begin_if_vacant(members, at, Cause::NetworkChanged);
+            self.begin_if_vacant(world, at, Cause::NetworkChanged);
         }
     }
 
-    fn begin_if_vacant(&mut self, members: &Members, at: Instant, cause: Cause) {
+    fn begin_if_vacant(&mut self, world: &World, at: Instant, cause: Cause) {
+        let members = world.members();
         if is_vacant(members) {
-            self.vacancy = Some(Vacancy { since: at, cause, term: highest_term(members) });
+            self.vacancy = Some(Vacancy {
+                since: at,
+                reading: world.stalls().cluster.read(at),
+                cause,
+                term: highest_term(members),
+            });
         }
     }
 
     #[cold]
-    fn late(&self, members: &Members) -> Violation {
+    fn late(&self, members: &Members, lag: Duration) -> Violation {
         let servers: Vec<ServerId> = members.live().map(|(live, _)| live.server).collect();
         let mut evidence = Vec::new();
         if let Some(vacancy) = self.vacancy {
@@ -112,7 +124,7 @@ impl Reelection {
         }
         let (seconds, terms) = (ELECTION_BOUND.as_secs(), members.live().collect());
         evidence.push(Fact::StillNobodyServes { seconds, terms });
-        Violation { rule: RULE, at: self.deadline, servers, evidence }
+        Violation { rule: RULE, at: self.deadline + lag, servers, evidence }
     }
 }
 
@@ -154,20 +166,25 @@ impl Oracle for Reelection {
 
     #[inline]
     fn check_clock(&mut self, world: &World, at: Instant) -> Result<(), Violation> {
-        if at < self.deadline { Ok(()) } else { Err(self.late(world.members())) }
+        let clock = &world.stalls().cluster;
+        if at < self.deadline || clock.read(at) < self.deadline {
+            Ok(())
+        } else {
+            Err(self.late(world.members(), clock.lag(at)))
+        }
     }
 
     fn observe(&mut self, world: &World, at: Instant, _: &Event<'_>) -> Result<(), Violation> {
         let members = world.members();
         match members.change() {
             Change::Nothing => return Ok(()),
-            Change::Report(server) => self.reported(members, at, server.server),
-            Change::Live(server) => self.live_changed(members, at, server),
-            Change::Constructed => self.begin_if_vacant(members, at, Cause::Constructed),
-            Change::Network => self.network_changed(members, at),
+            Change::Report(server) => self.reported(world, at, server.server),
+            Change::Live(server) => self.live_changed(world, at, server),
+            Change::Constructed => self.begin_if_vacant(world, at, Cause::Constructed),
+            Change::Network => self.network_changed(world, at),
         }
         self.deadline = match self.vacancy {
-            Some(vacancy) if members.is_network_steady() => vacancy.since + ELECTION_BOUND,
+            Some(vacancy) if members.is_network_steady() => vacancy.reading + ELECTION_BOUND,
             _ => NEVER,
         };
         Ok(())
@@ -308,5 +325,22 @@ mod tests {
     #[test]
     fn setting_a_reliable_network_reliable_changes_nothing() {
         led().at(1_000).disconnect(0).at(4_000).network(true, false).at(7_000).illegal(6_000, &[1, 2]);
+    }
+
+    #[test]
+    fn only_stalls_of_live_servers_during_the_election_are_left_out() {
+        let stalled = || {
+            let mut history = led();
+            history.at(500).stall(1).at(509).end_stall(1).at(1_000).disconnect(0).stall(0).at(1_009).end_stall(0);
+            history.at(2_000).stall(1).at(2_002).stall(2).at(2_003).end_stall(1).at(2_004).end_stall(2);
+            history
+        };
+        assert_eq!(durations(stalled().at(6_003).state(1, 2, true)), [300, 5_003]);
+        stalled().at(6_004).state(1, 2, true).illegal(6_004, &[1, 2]);
+    }
+
+    #[test]
+    fn stall_ends_with_its_server() {
+        led().at(1_000).stall(0).crash(0).start(0).connect(0).at(7_000).illegal(6_000, &[0, 1, 2]);
     }
 }

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use super::configurations::Configurations;
 use super::groups::ShardGroups;
 use super::members::Members;
+use super::stalls::Stalls;
 use super::term_runs::TermRuns;
 use super::unanswered::Unanswered;
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
@@ -19,6 +20,7 @@ pub(super) struct World {
     members: Members,
     configurations: Configurations,
     groups: ShardGroups,
+    stalls: Stalls,
     /// Whether no rule looks inside servers. Then only `members` is recorded.
     is_outside_only: bool,
     servers: PerServer<Seen>,
@@ -34,6 +36,8 @@ pub(super) struct World {
     bustle: PerServer<Bustle>,
     /// By server, the candidates and leaders whose requests have reached it, with their terms.
     heard: PerServer<Vec<(Term, ServerId)>>,
+    /// By server and sender, whether a request without a description has reached it. Its term is unknown.
+    heard_undescribed: PerServer<PerServer<bool>>,
     /// Claims from a leader's requests that go beyond its last inspection.
     told: Option<Told>,
     /// Whether a server has sent a message without being inspected, or can no longer be inspected.
@@ -194,11 +198,18 @@ impl World {
         &self.groups
     }
 
+    /// Returns the clocks that leave out stalls.
+    #[inline]
+    pub(super) fn stalls(&self) -> &Stalls {
+        &self.stalls
+    }
+
     /// Records an event, before the rules check it.
     pub(super) fn observe(&mut self, at: Instant, event: &Event<'_>) {
         self.members.observe(event);
         self.configurations.observe(at, event);
         self.groups.observe(at, event, &self.members);
+        self.stalls.observe(at, event, &self.members);
         if !self.is_outside_only {
             self.look_inside(at, event);
         }
@@ -284,7 +295,7 @@ impl World {
         let speaker = match (*what, what.term()) {
             (Description::RequestVote { candidate, .. }, Some(term)) => (term, candidate),
             (_, Some(term)) => (term, sender),
-            _ => return,
+            (_, None) => return *self.heard_undescribed.of(server).of(sender) = true,
         };
         let heard = self.heard.of(server);
         if heard.last() == Some(&speaker) || heard.contains(&speaker) {
@@ -296,9 +307,10 @@ impl World {
         heard.push(speaker);
     }
 
-    /// Returns whether a request from this candidate or leader of `term` has reached the server.
+    /// Returns whether a request from this candidate or leader of `term` may have reached the server.
     pub(super) fn has_heard(&self, server: ServerId, term: Term, speaker: ServerId) -> bool {
         self.heard.get(server).is_some_and(|heard| heard.contains(&(term, speaker)))
+            || self.heard_undescribed.get(server).and_then(|senders| senders.get(speaker)) == Some(&true)
     }
 
     /// Records a request that has reached its handler. Its description is only kept if the request describes itself

@@ -461,6 +461,11 @@ pub enum Event<'a> {
         /// The line at which it stalls.
         place: &'a str,
     },
+    /// A goroutine that has stalled goes on.
+    StallEnded {
+        /// Its server.
+        server: Incarnation,
+    },
 }
 
 impl Event<'_> {
@@ -547,7 +552,8 @@ impl Event<'_> {
                 }
             }
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
-            Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } | Event::Stalled { .. } => {}
+            Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
+            Event::Stalled { .. } | Event::StallEnded { .. } => {}
         }
     }
 }

@@ -67,6 +67,7 @@ impl Sink for Forward {
             Event::Inspected { .. }
             | Event::Obscured { .. }
             | Event::Stalled { .. }
+            | Event::StallEnded { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. }
             | Event::RuleBroken { .. }
@@ -137,6 +138,7 @@ impl Event<'_> {
             Event::Stalled { server, time, awaits_message, after, place } => {
                 tell(&Event::Stalled { server: life(server), time, awaits_message, after, place })
             }
+            Event::StallEnded { server } => tell(&Event::StallEnded { server: life(server) }),
             Event::Obscured { server } => tell(&Event::Obscured { server: life(server) }),
             Event::SavedInspected { server, saved, terms, snapshot } => {
                 let saved = &SavedState { voted_for: saved.voted_for.map(id), ..*saved };

@@ -30,6 +30,7 @@ impl Event<'_> {
             | Event::Inspected { server, .. }
             | Event::Obscured { server }
             | Event::Stalled { server, .. }
+            | Event::StallEnded { server }
             | Event::SavedInspected { server, .. }
             | Event::ShardsShown { server, .. }
             | Event::Log { server: Some(server), .. }

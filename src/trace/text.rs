@@ -354,6 +354,7 @@ impl<D: Destination> Sink for TextSink<D> {
             // Other lines show what follows from these events.
             Event::Inspected { .. }
             | Event::Obscured { .. }
+            | Event::StallEnded { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. } => return,
             Event::Stalled { server, time, awaits_message, after, place } => {

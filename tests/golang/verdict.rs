@@ -244,3 +244,18 @@ func (rf *Raft) later(peer int) {
     ended.says(0, &[]);
     assert_eq!(ended.text().matches("sends through 7").count(), 15, "{}", ended.text());
 }
+
+/// raftlab describes a message only if it recognises all its fields. No rule may take a missing description for a missing
+/// message.
+#[test]
+fn unknown_fields_of_messages_cause_no_findings() {
+    let unknown: [&[(&str, &str)]; 2] = [
+        &[("LastLogIndex", "Height"), ("Success", "Retry")],
+        &[("LeaderCommit", "Safe"), ("VoteGranted", "Rejoices"), ("LastIncludedTerm", "Epoch")],
+    ];
+    for names in unknown {
+        let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
+        let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict");
+        ended.says(0, &["not recognised: ", "8 runs passed", "rules: no findings"]);
+    }
+}

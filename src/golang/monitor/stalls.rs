@@ -42,6 +42,8 @@ pub(in crate::golang) struct Stalls {
     last_start: Option<(Instant, bool)>,
     /// The stalls that the trace does not have yet.
     pub(in crate::golang) begun: Vec<Stall>,
+    /// Number of stalls that have ended since the last report.
+    pub(in crate::golang) ended: usize,
     /// Since when some goroutine has stalled without a gap, up to this step. What the step sends was not due earlier.
     pub(in crate::golang) since: Option<Instant>,
 }
@@ -89,6 +91,7 @@ impl Stalls {
             arrived,
         };
         plan.ended(&drawn, time, fact);
+        self.ended += 1;
         Duration::ZERO
     }
 }

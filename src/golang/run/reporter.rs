@@ -30,10 +30,10 @@ impl Reporter {
 
     /// Reports the findings and the stalls of a step that has ended.
     pub(super) fn report(&self) {
-        let (found, stalls) = {
+        let (found, stalls, ended) = {
             let monitor = &mut self.guest.open().monitor;
             monitor.stalls.end_step();
-            (monitor.findings(), std::mem::take(&mut monitor.stalls.begun))
+            (monitor.findings(), std::mem::take(&mut monitor.stalls.begun), std::mem::take(&mut monitor.stalls.ended))
         };
         found.into_iter().for_each(|found| self.run.observe(self.observation(found)));
         let Some(server) = self.server else { return };
@@ -42,6 +42,7 @@ impl Reporter {
                 (stall.drawn.time, stall.drawn.awaits_message, stall.after.as_deref(), &*stall.place);
             self.run.show(server, |server| Event::Stalled { server, time, awaits_message, after, place });
         }
+        (0..ended).for_each(|_| self.run.show(server, |server| Event::StallEnded { server }));
     }
 
     fn observation(&self, Found { rule, place, evidence }: Found) -> Observation {
