@@ -59,7 +59,7 @@ pub(super) enum Command {
     View(DiagramArgs),
     /// Grade the submissions of a class.
     Grade(Box<GradeArgs>),
-    /// Merge the parts of a campaign that several machines have run.
+    /// Merge the parts of a campaign, or of a class, that several machines have run.
     Merge(MergeArgs),
     /// Write reports about a finished campaign.
     Report(ReportArgs),
@@ -656,11 +656,11 @@ fn parse_server(text: &str) -> Result<ServerId, ParseServerError> {
 
 #[derive(clap::Args)]
 pub(super) struct MergeArgs {
-    /// The campaigns' folders.
+    /// The folders of the campaigns, or of the grades.
     #[arg(value_name = "DIR", required = true)]
     pub(super) folders: Vec<PathBuf>,
 
-    /// Also write the merged campaign to this folder.
+    /// Also write the merged campaign to this folder. Grades need it.
     #[arg(long, value_name = "DIR")]
     pub(super) out: Option<PathBuf>,
 
@@ -675,13 +675,45 @@ pub(super) struct MergeArgs {
 
 #[derive(clap::Args)]
 pub(super) struct GradeArgs {
-    /// Folders of submissions: a crate, a Go repository, or the contents of its `src`.
-    #[arg(value_name = "DIR", required_unless_present = "prepare")]
+    /// Folders, archives or single files of students. Or one folder or archive with the whole class, as Canvas, Gradescope
+    /// or GitHub Classroom provide it.
+    #[arg(value_name = "DIR|FILE", required_unless_present_any = ["prepare", "resume", "write_lab"])]
     pub(super) submissions: Vec<PathBuf>,
 
-    /// Grade these parts or tests. The default is everything in the lab files, or parts 2A to 2D.
+    /// Grade these parts or tests. The default is everything in the lab files, or the four parts of Raft. Without --edition,
+    /// the hand-ins decide how parts are numbered.
     #[arg(long = "test", value_name = "PART|TEST,…", value_delimiter = ',')]
     pub(super) tests: Vec<String>,
+
+    /// Rules that cost points: `all` (the default), `course` for the course's requirements, `none` for its tests alone, or
+    /// names from `raftlab list --rules`. The others are still reported.
+    #[arg(long, value_name = "RULE,…", allow_hyphen_values = true)]
+    pub(super) rules: Option<RuleSet>,
+
+    /// Complete single files and packages in Go with this repository of the course.
+    #[arg(long, value_name = "DIR")]
+    pub(super) skeleton: Option<PathBuf>,
+
+    /// The students, as a CSV file with columns such as name, id, email and login. Canvas's exported gradebook works.
+    #[arg(long, value_name = "FILE")]
+    pub(super) roster: Option<PathBuf>,
+
+    /// The name of the assignment in canvas.csv. The default names the parts.
+    #[arg(long, value_name = "NAME")]
+    pub(super) assignment: Option<String>,
+
+    /// Grade only this part of the submissions, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the
+    /// part from the variables of Slurm, Kubernetes or the CI system.
+    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition)]
+    pub(super) partition: Option<Partition>,
+
+    /// Only write a new lab file with the selected tests, in which you can change their points.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["submissions", "labs", "prepare", "resume"])]
+    pub(super) write_lab: Option<PathBuf>,
+
+    /// Do not grade raftlab's own reference first.
+    #[arg(long)]
+    pub(super) no_self_check: bool,
 
     /// Number of runs per test. The default is the value in the lab file, or 100.
     #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>)]
@@ -707,7 +739,8 @@ pub(super) struct GradeArgs {
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(super) time_budget: Option<std::time::Duration>,
 
-    /// Continue an interrupted command. Submissions that have changed are graded again.
+    /// Continue an interrupted command. Submissions that have changed are graded again. Without submissions, compute the
+    /// grades from the stored runs, with the points of --lab.
     #[arg(long)]
     pub(super) resume: bool,
 
@@ -736,7 +769,7 @@ pub(super) struct GradeArgs {
     #[arg(long, value_name = "DIR")]
     pub(super) cache: Option<PathBuf>,
 
-    /// Only compile the libraries. Grading then needs no network.
+    /// Only prepare the tools for Go and for Rust, as far as they are installed. Grading then needs no network.
     #[arg(long, conflicts_with = "submissions")]
     pub(super) prepare: bool,
 

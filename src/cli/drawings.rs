@@ -7,7 +7,7 @@ use std::path::Path;
 use super::diagram::stored;
 use super::output;
 use crate::base::Seed;
-use crate::report::{Account, shown_failures};
+use crate::report::{Account, link, shown_failures};
 use crate::runner::write_whole;
 
 /// Draws every failure that `page` shows and that has a trace. Returns the links to the diagrams, by the seeds of the
@@ -38,26 +38,7 @@ pub(super) fn draw(page: &Path, account: &Account<'_>) -> Result<BTreeMap<Seed, 
         let written =
             fs::create_dir_all(&folder).and_then(|()| write_whole(&folder.join(&file), diagram.html().as_bytes()));
         written.map_err(|error| format!("cannot write the diagram {}: {error}", folder.join(&file).display()))?;
-        links.insert(result.seed, format!("{}/{file}", encoded(&name)));
+        links.insert(result.seed, link(&format!("{name}/{file}")));
     }
     Ok(links)
-}
-
-/// Encodes the name of a folder for a link.
-fn encoded(name: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-    name.bytes()
-        .map(|byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
-        .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn links_are_percent_encoded() {
-        assert_eq!(encoded("night-diagrams"), "night-diagrams");
-        assert_eq!(encoded("50% \"ü\"#1-diagrams"), "50%25%20%22%C3%BC%22%231-diagrams");
-    }
 }

@@ -7,6 +7,10 @@ use crate::report::{Human, Json, ReplayCommand};
 use crate::runner::{Merged, StoreError};
 
 pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
+    #[cfg(all(unix, feature = "grade"))]
+    if args.folders.iter().any(|folder| crate::grade::ClassFolder::is_one(folder)) {
+        return super::grade::merge(args);
+    }
     let merged = Merged::of(&args.folders).map_err(wrong)?;
     if let Some(folder) = &args.out {
         merged.write(folder).map_err(wrong)?;

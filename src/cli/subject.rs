@@ -66,7 +66,8 @@ impl Subject {
         filter: Option<&Regex>,
     ) -> Result<Vec<Arc<Test>>, Failed> {
         let lab = lab_of(args, self.solution.as_ref())?;
-        lab.select(names, filter).map_err(|error| {
+        let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
+        lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
             let SelectError::Unknown { name, .. } = &error;
             let solution = self.solution.as_ref().filter(|_| args.edition.is_none() && args.labs.is_empty());
             Failed::usage(
@@ -132,10 +133,10 @@ impl Subject {
 /// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has.
 pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>) -> Result<Lab, Failed> {
     let numbering = args.edition.map(Edition::from).or(solution.map(|solution| solution.edition.numbering()));
-    let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default());
-    let mut lab = texts.and_then(|texts| texts.lab()).map_err(Failed::usage)?;
-    if let Some(solution) = solution.filter(|_| args.labs.is_empty()) {
-        solution.adapt(&mut lab);
+    let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default()).map_err(Failed::usage)?;
+    let mut lab = texts.lab().map_err(Failed::usage)?;
+    if let Some(solution) = solution {
+        solution.tester().adapt(&mut lab, &texts);
     }
     Ok(lab)
 }
@@ -196,7 +197,7 @@ impl Subject {
         let go = loader.version();
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
         loader.prepare(super::output::setting_up_go)?;
-        let parts: BTreeSet<Part> = tests.iter().flat_map(|test| parts_of(test)).collect();
+        let parts: BTreeSet<Part> = tests.iter().flat_map(|test| Part::needed_by(test)).collect();
         let (mut names, mut digests, mut notes) = (vec![], vec![], BTreeSet::new());
         // Most notes are about the Raft, which every part contains.
         let mut tell = |note: String| {
@@ -217,13 +218,6 @@ impl Subject {
         self.program = Some(digests.join(" "));
         Ok(())
     }
-}
-
-/// Returns the parts of a solution that a test needs.
-#[cfg(feature = "go")]
-fn parts_of(test: &Test) -> Vec<Part> {
-    let controller = (test.service() == Some(ServiceKind::Sharded)).then_some(Part::Service(ServiceKind::Controller));
-    controller.into_iter().chain([test.service().map_or(Part::Raft, Part::Service)]).collect()
 }
 
 /// Refuses another version of Go than the one that has played a run.

@@ -7,8 +7,9 @@ use super::error::{Exit, Failed};
 use super::output;
 use super::subject::misread;
 use crate::api::Submission;
-use crate::golang::{Solution, compile_into, load_compiled};
-use crate::grade::{Language, MODULE, Supervised, Task};
+use crate::fact::speak_go;
+use crate::golang::{Part, Solution, Tester, compile_into, is_compiled, load_compiled};
+use crate::grade::{Job, Language, MODULE, Supervised, Task};
 use crate::wasm;
 
 /// Performs the task in the submission's folder, which is the current folder.
@@ -34,35 +35,52 @@ fn out() -> Result<PathBuf, Failed> {
     std::path::absolute("build").map_err(Failed::trouble)
 }
 
+/// A service that does not compile only loses its own tests, unless there is nothing else to play.
 fn compile() -> Result<ExitCode, Failed> {
     let (solution, out) = (solution()?, out()?);
-    for part in solution.parts() {
-        compile_into(&solution, part, &out)?;
-    }
-    Ok(ExitCode::SUCCESS)
-}
-
-fn load(language: Language) -> Result<Submission, Failed> {
-    let out = out()?;
-    match language {
-        Language::Rust => wasm::load(&out.join(MODULE), &out).map_err(Failed::usage),
-        Language::Go => {
-            let solution = solution()?;
-            for part in solution.parts() {
-                load_compiled(&solution, part, &out)?;
-            }
-            Ok(solution.submission())
+    let (mut errors, mut has_program) = (Vec::new(), false);
+    for part in solution.parts().into_iter().filter(|part| Job::needs(*part)) {
+        match compile_into(&solution, part, &out) {
+            Ok(()) => has_program = true,
+            Err(trouble) if part != Part::Raft && trouble.is_of_solution() => errors.push(trouble.to_string()),
+            Err(trouble) => return Err(trouble.into()),
         }
     }
+    errors.dedup();
+    errors.iter().for_each(|error| output::error(error));
+    Ok(if has_program || errors.is_empty() { Exit::Passed } else { Exit::Failed }.into())
+}
+
+/// A submission that is ready to play. It holds all that needs its files, because the process cannot read them later.
+struct Loaded {
+    submission: Submission,
+    /// The parts of a solution in Go, and its tester.
+    in_go: Option<(Vec<Part>, Tester)>,
+}
+
+fn load(language: Language) -> Result<Loaded, Failed> {
+    let out = out()?;
+    if language == Language::Rust {
+        return Ok(Loaded { submission: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?, in_go: None });
+    }
+    let mut solution = solution()?;
+    for service in &mut solution.services {
+        service.is_started &= is_compiled(Part::Service(service.kind), &out);
+    }
+    let parts: Vec<Part> = solution.parts().into_iter().filter(|part| is_compiled(*part, &out)).collect();
+    for part in &parts {
+        speak_go(&load_compiled(&solution, *part, &out)?.names);
+    }
+    Ok(Loaded { submission: solution.submission(), in_go: Some((parts, solution.tester())) })
 }
 
 fn play(language: Language) -> Result<ExitCode, Failed> {
-    let prepare = || Ok::<_, Failed>((load(language)?, (language == Language::Go).then(solution).transpose()?));
-    let (mut grader, prepared) = Supervised::prepared(prepare).map_err(Failed::trouble)?;
-    let (submission, solution) = prepared?;
-    if let Some(solution) = solution {
-        solution.parts().into_iter().for_each(|part| drop(misread(part, submission)));
-        grader.edition = Some(solution.edition);
+    let (mut grader, loaded) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
+    // The build has loaded it before, so an error is not the submission's.
+    let Loaded { submission, in_go } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
+    if let Some((parts, tester)) = in_go {
+        parts.into_iter().for_each(|part| drop(misread(part, submission)));
+        grader.tester = Some(tester);
     }
     Ok(grader.serve(submission))
 }

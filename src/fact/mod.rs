@@ -29,6 +29,8 @@ pub use call::{CallId, Claim};
 pub use field::{Field, References, Value};
 pub use operation::ClientOperation;
 pub use table::Fact;
+#[cfg(feature = "grade")]
+pub(crate) use terms::about_go;
 pub use terms::{Text, in_language, speak_go};
 
 /// Returns the sentence of each fact.

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::field::Field;
-use super::terms::{COMMIT_INDEX, MATCH_INDEX, NEXT_INDEX, REPORTED_STATE, SHOWN_STATE, TASK, VOTED_FOR};
+use super::terms::{COMMIT_INDEX, MATCH_INDEX, NEXT_INDEX, REPORTED_STATE, SHOWN_STATE, TASK, VOTED_FOR, how_to_add};
 use super::{CallId, Claim, ClientOperation, words};
 use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, Term};
 use crate::trace::{Description, Role, RpcKind};
@@ -735,14 +735,12 @@ facts! {
         => "all runs of this submission together have used {limit} of processor time; the remaining runs were not \
             played";
     ServiceMissing {}
-        => "this test needs a key/value service, but the submission has none: it must call \
-            `raftlab::cli::main_of(name, Submission::raft(make).with_kv(…))`";
+        => "this test needs a key/value service, but the submission has none: {}", how_to_add(".with_kv(…)");
     ControllerMissing {}
-        => "this test needs a shard controller, but the submission has none: it must call \
-            `raftlab::cli::main_of(name, Submission::raft(make).with_controller(…))`";
+        => "this test needs a shard controller, but the submission has none: {}", how_to_add(".with_controller(…)");
     ShardedServiceMissing {}
-        => "this is a test of a sharded key/value service, and the submission has none: it has to call \
-            `raftlab::cli::main_of(name, Submission::raft(make).with_controller(…).with_shards(…))`";
+        => "this is a test of a sharded key/value service, and the submission has none: {}",
+            how_to_add(".with_controller(…).with_shards(…)");
     SnapshotsMissing {}
         => "this test needs snapshots, but the submission is for an edition without them";
     StateNotShown {}

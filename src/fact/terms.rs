@@ -4,6 +4,7 @@
 //! and this module chooses the reader's form. This is decided once for the whole process, like colours, because a
 //! process tests one implementation.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::OnceLock;
@@ -12,6 +13,26 @@ use serde::Deserialize;
 
 /// The solution's names for the paper's variables, or none if the implementation is written in Rust.
 static GO: OnceLock<BTreeMap<String, String>> = OnceLock::new();
+
+thread_local! {
+    /// Whether this thread writes about a solution in Go, in a class with both languages.
+    static IS_ABOUT_GO: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Returns the solution's names of the paper's variables, or none if texts use the terms of Rust.
+fn go_names() -> Option<&'static BTreeMap<String, String>> {
+    static PAPER: BTreeMap<String, String> = BTreeMap::new();
+    GO.get().or(IS_ABOUT_GO.get().then_some(&PAPER))
+}
+
+/// Calls `write`, whose texts use the terms of Go if `is_go` is set.
+#[cfg(feature = "grade")]
+pub(crate) fn about_go<T>(is_go: bool, write: impl FnOnce() -> T) -> T {
+    let before = IS_ABOUT_GO.replace(is_go);
+    let written = write();
+    IS_ABOUT_GO.set(before);
+    written
+}
 
 /// Switches all texts to the terms of Go. `names` contains the paper's variables, such as `commitIndex`, each with
 /// its name in the solution.
@@ -22,7 +43,7 @@ pub fn speak_go(names: &[(String, String)]) {
 
 /// Returns the text for readers whose implementation is written in Rust or in Go.
 pub fn in_language(rust: &'static str, go: &'static str) -> &'static str {
-    if GO.get().is_some() { go } else { rust }
+    if go_names().is_some() { go } else { rust }
 }
 
 /// One of the paper's variables, in Rust's notation. Its `Display` form is the reader's name for it.
@@ -61,7 +82,7 @@ impl Variable {
 
 impl fmt::Display for Variable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match GO.get() {
+        match go_names() {
             Some(names) => f.write_str(&self.in_go(names)),
             None => f.write_str(self.0),
         }
@@ -79,9 +100,17 @@ pub(super) const TASK: Term<'_> = Term { rust: "task", go: "goroutine" };
 pub(super) const REPORTED_STATE: Term<'_> = Term { rust: "`Raft::state`", go: "`GetState`" };
 pub(super) const SHOWN_STATE: Term<'_> = Term { rust: "`Raft::inspect` showed", go: "its memory contained" };
 
+/// Returns how a submission gets a service. In Rust, it calls these methods.
+pub(super) fn how_to_add(methods: &str) -> String {
+    match go_names() {
+        Some(_) => "its package is missing, is still the skeleton, or does not compile".to_owned(),
+        None => format!("it must call `raftlab::cli::main_of(name, Submission::raft(make){methods})`"),
+    }
+}
+
 impl fmt::Display for Term<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(if GO.get().is_some() { self.go } else { self.rust })
+        f.write_str(if go_names().is_some() { self.go } else { self.rust })
     }
 }
 

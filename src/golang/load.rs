@@ -107,9 +107,17 @@ fn description(part: Part, out: &Path) -> PathBuf {
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
 pub fn compile_into(solution: &Solution, part: Part, out: &Path) -> Result<(), Trouble> {
     let compiled = compile(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?;
+    // Go's own output only speeds up another build in the same place. A class would keep one for each student.
+    let _ = std::fs::remove_file(compiled.file.with_extension("go.wasm"));
     let compiled = serde_json::to_string(&compiled).expect("texts and paths become JSON");
     let file = description(part, out);
     std::fs::write(&file, compiled).map_err(|error| Trouble::Cache(file, error))
+}
+
+/// Returns whether [`compile_into`] has compiled this part into `out`.
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) fn is_compiled(part: Part, out: &Path) -> bool {
+    description(part, out).exists()
 }
 
 /// Loads a part that [`compile_into`] has compiled into `out`. This does not need Go.

@@ -37,9 +37,11 @@ mod monitor;
 #[cfg(feature = "go")]
 mod run;
 
-#[cfg(feature = "grade")]
+#[cfg(all(unix, feature = "grade"))]
 pub(crate) use {
     build::{compiler::prepare_compiler, guest::private_names, toolchain::version_at},
+    find::{assemble, course::Tester},
+    load::is_compiled,
     run::names::are_many as names_are_many,
 };
 #[cfg(feature = "go")]

@@ -2,15 +2,18 @@
 #![cfg(unix)]
 #![expect(clippy::disallowed_types, reason = "grading has a budget of real time, which no run sees")]
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::go::{GoTools, is_go};
+use super::hand_in::HandIn;
 use super::library::Library;
 use super::task::Language;
 use crate::base::Seed;
 use crate::lab::{Conditions, LabTexts, Test};
+use crate::oracle::RuleSet;
 
 /// The folder of a submission.
 pub struct SubmissionFolder {
@@ -68,4 +71,19 @@ pub struct Class {
     pub options: Vec<String>,
     /// Path of raftlab itself, which confines itself and then becomes another program.
     pub launcher: PathBuf,
+}
+
+/// What the command line knows beyond a [`Class`]. Programs create that with all its fields, so it cannot get more.
+#[derive(Clone)]
+pub(crate) struct Setup {
+    /// The rules that cost points.
+    pub(crate) rules: RuleSet,
+    /// By the name of the submission.
+    pub(crate) hand_ins: BTreeMap<String, HandIn>,
+}
+
+impl Default for Setup {
+    fn default() -> Setup {
+        Setup { rules: RuleSet::ALL, hand_ins: BTreeMap::new() }
+    }
 }

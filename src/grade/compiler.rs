@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
+use super::job::Job;
 use super::launcher::confined;
 use super::processor::memory_used;
 use super::shown::shown;
@@ -57,6 +58,7 @@ pub(super) struct Terms<'a> {
     pub(super) processor_seconds: u64,
     /// Path of raftlab itself, which confines itself and then becomes the compiler.
     pub(super) launcher: &'a Path,
+    pub(super) job: &'a Job,
 }
 
 /// Result of a compilation.
@@ -96,6 +98,8 @@ impl Workshop<'_> {
     /// If the folder cannot be created.
     pub(super) fn open<'a>(folder: &'a Path, terms: &'a Terms<'a>) -> io::Result<Workshop<'a>> {
         let out = folder.join("build");
+        // What was compiled for an earlier hand-in must not be played.
+        let _ = fs::remove_dir_all(&out);
         fs::create_dir_all(out.join("tmp"))?;
         Ok(Workshop { folder, out, terms, log: String::new(), hidden: vec![folder.to_owned()] })
     }
@@ -130,7 +134,8 @@ impl Workshop<'_> {
         self.log.push_str(&beginning(&said)?);
         if status.code() == Some(TROUBLE) {
             has_space(&self.out)?;
-            return Err(io::Error::other(shown(&self.log)));
+            let reason = self.readable_log();
+            return Err(io::Error::other(reason.trim().trim_start_matches("error: ")));
         }
         Ok(error(status, excess, self.terms.processor_seconds))
     }
@@ -141,8 +146,14 @@ impl Workshop<'_> {
         // This process runs the submission, so it can access nothing that submissions share. It reserves much more
         // address space than it uses, so that has no limit.
         let mut task = self.compiler(launcher, Needs { reads: vec![launcher.to_owned()], ..Needs::default() })?;
-        task.arg(Task::Prepare(language).argument());
+        task.arg(Task::Prepare(language).argument()).envs(self.terms.job.environment());
         self.run(task)
+    }
+
+    /// Returns the output so far. Absolute paths are of no interest to students, and differ between machines.
+    fn readable_log(&self) -> String {
+        let without = |log: String, folder: &PathBuf| log.replace(&format!("{}/", folder.display()), "");
+        self.hidden.iter().fold(self.log.clone(), without)
     }
 
     /// Writes `build.log`, and returns the result of the compilation.
@@ -152,9 +163,7 @@ impl Workshop<'_> {
         if error.is_some() {
             has_space(&self.out)?;
         }
-        // Absolute paths are of no interest to students, and differ between machines.
-        let without = |log: String, folder: &PathBuf| log.replace(&format!("{}/", folder.display()), "");
-        let mut log = self.hidden.iter().fold(self.log, without);
+        let mut log = self.readable_log();
         if let Some(error) = &error {
             log.push_str(error);
             log.push('\n');
@@ -168,7 +177,7 @@ impl Workshop<'_> {
 }
 
 /// The exit code of a process of raftlab whose problem is not the submission's fault.
-const TROUBLE: i32 = 3;
+pub(super) const TROUBLE: i32 = 3;
 
 /// Fails if the disk was too full for a compiler.
 fn has_space(folder: &Path) -> io::Result<()> {

@@ -1,17 +1,21 @@
 //! Plays the runs of submissions. Each worker has a player process for the current submission.
 #![cfg(unix)]
 
-use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use super::cut::Cut;
-use super::death::{Death, NOT_STARTED};
+use super::death::Death;
+use super::iterations::Iterations;
+use super::job::Job;
 use super::ledger::TRACES;
 use super::process::{Answered, Launch, NotStarted, Process};
 use super::protocol::{Hello, Request, Serving};
 use super::quota::Quota;
+use super::score::NOT_STARTED;
 use super::shown::shown;
 use super::task::Language;
 use crate::api::ServiceKind;
@@ -28,11 +32,13 @@ pub(super) struct Part {
     pub(super) submission: usize,
     pub(super) language: Language,
     pub(super) folder: PathBuf,
-    /// The iterations to play, by test.
-    pub(super) todo: Vec<BTreeSet<u64>>,
+    /// The iterations that were played earlier, by test.
+    pub(super) done: Vec<Iterations>,
     /// The failures that can end a test early, by test.
-    pub(super) cuts: Vec<Mutex<Cut>>,
+    pub(super) cuts: Vec<Arc<Mutex<Cut>>>,
     pub(super) quota: Quota,
+    /// Whether its process cannot be started, for a reason that is not its fault.
+    pub(super) is_given_up: Arc<AtomicBool>,
     /// Failed starts of its processes.
     pub(super) not_started: Mutex<Starts>,
 }
@@ -56,6 +62,12 @@ const STARTS_MAX: u32 = 2;
 /// Number of iterations that a worker plays without a break. Each switch to another submission starts a process.
 const UNIT: u64 = 25;
 
+/// Returns the iterations of a unit. The first one has only one, so that a time budget suffices for a run of each test.
+fn iterations(unit: u64, planned: u64) -> RangeInclusive<u64> {
+    let last = |unit: u64| unit.saturating_mul(UNIT).saturating_add(1);
+    unit.checked_sub(1).map_or(0, last).saturating_add(1)..=last(unit).min(planned)
+}
+
 /// A message from a worker.
 pub(super) enum Report {
     /// A run has finished.
@@ -70,6 +82,9 @@ pub(super) enum Report {
 pub(super) struct Crew {
     pub(super) parts: Vec<Part>,
     pub(super) tests: Vec<Arc<Test>>,
+    /// The number of iterations of each test.
+    pub(super) planned: Vec<u64>,
+    pub(super) job: Job,
     pub(super) hello: Hello,
     pub(super) inspect: Inspection,
     /// Path of raftlab itself.
@@ -87,10 +102,22 @@ pub(super) type Playing = (usize, Option<Process>);
 impl Crew {
     /// Splits the runs into units. Their order is `InTurn` if time may run out, so that every test has some results.
     pub(super) fn schedule(&self, order: Order) -> Schedule {
-        let unit_of = |iteration: &u64| (iteration - 1) / UNIT;
-        let units = |todo: &BTreeSet<u64>| todo.iter().map(unit_of).collect::<BTreeSet<u64>>();
-        let lists = self.parts.iter().flat_map(|part| &part.todo).map(units);
-        Schedule::new(order, lists.map(|units| Box::new(units.into_iter()) as Todo))
+        let units = |part: &Part, test: usize| {
+            let (done, cut, planned) = (part.done[test].clone(), part.cuts[test].clone(), self.planned[test]);
+            let (is_given_up, counts) = (part.is_given_up.clone(), move |first| {
+                cut.lock().unwrap_or_else(PoisonError::into_inner).counts(first)
+            });
+            let is_needed = move |unit: &u64| {
+                let all = iterations(*unit, planned);
+                !all.is_empty() && counts(*all.start()) && !is_given_up.load(Ordering::Relaxed)
+            };
+            let is_open = move |unit: &u64| !iterations(*unit, planned).all(|iteration| done.contains(iteration));
+            Box::new((0..).take_while(is_needed).filter(is_open)) as Todo
+        };
+        Schedule::new(
+            order,
+            self.parts.iter().flat_map(|part| (0..self.tests.len()).map(move |test| units(part, test))),
+        )
     }
 
     /// Plays a unit: some iterations of one test of one submission. Returns false if nobody needs the results.
@@ -100,9 +127,10 @@ impl Crew {
             *playing = (part.submission, None);
         }
         let test = next.list % self.tests.len();
-        let first = next.item * UNIT + 1;
         let mut failed = 0;
-        for iteration in part.todo[test].range(first..first + UNIT).copied() {
+        for iteration in
+            iterations(next.item, self.planned[test]).filter(|iteration| !part.done[test].contains(*iteration))
+        {
             if self.stop.reason().is_some() || !part.cut(test).counts(iteration) {
                 break;
             }
@@ -157,12 +185,13 @@ impl Turn<'_> {
                 Err(NotStarted::Death(death)) if death.is_unwanted() => return None,
                 Err(NotStarted::Death(death)) => return Some((self.result(death.run()), None)),
                 Err(NotStarted::Trouble(text)) => {
+                    self.part.is_given_up.store(true, Ordering::Relaxed);
                     worker.report(Report::Trouble(self.part.submission, text));
                     return None;
                 }
             },
         };
-        if let Some(run) = unplayable(self.test(), running.serving) {
+        if let Some(run) = unplayable(self.test(), running.serving, self.part) {
             *process = Some(running);
             return Some((self.result(run), None));
         }
@@ -195,7 +224,7 @@ impl Turn<'_> {
             return Err(NotStarted::Death(death.clone()));
         }
         let Part { language, ref folder, .. } = *self.part;
-        let place = Launch { launcher: &self.crew.launcher, language, folder };
+        let place = Launch { launcher: &self.crew.launcher, language, folder, job: &self.crew.job };
         let started = Process::start(&place, &self.crew.hello, &self.crew.stop);
         match &started {
             Ok(_) => *starts() = Starts::default(),
@@ -237,8 +266,11 @@ impl Turn<'_> {
     }
 }
 
+/// Maximum number of lines of a compiler in a finding.
+const ERROR_LINES: usize = 12;
+
 /// Returns the result of a test that needs a feature which the submission lacks. None if it has all features.
-fn unplayable(test: &Test, serving: Serving) -> Option<Run> {
+fn unplayable(test: &Test, serving: Serving, part: &Part) -> Option<Run> {
     let missing = match test.service() {
         Some(ServiceKind::KeyValue) if !serving.kv => Fact::ServiceMissing {},
         Some(ServiceKind::Controller) if !serving.controller => Fact::ControllerMissing {},
@@ -246,7 +278,13 @@ fn unplayable(test: &Test, serving: Serving) -> Option<Run> {
         _ if test.needs_snapshots() && !serving.snapshots => Fact::SnapshotsMissing {},
         _ => return None,
     };
-    Some(Run::without_end(Outcome::Died(Finding::new(NOT_STARTED, vec![missing]))))
+    // In Go, the log only has the errors of the services that do not compile.
+    let log = std::fs::read_to_string(part.folder.join("build.log")).ok().filter(|_| part.language == Language::Go);
+    let errors =
+        log.iter().flat_map(|log| log.lines()).take(ERROR_LINES).map(|line| Fact::Shortened { text: line.to_owned() });
+    let mut evidence: Vec<Fact> = std::iter::once(missing).chain(errors).collect();
+    evidence.iter_mut().for_each(clip_fact);
+    Some(Run::without_end(Outcome::Died(Finding::new(NOT_STARTED, evidence))))
 }
 
 /// Makes a passed run fail if the servers did not show their state. For labs that require it.

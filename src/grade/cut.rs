@@ -39,6 +39,10 @@ impl Cut {
         let Some(finding) = result.run.outcome.finding() else { return };
         let (rule, iteration) = (&*finding.rule, result.iteration);
         self.failed.insert(iteration);
+        // Only the first failures can end the test.
+        if self.failed.len() > self.failures_max.unwrap_or(0) {
+            self.failed.pop_last();
+        }
         if COSTLY.contains(&rule) {
             self.costly.insert(iteration);
         } else if FINAL.contains(&rule) {

@@ -6,11 +6,10 @@ use std::process::ExitStatus;
 
 use rustix::process::Signal;
 
-use crate::fact::Fact;
+use super::compiler::TROUBLE;
+use super::score::NOT_STARTED;
+use crate::fact::{Fact, sentences};
 use crate::runner::{Finding, Outcome, Run};
-
-/// The rule for runs that could not start, because the submission lacks something that the test needs.
-pub(super) const NOT_STARTED: &str = "not started";
 
 /// The rule for runs that were not played, because the submission had used up its processor time.
 pub(super) const SPENT: &str = "limit submission_time";
@@ -82,6 +81,13 @@ impl Death {
         Death { kind: Kind::Died, rule: "invalid answer", evidence }
     }
 
+    /// Describes the end of a process that has reported a problem of raftlab or of the machine. A submission cannot choose
+    /// the exit code, because it runs in WebAssembly.
+    pub(super) fn trouble(&self) -> Option<String> {
+        matches!(self.evidence.first(), Some(Fact::ProcessExited { code: TROUBLE, .. }))
+            .then(|| sentences(&self.evidence).join("; "))
+    }
+
     /// Adapts the description to a process that has not played any run.
     pub(super) fn before_any_run(mut self) -> Death {
         if self.is_unwanted() {
@@ -142,7 +148,6 @@ fn without_numbers_of_threads(line: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fact::sentences;
 
     #[test]
     fn exit_codes_and_signals_are_reported() {

@@ -13,7 +13,7 @@ use rustix::fs::{Dir, Mode, OFlags};
 /// Maximum number of files in a submission.
 const FILES_MAX: usize = 2_000;
 /// Maximum size of all files together, in bytes.
-const BYTES_MAX: u64 = 16 << 20;
+pub(super) const BYTES_MAX: u64 = 16 << 20;
 /// Maximum depth of nested folders.
 const DEPTH_MAX: usize = 32;
 /// Maximum length of a path below `src`, in bytes. The copy of a submission can be in a folder with a longer path.
@@ -47,7 +47,7 @@ impl Wanted {
             Wanted::Everything => &[],
             Wanted::Rust => &["target", ".git", "tests", "benches", "examples"],
             // The build adds a folder `raftlab` with the functions of the harness. Nothing else can be in it.
-            Wanted::Go => &[".git", "raftlab"],
+            Wanted::Go => &[".git", "__MACOSX", "raftlab", "raftlab-grades", "raftlab-runs"],
         };
         !others.iter().any(|other| *other == name)
     }
@@ -82,8 +82,19 @@ pub(super) fn read_text(file: &Path) -> io::Result<String> {
     Ok(text)
 }
 
+/// Reads a file of a submission that has at most this many bytes.
+pub(super) fn read_bytes(file: &Path, most: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    open_file(file)?.take(most + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > most {
+        Err(io::Error::other(format!("it is larger than {} MiB", most >> 20)))
+    } else {
+        Ok(bytes)
+    }
+}
+
 /// Opens a regular file. A link can lead anywhere, and a pipe may never end.
-fn open_file(file: &Path) -> io::Result<fs::File> {
+pub(super) fn open_file(file: &Path) -> io::Result<fs::File> {
     let opened = open(file)?;
     if opened.metadata()?.is_file() { Ok(opened) } else { Err(io::Error::other("it is not a regular file")) }
 }

@@ -42,14 +42,18 @@ pub(super) fn is_go(folder: &Path) -> bool {
 
 /// Returns the folder that contains all packages of a solution in Go.
 fn base(folder: &Path) -> Option<PathBuf> {
-    let is_base = |base: &PathBuf| PACKAGES.iter().any(|package| has_go(&base.join(package)));
-    [Some(folder.to_owned()), only_folder(folder)].into_iter().flatten().find(is_base)
+    [Some(folder.to_owned()), only_folder(folder)].into_iter().flatten().find(|folder| is_base(folder))
+}
+
+/// Returns whether a folder is the course's repository, or its `src`.
+pub(super) fn is_base(folder: &Path) -> bool {
+    PACKAGES.iter().any(|package| has_go(&folder.join(package)))
 }
 
 /// Possible folders of the Raft package, in the course's repository or in its `src`.
 const PACKAGES: [&str; 4] = ["src/raft1", "src/raft", "raft1", "raft"];
 
-fn has_go(package: &Path) -> bool {
+pub(super) fn has_go(package: &Path) -> bool {
     let mut entries = fs::read_dir(package).into_iter().flatten().flatten();
     entries.any(|entry| entry.path().extension().is_some_and(|kind| kind == "go"))
 }
@@ -75,6 +79,11 @@ impl GoSources {
     pub(super) fn read(folder: &Path, unsafe_code: UnsafeCode) -> Result<GoSources, Refusal> {
         let base = base(folder).ok_or("there is no solution in Go")?;
         let Gathered { files, mut remarks } = gather(&base, Path::new(""), Wanted::Go)?;
+        if !files.keys().any(|path| path.ends_with("go.mod")) {
+            remarks.push(
+                "has no go.mod, so it is compiled with the version of the language that fits its edition".to_owned(),
+            );
+        }
         let (private, mut unsafe_files) = (private_names(), Vec::new());
         for (path, bytes) in files.iter().filter(|(path, _)| path.extension().is_some_and(|kind| kind == "go")) {
             // Go ignores carriage returns in import paths between backquotes.
@@ -141,6 +150,7 @@ pub(super) fn compile_go(folder: &Path, go: &GoTools, terms: &Terms<'_>) -> io::
     compiler.envs([("GOTOOLCHAIN", "local"), ("GOPROXY", "off"), ("GOENV", "off"), ("GOTELEMETRY", "off")]);
     // Go compiles several packages at the same time, and each process can use as much memory as the limit allows.
     compiler.env("GOMAXPROCS", "2");
+    compiler.envs(terms.job.environment());
     let error = match workshop.run(compiler)? {
         None => workshop.prepare(Language::Go)?,
         error => error,
@@ -207,7 +217,7 @@ mod tests {
             "reflect.NewAt(kind, at)",
             "(*header)(reflect.ValueOf(&list).UnsafePointer())",
         ] {
-            let folder = folder(&[("raft/raft.go", text)]);
+            let folder = folder(&[("go.mod", ""), ("raft/raft.go", text)]);
             let sources = GoSources::read(folder.path(), UnsafeCode::Report).expect("it is allowed");
             assert_eq!(sources.remarks, ["uses `unsafe`, which can do anything: raft/raft.go"]);
             assert!(GoSources::read(folder.path(), UnsafeCode::Forbid).is_err(), "{text}");

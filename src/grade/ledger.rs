@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::cut::Cut;
+use super::iterations::Iterations;
 use super::score::{Grade, Mark, State};
 use super::shown::shown;
 use crate::lab::{Points, Test};
@@ -33,7 +34,7 @@ pub(super) struct Ledger {
 #[derive(Default)]
 struct Page {
     planned: u64,
-    done: BTreeSet<u64>,
+    done: Iterations,
     cut: Cut,
 }
 
@@ -46,12 +47,11 @@ impl Page {
 
     /// Returns the state of the test, if all iterations that count have been played.
     fn end(&self) -> Option<State> {
-        // This is called after each run, so it avoids counting when all iterations count.
         let (is_complete, state) = match self.cut.end() {
-            None => (self.done.len() as u64 == self.planned, State::Complete),
+            None => (self.done.has_all(self.planned), State::Complete),
             Some((last, state)) => {
                 let state = if state == State::Lost && last == self.planned { State::Complete } else { state };
-                (self.done.range(..=last).count() as u64 == last, state)
+                (self.done.has_all(last), state)
             }
         };
         is_complete.then_some(state)
@@ -77,6 +77,12 @@ impl Ledger {
             begin_anew(folder, tests)?;
         }
         let goes_on = goes_on && !is_another;
+        if let Ok(mut stored) = StoredCampaign::open(folder)
+            && goes_on
+            && manifest.is_of_same_release(&stored.manifest)
+        {
+            stored.set_points(&manifest.tests)?;
+        }
         let page = |(test, plan): (&Arc<Test>, &TestPlan)| {
             let planned = plan.iterations.unwrap_or(0);
             Page { planned, cut: Cut::new(test.grading.credit, planned), ..Page::default() }
@@ -116,10 +122,15 @@ impl Ledger {
         &self.folder
     }
 
-    /// Returns whether a run still has to be played.
-    pub(super) fn lacks(&self, place: usize, iteration: u64) -> bool {
-        let page = &self.pages[place];
-        page.counts(iteration) && !page.done.contains(&iteration)
+    /// Returns the iterations of a test that have been played.
+    pub(super) fn done(&self, place: usize) -> Iterations {
+        self.pages[place].done.clone()
+    }
+
+    /// Returns the number of runs that may still have to be played.
+    pub(super) fn left(&self, grade: &Grade) -> u64 {
+        let open = self.pages.iter().zip(&grade.summary.tests).filter(|(page, _)| page.end().is_none());
+        open.map(|(page, test)| page.planned.saturating_sub(test.played)).fold(0, u64::saturating_add)
     }
 
     /// Returns the failures of a test so far that can end it early.
@@ -153,8 +164,10 @@ impl Ledger {
     fn settle(&mut self, grade: &mut Grade, place: usize) -> Result<bool, StoreError> {
         let page = &self.pages[place];
         let Some(state) = page.end() else { return Ok(false) };
-        if page.done.last().is_some_and(|last| !page.counts(*last)) {
+        if !page.counts(page.done.last()) {
+            let obstacle = grade.summary.obstacle.take();
             grade.summary = self.without_surplus(&grade.manifest)?;
+            grade.summary.obstacle = obstacle;
         }
         let summary = &grade.summary.tests[place];
         let planned = self.pages[place].planned;
@@ -162,13 +175,14 @@ impl Ledger {
         let mark = &mut grade.marks[place];
         (mark.state, mark.score) = (state, score);
         self.tidy_traces(grade, place);
+        grade.summary.forget_histograms();
         Ok(true)
     }
 
     /// Removes the runs that do not count, and summarises the others.
     fn without_surplus(&mut self, manifest: &Manifest) -> Result<Summary, StoreError> {
         let (mut summary, pages) = (empty(manifest), &mut self.pages);
-        let mut seen = vec![BTreeSet::new(); pages.len()];
+        let mut seen = vec![Iterations::default(); pages.len()];
         self.store.retain(|result| {
             let (place, iteration) = (summary.place_of(&result), result.iteration);
             let is_kept = pages[place].counts(iteration) && seen[place].insert(iteration);
@@ -184,7 +198,7 @@ impl Ledger {
     }
 
     /// Ends grading. If the time budget is used up, the score of an incomplete test depends on the runs that were
-    /// played.
+    /// played. A test without any would cost points that the submission has not lost, so it is not graded then.
     pub(super) fn close(&mut self, grade: &mut Grade, ending: Ending) -> Result<(), StoreError> {
         let open = (0..self.pages.len()).filter(|place| grade.marks[*place].state == State::Open);
         for place in open.collect::<Vec<usize>>() {
@@ -196,6 +210,13 @@ impl Ledger {
                 mark.score = credit.share_of(self.tests[place].points(), summary.passed, summary.played);
                 mark.state = State::Cut;
             }
+        }
+        let unplayed = grade.tests().filter(|(test, mark)| mark.state == State::Cut && test.played == 0).count();
+        if unplayed > 0 {
+            let reason = || {
+                format!("the time budget ended before the first run of {unplayed} of its {} tests", grade.marks.len())
+            };
+            grade.summary.obstacle = grade.summary.obstacle.take().or_else(|| Some(reason()));
         }
         let ending = if grade.is_final() { Ending::Complete } else { ending };
         grade.summary.ending = Some(ending);
@@ -249,11 +270,11 @@ fn beginning(mut trace: String) -> String {
 }
 
 /// Removes the processor time, because grades must not depend on the machine.
-fn timeless(result: RunResult) -> RunResult {
+pub(super) fn timeless(result: RunResult) -> RunResult {
     RunResult { cpu: Duration::ZERO, ..result }
 }
 
-fn empty(manifest: &Manifest) -> Summary {
+pub(super) fn empty(manifest: &Manifest) -> Summary {
     Summary::new(manifest.seed(), manifest.tests.iter().map(|test| (test.info.clone(), test.iterations)))
 }
 
@@ -274,6 +295,7 @@ fn begin_anew(folder: &Path, tests: &[Arc<Test>]) -> Result<(), StoreError> {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(io(error)),
         _ => Ok(()),
     };
+    is_gone(fs::remove_file(folder.join(super::stored::FILE)))?;
     is_gone(fs::remove_file(folder.join("campaign.json")))?;
     tests.iter().try_for_each(|test| is_gone(fs::remove_dir_all(folder.join(&test.info.name))))
 }

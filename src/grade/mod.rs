@@ -4,8 +4,14 @@
 //! |---|---|
 //! | `grading` | Grades a class: builds, plays and scores all submissions |
 //! | `class` | The submissions of a class, and how to grade them |
+//! | `hand_in` | Unpacks downloads, and finds each student's sources |
+//! | `student`, `roster` | Whose a hand-in is |
+//! | `building` | Builds all submissions, and decides whose fault a failure is |
+//! | `job` | Which parts of a solution in Go are built |
+//! | `class_folder`, `stored` | The grades of earlier commands |
 //! | `score` | The grade of one submission |
 //! | `ledger` | The results of one submission, on disk and as a summary |
+//! | `iterations` | The runs that were played |
 //! | `cut` | When a test ends early |
 //! | `shown` | Replaces control characters in text of submissions |
 //! | `parsing`, `remarks` | Parse the sources, and find code that a Raft does not need |
@@ -27,9 +33,12 @@
 //! | `drain` | Reads what a player process writes to stderr |
 //! | `death` | The ways in which a player process can end |
 //! | `player` | The player's side: plays runs on request |
+//! | `verdicts` | Plays a run so that it has the verdicts of the course and of the rules |
 
 // Most of these modules use processes and sockets, and exist only on Unix. Each of them has an attribute for this.
+mod building;
 mod class;
+mod class_folder;
 mod compile;
 mod compiler;
 mod crew;
@@ -40,6 +49,9 @@ mod frames;
 mod gather;
 mod go;
 mod grading;
+mod hand_in;
+mod iterations;
+mod job;
 mod launcher;
 mod ledger;
 mod library;
@@ -50,13 +62,27 @@ mod processor;
 mod protocol;
 mod quota;
 mod remarks;
+mod roster;
 mod score;
 mod shown;
 mod sources;
+mod stored;
+mod student;
 mod submission;
 mod task;
+mod verdicts;
 mod watch;
 
+#[cfg(unix)]
+pub(crate) use self::{
+    class::Setup,
+    class_folder::{ClassFile, ClassFolder},
+    grading::grade_with,
+    hand_in::{Content, HandIn, IntakeError, Unpacker, Upload, uploads},
+    job::Job,
+    roster::read_roster,
+    stored::Details,
+};
 #[cfg(unix)]
 pub use self::{
     class::{Class, SubmissionFolder},
@@ -70,6 +96,6 @@ pub use self::{
     submission::RustSources,
     task::{Language, Task},
 };
+pub(crate) use score::NOT_STARTED;
 pub use score::{Grade, Mark, State};
-#[cfg(unix)]
-pub(crate) use shown::is_harmful;
+pub(crate) use student::{Student, find as find_students};

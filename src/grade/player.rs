@@ -14,9 +14,11 @@ use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 
 use super::frames::Frames;
 use super::protocol::{Answer, Confined, FRAME_MAX, Hello, Request, Serving};
+use super::verdicts;
 use crate::api::{ServiceKind, Submission, install_logger};
-use crate::golang::Edition;
+use crate::golang::Tester;
 use crate::lab::{Lab, Test};
+use crate::oracle::RuleSet;
 use crate::runner::{Attempt, Patience, Played, Player, Pulse, Record, Recording, Run, RunResult, Suspects, Watch};
 use crate::scenario::Variant;
 
@@ -30,8 +32,8 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 pub struct Supervised {
     frames: Frames,
     hello: Hello,
-    /// The edition of a solution in Go. It plays the course's tests as `raftlab test` does, so that seeds repeat there.
-    pub(crate) edition: Option<Edition>,
+    /// The tester of a solution in Go. It plays the course's tests as `raftlab test` does, so that seeds repeat there.
+    pub(crate) tester: Option<Tester>,
 }
 
 impl Supervised {
@@ -48,7 +50,7 @@ impl Supervised {
         let prepared = prepare();
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
-        Ok((Supervised { frames, hello, edition: None }, prepared))
+        Ok((Supervised { frames, hello, tester: None }, prepared))
     }
 
     /// Plays runs on request until the grader closes the connection.
@@ -74,9 +76,10 @@ impl Supervised {
         let (answers, done) = channel::bounded(1);
         let beat = pulse.clone();
         let mut played = lab.clone();
-        if let Some(edition) = self.edition.filter(|_| self.hello.labs.is_course()) {
-            edition.adapt(&mut played);
+        if let Some(tester) = self.tester {
+            tester.adapt(&mut played, &self.hello.labs);
         }
+        let costing: RuleSet = self.hello.rules.parse().map_err(io::Error::other)?;
         for test in played
             .parts
             .iter_mut()
@@ -85,7 +88,7 @@ impl Supervised {
         {
             Variant::RacesAreFree.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
         }
-        thread::spawn(move || work([&lab, &played], Player::of(submission), &beat, &requests, &answers));
+        thread::spawn(move || work([&lab, &played], (Player::of(submission), costing), &beat, &requests, &answers));
         while let Some(request) = self.frames.receive::<Request>()? {
             let (answer, trace) = match todo.send(request.clone()) {
                 Ok(()) => self.wait(&request, &done, &pulse)?,
@@ -127,7 +130,13 @@ impl Supervised {
 type Done = (Answer, Option<Vec<u8>>);
 
 /// Plays the requested runs one after the other. `played` is `lab` in the edition of the submission.
-fn work([lab, played]: [&Lab; 2], player: Player, pulse: &Pulse, requests: &Receiver<Request>, answers: &Sender<Done>) {
+fn work(
+    [lab, played]: [&Lab; 2],
+    (player, costing): (Player, RuleSet),
+    pulse: &Pulse,
+    requests: &Receiver<Request>,
+    answers: &Sender<Done>,
+) {
     let suspects = Suspects::default();
     while let Ok(request) = requests.recv() {
         // This ends the process. The grader then reports that there was no answer.
@@ -135,7 +144,7 @@ fn work([lab, played]: [&Lab; 2], player: Player, pulse: &Pulse, requests: &Rece
         let adapted = played.tests().find(|adapted| adapted.info.name == test.info.name).unwrap_or(test);
         let attempt = Attempt { test: adapted, player, seed: request.seed, pulse: pulse.clone(), suspects: &suspects };
         let recording = if request.trace { Recording::Failed } else { Recording::Nothing };
-        let Played { run, cpu, trace, error: _ } = attempt.play(recording, request.twice);
+        let Played { run, cpu, trace, error: _ } = verdicts::play(&attempt, costing, recording, request.twice);
         // A submission can print more than fits into a frame. The result is more important than the trace.
         let trace = trace.and_then(|trace| trace.compressed().ok()).filter(|trace| trace.len() <= FRAME_MAX);
         let record = record(test, &request, run, cpu);

@@ -15,6 +15,7 @@ use serde::de::DeserializeOwned;
 use super::death::Death;
 use super::drain::Drain;
 use super::frames::{Frames, parsed};
+use super::job::Job;
 use super::launcher::confined;
 use super::processor::time_used;
 use super::protocol::{Answer, Confined, Hello, Request, Serving};
@@ -66,6 +67,7 @@ pub(super) struct Launch<'a> {
     pub(super) language: Language,
     /// The submission's output folder.
     pub(super) folder: &'a Path,
+    pub(super) job: &'a Job,
 }
 
 /// Returns the confinement in which the process starts. It can still load its libraries and the compiled submission.
@@ -105,14 +107,17 @@ impl Process {
     pub(super) fn start(place: &Launch<'_>, hello: &Hello, stop: &Stop) -> Result<Process, NotStarted> {
         let mut process = Process::spawn(place, hello, stop)
             .map_err(|error| NotStarted::Trouble(format!("cannot start {}: {error}", place.launcher.display())))?;
-        let (confined, serving) = process.greeted(hello).map_err(|death| NotStarted::Death(death.before_any_run()))?;
+        let (confined, serving) = process.greeted(hello).map_err(|death| match death.trouble() {
+            Some(text) => NotStarted::Trouble(text),
+            None => NotStarted::Death(death.before_any_run()),
+        })?;
         process.gaps = confined.gaps;
         process.serving = serving;
         Ok(process)
     }
 
     fn spawn(place: &Launch<'_>, hello: &Hello, stop: &Stop) -> io::Result<Process> {
-        let Launch { launcher, language, folder } = *place;
+        let Launch { launcher, language, folder, job } = *place;
         let (own, theirs) = UnixStream::pair()?;
         let mut child = confined(launcher, &before_playing(place, hello), launcher)?
             .arg(Task::Play(language).argument())
@@ -120,6 +125,7 @@ impl Process {
             .arg(folder)
             .current_dir(folder)
             .env_clear()
+            .envs(job.environment())
             // The search for nondeterministic code looks for the sources here.
             .env("CARGO_MANIFEST_DIR", folder)
             .stdin(OwnedFd::from(theirs))

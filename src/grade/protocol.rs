@@ -25,6 +25,8 @@ pub(super) const FRAME_MAX: usize = 64 << 20;
 pub(super) struct Hello {
     pub(super) confinement: Confinement,
     pub(super) labs: LabTexts,
+    /// The rules that cost points.
+    pub(super) rules: String,
     /// Memory limit of the process in bytes.
     pub(super) memory: u64,
     /// Processor time limit of one step of a run, in milliseconds.

@@ -3,6 +3,9 @@
 use crate::lab::{Grading, Points};
 use crate::runner::{Manifest, Summary, TestSummary};
 
+/// The rule for runs that could not start, because the submission lacks something that the test needs.
+pub(crate) const NOT_STARTED: &str = "not started";
+
 /// The grade of one submission, which may be incomplete. The same submission always gets the same grade, so this
 /// contains nothing that depends on the machine, such as processor time.
 #[derive(Debug)]
@@ -35,7 +38,8 @@ pub struct Mark {
 }
 
 /// How far a test has been graded.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum State {
     /// Some runs still have to be played.
     Open,
@@ -69,6 +73,17 @@ impl Grade {
     pub(super) fn set_build_error(&mut self, said: String) {
         self.build_error = Some(said);
         self.marks.iter_mut().for_each(|mark| mark.state = State::NotBuilt);
+    }
+
+    /// Returns why the submission has no score, if that is not its fault.
+    pub fn not_graded(&self) -> Option<&str> {
+        self.summary.obstacle.as_deref()
+    }
+
+    /// Returns the score for a gradebook, or none if the submission is not graded, or not yet.
+    pub fn final_score(&self) -> Option<Points> {
+        let is_open = self.marks.iter().any(|mark| mark.state == State::Open);
+        (!is_open && self.not_graded().is_none()).then(|| self.score())
     }
 
     /// Returns the points that all tests earned.

@@ -26,27 +26,30 @@ impl Sources<'_> {
     /// Reads the sources of a submission.
     ///
     /// # Errors
-    /// If the process that parses the sources cannot be started.
+    /// If the tools for its language are missing, or the process that parses the sources cannot be started.
     pub(super) fn read<'a>(
         class: &'a Class,
         submission: &SubmissionFolder,
     ) -> io::Result<Result<Sources<'a>, Refusal>> {
         let SubmissionFolder { name, path, language } = submission;
+        let cannot_parse = |error| io::Error::other(format!("cannot start a process that parses it: {error}"));
         Ok(match (language, &class.go, &class.library) {
             (Language::Go, Some(go), _) => {
                 GoSources::read(path, class.conditions.unsafe_code).map(|sources| Sources::Go(sources, go))
             }
             (Language::Rust, _, Some(library)) => {
                 match RustSources::read(path, name, &names_of(&class.conditions.dependencies)) {
-                    Ok(mut submission) => remarks_on(&submission.sources(), &class.launcher)?.map(|remarks| {
-                        submission.add_remarks(remarks);
-                        Sources::Rust(submission, library)
-                    }),
+                    Ok(mut submission) => {
+                        remarks_on(&submission.sources(), &class.launcher).map_err(cannot_parse)?.map(|remarks| {
+                            submission.add_remarks(remarks);
+                            Sources::Rust(submission, library)
+                        })
+                    }
                     Err(refusal) => Err(refusal),
                 }
             }
             (Language::Go, None, _) | (Language::Rust, _, None) => {
-                Err("the tools for its language are missing".to_owned())
+                return Err(io::Error::other("the tools for its language are missing"));
             }
         })
     }

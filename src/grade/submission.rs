@@ -120,6 +120,11 @@ fn main_of_modules(exists: impl Fn(&str) -> bool) -> String {
     )
 }
 
+/// Returns whether a folder is a crate, or has the contents of its `src` or `src/raft`.
+pub(super) fn is_rust(folder: &Path) -> bool {
+    SourceFolder::at(folder).is_some()
+}
+
 /// Where the sources are.
 struct SourceFolder {
     /// Folder that contains the manifest, if there is one.

@@ -1,7 +1,10 @@
 //! The labs of the course.
 
-use super::file::{self, LabError, Source};
-use super::{Edition, Lab, Part};
+use std::sync::{Arc, OnceLock};
+
+use super::file::{self, Author, LabError, Source};
+use super::{Edition, Lab, Part, Test};
+use crate::scenario::Variant;
 
 /// The course's labs and raftlab's additional parts, as they were when this program was built.
 pub(super) const EMBEDDED: [(&str, &str); 11] = [
@@ -24,20 +27,38 @@ impl Lab {
     /// # Panics
     /// If an embedded lab file is invalid. A test makes sure that they are valid.
     pub fn course(edition: Edition) -> Lab {
+        Lab::built_in(edition).clone()
+    }
+
+    pub(super) fn built_in(edition: Edition) -> &'static Lab {
+        static LABS: [OnceLock<Lab>; 2] = [const { OnceLock::new() }; 2];
+        LABS[edition as usize].get_or_init(|| Lab::embedded(edition))
+    }
+
+    fn embedded(edition: Edition) -> Lab {
         let sources = EMBEDDED.iter().map(|(name, text)| Source { name: (*name).to_owned(), text: (*text).to_owned() });
-        match Lab::from_sources(sources.collect(), edition) {
+        match Lab::from_sources(sources.collect(), Author::Raftlab, edition) {
             Ok(lab) => lab,
             Err(error) => panic!("an embedded lab is wrong, a bug in raftlab: {error}"),
         }
     }
 
-    pub(super) fn from_sources(sources: Vec<Source>, edition: Edition) -> Result<Lab, LabError> {
+    pub(super) fn from_sources(sources: Vec<Source>, author: Author, edition: Edition) -> Result<Lab, LabError> {
         let mut parts: Vec<Part> = Vec::new();
         for source in &sources {
-            let part = file::parse(source, edition, &parts)?;
-            parts.push(part);
+            file::parse(source, author, edition, &mut parts)?;
         }
         Ok(Lab { parts })
+    }
+}
+
+impl Test {
+    /// Returns the numbering in which a built-in test has the same path and plays the same runs, if there is one.
+    pub(crate) fn built_in_numbering(&self) -> Option<Edition> {
+        let mut plain = self.clone();
+        Variant::RacesCost.remove(Arc::make_mut(&mut plain.parameters));
+        let is_same = |test: &Arc<Test>| test.info.name == plain.info.name && test.digest() == plain.digest();
+        [Edition::To2023, Edition::From2024].into_iter().find(|edition| Lab::built_in(*edition).tests().any(is_same))
     }
 }
 

@@ -18,6 +18,14 @@ pub enum Edition {
 }
 
 impl Edition {
+    /// Returns the year that `--edition` takes for this numbering.
+    pub const fn year(self) -> &'static str {
+        match self {
+            Edition::To2023 => "2023",
+            Edition::From2024 => "2024",
+        }
+    }
+
     /// Returns this edition's name of the part that the 2023 edition calls `part`.
     pub fn part_name(self, part: &str) -> String {
         match (self, part.split_at_checked(1)) {

@@ -15,9 +15,10 @@ use toml::Spanned;
 
 use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
-use super::{Edition, Part, Points, Test, TestInfo, former, utf8};
+use super::{Edition, Lab, Part, Points, Test, TestInfo, former, utf8};
 use crate::api::ServiceKind;
 use crate::base::Seed;
+use crate::oracle::RuleSet;
 use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
 
 /// Why a lab file is invalid. The message contains the file, the line, the key, and what is allowed.
@@ -58,18 +59,15 @@ struct TestFile {
     course: Option<String>,
     /// By default, the words of the name.
     title: Option<String>,
-    #[serde(default)]
-    points: Points,
-    /// The name of a scenario in Rust. A test has either this or steps.
+    points: Option<Points>,
+    /// The name of a scenario in Rust. A test has either this or steps. With neither, it is the built-in test of its name.
     scenario: Option<Spanned<String>>,
     steps: Option<Spanned<String>>,
-    servers: Spanned<usize>,
+    servers: Option<Spanned<usize>>,
     /// The seed of all runs. By default, each run has its own.
     seed: Option<Seed>,
-    #[serde(default)]
-    network: Network,
-    #[serde(default)]
-    snapshots: bool,
+    network: Option<Network>,
+    snapshots: Option<bool>,
     /// Overrides the latency of the part.
     latency_us: Option<Spanned<[u64; 2]>>,
     parameters: Option<Spanned<BTreeMap<Spanned<String>, u64>>>,
@@ -77,10 +75,9 @@ struct TestFile {
     grading: TestGrading,
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Network {
-    #[default]
     Reliable,
     Unreliable,
 }
@@ -133,27 +130,63 @@ pub(super) fn read(path: &Path) -> Result<Source, LabError> {
     Ok(Source { name, text })
 }
 
-/// Parses one part. `earlier` contains the parts that were parsed before, whose names cannot be used again.
-pub(super) fn parse(source: &Source, edition: Edition, earlier: &[Part]) -> Result<Part, LabError> {
+/// Who has written a lab file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Author {
+    /// The name of its part follows the edition.
+    Raftlab,
+    User,
+}
+
+/// Parses a file, and adds its part to `parts`. If the file does not name its part, built-in tests keep theirs.
+pub(super) fn parse(source: &Source, author: Author, edition: Edition, parts: &mut Vec<Part>) -> Result<(), LabError> {
     let file: PartFile = source.toml()?;
-    let name = file.part.as_ref().map_or_else(|| source.part_name(), |part| edition.part_name(part.get_ref()));
-    if earlier.iter().any(|part| part.name == name) {
-        let place = file.part.as_ref().map_or(0..0, Spanned::span);
-        return Err(source.wrong_at(place, "part", &format!("part `{name}` was defined before, in another file")));
-    }
+    let numbering = if author == Author::Raftlab { edition } else { Edition::To2023 };
+    let named = file.part.as_ref().map(|part| numbering.part_name(part.get_ref()));
     source.latency(file.latency_us.as_ref())?;
-    let (title, conditions) = (file.title.clone(), file.grading.conditions());
-    let mut part = Part { name, title, conditions, tests: Vec::new() };
-    for test in &file.tests {
-        let taken = earlier.iter().flat_map(|part| &part.tests).chain(&part.tests);
-        if taken.into_iter().any(|other| other.info.name == *test.name.get_ref()) {
-            let text = format!("there is already a test called `{}`", test.name.get_ref());
-            return Err(source.wrong(&test.name, "name", &text));
-        }
-        let test = source.test(&file, test, &part.name)?;
-        part.tests.push(Arc::new(test));
+    let earlier = parts.len();
+    let part_called =
+        |parts: &mut Vec<Part>, name: &str, title: &str| match parts.iter().position(|part| part.name == name) {
+            Some(place) if place >= earlier => Ok(place),
+            Some(_) => {
+                let place = file.part.as_ref().map_or(0..0, Spanned::span);
+                Err(source.wrong_at(place, "part", &format!("part `{name}` was defined before, in another file")))
+            }
+            None => {
+                let (name, title) = (name.to_owned(), title.to_owned());
+                parts.push(Part { name, title, conditions: file.grading.conditions(), tests: Vec::new() });
+                Ok(parts.len() - 1)
+            }
+        };
+    let own = named.clone().unwrap_or_else(|| source.part_name());
+    if file.tests.is_empty() {
+        part_called(parts, &own, &file.title)?;
     }
-    Ok(part)
+    for written in &file.tests {
+        let (test, title) = if written.scenario.is_none() && written.steps.is_none() && written.servers.is_none() {
+            let course = Lab::built_in(edition);
+            let test = source.built_in(&file, written, course, named.as_deref())?;
+            let part = course.parts.iter().find(|part| named.is_none() && part.name == test.info.part);
+            (test, part.map_or(&file.title, |part| &part.title))
+        } else {
+            (source.test(&file, written, &own)?, &file.title)
+        };
+        let place = part_called(parts, &test.info.part, title)?;
+        if parts.iter().flat_map(|part| &part.tests).any(|other| other.info.name == test.info.name) {
+            return Err(source.wrong(
+                &written.name,
+                "name",
+                &format!("there is already a test called `{}`", test.info.name),
+            ));
+        }
+        parts[place].tests.push(Arc::new(test));
+    }
+    Ok(())
+}
+
+/// Returns the rules that a file lets cost points, if it names them.
+pub(super) fn rules(source: &Source) -> Result<Option<RuleSet>, LabError> {
+    Ok(source.toml::<PartFile>()?.grading.rules.map(|rules| rules.0))
 }
 
 impl Source {
@@ -163,16 +196,53 @@ impl Source {
         name.chars().map(|letter| if letter.is_ascii_alphanumeric() { letter } else { '-' }).collect()
     }
 
+    /// Returns the built-in test that an entry names, with the points and the grading of the file.
+    fn built_in(&self, file: &PartFile, entry: &TestFile, course: &Lab, part: Option<&str>) -> Result<Test, LabError> {
+        const OWN: &str = "A test of your own needs `servers`, and `steps` or a `scenario`";
+        let wrong = |key: &str, text: &str| self.wrong(&entry.name, key, text);
+        let found = course.select(std::slice::from_ref(entry.name.get_ref()), None);
+        let [found] = &found.map_err(|error| {
+            wrong("name", &format!("{error}{} {OWN}", if error.to_string().ends_with('?') { "" } else { "." }))
+        })?[..] else {
+            return Err(wrong(
+                "name",
+                "this names several built-in tests; `raftlab grade --write-lab FILE` lists them one by one",
+            ));
+        };
+        let TestFile { course, seed, network, snapshots, latency_us, parameters, .. } = entry;
+        let changes = [
+            ("course", course.is_some()),
+            ("seed", seed.is_some()),
+            ("network", network.is_some()),
+            ("snapshots", snapshots.is_some()),
+            ("latency_us", latency_us.is_some()),
+            ("parameters", parameters.is_some()),
+        ];
+        if let Some((key, _)) = changes.into_iter().find(|(_, is_set)| *is_set) {
+            return Err(wrong(key, &format!("a built-in test only takes `points`, `title` and `grading`. {OWN}")));
+        }
+        let mut test = Test { grading: file.grading.of_test(&entry.grading), ..Test::clone(found) };
+        let info = Arc::make_mut(&mut test.info);
+        info.part = part.unwrap_or(&found.info.part).to_owned();
+        info.title = entry.title.clone().unwrap_or_else(|| found.info.title.clone());
+        if matches!(file.grading.races, Races::Fail) {
+            Variant::RacesCost.set(Arc::make_mut(&mut test.parameters));
+        }
+        Ok(test.with_points(entry.points.unwrap_or(found.points())))
+    }
+
     fn test(&self, file: &PartFile, test: &TestFile, part: &str) -> Result<Test, LabError> {
         let name = test.name.get_ref();
         if name.is_empty() || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             let text = format!("`{name}` is not a valid test name: use only letters, digits and hyphens");
             return Err(self.wrong(&test.name, "name", &text));
         }
-        let servers = *test.servers.get_ref();
+        let written =
+            test.servers.as_ref().ok_or_else(|| self.wrong(&test.name, "servers", "missing field `servers`"))?;
+        let servers = *written.get_ref();
         if !SERVERS.contains(&servers) {
             let text = format!("{servers} servers; {} to {} are allowed", SERVERS.start(), SERVERS.end());
-            return Err(self.wrong(&test.servers, "servers", &text));
+            return Err(self.wrong(written, "servers", &text));
         }
         let time_limit = Duration::from_secs(file.time_limit_s).min(LONGEST);
         let script = self.script(test, Frame { servers, time_limit })?;
@@ -192,13 +262,13 @@ impl Source {
             parameters: Arc::new(parameters),
             script,
             servers,
-            unreliable: matches!(test.network, Network::Unreliable),
-            snapshots: test.snapshots,
+            unreliable: matches!(test.network, Some(Network::Unreliable)),
+            snapshots: test.snapshots.unwrap_or_default(),
             latency: self.latency(test.latency_us.as_ref().or(file.latency_us.as_ref()))?,
             time_limit,
             grading: file.grading.of_test(&test.grading),
         }
-        .with_points(test.points))
+        .with_points(test.points.unwrap_or_default()))
     }
 
     fn script(&self, test: &TestFile, frame: Frame) -> Result<Script, LabError> {
@@ -352,16 +422,21 @@ network = "reliable"
 parameters = { commands = 50 }
 "#;
 
+    fn part(source: &Source) -> Result<Part, LabError> {
+        let mut parts = Vec::new();
+        parse(source, Author::User, Edition::From2024, &mut parts).map(|()| parts.remove(0))
+    }
+
     fn error(from: &str, to: &str) -> String {
         assert!(GOOD.contains(from), "{from}");
         let source = Source { name: "my.toml".to_owned(), text: GOOD.replace(from, to) };
-        parse(&source, Edition::To2023, &[]).map(|part| part.name).expect_err("this is wrong").to_string()
+        part(&source).map(|part| part.name).expect_err("this is wrong").to_string()
     }
 
     #[test]
     fn valid_file_is_read() {
         let source = Source { name: "my.toml".to_owned(), text: GOOD.to_owned() };
-        let part = parse(&source, Edition::To2023, &[]).expect("this is right");
+        let part = self::part(&source).expect("this is right");
         assert_eq!(part.tests[0].path(), "2X/backup");
         assert_eq!(part.tests[0].info.course_name, "TestBackup2X");
         assert_eq!(part.tests[0].parameters["commands"], 50);
@@ -371,7 +446,7 @@ parameters = { commands = 50 }
     fn test_may_have_its_own_latency() {
         let latency = |text: &str| {
             let source = Source { name: "my.toml".to_owned(), text: text.to_owned() };
-            parse(&source, Edition::To2023, &[]).expect("this is right").tests[0].latency.clone()
+            part(&source).expect("this is right").tests[0].latency.clone()
         };
         assert_eq!(latency(GOOD), Duration::from_micros(50)..=Duration::from_micros(500));
         let own = GOOD.replace("points = 1", "points = 1\nlatency_us = [7, 7]");
@@ -381,7 +456,7 @@ parameters = { commands = 50 }
     #[test]
     fn test_may_have_its_own_seed() {
         let seed = |text: String| {
-            let part = parse(&Source { name: "my.toml".to_owned(), text }, Edition::To2023, &[]);
+            let part = self::part(&Source { name: "my.toml".to_owned(), text });
             part.expect("this is right").tests[0].info.seed_of_run(Seed(1), 5)
         };
         assert_eq!(seed(GOOD.replace("points = 1", "points = 1\nseed = \"0x7\"")), Seed(7));
@@ -394,7 +469,7 @@ parameters = { commands = 50 }
         let part = "[grading]\ncredit = \"share\"\nvisibility = \"hidden\"\ndependencies = [\"rand\"]\ninspect = \"required\"\n\n[[test]]";
         let test = "points = 1\ngrading = { visibility = \"after_published\", seeds = \"secret\", iterations = 7 }";
         let text = GOOD.replace("[[test]]", part).replace("points = 1", test);
-        let part = parse(&Source { name: "my.toml".to_owned(), text }, Edition::To2023, &[]).expect("this is right");
+        let part = self::part(&Source { name: "my.toml".to_owned(), text }).expect("this is right");
         let Grading { credit, visibility, seeds, iterations } = part.tests[0].grading;
         assert_eq!((credit, visibility), (Credit::Share, Visibility::AfterPublished));
         assert_eq!((seeds, iterations), (Seeds::Secret, Some(7)));
@@ -406,7 +481,7 @@ parameters = { commands = 50 }
     #[test]
     fn empty_file_is_an_error() {
         let source = Source { name: "my.toml".to_owned(), text: String::new() };
-        let error = parse(&source, Edition::To2023, &[]).map(|part| part.name).expect_err("this is wrong");
+        let error = part(&source).map(|part| part.name).expect_err("this is wrong");
         assert_eq!(error.to_string(), "my.toml:1: missing field `test`");
     }
 
@@ -441,5 +516,30 @@ parameters = { commands = 50 }
     fn missing_file_is_named() {
         let text = read(Path::new("no/such.toml")).err().expect("it is not there").to_string();
         assert!(text.contains("no/such.toml"), "{text}");
+    }
+
+    #[test]
+    fn built_in_tests_only_get_other_points() {
+        let read = |text: &str| part(&Source { name: "my.toml".to_owned(), text: text.to_owned() });
+        for name in ["figure8", "3C/figure8", "TestFigure82C"] {
+            let part = read(&format!("[[test]]\nname = '{name}'\npoints = 2.5")).expect("this is right");
+            assert_eq!((part.tests[0].path().as_str(), part.tests[0].points()), ("3C/figure8", Points(250)));
+            assert_eq!(
+                (part.title.as_str(), part.tests[0].built_in_numbering()),
+                ("Persistence", Some(Edition::From2024))
+            );
+        }
+        let own = read("part = '2A'\n[[test]]\nname = 'figure8'").expect("this is right");
+        assert_eq!((own.tests[0].path().as_str(), own.tests[0].built_in_numbering()), ("2A/figure8", None));
+        for (text, says) in [
+            ("name = 'figure9'", "did you mean `figure8`"),
+            ("name = '3C'", "several built-in tests"),
+            ("name = 'figure8'\nnetwork = 'unreliable'", "key `network`: a built-in test only takes"),
+            ("name = 'figure8'\n[[test]]\nname = '3C/figure8'", "already a test called `figure8`"),
+            ("name = 'mine'\nsteps = 'one'", "missing field `servers`"),
+        ] {
+            let error = read(&format!("[[test]]\n{text}")).map(drop).expect_err("this is wrong").to_string();
+            assert!(error.contains(says), "{error}");
+        }
     }
 }

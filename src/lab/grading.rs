@@ -4,8 +4,10 @@
 use std::fmt;
 use std::str::FromStr;
 
-use serde::Deserialize;
 use serde::de::{Deserializer, Error};
+use serde::{Deserialize, Serialize};
+
+use crate::oracle::RuleSet;
 
 /// How one test is graded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -50,7 +52,7 @@ pub enum Credit {
 }
 
 /// When students see the result of a test. The names are those of Gradescope.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Visibility {
     /// Immediately.
@@ -65,7 +67,7 @@ pub enum Visibility {
 }
 
 /// Where the seeds of a test's runs come from.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Seeds {
     /// The campaign's seed. Students can repeat the runs at home.
@@ -247,6 +249,17 @@ pub(super) struct PartGrading {
     unsafe_code: UnsafeCode,
     inspect: Inspection,
     pub(super) races: Races,
+    pub(super) rules: Option<CostingRules>,
+}
+
+/// The rules that cost points.
+#[derive(Clone, Copy)]
+pub(super) struct CostingRules(pub(super) RuleSet);
+
+impl<'de> Deserialize<'de> for CostingRules {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<CostingRules, D::Error> {
+        String::deserialize(deserializer)?.parse().map(CostingRules).map_err(D::Error::custom)
+    }
 }
 
 /// How to treat data races and changed commands in Go.

@@ -57,6 +57,16 @@ impl Lab {
         Ok(self.tests().filter(named).filter(kept).cloned().collect())
     }
 
+    /// Returns the name that selects the same in a user's files as `name` does in the numbering since 2024. Such a file is
+    /// often a copy of a built-in one, whose part has the earlier number.
+    pub(crate) fn own_name(&self, name: &str) -> String {
+        let (part, rest) = name.split_at(name.find('/').unwrap_or(name.len()));
+        let is_meant = |own: &&String| Edition::From2024.part_name(own).eq_ignore_ascii_case(part);
+        let is_unknown = self.select(&[name.to_owned()], None).is_err();
+        let own = self.parts.iter().map(|part| &part.name).find(is_meant).filter(|_| is_unknown);
+        own.map_or_else(|| name.to_owned(), |own| format!("{own}{rest}"))
+    }
+
     fn nearest(&self, name: &str) -> Vec<String> {
         let parts = self.parts.iter().map(|part| part.name.clone());
         let tests = self.tests().flat_map(|test| [test.path(), test.info.name.clone(), test.info.course_name.clone()]);

@@ -4,8 +4,9 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::file::{self, LabError, Source};
+use super::file::{self, Author, LabError, Source};
 use super::{Edition, Lab};
+use crate::oracle::RuleSet;
 
 /// The texts of lab files.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -39,7 +40,32 @@ impl LabTexts {
         if self.is_course() {
             return Ok(Lab::course(self.edition));
         }
-        let sources = self.files.iter().map(|(name, text)| Source { name: name.clone(), text: text.clone() });
-        Lab::from_sources(sources.collect(), self.edition)
+        Lab::from_sources(self.sources().collect(), Author::User, self.edition)
+    }
+
+    /// Returns the rules that the files let cost points, each with the name of its file.
+    ///
+    /// # Errors
+    /// If a text is invalid.
+    pub fn rules(&self) -> Result<Vec<(String, RuleSet)>, LabError> {
+        let named = |source: Source| Ok(file::rules(&source)?.map(|rules| (source.name, rules)));
+        self.sources().map(named).filter_map(Result::transpose).collect()
+    }
+
+    /// Returns the names and texts of the files, with only the tests whose names `is_kept` accepts. Files without such
+    /// tests are left out.
+    pub fn reduced(&self, is_kept: impl Fn(&str) -> bool) -> Vec<(String, String)> {
+        let reduced = |Source { name, text }: Source| {
+            let mut file: toml::Table = text.parse().ok()?;
+            let tests = file.get_mut("test")?.as_array_mut()?;
+            tests.retain(|test| test.get("name").and_then(toml::Value::as_str).is_some_and(&is_kept));
+            (!tests.is_empty()).then_some(())?;
+            Some((name, file.to_string()))
+        };
+        self.sources().filter_map(reduced).collect()
+    }
+
+    fn sources(&self) -> impl Iterator<Item = Source> {
+        self.files.iter().map(|(name, text)| Source { name: name.clone(), text: text.clone() })
     }
 }

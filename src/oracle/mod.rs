@@ -87,6 +87,9 @@ mod world;
 pub const ACROSS_GROUPS: [&str; 4] =
     [unconfirmed_result::RULE, shard_owner::RULE, shard_progress::RULE, shard_deletion::RULE];
 
+/// Names of the rules for linearizability, which the course's tests of the services check, too.
+pub const LINEARIZABILITY: [&str; 3] = [linearizable::RULE, linearizable::EXACTLY_ONCE, linearizable::STALE_READ];
+
 /// Names of the liveness rules, which demand that the cluster makes progress.
 pub const LIVENESS: [&str; 2] = [reelection::RULE, catch_up::RULE];
 

@@ -67,7 +67,7 @@ impl RuleSet {
 
 /// Returns the rules that a name stands for. It can be the name of a group or of a single rule.
 fn named(name: &str) -> Result<RuleSet, UnknownRule> {
-    if let Some((_, is_wanted)) = GROUPS.iter().find(|(group, _)| *group == name) {
+    if let Some((_, is_wanted)) = GROUPS.iter().find(|(group, _)| group.eq_ignore_ascii_case(name)) {
         return Ok(RuleSet::of(is_wanted));
     }
     let wanted = slug(name);

@@ -86,7 +86,7 @@ impl Account<'_> {
 
 /// Returns at most `wanted` failures: the first failure of every test, then the second ones, and so on. Each failure
 /// comes with the value that was given for its test.
-pub(super) fn first_failures<'a, T: Copy>(
+fn first_failures<'a, T: Copy>(
     tests: impl Iterator<Item = (&'a TestSummary, T)>,
     wanted: usize,
 ) -> Vec<(&'a RunResult, T)> {

@@ -55,12 +55,15 @@ pub use grades::{
     ClassroomContext, class_csv, class_json, class_junit, class_markdown, classroom, feedback_markdown, grade_junit,
     grade_markdown, gradescope,
 };
+#[cfg(feature = "grade")]
+pub(crate) use grades::{Gradebook, Row, Verdicts, first_of_each_cause};
 pub use html::{html, shown_failures};
 pub use human::Human;
 pub use json::Json;
 pub use junit::junit;
 pub use likely::likely;
 pub use markdown::markdown;
+pub(crate) use plain::link;
 pub use replay::{ReplayCommand, quoted};
 pub use scenario::{Origin, scenario_file, scenario_name};
 pub use units::count;

@@ -26,6 +26,14 @@ pub(super) fn clipped(text: &str, max: usize) -> String {
     }
 }
 
+/// Encodes a relative path for a link.
+pub(crate) fn link(path: &str) -> String {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./".contains(&byte);
+    path.bytes()
+        .map(|byte| if is_plain(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
+        .collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -40,5 +48,11 @@ mod tests {
     fn long_texts_say_how_much_is_left_out() {
         assert_eq!(clipped("εεε", 3), "εεε");
         assert_eq!(clipped("εεεεε", 3), "εεε … (2 more characters)\n");
+    }
+
+    #[test]
+    fn links_are_percent_encoded() {
+        assert_eq!(link("night-diagrams/a.html"), "night-diagrams/a.html");
+        assert_eq!(link("javascript:50% \"ü\"#1"), "javascript%3A50%25%20%22%C3%BC%22%231");
     }
 }

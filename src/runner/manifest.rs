@@ -115,6 +115,13 @@ impl Manifest {
         self.options.iter().skip_while(|option| *option != "--go-version").nth(1).map(String::as_str)
     }
 
+    /// Returns how the parts are numbered, as far as the options say.
+    #[cfg(feature = "grade")]
+    pub(crate) fn numbering(&self) -> crate::lab::Edition {
+        use crate::lab::Edition::{From2024, To2023};
+        if self.options.windows(2).any(|pair| pair == ["--edition", From2024.year()]) { From2024 } else { To2023 }
+    }
+
     /// Returns the differences between two campaigns, one clause each, with the value of `self` first. Ignores the
     /// slice. If the result is empty, the results of both campaigns belong together.
     pub fn differences(&self, other: &Manifest) -> Vec<String> {

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::campaign::RunResult;
 use super::ending::Ending;
 use super::files::write_whole;
-use super::manifest::{Format, Manifest};
+use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
 use crate::lab::{TestInfo, read_text, utf8};
@@ -170,14 +170,16 @@ impl Store {
     /// If the results cannot be read, or those of the file system.
     pub fn retain(&mut self, mut keep: impl FnMut(RunResult) -> bool) -> Result<(), StoreError> {
         let stored = StoredCampaign { folder: self.folder.clone(), manifest: self.manifest.clone() };
-        let mut kept = Vec::new();
+        let path = self.folder.join(RESULTS);
+        // The results can be larger than the memory, and are replaced as a whole.
+        let unfinished = path.with_extension("new");
+        let (mut kept, mut written) = (io::BufWriter::new(File::create(&unfinished).map_err(at(&path))?), Ok(()));
         stored.read_lines(|line, result| {
-            if keep(result) {
-                kept.extend_from_slice(line);
+            if keep(result) && written.is_ok() {
+                written = kept.write_all(line);
             }
         })?;
-        let path = self.folder.join(RESULTS);
-        write_whole(&path, &kept).map_err(at(&path))?;
+        written.and_then(|()| kept.flush()).and_then(|()| fs::rename(&unfinished, &path)).map_err(at(&path))?;
         self.results = open_results(&self.folder)?;
         Ok(())
     }
@@ -215,6 +217,21 @@ impl StoredCampaign {
         }
         let manifest = serde_json::from_str(&text).map_err(no_campaign)?;
         Ok(StoredCampaign { folder: folder.to_owned(), manifest })
+    }
+
+    /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn set_points(&mut self, tests: &[TestPlan]) -> Result<(), StoreError> {
+        let before = self.manifest.clone();
+        for stored in &mut self.manifest.tests {
+            let is_same = |test: &&TestPlan| (test.info.path(), &test.digest) == (stored.info.path(), &stored.digest);
+            if let Some(test) = tests.iter().find(is_same) {
+                stored.info = test.info.clone();
+            }
+        }
+        if self.manifest == before { Ok(()) } else { write_manifest(&self.folder, &self.manifest) }
     }
 
     /// Calls `each` for every run, in the order in which the runs ended. Returns the length of all complete lines in

@@ -32,6 +32,8 @@ pub struct Summary {
     pub shown: Shown,
     /// Why the campaign ended, or none if that is unknown.
     pub ending: Option<Ending>,
+    /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
+    pub obstacle: Option<String>,
     causes: Causes,
     broken: BrokenRules,
 }
@@ -82,6 +84,7 @@ impl Summary {
             tests,
             shown: Shown::default(),
             ending: None,
+            obstacle: None,
             causes: Causes::default(),
             broken: BrokenRules::default(),
         }

@@ -32,6 +32,10 @@ impl Variant {
         parameters.insert(format!("{self:?}"), 1);
     }
 
+    pub(crate) fn remove(self, parameters: &mut Parameters) {
+        parameters.remove(&format!("{self:?}"));
+    }
+
     pub(crate) fn is_in(self, parameters: &Parameters) -> bool {
         parameters.contains_key(&format!("{self:?}"))
     }

@@ -34,6 +34,11 @@ pub(crate) fn cache() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join("grade")
 }
 
+/// Returns the user's cache folder for tests with Go. They share it, because filling it takes minutes.
+pub(crate) fn go_cache() -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join("go")
+}
+
 /// An empty folder in which raftlab runs.
 pub(crate) struct Bench {
     folder: TempDir,
@@ -148,6 +153,16 @@ pub(crate) fn copy_all(from: &Path, to: &Path) {
         } else {
             std::fs::copy(entry.path(), target).expect("it can be copied");
         }
+    }
+}
+
+/// Applies a unified diff to the files in a folder.
+pub(crate) fn patch(folder: &Path, diff: &str) {
+    for part in diff.split("--- a/").skip(1).map(|part| format!("--- {part}")) {
+        let patch = diffy::Patch::from_str(&part).expect("it is sound");
+        let file = folder.join(patch.original().expect("it names a file"));
+        let text = std::fs::read_to_string(&file).expect("the file is there");
+        std::fs::write(file, diffy::apply(&text, &patch).expect("it applies")).expect("it can be written");
     }
 }
 

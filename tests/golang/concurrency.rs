@@ -131,14 +131,16 @@ fn command_that_changes_in_the_log_is_reported() {
 #[cfg(feature = "grade")]
 #[test]
 fn race_only_costs_points_if_the_lab_says_so() {
-    let (solution, cache) = (with_bug("getstate-without-lock"), super::cache());
+    let (solution, cache) = (with_bug("getstate-without-lock"), super::common::cache());
     for (name, section, points) in [("free", "", "15 of 15"), ("strict", "[grading]\nraces = 'fail'\n", "0 of 15")] {
         solution.0.write(
             "lab.toml",
             &include_str!("../../labs/2A.toml").replacen("[[test]]", &format!("{section}[[test]]"), 1),
         );
         let options = ["--lab", "lab.toml", "--out", name, "--cache", cache.to_str().expect("it is text")];
-        solution.run(&[&["grade", "src", "-n", "1", "--no-progress"], &options[..]].concat()).says(0, &[points]);
+        solution
+            .run(&[&["grade", "src", "-n", "1", "--no-progress", "--no-self-check"], &options[..]].concat())
+            .says(0, &[points]);
         let told = std::fs::read_to_string(solution.0.path(name).join("src/grade.md")).expect("it is there");
         assert!(told.contains("in GetState, holding no lock"), "{told}");
     }

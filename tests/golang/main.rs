@@ -66,12 +66,7 @@ impl Solution {
 
     /// Adds one of the bugs in `labs/go/bugs`.
     fn with_bug(self, patch: &str) -> Solution {
-        for part in patch.split("--- a/").skip(1).map(|part| format!("--- {part}")) {
-            let patch = diffy::Patch::from_str(&part).expect("it is sound");
-            let file = self.0.path(patch.original().expect("it names a file"));
-            let text = std::fs::read_to_string(&file).expect("the file is there");
-            std::fs::write(file, diffy::apply(&text, &patch).expect("it applies")).expect("it can be written");
-        }
+        common::patch(&self.0.path(""), patch);
         self
     }
 
@@ -95,13 +90,9 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-fn cache() -> PathBuf {
-    Path::new(env!("CARGO_TARGET_TMPDIR")).join("go")
-}
-
 fn process(bench: &Bench, arguments: &[&str]) -> std::process::Command {
     let mut process = bench.process(arguments);
-    process.env("XDG_CACHE_HOME", cache());
+    process.env("XDG_CACHE_HOME", common::go_cache());
     process
 }
 
@@ -673,10 +664,10 @@ fn hostile_submissions_do_not_affect_others() {
     for (name, solution, _) in &submissions {
         std::fs::rename(solution.0.path("src"), school.path(name)).expect("it can be handed in");
     }
-    let cache = cache();
+    let cache = common::cache();
     let cache = cache.to_str().expect("it is text");
     let names = submissions.iter().map(|(name, ..)| *name);
-    let options = ["--test", "2A", "-n", "1", "--out", "grades", "--cache", cache, "--no-progress"];
+    let options = ["--test", "2A", "-n", "1", "--out", "grades", "--cache", cache, "--no-progress", "--no-self-check"];
     let ended = run(&school, &["grade"].into_iter().chain(names).chain(options).collect::<Vec<_>>());
     let said: Vec<String> = submissions.iter().map(|(name, _, points)| format!("{name}  {points}")).collect();
     ended.says(0, &said.iter().map(String::as_str).collect::<Vec<_>>());
@@ -700,9 +691,8 @@ fn lab_may_require_servers_to_show_their_state() {
     let part = std::fs::read_to_string(reference().join("../2A.toml")).expect("it is there");
     let asks = part.replacen("[[test]]", "[grading]\ninspect = \"required\"\n\n[[test]]", 1);
     std::fs::write(school.path("lab.toml"), asks).expect("it can be written");
-    let cache = cache();
     let mut grade = school.process(&["grade", "shows", "hides", "-n", "1", "--no-progress", "--lab", "lab.toml"]);
-    grade.arg("--cache").arg(cache);
+    grade.args(["--no-self-check", "--cache"]).arg(common::cache());
     let ended = common::run(grade);
     ended.says(0, &["shows  15 of 15", "hides  0 of 15"]);
     let told = std::fs::read_to_string(school.path("raftlab-grades/hides/grade.md")).expect("it is there");

@@ -8,7 +8,7 @@ const SHORT: [&str; 6] = ["test", "initial-election", "-n", "1", "--traces", "no
 
 /// Runs raftlab after a shell command that changes its surroundings.
 fn after(solution: &Solution, command: &str) -> Ended {
-    let cache = super::cache();
+    let cache = common::go_cache();
     solution.0.shell(&format!(
         "export XDG_CACHE_HOME='{}'; {command} && \"$PROGRAM\" {}",
         cache.display(),

@@ -17,14 +17,13 @@ fn school(names: &[&str]) -> School {
 
 #[test]
 fn invalid_arguments_are_rejected() {
-    let school = school(&["alice", "bob", "late/alice", "turned\u{202e}"]);
+    let school = school(&["alice", "bob", "late/alice"]);
     school.bench.write("notes.txt", "");
     for (arguments, parts) in [
-        ("--quiet", &["<DIR>", "Usage"][..]),
+        ("--quiet", &["<DIR|FILE>", "Usage"][..]),
         ("nowhere", &["the submission nowhere is not there"]),
         ("alice --test 2A 2B", &["the submission 2B is not there", "write --test 2A,2B"]),
         ("alice --test 2A,2Z", &["2Z"]),
-        ("alice turned\u{202e}", &["raftlab itself needs the name", "rename it"]),
         ("alice late/alice", &["alice: two submissions have this name"]),
         ("alice --test 2A/inital-election", &["2A/inital-election", "did you mean", "initial-election"]),
         ("alice -n 0", &["--iterations", "at least 1"]),
@@ -47,6 +46,12 @@ fn invalid_arguments_are_rejected() {
 }
 
 #[test]
+fn harmful_and_reserved_names_are_replaced() {
+    let school = school(&["turned\u{202e}", "grades.csv"]);
+    school.graded("turned\u{202e} grades.csv").says(0, &["turned_  0 of ", "_grades.csv  0 of "]);
+}
+
+#[test]
 fn missing_submissions_are_reported() {
     let school = school(&[]);
     school.bench.write("notes.txt", "");
@@ -61,7 +66,7 @@ fn file_among_submissions_is_skipped() {
     let graded = school.class("raftlab-grades");
     assert_eq!(graded["submissions"].as_array().map(Vec::len), Some(1));
     let said = school.text("raftlab-grades/alice/build.log");
-    assert!(said.contains("there are no sources: src/main.rs, main.rs"), "{said}");
+    assert!(said.contains("there are no sources: "), "{said}");
 }
 
 #[test]
@@ -123,7 +128,7 @@ fn submission_that_cannot_be_compiled_does_not_affect_others() {
     let class = school.class("raftlab-grades");
     let states: Vec<&str> =
         class["submissions"].as_array().into_iter().flatten().filter_map(|one| one["state"].as_str()).collect();
-    assert_eq!(states, ["partial", "not built", "graded", "not built", "graded"]);
+    assert_eq!(states, ["not graded", "not built", "graded", "not built", "graded"]);
     // The command can be repeated when the reason is gone.
     fs::remove_file(school.bench.path("raftlab-grades/alice/build")).expect("it is there");
     school

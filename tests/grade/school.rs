@@ -34,6 +34,25 @@ impl School {
         School { bench: Bench::new() }
     }
 
+    /// Returns an empty school for submissions in Go, which need no libraries.
+    pub(crate) fn for_go() -> School {
+        School { bench: Bench::new() }
+    }
+
+    /// Hands in the Raft of the reference in Go as a repository, with one of the bugs in `labs/go/bugs` or without.
+    pub(crate) fn hand_in_go(&self, name: &str, bug: Option<&str>) {
+        let reference = Path::new(ROOT).join("labs/go");
+        let folder = self.bench.path(name);
+        common::copy_all(&reference.join("src/raft"), &folder.join("src/raft"));
+        fs::copy(reference.join("src/go.mod"), folder.join("src/go.mod")).expect("it can be copied");
+        if let Some(bug) = bug {
+            common::patch(
+                &folder,
+                &fs::read_to_string(reference.join(format!("bugs/{bug}.patch"))).expect("it is there"),
+            );
+        }
+    }
+
     /// Hands in the reference under this name. Only its Raft is compiled, which takes less time. Returns its folder.
     pub(crate) fn hand_in(&self, name: &str) -> PathBuf {
         let folder = self.hand_in_all_labs(name);
@@ -59,16 +78,16 @@ impl School {
     }
 
     /// Returns a process that runs `raftlab grade` with these arguments, which are separated by spaces. It is not
-    /// started yet.
+    /// started yet. It skips the self-check, which would compile one more submission each time.
     pub(crate) fn grade(&self, arguments: &str) -> std::process::Command {
         let arguments: Vec<&str> = ["grade"].into_iter().chain(arguments.split(' ')).collect();
         let mut command = self.bench.process(&arguments);
         command
-            .args(["--no-progress", "--raftlab", ROOT, "--cache"])
+            .args(["--no-progress", "--no-self-check", "--raftlab", ROOT, "--cache"])
             .arg(common::cache())
             .envs(common::QUICKLY)
             .envs(common::compiler());
-        command.env("NO_COLOR", "1").stdin(Stdio::null());
+        command.env("NO_COLOR", "1").env("XDG_CACHE_HOME", common::go_cache()).stdin(Stdio::null());
         command
     }
 
@@ -85,6 +104,7 @@ impl School {
         shell
             .args(["-c", line])
             .current_dir(self.bench.path(""))
+            .env("XDG_CACHE_HOME", common::go_cache())
             .envs(common::QUICKLY)
             .envs(common::compiler())
             .stdin(Stdio::null());
@@ -168,9 +188,9 @@ impl School {
 
 /// Compiles raftlab and its libraries for all tests. This may download libraries that only WebAssembly needs.
 fn prepare() {
-    let mut command = Bench::new().process(&["grade", "--prepare", "--raftlab", ROOT, "--cache"]);
+    let mut command = Bench::new().process(&["grade", "--prepare", "--no-self-check", "--raftlab", ROOT, "--cache"]);
     command.arg(common::cache()).envs(common::QUICKLY).env_remove("CARGO_NET_OFFLINE").envs(common::compiler());
-    let output = command.current_dir(ROOT).output();
+    let output = command.env("XDG_CACHE_HOME", common::go_cache()).current_dir(ROOT).output();
     Ended::from(output.expect("it can be started")).says(0, &["compiled once: "]);
 }
 

@@ -1,43 +1,74 @@
 //! Writes the files with grades, for each submission and for the class.
 #![expect(clippy::disallowed_types, reason = "files are written at intervals of real time, which no run sees")]
 
-use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use super::super::args::{GradeArgs, LabArgs};
+use super::super::args::GradeArgs;
+use super::super::diagram::stored;
 use super::super::error::Failed;
+use super::super::merge::wrong;
 use super::super::report::write_one;
-use crate::grade::{Class, Grade, Language, MODULE};
+use super::earlier::Earlier;
+use super::intake::Intake;
+use super::labs::{Labs, PUBLISHED};
+use crate::fact::about_go;
+use crate::grade::{ClassFolder, Details, Grade, Language, MODULE};
 use crate::report::{
-    ClassroomContext, ReplayCommand, class_csv, class_json, class_junit, class_markdown, classroom, feedback_markdown,
-    grade_junit, grade_markdown, gradescope,
+    ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_markdown, first_of_each_cause, grade_junit,
+    grade_markdown, gradescope,
 };
 
 /// Minimum time between two updates of the class's files during grading.
 const CLASS_INTERVAL: Duration = Duration::from_secs(2);
 
+/// Maximum number of diagrams of a submission.
+const DIAGRAMS: usize = 3;
+
 /// Writes all files of `raftlab grade`.
 pub(super) struct Files {
-    out: PathBuf,
-    /// Names of the submissions that are written in Go.
-    in_go: BTreeSet<String>,
-    /// Options that select the same labs in another command.
-    options: Vec<String>,
-    /// Options that select the course's labs, which students have at home.
-    options_at_home: Vec<String>,
+    folder: ClassFolder,
+    /// The grades of earlier commands.
+    pub(super) earlier: Vec<Grade>,
+    /// Whether their own files are written again.
+    rewrites_earlier: bool,
+    details: BTreeMap<String, Details>,
+    /// The lab files that the students of this command need to repeat a run, by their paths.
+    published: Vec<(String, String)>,
     /// The path of Gradescope's `results.json`.
-    /// Additional options for solutions in Go.
-    go_options: Vec<String>,
     gradescope: Option<PathBuf>,
     classroom: Option<(PathBuf, ClassroomContext)>,
     class_written: Option<Instant>,
 }
 
 impl Files {
-    pub(super) fn new(args: &GradeArgs, class: &Class) -> Result<Files, Failed> {
+    /// Returns the files of grades that are all stored.
+    pub(super) fn of_stored(folder: ClassFolder, earlier: Earlier) -> Files {
+        let (earlier, details): (Vec<Grade>, Vec<Details>) = earlier.grades.into_iter().unzip();
+        let details = earlier.iter().map(|grade| grade.name.clone()).zip(details).collect();
+        Files {
+            folder,
+            earlier,
+            rewrites_earlier: true,
+            details,
+            published: vec![],
+            gradescope: None,
+            classroom: None,
+            class_written: None,
+        }
+    }
+
+    pub(super) fn of_class(
+        args: &GradeArgs,
+        folder: ClassFolder,
+        labs: &Labs,
+        intake: &Intake,
+        earlier: Earlier,
+    ) -> Result<Files, Failed> {
         for (option, wanted) in [("--gradescope", &args.gradescope), ("--classroom", &args.classroom)] {
-            if wanted.is_some() && class.submissions.len() > 1 {
+            if wanted.is_some() && intake.names.len() > 1 {
                 return Err(Failed::usage(format!(
                     "{option} only works for one submission; in a class, each submission's folder has its own file"
                 )));
@@ -48,59 +79,75 @@ impl Files {
             let context = ClassroomContext::from_environment(environment);
             context.map(|context| (path, context)).map_err(|error| Failed::usage(format!("--classroom: {error}")))
         });
-        Ok(Files {
-            out: class.out.clone(),
-            in_go: class
-                .submissions
-                .iter()
-                .filter(|one| one.language == Language::Go)
-                .map(|one| one.name.clone())
-                .collect(),
-            go_options: class.go.iter().flat_map(|go| go.options()).collect(),
-            options: class.options.clone(),
-            options_at_home: LabArgs { labs: vec![], ..args.lab.clone() }.options(),
+        let [(in_rust, published), (in_go, _)] = [false, true].map(|is_go| labs.at_home(is_go));
+        let mut files = Files {
+            rewrites_earlier: earlier.is_rescored,
+            published,
             gradescope: args.gradescope.clone(),
             classroom: classroom.transpose()?,
-            class_written: None,
-        })
+            ..Files::of_stored(folder, earlier)
+        };
+        for (upload, hand_in) in &intake.hand_ins {
+            let is_go = hand_in.content.language() == Some(Language::Go);
+            let options_at_home = if is_go { &in_go } else { &in_rust }.clone();
+            files
+                .details
+                .insert(upload.name.clone(), Details { is_go, origin: upload.origin.clone(), options_at_home });
+        }
+        Ok(files)
     }
 
-    /// Returns the command that the submission's author uses to repeat a run. It does not mention the instructor's
-    /// lab files, because these reveal what is hidden.
+    /// Records who belongs to the class, so that a merge notices if grading is killed.
+    pub(super) fn begin(&mut self, intake: &Intake) -> Result<(), Failed> {
+        self.folder.class.add(intake.names.clone());
+        self.folder.class.slice = (intake.slice.of() > 1).then(|| intake.slice.to_string());
+        self.folder.save().map_err(wrong)
+    }
+
+    /// Returns the command that the submission's author uses to repeat a run.
     fn at_home(&self, grade: &Grade) -> ReplayCommand {
-        if self.in_go.contains(&grade.name) {
-            return ReplayCommand::new("raftlab", &[&self.go_options[..], &self.options_at_home].concat());
-        }
-        ReplayCommand::new("cargo run --release --", &self.options_at_home)
+        let Details { is_go, options_at_home, .. } = &self.details[&grade.name];
+        let version =
+            grade.manifest.go_version().into_iter().flat_map(|version| ["--go-version", version].map(str::to_owned));
+        let options: Vec<String> = version.chain(options_at_home.clone()).collect();
+        ReplayCommand::new(if *is_go { "raftlab" } else { "cargo run --release --" }, &options)
     }
 
     /// Returns the command that an instructor uses to repeat a run. It plays what was graded.
     fn here(&self, grade: &Grade) -> ReplayCommand {
-        let folder = self.out.join(&grade.name);
-        if self.in_go.contains(&grade.name) {
-            let solution = ["--go".to_owned(), folder.join("src").display().to_string()];
-            return ReplayCommand::of_this_program(&[&solution[..], &self.go_options, &self.options].concat());
-        }
-        let module = ["--wasm".to_owned(), folder.join("build").join(MODULE).display().to_string()];
-        ReplayCommand::of_this_program(&[&module[..], &self.options].concat())
+        let folder = self.folder.path.join(&grade.name);
+        let (option, path) = if self.details[&grade.name].is_go {
+            ("--go", folder.join("src"))
+        } else {
+            ("--wasm", folder.join("build").join(MODULE))
+        };
+        ReplayCommand::of_this_program(
+            &[&[option.to_owned(), path.display().to_string()][..], &grade.manifest.options].concat(),
+        )
     }
 
-    /// Writes all files of a submission. Returns an error for each file that cannot be written.
+    /// Writes the reports about a submission. Returns an error for each file that cannot be written.
     pub(super) fn submission(&self, grade: &Grade) -> Vec<String> {
-        let (folder, home, here) = (self.out.join(&grade.name), self.at_home(grade), self.here(grade));
-        let results = gradescope(grade, &home);
-        let junit = grade_junit(grade, &here).map_err(|error| error.to_string());
-        let own = [
-            ("results.json", Ok(results.clone())),
-            ("junit.xml", junit),
-            ("grade.md", Ok(grade_markdown(grade, &here))),
-            ("feedback.md", Ok(feedback_markdown(grade, &home))),
-        ];
-        let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
-        let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
-        let classroom =
-            self.classroom.as_ref().map(|(path, context)| (path.clone(), Ok(classroom(grade, context, &home))));
-        all(own.chain(gradescope).chain(classroom))
+        let (folder, home, here) = (self.folder.path.join(&grade.name), self.at_home(grade), self.here(grade));
+        let details = &self.details[&grade.name];
+        let mut errors = about_go(details.is_go, || {
+            let results = gradescope(grade, &home);
+            let own = [
+                ("results.json", Ok(results.clone())),
+                ("junit.xml", grade_junit(grade, &here).map_err(|error| error.to_string())),
+                ("grade.md", Ok(grade_markdown(grade, &here))),
+                ("feedback.md", Ok(feedback_markdown(grade, &home))),
+            ];
+            let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
+            let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
+            // This format cannot say that there is no score.
+            let result = self.classroom.as_ref().filter(|_| grade.not_graded().is_none());
+            all(own
+                .chain(gradescope)
+                .chain(result.map(|(path, context)| (path.clone(), Ok(classroom(grade, context, &home))))))
+        });
+        errors.extend(grade.save(details, &folder).err().map(|error| error.to_string()));
+        errors
     }
 
     /// Writes the files of the class, unless this was done less than `CLASS_INTERVAL` ago.
@@ -108,21 +155,100 @@ impl Files {
         if self.class_written.is_some_and(|written| written.elapsed() < CLASS_INTERVAL) {
             return vec![];
         }
+        let errors = self.class(grades, &mut drop);
         self.class_written = Some(Instant::now());
-        self.class(grades)
+        errors
     }
 
-    /// Writes the files of the class. Returns an error for each file that cannot be written.
-    pub(super) fn class(&self, grades: &[Grade]) -> Vec<String> {
-        let here = |grade: &Grade| self.here(grade);
-        let files = [
-            ("grades.csv", Ok(class_csv(grades))),
-            ("grades.md", Ok(class_markdown(grades))),
-            ("grades.json", Ok(class_json(grades, here))),
-            ("grades.xml", class_junit(grades, here).map_err(|error| error.to_string())),
-        ];
-        all(files.map(|(name, text)| (self.out.join(name), text)).into_iter())
+    /// Writes all files. Returns an error for each that cannot be written.
+    pub(super) fn end(&mut self, grades: &[Grade], warn: &mut dyn FnMut(String)) -> Vec<String> {
+        let mut errors = Vec::new();
+        let earlier =
+            self.earlier.iter().filter(|grade| self.rewrites_earlier && self.folder.path.join(&grade.name).exists());
+        for grade in grades.iter().chain(earlier) {
+            errors.extend(self.submission(grade));
+            // The page of the class is useful without a diagram of a damaged trace.
+            let drawn = diagrams(grade).filter_map(|(_, trace)| {
+                Some((trace.with_extension("html"), Ok(stored(trace.to_str()?).ok()?.html())))
+            });
+            errors.extend(about_go(self.details[&grade.name].is_go, || all(drawn)));
+        }
+        for folder in
+            grades.iter().map(|grade| self.folder.path.join(&grade.name)).filter(|_| !self.published.is_empty())
+        {
+            let _ = fs::create_dir_all(folder.join(PUBLISHED));
+            errors.extend(all(self.published.iter().map(|(path, text)| (folder.join(path), Ok(text.clone())))));
+        }
+        errors.extend(self.class(grades, warn));
+        errors.extend(self.folder.save().err().map(|error| error.to_string()));
+        errors
     }
+
+    fn class(&self, grades: &[Grade], warn: &mut dyn FnMut(String)) -> Vec<String> {
+        let class = &self.folder.class;
+        let by_name: BTreeMap<&String, &Grade> =
+            self.earlier.iter().chain(grades).map(|grade| (&grade.name, grade)).collect();
+        let rows = class.submissions.iter().filter_map(|name| by_name.get(name)).map(|grade| self.row(grade));
+        let mut book = Gradebook { rows: rows.collect(), absent: vec![] };
+        let lists = [
+            (book.identify(&class.roster), "not in the roster, or not clearly"),
+            (book.doubled(), "of the same student, so not in canvas.csv"),
+        ];
+        for (names, what) in lists.into_iter().filter(|(names, _)| !names.is_empty()) {
+            warn(format!("{what}: {}", names.join(", ")));
+        }
+        if class.slice.is_some() {
+            book.absent.clear();
+        }
+        let mut parts: Vec<&str> =
+            book.rows.iter().take(1).flat_map(|row| &row.grade.manifest.tests).map(|test| &*test.info.part).collect();
+        parts.dedup();
+        let title = class.assignment.clone().unwrap_or_else(|| format!("Lab {}", parts.join(" ")));
+        let here = |grade: &Grade| self.here(grade);
+        // Only one text is in memory at a time.
+        type Text<'a> = &'a dyn Fn() -> Result<String, String>;
+        let files: [(&str, Text<'_>); 7] = [
+            ("grades.csv", &|| Ok(book.csv())),
+            ("students.csv", &|| Ok(book.students_csv())),
+            ("grades.md", &|| Ok(book.markdown())),
+            ("grades.json", &|| Ok(book.json(here))),
+            ("grades.xml", &|| book.junit(here).map_err(|error| error.to_string())),
+            ("grades.html", &|| book.html(&title).map_err(|error| error.to_string())),
+            ("canvas.csv", &|| Ok(book.canvas(&title))),
+        ];
+        all(files.into_iter().map(|(name, text)| (self.folder.path.join(name), text())))
+    }
+
+    fn row<'a>(&self, grade: &'a Grade) -> Row<'a> {
+        let (Details { is_go, origin, .. }, folder) = (&self.details[&grade.name], self.folder.path.join(&grade.name));
+        let link = |(rule, trace): (&str, &Path)| {
+            let page = Some(trace.with_extension("html")).filter(|page| page.exists())?;
+            Some((rule.to_owned(), page.strip_prefix(&folder).ok()?.to_str()?.to_owned()))
+        };
+        Row {
+            grade,
+            students: origin.students.clone(),
+            is_late: origin.is_late,
+            is_go: *is_go,
+            diagrams: diagrams(grade).filter_map(link).collect(),
+        }
+    }
+
+    /// Says where the files are.
+    pub(super) fn summary(&self) -> String {
+        format!(
+            "grades in {}: grades.html, students.csv, canvas.csv, and a folder for each submission",
+            self.folder.path.display()
+        )
+    }
+}
+
+/// Returns the rule and the trace of the failures that get a diagram.
+fn diagrams(grade: &Grade) -> impl Iterator<Item = (&str, &Path)> {
+    let causes = first_of_each_cause(grade.tests()).into_iter();
+    causes
+        .filter_map(|(result, ..)| Some((&*result.run.outcome.finding()?.rule, result.trace.as_deref()?)))
+        .take(DIAGRAMS)
 }
 
 /// Writes all files. Returns the errors.

@@ -9,9 +9,10 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use super::super::args::GradeArgs;
 use super::super::output;
 use super::files::Files;
+use super::labs::Labs;
 use crate::grade::{Class, Grade, Listener, Mark, State};
 use crate::lab::{Points, Visibility};
-use crate::report::count;
+use crate::report::{Verdicts, count};
 use crate::runner::{Ending, RunResult, TestSummary};
 use crate::sandbox::Gap;
 
@@ -27,7 +28,6 @@ pub(super) struct Show {
     bar: ProgressBar,
     shown: bool,
     quiet: bool,
-    out: String,
     lost_something: bool,
     /// Errors that have been shown. Each is shown once.
     told: BTreeSet<String>,
@@ -38,21 +38,24 @@ pub(super) struct Show {
 }
 
 impl Show {
-    pub(super) fn new(args: &GradeArgs, class: &Class, files: Files) -> Show {
+    pub(super) fn new(args: &GradeArgs, class: &Class, labs: &Labs, files: Files) -> Show {
         let shown = !args.no_progress && !args.quiet && std::io::stderr().is_terminal();
         let show = Show {
             files,
             bar: ProgressBar::hidden(),
             shown,
             quiet: args.quiet,
-            out: class.out.display().to_string(),
             lost_something: false,
             told: BTreeSet::new(),
             shown_names: BTreeSet::new(),
             tells_all: args.classroom.is_none(),
         };
         let (submissions, tests) = (count(class.submissions.len() as u64, "submission"), class.tests.len() as u64);
-        let runs: u64 = class.tests.iter().map(|(_, often)| often).sum();
+        let runs: u64 = class.tests.iter().map(|(_, often)| *often).fold(0, u64::saturating_add);
+        if show.tells_all {
+            let max: Points = labs.lab.tests().map(|test| test.points()).sum();
+            show.say(&format!("grading {} for {max} points; rules that cost points: {}", labs.titles(), labs.rules));
+        }
         show.say(&format!("{submissions}, {} and {} each", count(tests, "test"), count(runs, "run")));
         Show { bar: show.bar_for(class.submissions.len() as u64, "submissions built"), ..show }
     }
@@ -93,8 +96,7 @@ impl Show {
     /// Ends the display: writes all files, and says where they are.
     pub(super) fn end(&mut self, grades: &[Grade], ending: Ending) {
         self.bar.finish_and_clear();
-        let mut errors: Vec<String> = grades.iter().flat_map(|grade| self.files.submission(grade)).collect();
-        errors.extend(self.files.class(grades));
+        let errors = self.files.end(grades, &mut |text| output::warning(&text));
         self.tell(errors);
         for grade in grades.iter().filter(|grade| !self.shown_names.contains(&grade.name)) {
             output::say(&self.line(grade));
@@ -104,13 +106,16 @@ impl Show {
             Ending::TimeBudget => output::say("the time budget is used up: grades are based on the runs so far"),
             _ => {}
         }
-        output::say(&format!("grades in {}: grades.md, grades.csv, and a folder for each submission", self.out));
+        output::say(&self.files.summary());
     }
 
     /// Formats a grade, such as `alice  35 of 40  2C/figure8 0 of 5; 2 remarks`.
     fn line(&self, grade: &Grade) -> String {
-        let tests =
-            || grade.tests().filter(|(_, mark)| self.tells_all || mark.grading.visibility == Visibility::Visible);
+        if let Some(reason) = grade.not_graded() {
+            return format!("{}  {}: {}", grade.name, "not graded".yellow(), reason.lines().next().unwrap_or_default());
+        }
+        let is_told = |mark: &Mark| self.tells_all || mark.grading.visibility == Visibility::Visible;
+        let tests = || grade.tests().filter(|(_, mark)| is_told(mark));
         let lost = || tests().filter(|(_, mark)| mark.state != State::Open && !mark.is_full());
         let told = |(test, mark): (&TestSummary, &Mark)| format!("{} {} of {}", test.test.path(), mark.score, mark.max);
         let mut detail: Vec<String> = lost().take(LOST).map(told).collect();
@@ -123,6 +128,7 @@ impl Show {
         detail.extend((open > 0).then(|| format!("{} not graded yet", count(open, "test"))));
         let remarks = grade.remarks.len() as u64;
         detail.extend((remarks > 0).then(|| count(remarks, "remark")));
+        detail.extend(Verdicts::of(grade, is_told).text());
         let [score, max] = [|mark: &Mark| mark.score, |mark: &Mark| mark.max]
             .map(|points| tests().map(|(_, mark)| points(mark)).sum::<Points>());
         format!("{}  {score} of {max}  {}", grade.name, detail.join("; ")).trim_end().to_owned()
@@ -163,7 +169,8 @@ impl Listener for Show {
     }
 
     fn trouble(&mut self, name: &str, text: &str) {
-        self.tell(vec![format!("{name} cannot be graded: {text}")]);
+        let lines: Vec<&str> = text.lines().take(SAID).collect();
+        self.tell(vec![format!("{name} cannot be graded: {}", lines.join("\n    "))]);
     }
 
     fn tick(&mut self) {

@@ -1,7 +1,7 @@
 //! The files of `labs/skeleton` and `labs/reference`, embedded when raftlab was built.
 
 /// Paths in the new crate, and their contents. `Cargo.toml` is missing because it is generated.
-pub(super) type Files = Vec<(&'static str, &'static str)>;
+pub(in crate::cli) type Files = Vec<(&'static str, &'static str)>;
 
 macro_rules! files {
     ($folder:literal: $($path:literal),+ $(,)?) => {
@@ -90,7 +90,7 @@ pub(super) fn skeleton() -> Files {
 }
 
 /// Returns the files of the reference implementation as a crate.
-pub(super) fn solution() -> Files {
+pub(in crate::cli) fn solution() -> Files {
     [&SETTINGS[..], &REFERENCE].concat()
 }
 

@@ -7,7 +7,7 @@ mod source;
 mod write;
 
 #[cfg(all(unix, feature = "grade"))]
-pub(super) use source::folder as raftlab_in;
+pub(super) use {files::solution as reference_files, source::folder as raftlab_in};
 
 use std::path::Path;
 

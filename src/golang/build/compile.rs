@@ -98,7 +98,7 @@ impl Build<'_> {
         let language = module.as_ref().map_or_else(|| self.assume_language(tell), |module| module.language.clone());
         if !self.go.knows(&language) {
             return Err(Trouble::GoFailed(format!(
-                "go.mod asks for Go {language}, and this is {}: {}",
+                "go.mod asks for Go {language}, and this is {}: lower its `go` line, or use another Go. {}",
                 self.go.version,
                 advice()
             )));

@@ -76,10 +76,22 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
     }
 }
 
-/// Builds the compiler for confined builds that use `cache` as `GOCACHE`. `folder` selects the version of Go.
-#[cfg(feature = "grade")]
-pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
-    let mut go = Toolchain::find(folder)?;
-    go.cache = std::path::absolute(cache).map_err(|error| Trouble::Cache(cache.to_owned(), error))?;
-    compiler(&go, announce).map(drop)
+/// Provides the compiler for confined builds that use `cache` as `GOCACHE`. `folder` selects the version of Go.
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl Fn() -> T) -> Result<(), Trouble> {
+    let own = Toolchain::find(folder)?;
+    let cache = std::path::absolute(cache).map_err(|error| Trouble::Cache(cache.to_owned(), error))?;
+    let confined = Toolchain { cache, ..own.clone() };
+    let target = path(&confined);
+    let copy = |built: PathBuf| {
+        let folder = target.parent().unwrap_or(&confined.cache);
+        let unfinished = fs::create_dir_all(folder).and_then(|()| tempfile::tempdir_in(folder))?;
+        fs::copy(built, unfinished.path().join("copy"))?;
+        fs::rename(unfinished.path().join("copy"), &target)
+    };
+    // `raftlab test` uses the one in the user's own cache, so it is built only once. That cache can be unusable.
+    if target.exists() || compiler(&own, &announce).is_ok_and(|built| copy(built).is_ok()) {
+        return Ok(());
+    }
+    compiler(&confined, announce).map(drop)
 }

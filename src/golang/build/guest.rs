@@ -68,7 +68,7 @@ pub(super) fn files(prefix: &str) -> impl Iterator<Item = (&'static str, &'stati
 }
 
 /// Returns the names with which a submission could call raftlab's own packages.
-#[cfg(feature = "grade")]
+#[cfg(all(unix, feature = "grade"))]
 pub(crate) fn private_names() -> std::collections::BTreeSet<String> {
     let packages = files("raftlab/").filter_map(|(name, _)| Some(format!("raftlab/{}", name.split_once('/')?.0)));
     packages.chain([super::hooks::OBSERVE.to_owned()]).collect()

@@ -18,7 +18,7 @@ pub(super) fn advice() -> String {
 }
 
 /// Returns the version of the Go installation in this root folder.
-#[cfg(feature = "grade")]
+#[cfg(all(unix, feature = "grade"))]
 pub(crate) fn version_at(root: &Path) -> Option<String> {
     std::fs::read_to_string(root.join("VERSION")).ok()?.split_whitespace().next().map(str::to_owned)
 }
@@ -42,8 +42,8 @@ pub(in crate::golang) struct Toolchain {
     /// Where it keeps what it has compiled, `GOCACHE`.
     pub(super) cache: PathBuf,
     /// Where it keeps libraries, and where it gets them.
-    modules: PathBuf,
-    proxy: String,
+    pub(super) modules: PathBuf,
+    pub(super) proxy: String,
 }
 
 impl Toolchain {

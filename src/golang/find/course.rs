@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::edition::Edition;
 use super::solution::Solution;
-use crate::lab::{Lab, Test};
+use crate::lab::{Lab, LabTexts, Test};
 use crate::scenario::{REJECTION, Script, Variant};
 
 /// How a test differs from its lab file.
@@ -46,19 +46,41 @@ impl Edition {
     }
 }
 
+/// The tester that a solution was written for.
+#[derive(Clone, Copy)]
+pub(crate) struct Tester {
+    edition: Edition,
+    is_first_revision: bool,
+}
+
 impl Solution {
     /// Turns the course's labs into those of this solution's tester.
     pub fn adapt(&self, lab: &mut Lab) {
-        self.edition.adapt(lab);
+        self.tester().adapt(lab, &LabTexts::default());
+    }
+
+    pub(crate) fn tester(&self) -> Tester {
         // The course revised the tests of 2021 during the term, and renamed this one at the same time.
         let shards = std::fs::read_to_string(self.root.join("shardkv/test_test.go")).unwrap_or_default();
-        if self.edition == Edition::Spring2021 && shards.contains("TestChallenge1Concurrent") {
-            for test in lab
-                .parts
-                .iter_mut()
-                .flat_map(|part| &mut part.tests)
-                .filter(|test| test.info.name == "controller-multi")
-            {
+        let is_first_revision = self.edition == Edition::Spring2021 && shards.contains("TestChallenge1Concurrent");
+        Tester { edition: self.edition, is_first_revision }
+    }
+}
+
+impl Tester {
+    /// Adapts the lab that was read from `texts`. In a user's files, this only changes how built-in tests are played.
+    pub(crate) fn adapt(self, lab: &mut Lab, texts: &LabTexts) {
+        if texts.is_course() {
+            self.edition.adapt(lab);
+        }
+        for test in lab.parts.iter_mut().filter(|part| !part.name.ends_with('X')).flat_map(|part| &mut part.tests) {
+            if !texts.is_course() {
+                if test.built_in_numbering().is_none() {
+                    continue;
+                }
+                *test = Arc::new(Test { info: test.info.clone(), ..self.edition.adapted(test).swap_remove(0) });
+            }
+            if self.is_first_revision && test.info.name == "controller-multi" {
                 Variant::KeepsLeader.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
             }
         }

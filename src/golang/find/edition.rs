@@ -1,7 +1,7 @@
 //! The course's testers, year by year.
 
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::course::Change::{self, Missing, PrecedesRejection, Servers, Unreliable, Variant};
 use super::source::{Source, is_test};
@@ -93,12 +93,12 @@ const TRAITS: &[(u32, u32, Trait)] = &[
 ];
 
 impl Edition {
-    /// Returns the edition of the Raft package in `folder`, which has these files.
-    pub(super) fn of(folder: &Path, files: &[(PathBuf, Source)]) -> Edition {
+    /// Returns the edition of the Raft package that has these files.
+    pub(super) fn of(files: &[(PathBuf, Source)]) -> Edition {
         use Edition::*;
         let imports = || files.iter().flat_map(|(_, source)| &source.imports).map(|import| &import.path);
         if imports().any(|path| path.ends_with("/tester1")) {
-            return if folder.join("proxy.go").exists() { Spring2026 } else { Spring2025 };
+            return if files.iter().any(|(file, _)| file.ends_with("proxy.go")) { Spring2026 } else { Spring2025 };
         }
         let has_test = |name| files.iter().any(|(file, source)| is_test(file) && source.text.contains(name));
         let is_marked =

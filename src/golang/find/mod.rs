@@ -6,10 +6,13 @@
 //! | `solution`, `part` | its packages |
 //! | `edition` | the table of the course's testers |
 //! | `course` | the tests of an edition |
+//! | `assemble` | single files on top of a skeleton |
 //! | `module` | `go.mod` |
 //! | `source` | the imports and declarations of a Go file |
 
-mod course;
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) mod assemble;
+pub(super) mod course;
 pub(super) mod edition;
 pub(super) mod module;
 pub(super) mod part;

@@ -3,6 +3,7 @@
 //! A student can test Raft while the service above it does not compile yet.
 
 use crate::api::ServiceKind;
+use crate::lab::Test;
 
 /// What a program contains.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -22,6 +23,13 @@ impl Part {
         Part::Service(ServiceKind::Sharded),
     ];
 
+    /// Returns the parts that a test needs.
+    pub fn needed_by(test: &Test) -> Vec<Part> {
+        let controller =
+            (test.service() == Some(ServiceKind::Sharded)).then_some(Part::Service(ServiceKind::Controller));
+        controller.into_iter().chain([test.service().map_or(Part::Raft, Part::Service)]).collect()
+    }
+
     /// What the part is.
     pub const fn title(self) -> &'static str {
         match self {
@@ -31,7 +39,7 @@ impl Part {
     }
 
     /// The name of the folder with the program, and of the compiled file.
-    pub(in crate::golang) const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Part::Raft => "server",
             Part::Service(ServiceKind::KeyValue) => "kvraft",

@@ -93,9 +93,8 @@ impl Solution {
         if !is_usual && !files.iter().any(|(_, source)| source.names().any(|name| name == "Make")) {
             return None;
         }
-        let edition = Edition::of(folder, &files);
-        // The skeleton only calls this handler.
-        let is_started = !has_empty(&code, RAFT_HANDLER) || code.matches(".Call(\"").count() > 1;
+        let edition = Edition::of(&files);
+        let is_started = has_started_raft(&code);
         // The services do not import a copy of the package.
         let services = if is_usual && !edition.has_tester_package() { Service::all_in(&root) } else { vec![] };
         Some(Solution { root, package, edition, is_started, services })
@@ -173,6 +172,11 @@ impl Service {
 /// A handler that is empty in the course's skeleton of Raft, without spaces.
 const RAFT_HANDLER: &str = ")RequestVote(args*RequestVoteArgs,reply*RequestVoteReply){}";
 
+pub(super) fn has_started_raft(code: &str) -> bool {
+    // The skeleton only calls this handler.
+    !has_empty(code, RAFT_HANDLER) || code.matches(".Call(\"").count() > 1
+}
+
 /// A handler that is empty in the course's skeleton of this service, without spaces.
 fn handler(kind: ServiceKind) -> &'static str {
     match kind {
@@ -187,7 +191,7 @@ fn has_empty(code: &str, handler: &str) -> bool {
 }
 
 /// Returns all code of a package, or none if it does not belong to the course's labs, which import `labrpc`.
-fn code(files: &[(PathBuf, Source)]) -> Option<String> {
+pub(super) fn code(files: &[(PathBuf, Source)]) -> Option<String> {
     let sources = || files.iter().map(|(_, source)| source);
     let is_lab = sources().flat_map(|source| &source.imports).any(|import| import.path.ends_with("labrpc"));
     is_lab.then(|| sources().map(|source| source.code.as_str()).collect())

@@ -27,7 +27,7 @@ pub(super) const MEMORY: usize = 1 << 30;
 /// Cranelift needs.
 const WORTH_OPTIMISING: u64 = 20_000_000_000;
 
-/// Chooses `winch` or `cranelift` for all runs.
+/// Chooses `winch` or `cranelift` for all runs. A short grading sets `quick`: Winch, if it supports the processor.
 const VARIABLE: &str = "RAFTLAB_COMPILER";
 
 /// How a process uses a program.
@@ -53,6 +53,7 @@ impl Native {
         let (code, postponed) = match std::env::var(VARIABLE).unwrap_or_default().as_str() {
             "winch" => (source.compile(Strategy::Winch)?, None),
             "cranelift" => (source.compile(Strategy::Cranelift)?, None),
+            "quick" => (source.compile(Strategy::Winch).or_else(|_| source.compile(Strategy::Cranelift))?, None),
             "" if usage.is_confined || source.marker().exists() => (source.compile(Strategy::Cranelift)?, None),
             "" => match source.compile(Strategy::Winch) {
                 Ok(code) => (code, Some(source)),

@@ -15,7 +15,8 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use serde_json::{Value, json};
 
-use super::{feedback, mark};
+use super::feedback::{self, Feedback};
+use super::mark;
 use crate::grade::{Grade, Mark};
 use crate::lab::{Points, Seeds};
 use crate::report::ReplayCommand;
@@ -151,10 +152,10 @@ struct Entry {
 }
 
 impl Entry {
-    fn of(test: &TestSummary, mark: &Mark, replay: &ReplayCommand) -> Entry {
+    fn of(test: &TestSummary, mark: &Mark, feedback: &mut Feedback<'_>) -> Entry {
         let is_public = mark.grading.seeds == Seeds::Public;
         let seed = test.failures.first().filter(|_| is_public).map(|result| result.seed.to_string());
-        let (passed, output) = (mark::is_met(test, mark), Some(feedback::of_test(test, mark, replay)));
+        let (passed, output) = (mark::is_met(test, mark), Some(feedback.of_test(test, mark)));
         Entry { name: mark::title(test), passed, score: mark.score, max: mark.max, output, seed }
     }
 
@@ -189,7 +190,8 @@ impl Entry {
 
 fn entries(grade: &Grade, replay: &ReplayCommand) -> Vec<Entry> {
     let shown = grade.tests().filter(|(_, mark)| mark::is_shown(mark));
-    let mut entries: Vec<Entry> = shown.map(|(test, mark)| Entry::of(test, mark, replay)).collect();
+    let mut feedback = Feedback::new(grade, replay);
+    let mut entries: Vec<Entry> = shown.map(|(test, mark)| Entry::of(test, mark, &mut feedback)).collect();
     entries.extend(Entry::hidden(grade));
     // The format has no text for the submission as a whole.
     if let (Some(first), Some(_)) = (entries.first_mut(), &grade.build_error) {

@@ -4,91 +4,156 @@
 //! contains anything that reveals a run's seed: the seed itself, the iteration, or the command that repeats the run.
 //! The caller decides which tests students may see. No text here names a test that students do not see immediately.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use super::mark;
 use super::mistakes::Mistakes;
+use super::verdicts::Verdicts;
 use crate::grade::{Grade, Mark, State};
-use crate::lab::{Mistake, Seeds};
+use crate::lab::{Edition, Seeds};
 use crate::report::ReplayCommand;
 use crate::report::account::BLOCK_MAX;
 use crate::report::failure::{head, repeat, title, usual_mistakes};
 use crate::report::finding::contradiction;
-use crate::report::plain::{clipped, plain};
-use crate::report::verdict::share_of_failures;
-use crate::runner::{RunResult, TestSummary};
+use crate::report::plain::{clipped, plain, rule_name};
+use crate::report::units::count;
+use crate::runner::{Cause, RunResult, TestSummary};
 
-/// Maximum number of failures per test that are shown in full.
+/// Maximum number of causes per test, and of findings that cost no points.
 const SHOWN: usize = 3;
 /// Maximum number of characters of compiler output. The first error matters most.
 const BUILD_ERROR_MAX: usize = 8_000;
 
-/// Returns the feedback on a test, as plain text.
-pub(super) fn of_test(test: &TestSummary, mark: &Mark, replay: &ReplayCommand) -> String {
-    let mut text = format!("{} {}\n", mark::runs(test, mark), mark::credit(mark));
-    for block in blocks(test.failures.iter().take(SHOWN).map(|result| (result, mark)), replay) {
-        let _ = write!(text, "\n{block}");
-    }
-    if let Some(share) = share_of_failures(test.failures.len().min(SHOWN), test.failed()) {
-        let _ = writeln!(text, "\n{share}");
-    }
-    text
+/// What failures of the same cause have in common.
+type Key = (&'static str, String, Option<String>);
+
+fn key(result: &RunResult) -> Option<Key> {
+    Cause::of(result).map(|Cause { outcome, rule, place, .. }| (outcome, rule, place))
 }
 
-/// Describes failed runs, as plain text. Each run comes with the mark of its test.
-pub(super) fn blocks<'a>(
-    failures: impl IntoIterator<Item = (&'a RunResult, &'a Mark)>,
-    replay: &ReplayCommand,
-) -> Vec<String> {
-    let mut mistakes = Mistakes::default();
-    let block = |(result, mark): (&RunResult, &Mark)| {
-        let replay = (mark.grading.seeds == Seeds::Public).then_some(replay);
-        plain(&block(result, replay, &mistakes.new_ones(result)))
-    };
-    failures.into_iter().map(block).collect()
+/// Returns the first failure of each cause in these tests, with the paths of all tests that it has failed.
+pub(crate) fn first_of_each_cause<'a>(
+    tests: impl Iterator<Item = (&'a TestSummary, &'a Mark)>,
+) -> Vec<(&'a RunResult, &'a Mark, Vec<String>)> {
+    let mut causes: Vec<(&RunResult, &Mark, Vec<String>)> = Vec::new();
+    for (result, mark) in tests.flat_map(|(test, mark)| test.failures.iter().map(move |result| (result, mark))) {
+        let path = result.test.path();
+        match causes.iter_mut().find(|(first, ..)| key(first) == key(result)) {
+            Some((.., paths)) if paths.contains(&path) => {}
+            Some(cause) => {
+                cause.2.push(path);
+                // Only a public run can be repeated at home.
+                if (cause.1.grading.seeds, mark.grading.seeds) == (Seeds::Secret, Seeds::Public) {
+                    (cause.0, cause.1) = (result, mark);
+                }
+            }
+            None => causes.push((result, mark, vec![path])),
+        }
+    }
+    causes
 }
 
-/// Describes a failed run. Without `replay`, the text does not reveal the run's seed. Long evidence is shortened, so
-/// that the advice and the command below it are never lost.
-fn block(result: &RunResult, replay: Option<&ReplayCommand>, mistakes: &[&Mistake]) -> String {
-    let Some(finding) = result.run.outcome.finding() else { return String::new() };
-    let told = clipped(&plain(&contradiction(finding)), BLOCK_MAX) + &usual_mistakes(mistakes);
-    match replay {
-        Some(replay) => format!("{}\n{told}{}", head(result), repeat(result, replay)),
-        None => format!("{}\n{told}", title(result)),
+/// Writes the feedback for one student, which describes each cause once.
+pub(super) struct Feedback<'a> {
+    replay: &'a ReplayCommand,
+    numbering: Edition,
+    mistakes: Mistakes,
+    /// The visible test that has described each cause.
+    described: BTreeMap<Key, String>,
+}
+
+impl<'a> Feedback<'a> {
+    pub(super) fn new(grade: &Grade, replay: &'a ReplayCommand) -> Feedback<'a> {
+        Feedback {
+            replay,
+            numbering: grade.manifest.numbering(),
+            mistakes: Mistakes::default(),
+            described: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the feedback on a test, as plain text.
+    pub(super) fn of_test(&mut self, test: &TestSummary, mark: &Mark) -> String {
+        let mut text = format!("{} {}\n", mark::runs(test, mark), mark::credit(mark));
+        // Students must not depend on a test that they do not see.
+        let mut hidden = Feedback { mistakes: Mistakes::default(), described: self.described.clone(), ..*self };
+        let feedback = if mark::is_shown(mark) { self } else { &mut hidden };
+        for (result, ..) in first_of_each_cause([(test, mark)].into_iter()).into_iter().take(SHOWN) {
+            let block = match key(result).and_then(|key| feedback.described.get(&key)) {
+                Some(first) => {
+                    let rule =
+                        result.run.outcome.finding().map_or_else(String::new, |finding| rule_name(&finding.rule));
+                    feedback.framed(result, mark, &format!("  {rule}, as described for {first}\n"))
+                }
+                None => feedback.block(result, mark, &[]),
+            };
+            let _ = write!(text, "\n{block}");
+        }
+        text
+    }
+
+    /// Describes a failed run. `tests` have failed for the same cause. Long evidence is shortened, so that the advice and
+    /// the command below it are never lost.
+    pub(super) fn block(&mut self, result: &RunResult, mark: &Mark, tests: &[String]) -> String {
+        let Some(finding) = result.run.outcome.finding() else { return String::new() };
+        self.described.extend(key(result).map(|key| (key, result.test.path())));
+        let mut told = clipped(&plain(&contradiction(finding)), BLOCK_MAX);
+        if tests.len() > 1 {
+            let _ = writeln!(told, "  seen in {}: {}", count(tests.len() as u64, "test"), tests.join(", "));
+        }
+        told.push_str(&self.numbering.renumber(&usual_mistakes(&self.mistakes.new_ones(result))));
+        self.framed(result, mark, &told)
+    }
+
+    /// Adds the title and the command. If the run is secret, they do not reveal its seed.
+    fn framed(&self, result: &RunResult, mark: &Mark, told: &str) -> String {
+        plain(&match mark.grading.seeds {
+            Seeds::Public => format!("{}\n{told}{}", head(result), repeat(result, self.replay)),
+            Seeds::Secret => format!("{}\n{told}", title(result)),
+        })
     }
 }
 
 /// Returns the feedback on the whole submission, as plain text.
 pub(super) fn of_submission(grade: &Grade) -> String {
     let mut text = format!("{}\n", progress(grade));
-    if let Some(error) = &grade.build_error {
+    if let Some(verdicts) = Verdicts::of(grade, mark::is_shown).text() {
+        let _ = writeln!(text, "{verdicts}");
+    }
+    if let Some(error) = grade.not_graded().or(grade.build_error.as_deref()) {
         let _ = write!(text, "\n{}", build_error(error));
     }
     for line in unfinished(grade) {
         let _ = write!(text, "\n{line}");
     }
-    for race in races(grade) {
-        let _ = write!(text, "\n{race}");
+    for finding in free_findings(grade) {
+        let _ = write!(text, "\n{finding}");
     }
     text
 }
 
-/// Describes data races in passed runs of the visible tests, as plain text.
-pub(super) fn races(grade: &Grade) -> Vec<String> {
+/// Describes the errors in passed runs of the visible tests, as plain text: data races, and rules that cost no points.
+pub(super) fn free_findings(grade: &Grade) -> Vec<String> {
     let is_shown =
         |run: &RunResult| grade.tests().any(|(test, mark)| test.test.path() == run.test.path() && mark::is_shown(mark));
+    let errors = grade
+        .summary
+        .broken_rules()
+        .filter(|rule| rule.severity.is_error() && rule.failed == 0 && !rule.finding.is_race());
     let free =
-        grade.summary.races().into_iter().filter(|race| race.first.run.outcome.passed() && is_shown(&race.first));
+        errors.chain(grade.summary.races()).filter(|rule| rule.first.run.outcome.passed() && is_shown(&rule.first));
     free.take(SHOWN)
-        .map(|race| format!("This costs no points:\n{}", clipped(&plain(&contradiction(&race.finding)), BLOCK_MAX)))
+        .map(|rule| format!("This costs no points:\n{}", clipped(&plain(&contradiction(&rule.finding)), BLOCK_MAX)))
         .collect()
 }
 
 /// Says whether the submission builds, and how far it has been graded.
 pub(super) fn progress(grade: &Grade) -> &'static str {
     let is_any = |state| grade.marks.iter().any(|mark| mark.state == state);
-    if grade.build_error.is_some() {
+    if grade.not_graded().is_some() {
+        "The submission is not graded, and has no score yet. Please tell your instructor."
+    } else if grade.build_error.is_some() {
         "The submission does not build, so no test could run."
     } else if is_any(State::Open) {
         "The submission builds. Some runs are still missing."
@@ -102,7 +167,9 @@ pub(super) fn progress(grade: &Grade) -> &'static str {
 /// Lists the visible tests of which not all runs were played.
 pub(super) fn unfinished(grade: &Grade) -> Vec<String> {
     let is_unfinished = |mark: &Mark| matches!(mark.state, State::Open | State::Cut | State::GivenUp);
-    let tests = grade.tests().filter(|(_, mark)| mark::is_shown(mark) && is_unfinished(mark));
+    let tests =
+        grade.tests().filter(|(_, mark)| grade.not_graded().is_none() && mark::is_shown(mark) && is_unfinished(mark));
+    let tests = tests.filter(|(test, _)| !mark::is_not_started(test));
     tests.map(|(test, mark)| format!("{}: {}", test.test.path(), mark::runs(test, mark))).collect()
 }
 

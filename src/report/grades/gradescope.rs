@@ -10,7 +10,8 @@
 
 use serde_json::{Value, json};
 
-use super::{feedback, mark};
+use super::feedback::{self, Feedback};
+use super::mark;
 use crate::grade::{Grade, Mark};
 use crate::lab::Seeds;
 use crate::report::ReplayCommand;
@@ -43,10 +44,19 @@ fn tests(grade: &Grade, replay: &ReplayCommand) -> Vec<Value> {
     let numbered = parts.enumerate().flat_map(|(part, tests)| {
         tests.iter().enumerate().map(move |(place, tested)| (format!("{}.{}", part + 1, place + 1), tested))
     });
-    numbered.map(|(number, (test, mark))| one(test, mark, &number, replay)).collect()
+    let mut feedback = Feedback::new(grade, replay);
+    let graded = numbered.filter(|(_, (_, mark))| mark::cell(grade, mark).is_some());
+    let graded = graded.map(|(number, (test, mark))| one(test, mark, &number, &mut feedback));
+    graded.chain(grade.not_graded().map(not_graded)).collect()
 }
 
-fn one(test: &TestSummary, mark: &Mark, number: &str, replay: &ReplayCommand) -> Value {
+/// The format always has a total. While a test is hidden, Gradescope does not show it to the student.
+fn not_graded(reason: &str) -> Value {
+    let output = format!("The total is not this submission's grade.\n{}", feedback::build_error(reason));
+    json!({ "name": "not graded", "score": 0, "max_score": 0, "status": "failed", "visibility": "hidden", "output": output, "output_format": "text" })
+}
+
+fn one(test: &TestSummary, mark: &Mark, number: &str, feedback: &mut Feedback<'_>) -> Value {
     json!({
         "name": mark::title(test),
         "name_format": "text",
@@ -55,7 +65,7 @@ fn one(test: &TestSummary, mark: &Mark, number: &str, replay: &ReplayCommand) ->
         "max_score": mark::number(mark.max),
         "status": if mark::is_met(test, mark) { "passed" } else { "failed" },
         "visibility": mark.grading.visibility.name(),
-        "output": feedback::of_test(test, mark, replay),
+        "output": feedback.of_test(test, mark),
         "output_format": "text",
         "tags": [test.test.part],
         "extra_data": {

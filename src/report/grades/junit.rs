@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
+use super::verdicts::Verdicts;
 use super::{account, feedback, mark};
 use crate::grade::{Grade, Mark, State};
 use crate::report::junit::{case, failure, skipped};
@@ -41,13 +42,14 @@ pub(super) fn suite(name: &str, grade: &Grade, cases: impl Iterator<Item = TestC
     let figures = [
         ("submission", grade.name.clone()),
         ("state", mark::state_of(grade).to_owned()),
-        ("score", grade.score().to_string()),
+        ("score", mark::or(mark::score_of(grade), "")),
         ("max-score", grade.max().to_string()),
         ("seed", grade.summary.seed.to_string()),
         ("digest", grade.summary.digest().to_string()),
         ("raftlab", grade.manifest.raftlab.clone()),
     ];
     suite.add_properties(figures.map(|(name, value)| Property::new(name, line(&value))));
+    suite.add_properties(Verdicts::of(grade, |_| true).text().map(|text| Property::new("verdicts", text)));
     suite.add_properties(grade.remarks.iter().map(|remark| Property::new("remark", line(remark))));
     suite.add_test_cases(cases);
     suite
@@ -67,7 +69,7 @@ pub(super) fn cases(grade: &Grade, replay: &ReplayCommand) -> Vec<TestCase> {
 fn graded(account: &Account<'_>, grade: &Grade, test: &TestSummary, mark: &Mark) -> TestCase {
     let mut case = case(test, status(account, grade, test, mark));
     let figures = [
-        ("score", mark.score.to_string()),
+        ("score", mark::or(mark::cell(grade, mark), "")),
         ("max-score", mark.max.to_string()),
         ("credit", mark.grading.credit.to_string()),
         ("state", mark::state(mark.state).to_owned()),
@@ -79,6 +81,9 @@ fn graded(account: &Account<'_>, grade: &Grade, test: &TestSummary, mark: &Mark)
 }
 
 fn status(account: &Account<'_>, grade: &Grade, test: &TestSummary, mark: &Mark) -> TestCaseStatus {
+    if let Some(reason) = grade.not_graded().filter(|_| !mark.is_final()) {
+        return skipped(&format!("not graded: {}", rule_name(reason)));
+    }
     match mark.state {
         State::NotBuilt => not_built(grade.build_error.as_deref().unwrap_or_default()),
         State::Open => skipped(&mark::runs(test, mark)),

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::grade::{Grade, Mark, State};
+use crate::grade::{Grade, Mark, NOT_STARTED, State};
 use crate::lab::{Credit, Points, Seeds, Visibility};
 use crate::report::plain::line;
 use crate::report::units::count;
@@ -11,10 +11,26 @@ use crate::runner::TestSummary;
 /// Says how far a submission has been graded.
 pub(super) fn state_of(grade: &Grade) -> &'static str {
     match (&grade.build_error, grade.is_final()) {
+        _ if grade.not_graded().is_some() => "not graded",
         (Some(_), _) => "not built",
         (None, true) => "graded",
         (None, false) => "partial",
     }
+}
+
+/// Returns the score so far, or none if the submission is not graded.
+pub(super) fn score_of(grade: &Grade) -> Option<Points> {
+    grade.not_graded().is_none().then(|| grade.score())
+}
+
+/// Returns the score of a test for a table. Without runs, a submission that is not graded has none.
+pub(super) fn cell(grade: &Grade, mark: &Mark) -> Option<Points> {
+    (grade.not_graded().is_none() || mark.is_final()).then_some(mark.score)
+}
+
+/// Returns points, or `none` if there are no points.
+pub(super) fn or(points: Option<Points>, none: &str) -> String {
+    points.map_or_else(|| none.to_owned(), |points| points.to_string())
 }
 
 /// Says how far a test has been graded.
@@ -83,10 +99,16 @@ pub(super) fn runs(test: &TestSummary, mark: &Mark) -> String {
             format!("{passed}. The time budget ended before the other {rest}, so the score only depends on these.")
         }
         State::Lost => format!("{passed}. The other {rest} were not played, because they could not earn any points."),
+        State::GivenUp if is_not_started(test) => "The submission lacks what this test needs.".to_owned(),
         State::GivenUp => {
             format!("{passed}. So many runs did not end that the other {rest} were not played. They count as failed.")
         }
     }
+}
+
+/// Returns whether the submission lacks what the test needs, such as a service.
+pub(super) fn is_not_started(test: &TestSummary) -> bool {
+    test.failures.iter().filter_map(|result| result.run.outcome.finding()).any(|finding| finding.rule == NOT_STARTED)
 }
 
 /// Says how many points the test earns, and by which rule.

@@ -2,13 +2,14 @@
 
 use std::fmt::Write as _;
 
+use super::feedback::{self, Feedback, first_of_each_cause};
 use super::mistakes::Mistakes;
-use super::{account, feedback, mark};
+use super::verdicts::Verdicts;
+use super::{account, mark};
 use crate::grade::{Grade, Mark};
 use crate::lab::Points;
 use crate::oracle::Rule;
 use crate::report::ReplayCommand;
-use crate::report::account::first_failures;
 use crate::report::markdown::{escaped, fenced, table};
 use crate::report::verdict::{share_of_failures, verdict};
 use crate::runner::TestSummary;
@@ -29,10 +30,11 @@ const STUDENT_HEAD: &str = "\
 /// Returns all details of a submission, for instructors. `replay` is the command with which they repeat runs.
 pub fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let account = account(grade, replay);
-    let mut page = format!("## {}: {} of {} points\n\n", escaped(&grade.name), grade.score(), grade.max());
+    let mut page = format!("## {}{}\n\n", escaped(&grade.name), total(grade));
     let _ = writeln!(page, "**{}**; {}\n", mark::state_of(grade), verdict(&grade.summary));
+    page.push_str(&verdicts(&Verdicts::of(grade, |_| true)));
     page.push_str(&build_error(grade));
-    page.push_str(&table(HEAD, grade.tests().map(|(test, mark)| row(test, mark)).collect()));
+    page.push_str(&table(HEAD, grade.tests().map(|(test, mark)| row(grade, test, mark)).collect()));
     page.push_str(&list("Remarks", &grade.remarks));
     page.push_str(&list("Rules that could not watch", &not_watched(grade)));
     let mut mistakes = Mistakes::default();
@@ -40,7 +42,7 @@ pub fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let blocks: Vec<String> =
         shown.map(|result| account.block_with_mistakes(result, &mistakes.new_ones(result))).collect();
     page.push_str(&failures(&blocks, grade.summary.failed()));
-    page.push_str(&races(grade));
+    page.push_str(&free_findings(grade));
     let _ = writeln!(page, "\n{}", escaped(&account.origin()));
     page
 }
@@ -62,39 +64,47 @@ fn not_watched(grade: &Grade) -> Vec<String> {
 /// the total is omitted as well, because it would reveal their scores.
 pub fn feedback_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let shown = || grade.tests().filter(|(_, mark)| mark::is_shown(mark));
-    let mut page = format!("## {}{}\n\n{}\n\n", escaped(&grade.name), total(grade), feedback::progress(grade));
+    let total = if grade.marks.iter().all(mark::is_shown) { total(grade) } else { String::new() };
+    let mut page = format!("## {}{total}\n\n{}\n\n", escaped(&grade.name), feedback::progress(grade));
+    page.push_str(&verdicts(&Verdicts::of(grade, mark::is_shown)));
     page.push_str(&build_error(grade));
-    page.push_str(&table(STUDENT_HEAD, shown().map(|(test, mark)| student_row(test, mark)).collect()));
+    page.push_str(&table(STUDENT_HEAD, shown().map(|(test, mark)| student_row(grade, test, mark)).collect()));
     if shown().count() < grade.marks.len() {
         page.push_str("\nThere are other tests, which are not shown here.\n");
     }
     page.push_str(&list("Not all runs were played", &feedback::unfinished(grade)));
-    let blocks = feedback::blocks(first_failures(shown(), SHOWN), replay);
-    page.push_str(&failures(&blocks, shown().map(|(test, _)| test.failed()).sum()));
-    page.push_str(&races(grade));
+    let (causes, mut feedback) = (first_of_each_cause(shown()), Feedback::new(grade, replay));
+    let blocks: Vec<String> =
+        causes.iter().take(SHOWN).map(|(result, mark, tests)| feedback.block(result, mark, tests)).collect();
+    page.push_str(&failures(&blocks, causes.len() as u64));
+    page.push_str(&free_findings(grade));
     page
 }
 
-fn races(grade: &Grade) -> String {
-    let blocks: String = feedback::races(grade).iter().map(|block| format!("\n{}", fenced(block))).collect();
-    if blocks.is_empty() { blocks } else { format!("\n### Data races\n{blocks}") }
+fn free_findings(grade: &Grade) -> String {
+    let blocks: String = feedback::free_findings(grade).iter().map(|block| format!("\n{}", fenced(block))).collect();
+    if blocks.is_empty() { blocks } else { format!("\n### Other errors\n{blocks}") }
+}
+
+fn verdicts(verdicts: &Verdicts) -> String {
+    verdicts.text().map_or_else(String::new, |text| format!("{}\n\n", escaped(&text)))
 }
 
 fn total(grade: &Grade) -> String {
-    let is_whole = grade.marks.iter().all(mark::is_shown);
-    if is_whole { format!(": {} of {} points", grade.score(), grade.max()) } else { String::new() }
+    mark::score_of(grade)
+        .map_or_else(|| ": not graded".to_owned(), |score| format!(": {score} of {} points", grade.max()))
 }
 
 fn build_error(grade: &Grade) -> String {
-    let error = grade.build_error.as_deref().map(feedback::build_error);
+    let error = grade.not_graded().or(grade.build_error.as_deref()).map(feedback::build_error);
     error.map_or_else(String::new, |error| format!("{}\n", fenced(&error)))
 }
 
-fn row(test: &TestSummary, mark: &Mark) -> String {
+fn row(grade: &Grade, test: &TestSummary, mark: &Mark) -> String {
     let grading = &mark.grading;
     let cells = [
         test.test.path(),
-        mark.score.to_string(),
+        mark::or(mark::cell(grade, mark), "-"),
         mark.max.to_string(),
         mark::asked(grading.credit),
         mark::passed(test),
@@ -106,9 +116,10 @@ fn row(test: &TestSummary, mark: &Mark) -> String {
     cells.map(|cell| escaped(&cell)).join(" | ")
 }
 
-fn student_row(test: &TestSummary, mark: &Mark) -> String {
+fn student_row(grade: &Grade, test: &TestSummary, mark: &Mark) -> String {
     let earned_by = if mark.max > Points::default() { mark::asked(mark.grading.credit) } else { "-".to_owned() };
-    let cells = [test.test.path(), mark.score.to_string(), mark.max.to_string(), earned_by, mark::passed(test)];
+    let cells =
+        [test.test.path(), mark::or(mark::cell(grade, mark), "-"), mark.max.to_string(), earned_by, mark::passed(test)];
     cells.map(|cell| escaped(&cell)).join(" | ")
 }
 
@@ -119,7 +130,7 @@ fn list(title: &str, sentences: &[String]) -> String {
 }
 
 /// Returns the shown failures with a title, or an empty text if there are none. `failed` is the number of all
-/// failures.
+/// that could be shown.
 fn failures(blocks: &[String], failed: u64) -> String {
     if blocks.is_empty() {
         return String::new();

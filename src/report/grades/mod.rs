@@ -5,7 +5,7 @@
 //! | `gradescope`, `classroom` | services that courses use, and students there | see these files |
 //! | `markdown` | instructors; another form is for the student | everything; what the student may know |
 //! | `junit`, `class` | instructors | everything |
-//! | `feedback`, `mark`, `mistakes` | the other files | parts of their texts |
+//! | `feedback`, `mark`, `mistakes`, `verdicts` | the other files | parts of their texts |
 //!
 //! The same grades always result in the same bytes. A file only contains a time if that time is part of the input.
 
@@ -17,12 +17,16 @@ mod junit;
 mod mark;
 mod markdown;
 mod mistakes;
+mod verdicts;
 
+pub(crate) use class::{Gradebook, Row};
 pub use class::{class_csv, class_json, class_junit, class_markdown};
 pub use classroom::{ClassroomContext, classroom};
+pub(crate) use feedback::first_of_each_cause;
 pub use gradescope::gradescope;
 pub use junit::grade_junit;
 pub use markdown::{feedback_markdown, grade_markdown};
+pub(crate) use verdicts::Verdicts;
 
 use super::{Account, ReplayCommand};
 use crate::grade::Grade;

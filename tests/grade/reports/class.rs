@@ -48,10 +48,10 @@ const GOLDEN: &str = "\
 
 1 graded, 1 partial, 0 not built; scores from 12.75 to 17.25, mean 15, median 15.
 
-| submission | score | of | state | tests without loss | runs passed | most frequent cause | remarks |
-|---|--:|--:|---|--:|--:|---|--:|
-| alice | 12.75 | 14 | graded | 2/3 | 189/240 | violated: election safety | 0 |
-| bob | 17.25 | 41 | partial | 2/10 | 363/432 | violated: election safety | 2 |
+| submission | score | of | state | tests without loss | runs passed | most frequent cause | remarks | course tests | rules | student |
+|---|--:|--:|---|--:|--:|---|--:|--:|---|---|
+| alice | 12.75 | 14 | graded | 2/3 | 189/240 | violated: election safety | 0 | 189/240 | election safety |  |
+| bob | 17.25 | 41 | partial | 2/10 | 363/432 | violated: election safety | 2 | 363/432 | election safety |  |
 
 ### Tests
 

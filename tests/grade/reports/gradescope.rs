@@ -65,9 +65,8 @@ const GOLDEN: &str = "\
 19 of 20 runs passed. It earns 4 of 4 points: all points if at least 19 of 20 runs pass, otherwise none.
 
 VIOLATED 2B/basic-agree  iteration 1, seed SEED
-  election safety at 014.203611, S0 S1
-    S0.1 and S1.1 both lead in term 7
-MISTAKES  repeat  cargo run --release -- replay 2B/basic-agree --seed SEED
+  election safety, as described for 2A/re-election
+  repeat  cargo run --release -- replay 2B/basic-agree --seed SEED
 ";
 
 #[test]
@@ -75,12 +74,13 @@ fn failure_has_evidence_likely_mistakes_and_replay_command() {
     let results = results(&partial());
     let output = test(&results, "2B/basic-agree")["output"].as_str().expect("it is a text");
     let seed = output.split("seed ").nth(1).and_then(|rest| rest.get(..18)).expect("it has a seed");
-    let mistakes =
-        output.find("  usually this is").zip(output.find("  repeat  ")).map(|(start, end)| &output[start..end]);
-    let golden = GOLDEN.replace("SEED", seed).replace("MISTAKES", mistakes.expect("there are some"));
-    assert_eq!(output, golden);
+    assert_eq!(output, GOLDEN.replace("SEED", seed));
     let output = test(&results, "2A/re-election")["output"].as_str().expect("it is a text");
-    assert!(output.ends_with("\n3 of 50 shown\n") && output.matches("VIOLATED").count() == 3, "{output}");
+    assert!(
+        output.contains("\n  election safety at 014.203611, S0 S1\n    S0.1 and S1.1 both lead in term 7\n"),
+        "{output}"
+    );
+    assert_eq!(output.matches("VIOLATED").count(), 1, "{output}");
     assert_eq!(output.matches("usually this is").count(), 1, "{output}");
 }
 
@@ -100,8 +100,9 @@ fn incomplete_tests_are_explained() {
         assert!(test["output"].as_str().is_some_and(|output| output.starts_with(text)), "{test:#}");
     }
     let output = results["output"].as_str().expect("it is a text");
-    assert!(output.starts_with("The submission builds. Some runs are still missing.\n\n2B/basic-agree: 120 of"));
-    assert_eq!(output.lines().count(), 6, "{output}");
+    let start = "The submission builds. Some runs are still missing.\ncourse tests: 347/412 passed · rules: election safety\n\n";
+    assert!(output.starts_with(&format!("{start}2B/basic-agree: 120 of")), "{output}");
+    assert_eq!(output.lines().count(), 7, "{output}");
 }
 
 #[test]
@@ -121,7 +122,7 @@ fn secret_seeds_are_not_shown() {
     let results = results(&everything());
     for path in ["2C/unreliable-agree", HIDDEN_TEST] {
         let output = test(&results, path)["output"].as_str().expect("it is a text");
-        assert!(output.contains(&format!("\nVIOLATED {path}\n  election safety at 014.203611")), "{output}");
+        assert!(output.contains(&format!("\nVIOLATED {path}\n  election safety")), "{output}");
         assert!(["seed", "iteration", "replay", "trace "].iter().all(|word| !output.contains(word)), "{output}");
     }
     assert!(!results.to_string().contains(SECRET) && !results.to_string().contains(SEED));

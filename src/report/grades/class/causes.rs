@@ -21,7 +21,7 @@ pub(super) struct ClassCause {
 }
 
 /// Returns the causes of all failures, sorted by number of submissions, then by number of failed runs, then by name.
-pub(super) fn causes(grades: &[Grade]) -> Vec<ClassCause> {
+pub(super) fn causes(grades: &[&Grade]) -> Vec<ClassCause> {
     let mut causes: BTreeMap<(&str, String), ClassCause> = BTreeMap::new();
     for (place, grade) in grades.iter().enumerate() {
         for group in grade.summary.groups() {
@@ -45,5 +45,5 @@ pub(super) fn causes(grades: &[Grade]) -> Vec<ClassCause> {
 
 /// Returns the most frequent cause of a submission's failures, or none if all runs passed.
 pub(super) fn most_frequent(grade: &Grade) -> Option<ClassCause> {
-    causes(std::slice::from_ref(grade)).into_iter().next()
+    causes(&[grade]).into_iter().next()
 }

@@ -1,10 +1,12 @@
 //! A class as a table for spreadsheets (RFC 4180).
 
 use super::causes::most_frequent;
+use super::gradebook::{ABSENT, Gradebook, Row};
 use super::tests_of::tests_of;
-use crate::grade::Grade;
+use crate::grade::{Grade, Student};
 use crate::report::grades::mark;
-use crate::report::plain::line;
+use crate::report::grades::verdicts::Verdicts;
+use crate::report::plain::{line, rule_name};
 
 /// Characters that start a formula in spreadsheets.
 const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
@@ -13,29 +15,90 @@ const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
 ///
 /// Each cell is a single line. Spreadsheets do not interpret any cell as a formula.
 pub fn class_csv(grades: &[Grade]) -> String {
-    let tests: Vec<String> = tests_of(grades).iter().map(|test| test.info.path()).collect();
-    let named = |names: &[&str]| names.iter().map(ToString::to_string).collect::<Vec<String>>();
-    let before = named(&["submission", "score", "max", "state"]);
-    let after = named(&["played", "passed", "failed", "cause", "remarks"]);
-    let head = [before, tests.clone(), after].concat();
-    table(std::iter::once(head).chain(grades.iter().map(|grade| cells(grade, &tests))))
+    Gradebook::of(grades).csv()
 }
 
-fn cells(grade: &Grade, tests: &[String]) -> Vec<String> {
-    let before =
-        [grade.name.clone(), grade.score().to_string(), grade.max().to_string(), mark::state_of(grade).to_owned()];
+const BEFORE: [&str; 4] = ["submission", "score", "max", "state"];
+const AFTER: [&str; 5] = ["played", "passed", "failed", "cause", "remarks"];
+const VERDICTS: [&str; 4] = ["passed course tests", "broken rules", "reason", "late"];
+type Field = fn(&Student) -> &str;
+const STUDENT: [(&str, Field); 4] =
+    [("student", Student::label), ("id", |one| &one.id), ("login", |one| &one.login), ("email", |one| &one.email)];
+
+impl Gradebook<'_> {
+    /// Programs count its columns from both ends, so new ones belong into [`Gradebook::students_csv`].
+    pub(crate) fn csv(&self) -> String {
+        let tests = self.test_paths();
+        let rows = self.rows.iter().map(|row| cells(row, &tests));
+        let absent = self.absent.iter().map(|student| absent(student.label(), &tests));
+        table(std::iter::once(head(&tests)).chain(rows).chain(absent))
+    }
+
+    /// Returns the same table with the students before it, and both verdicts after it.
+    pub(crate) fn students_csv(&self) -> String {
+        let tests = self.test_paths();
+        let joined = |student: [String; 4], middle, verdicts: [String; 4]| {
+            [student.to_vec(), middle, verdicts.to_vec()].concat()
+        };
+        let head = joined(STUDENT.map(|(name, _)| name.to_owned()), head(&tests), VERDICTS.map(str::to_owned));
+        let rows = self
+            .rows
+            .iter()
+            .map(|row| joined(STUDENT.map(|(_, field)| row.all(field)), cells(row, &tests), verdicts(row)));
+        let absent = self.absent.iter().map(|student| {
+            joined(STUDENT.map(|(_, field)| field(student).to_owned()), absent("", &tests), Default::default())
+        });
+        table(std::iter::once(head).chain(rows).chain(absent))
+    }
+
+    fn test_paths(&self) -> Vec<String> {
+        tests_of(&self.grades()).iter().map(|test| test.info.path()).collect()
+    }
+}
+
+fn head(tests: &[String]) -> Vec<String> {
+    BEFORE.into_iter().chain(tests.iter().map(String::as_str)).chain(AFTER).map(str::to_owned).collect()
+}
+
+fn absent(name: &str, tests: &[String]) -> Vec<String> {
+    let empty = std::iter::repeat_n("", tests.len() + AFTER.len());
+    [name, "", "", ABSENT].into_iter().chain(empty).map(str::to_owned).collect()
+}
+
+fn verdicts(row: &Row<'_>) -> [String; VERDICTS.len()] {
+    let verdicts = Verdicts::of(row.grade, |_| true);
+    [
+        verdicts.passed.to_string(),
+        verdicts.broken.join(", "),
+        row.grade.not_graded().map(rule_name).unwrap_or_default(),
+        if row.is_late { "late" } else { "" }.to_owned(),
+    ]
+}
+
+fn cells(row: &Row<'_>, tests: &[String]) -> Vec<String> {
+    let grade = row.grade;
+    let before = [
+        grade.name.clone(),
+        mark::or(mark::score_of(grade), ""),
+        grade.max().to_string(),
+        mark::state_of(grade).to_owned(),
+    ];
     let score = |path: &String| {
         let mark = grade.tests().find(|(test, _)| test.test.path() == *path).map(|(_, mark)| mark);
-        mark.map_or_else(String::new, |mark| mark.score.to_string())
+        mark::or(mark.and_then(|mark| mark::cell(grade, mark)), "")
     };
     let (played, failed) = (grade.summary.played(), grade.summary.failed());
-    let cause = most_frequent(grade).map_or_else(String::new, |cause| cause.rule);
-    let after =
-        [played.to_string(), (played - failed).to_string(), failed.to_string(), cause, grade.remarks.len().to_string()];
+    let after: [String; AFTER.len()] = [
+        played.to_string(),
+        (played - failed).to_string(),
+        failed.to_string(),
+        most_frequent(grade).map_or_else(String::new, |cause| cause.rule),
+        grade.remarks.len().to_string(),
+    ];
     before.into_iter().chain(tests.iter().map(score)).chain(after).collect()
 }
 
-fn table(rows: impl Iterator<Item = Vec<String>>) -> String {
+pub(super) fn table(rows: impl Iterator<Item = Vec<String>>) -> String {
     let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(vec![]);
     for row in rows {
         writer.write_record(row.iter().map(|cell| harmless(cell))).expect("all rows have the same length");

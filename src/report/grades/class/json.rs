@@ -3,31 +3,46 @@
 use serde_json::{Value, json};
 
 use super::causes::causes;
+use super::gradebook::{Gradebook, Row};
 use super::tests_of::tests_of;
+use crate::fact::about_go;
 use crate::grade::{Grade, Mark};
 use crate::report::ReplayCommand;
+use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{feedback, mark};
 use crate::runner::{Ending, Record, RunResult, TestSummary};
 
 /// Returns a class for programs of instructors. Points are numbers. Times are virtual, in microseconds. `replay`
 /// returns the command with which instructors repeat runs of a submission.
 pub fn class_json(grades: &[Grade], replay: impl Fn(&Grade) -> ReplayCommand) -> String {
-    let submissions: Vec<Value> = grades.iter().map(|grade| submission(grade, &replay(grade))).collect();
-    let class = json!({
-        "format": 1,
-        "submissions": submissions,
-        "tests": tests_of_class(grades),
-        "causes": causes_of_class(grades),
-    });
-    format!("{class:#}\n")
+    Gradebook::of(grades).json(replay)
 }
 
-fn submission(grade: &Grade, replay: &ReplayCommand) -> Value {
-    let summary = &grade.summary;
+impl Gradebook<'_> {
+    pub(crate) fn json(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> String {
+        let submissions = self.rows.iter().map(|row| about_go(row.is_go, || submission(row, &replay(row.grade))));
+        let class = json!({
+            "format": 1,
+            "submissions": submissions.collect::<Vec<Value>>(),
+            "without_hand_in": self.absent,
+            "tests": tests_of_class(&self.grades()),
+            "causes": causes_of_class(&self.grades()),
+        });
+        format!("{class:#}\n")
+    }
+}
+
+fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
+    let (grade, summary, verdicts) = (row.grade, &row.grade.summary, Verdicts::of(row.grade, |_| true));
     json!({
+        "students": row.students,
+        "late": row.is_late,
+        "not_graded": grade.not_graded().map(feedback::build_error),
+        "checks_met": verdicts.passed,
+        "broken_rules": verdicts.broken,
         "name": grade.name,
         "state": mark::state_of(grade),
-        "score": mark::number(grade.score()),
+        "score": mark::score_of(grade).map(mark::number),
         "max": mark::number(grade.max()),
         "build_error": grade.build_error.as_deref().map(feedback::build_error),
         "remarks": grade.remarks,
@@ -38,12 +53,12 @@ fn submission(grade: &Grade, replay: &ReplayCommand) -> Value {
         "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
         "played": summary.played(),
         "failed": summary.failed(),
-        "tests": grade.tests().map(|(test, mark)| tested(test, mark, replay)).collect::<Vec<Value>>(),
-        "causes": causes_of_class(std::slice::from_ref(grade)),
+        "tests": grade.tests().map(|(test, mark)| tested(grade, test, mark, replay)).collect::<Vec<Value>>(),
+        "causes": causes_of_class(&[grade]),
     })
 }
 
-fn tested(test: &TestSummary, mark: &Mark, replay: &ReplayCommand) -> Value {
+fn tested(grade: &Grade, test: &TestSummary, mark: &Mark, replay: &ReplayCommand) -> Value {
     let (info, grading) = (&test.test, &mark.grading);
     json!({
         "part": info.part,
@@ -51,7 +66,7 @@ fn tested(test: &TestSummary, mark: &Mark, replay: &ReplayCommand) -> Value {
         "course_name": info.course_name,
         "title": info.title,
         "state": mark::state(mark.state),
-        "score": mark::number(mark.score),
+        "score": mark::cell(grade, mark).map(mark::number),
         "max": mark::number(mark.max),
         "met": mark::is_met(test, mark),
         "credit": grading.credit.to_string(),
@@ -79,7 +94,7 @@ fn failed(result: &RunResult, replay: &ReplayCommand) -> Value {
     })
 }
 
-fn tests_of_class(grades: &[Grade]) -> Vec<Value> {
+fn tests_of_class(grades: &[&Grade]) -> Vec<Value> {
     let tests = tests_of(grades).into_iter().map(|test| {
         json!({
             "part": test.info.part,
@@ -93,7 +108,7 @@ fn tests_of_class(grades: &[Grade]) -> Vec<Value> {
     tests.collect()
 }
 
-fn causes_of_class(grades: &[Grade]) -> Vec<Value> {
+fn causes_of_class(grades: &[&Grade]) -> Vec<Value> {
     let causes = causes(grades).into_iter().map(|cause| {
         json!({
             "outcome": cause.outcome,

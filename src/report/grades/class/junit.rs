@@ -2,6 +2,8 @@
 
 use quick_junit::{SerializeError, TestCase};
 
+use super::gradebook::Gradebook;
+use crate::fact::about_go;
 use crate::grade::Grade;
 use crate::report::ReplayCommand;
 use crate::report::grades::junit::{cases, report, suite};
@@ -13,13 +15,21 @@ use crate::report::plain::line;
 /// # Errors
 /// If the report cannot be written as XML. No input is known to cause this.
 pub fn class_junit(grades: &[Grade], replay: impl Fn(&Grade) -> ReplayCommand) -> Result<String, SerializeError> {
-    let suites = grades.iter().map(|grade| {
-        let cases = grade.tests().map(|(test, _)| &test.test).zip(cases(grade, &replay(grade)));
-        // Viewers group cases by class name, so the class name includes the submission.
-        let named = cases.map(|(test, case)| named(case, &test.path(), &line(&grade.name), &test.part));
-        suite(&grade.name, grade, named)
-    });
-    report("a class", suites)
+    Gradebook::of(grades).junit(replay)
+}
+
+impl Gradebook<'_> {
+    pub(crate) fn junit(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> Result<String, SerializeError> {
+        let suites = self.rows.iter().map(|row| {
+            let grade = row.grade;
+            let cases =
+                grade.tests().map(|(test, _)| &test.test).zip(about_go(row.is_go, || cases(grade, &replay(grade))));
+            // Viewers group cases by class name, so the class name includes the submission.
+            let named = cases.map(|(test, case)| named(case, &test.path(), &line(&grade.name), &test.part));
+            suite(&grade.name, grade, named)
+        });
+        report("a class", suites)
+    }
 }
 
 fn named(mut case: TestCase, path: &str, submission: &str, part: &str) -> TestCase {

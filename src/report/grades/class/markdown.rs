@@ -3,19 +3,21 @@
 use std::fmt::Write as _;
 
 use super::causes::{ClassCause, causes, most_frequent};
+use super::gradebook::{Gradebook, Row};
 use super::tests_of::{ClassTest, tests_of};
 use crate::grade::Grade;
-use crate::lab::Points;
 use crate::report::grades::mark;
+use crate::report::grades::verdicts::Verdicts;
 use crate::report::markdown::{escaped, table};
+use crate::report::plain::rule_name;
 use crate::report::units::count;
 
 /// Maximum number of tests that are named for a cause.
 const NAMED: usize = 4;
 
 const HEAD: &str = "\
-| submission | score | of | state | tests without loss | runs passed | most frequent cause | remarks |
-|---|--:|--:|---|--:|--:|---|--:|
+| submission | score | of | state | tests without loss | runs passed | most frequent cause | remarks | course tests | rules | student |
+|---|--:|--:|---|--:|--:|---|--:|--:|---|---|
 ";
 
 const TESTS_HEAD: &str = "\
@@ -30,51 +32,54 @@ const CAUSES_HEAD: &str = "\
 
 /// Returns a class for instructors.
 pub fn class_markdown(grades: &[Grade]) -> String {
-    let submissions = count(grades.len() as u64, "submission");
-    let mut page = format!("## Grades of {submissions}\n\n{}\n", overview(grades));
-    page.push_str(&table(HEAD, grades.iter().map(submission).collect()));
-    let tests = tests_of(grades);
-    if !tests.is_empty() {
-        let rows = tests.iter().map(test).collect();
-        let _ = write!(page, "\n### Tests\n\n{}", table(TESTS_HEAD, rows));
-    }
-    let causes = causes(grades);
-    if !causes.is_empty() {
-        let rows = causes.iter().map(cause).collect();
-        let _ = write!(page, "\n### What goes wrong\n\n{}", table(CAUSES_HEAD, rows));
-    }
-    page.push_str(&remarks(grades));
-    page
+    Gradebook::of(grades).markdown()
 }
 
-/// Summarises the scores. Returns an empty text if there are no submissions.
-fn overview(grades: &[Grade]) -> String {
-    let mut scores: Vec<u64> = grades.iter().map(|grade| grade.score().0).collect();
-    scores.sort_unstable();
-    let (Some(least), Some(most)) = (scores.first(), scores.last()) else { return String::new() };
-    let (sum, len) = (scores.iter().sum::<u64>(), scores.len());
-    let median = u64::midpoint(scores[(len - 1) / 2], scores[len / 2]);
-    let [mean, median, least, most] = [sum / len as u64, median, *least, *most].map(Points);
-    let states = ["graded", "partial", "not built"].map(|state| {
-        let number = grades.iter().filter(|grade| mark::state_of(grade) == state).count();
-        format!("{number} {state}")
-    });
-    format!("{}; scores from {least} to {most}, mean {mean}, median {median}.\n", states.join(", "))
+impl Gradebook<'_> {
+    pub(crate) fn markdown(&self) -> String {
+        let (grades, overview) = (&self.grades(), self.overview().map_or_else(String::new, |overview| overview + "\n"));
+        let mut page = format!("## Grades of {}\n\n{overview}\n", count(grades.len() as u64, "submission"));
+        page.push_str(&table(HEAD, self.rows.iter().map(submission).collect()));
+        let reason = |grade: &&Grade| Some(format!("{}: {}", grade.name, rule_name(grade.not_graded()?)));
+        page.push_str(&list("Not graded", grades.iter().filter_map(reason)));
+        page.push_str(&list("Without a hand-in", self.absent.iter().map(|student| student.label().to_owned())));
+        let tests = tests_of(grades);
+        if !tests.is_empty() {
+            let rows = tests.iter().map(test).collect();
+            let _ = write!(page, "\n### Tests\n\n{}", table(TESTS_HEAD, rows));
+        }
+        let causes = causes(grades);
+        if !causes.is_empty() {
+            let rows = causes.iter().map(cause).collect();
+            let _ = write!(page, "\n### What goes wrong\n\n{}", table(CAUSES_HEAD, rows));
+        }
+        page.push_str(&remarks(grades));
+        page
+    }
 }
 
-fn submission(grade: &Grade) -> String {
+fn list(title: &str, items: impl Iterator<Item = String>) -> String {
+    let items: String = items.map(|item| format!("- {}\n", escaped(&item))).collect();
+    if items.is_empty() { items } else { format!("\n### {title}\n\n{items}") }
+}
+
+fn submission(row: &Row<'_>) -> String {
+    let (grade, verdicts) = (row.grade, Verdicts::of(row.grade, |_| true));
     let (played, failed) = (grade.summary.played(), grade.summary.failed());
     let met = grade.tests().filter(|(test, mark)| mark::is_met(test, mark)).count();
     let cause = most_frequent(grade).map_or_else(|| "-".to_owned(), |cause| what(&cause));
     let cells = [
         grade.name.clone(),
-        grade.score().to_string(),
+        mark::or(mark::score_of(grade), "-"),
         grade.max().to_string(),
         mark::state_of(grade).to_owned(),
         format!("{met}/{}", grade.marks.len()),
         format!("{}/{played}", played - failed),
         cause,
         grade.remarks.len().to_string(),
+        verdicts.checks(),
+        verdicts.rules(),
+        row.all(|student| student.label()),
     ];
     cells.map(|cell| escaped(&cell)).join(" | ")
 }
@@ -99,7 +104,7 @@ fn what(cause: &ClassCause) -> String {
     format!("{}: {}", cause.outcome, cause.rule)
 }
 
-fn remarks(grades: &[Grade]) -> String {
+fn remarks(grades: &[&Grade]) -> String {
     let remarked = grades.iter().filter(|grade| !grade.remarks.is_empty());
     let lists: Vec<String> = remarked
         .map(|grade| {

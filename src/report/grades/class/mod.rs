@@ -1,13 +1,17 @@
 //! Reports about a class for instructors. They contain everything, including hidden tests and secret seeds.
 
+mod canvas;
 mod causes;
 mod csv;
+mod gradebook;
+mod html;
 mod json;
 mod junit;
 mod markdown;
 mod tests_of;
 
 pub use csv::class_csv;
+pub(crate) use gradebook::{Gradebook, Row};
 pub use json::class_json;
 pub use junit::class_junit;
 pub use markdown::class_markdown;

@@ -47,15 +47,17 @@ impl ClassTest {
 }
 
 /// Returns all tests on which a submission was graded, in order of first appearance.
-pub(super) fn tests_of(grades: &[Grade]) -> Vec<ClassTest> {
+pub(super) fn tests_of(grades: &[&Grade]) -> Vec<ClassTest> {
     let mut tests: Vec<ClassTest> = Vec::new();
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
-    for (test, mark) in grades.iter().flat_map(Grade::tests) {
+    for (grade, (test, mark)) in grades.iter().flat_map(|grade| grade.tests().map(move |test| (grade, test))) {
         let place = *places.entry(test.test.path()).or_insert_with(|| {
             tests.push(ClassTest::new(&test.test));
             tests.len() - 1
         });
-        tests[place].add(test, mark);
+        if grade.not_graded().is_none() {
+            tests[place].add(test, mark);
+        }
     }
     tests
 }

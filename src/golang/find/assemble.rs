@@ -1,0 +1,105 @@
+//! Completes a hand-in that is not a whole repository: puts single files into their packages, and adds the skeleton.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use super::edition::Edition;
+use super::solution::{code, has_started_raft};
+use super::source::{Source, is_test};
+use crate::lab;
+
+/// The contents of files, by their paths below the folder with the course's packages.
+pub(crate) type Files = BTreeMap<PathBuf, Vec<u8>>;
+
+/// The packages that students write. Since 2025, the folder of Raft has another name than its package.
+const PACKAGES: [&str; 5] = ["raft", "kvraft", "shardctrler", "shardmaster", "shardkv"];
+
+fn source(bytes: &[u8]) -> Source {
+    Source::new(String::from_utf8_lossy(bytes).into_owned())
+}
+
+fn is_go(path: &Path) -> bool {
+    path.extension().is_some_and(|kind| kind == "go")
+}
+
+/// Returns whether a file in Go belongs to one of the labs.
+pub(crate) fn is_of_lab(bytes: &[u8]) -> bool {
+    let source = source(bytes);
+    PACKAGES.contains(&&source.text[source.package()])
+}
+
+/// What a grader has to know of a Raft before it builds it.
+pub(crate) struct Raft {
+    pub(crate) numbering: lab::Edition,
+    pub(crate) is_started: bool,
+}
+
+/// Describes the package of Raft among these files, if there is one. A skeleton only counts if it is alone.
+pub(crate) fn raft_in(files: &Files) -> Option<Raft> {
+    let raft = |package: &str| {
+        let own = files.iter().filter(|(path, _)| is_go(path) && path.parent() == Some(Path::new(package)));
+        let sources: Vec<(PathBuf, Source)> = own.map(|(path, bytes)| (path.clone(), source(bytes))).collect();
+        let is_started = has_started_raft(&code(&sources)?);
+        Some(Raft { numbering: Edition::of(&sources).numbering(), is_started })
+    };
+    ["raft", "raft1"].into_iter().filter_map(raft).max_by_key(|raft| raft.is_started)
+}
+
+/// Moves the Go files at the top into the folders of their packages.
+pub(crate) fn into_packages(files: Files, skeleton: &Files) -> Files {
+    let is_new = |bytes: &Vec<u8>| source(bytes).imports.iter().any(|import| import.path.ends_with("/tester1"));
+    let is_raft1 = skeleton.keys().any(|path| path.starts_with("raft1")) || files.values().any(is_new);
+    let placed = |(path, bytes): (PathBuf, Vec<u8>)| {
+        if !is_go(&path) || path.components().count() > 1 {
+            return (path, bytes);
+        }
+        let source = source(&bytes);
+        let folder = match &source.text[source.package()] {
+            "raft" if is_raft1 => "raft1",
+            package => package,
+        };
+        (Path::new(folder).join(path), bytes)
+    };
+    files.into_iter().map(placed).collect()
+}
+
+/// Adds the files of the skeleton that a hand-in lacks. If the student declares a name of such a file elsewhere in the
+/// package, they have renamed or split that file, so it is left out.
+pub(crate) fn on_skeleton(mut files: Files, skeleton: &Files) -> Files {
+    let names = |path: &Path, bytes: &[u8]| -> Vec<(PathBuf, String)> {
+        let (source, folder) = (source(bytes), path.parent().unwrap_or(path));
+        let unique = source.names().filter(|name| is_go(path) && !is_test(path) && !["init", "_"].contains(name));
+        unique.map(|name| (folder.to_owned(), name.to_owned())).collect()
+    };
+    let declared: BTreeSet<(PathBuf, String)> = files.iter().flat_map(|(path, bytes)| names(path, bytes)).collect();
+    for (path, bytes) in skeleton {
+        if !names(path, bytes).iter().any(|name| declared.contains(name)) {
+            files.entry(path.clone()).or_insert_with(|| bytes.clone());
+        }
+    }
+    files
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn files(all: &[(&str, &str)]) -> Files {
+        all.iter().map(|(path, text)| (path.into(), text.as_bytes().to_vec())).collect()
+    }
+
+    #[test]
+    fn single_files_replace_those_of_the_skeleton() {
+        let skeleton = files(&[
+            ("go.mod", "module 6.5840"),
+            ("raft1/raft.go", "package raft\ntype Raft struct{}"),
+            ("raft1/util.go", "package raft\nfunc DPrintf() {}"),
+            ("raft1/server.go", "package raft\nfunc init() {}"),
+        ]);
+        let own = [("raft.go", "package raft\nfunc init() {}"), ("debug.go", "// x\npackage raft\nfunc DPrintf() {}")];
+        let whole = on_skeleton(into_packages(files(&own), &skeleton), &skeleton);
+        let paths: Vec<_> = whole.keys().map(|path| path.to_string_lossy().replace('\\', "/")).collect();
+        assert_eq!(paths, ["go.mod", "raft1/debug.go", "raft1/raft.go", "raft1/server.go"]);
+        assert_eq!(whole[Path::new("raft1/raft.go")], own[0].1.as_bytes());
+    }
+}

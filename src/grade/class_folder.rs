@@ -1,0 +1,117 @@
+//! The folder with the grades of a class: a folder for each submission, and `class.json`.
+#![cfg(unix)]
+
+use std::fs::{self, File, TryLockError};
+use std::io;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use super::shown::is_harmful;
+use super::stored::{FORMAT, read_json, write_json};
+use super::student::Student;
+use crate::runner::StoreError;
+
+const FILE: &str = "class.json";
+
+/// Names in the folder that no submission can use.
+const TAKEN: [&str; 9] = [
+    "secret",
+    FILE,
+    "canvas.csv",
+    "students.csv",
+    "grades.csv",
+    "grades.md",
+    "grades.json",
+    "grades.xml",
+    "grades.html",
+];
+
+/// Maximum length of a submission's name in bytes. File systems allow 255.
+const NAME_MAX: usize = 200;
+
+/// Returns the name of a submission's folder. Hidden folders are raftlab's own.
+pub(super) fn folder_name(name: &str) -> String {
+    let name = name.replace(is_harmful, "_");
+    let name = &name[..name.floor_char_boundary(NAME_MAX)];
+    if name.is_empty() || name.starts_with('.') || TAKEN.contains(&&*name.to_lowercase()) {
+        format!("_{name}")
+    } else {
+        name.to_owned()
+    }
+}
+
+/// What concerns the whole class.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct ClassFile {
+    format: u32,
+    /// The names of all submissions in the order of the reports, including those of other slices.
+    pub(crate) submissions: Vec<String>,
+    /// The slice of the class that is graded here, unless it is all of it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) slice: Option<String>,
+    /// The column in Canvas's gradebook.
+    pub(crate) assignment: Option<String>,
+    pub(crate) roster: Vec<Student>,
+}
+
+impl ClassFile {
+    /// Appends the names that are new.
+    pub(crate) fn add(&mut self, names: impl IntoIterator<Item = String>) {
+        for name in names {
+            if !self.submissions.contains(&name) {
+                self.submissions.push(name);
+            }
+        }
+    }
+}
+
+/// A folder with grades that no other raftlab uses meanwhile.
+pub(crate) struct ClassFolder {
+    pub(crate) path: PathBuf,
+    pub(crate) class: ClassFile,
+    _lock: File,
+}
+
+impl ClassFolder {
+    /// Returns whether a folder contains grades.
+    pub(crate) fn is_one(path: &Path) -> bool {
+        path.join(FILE).is_file() || path.join("grades.json").is_file()
+    }
+
+    /// Opens a folder that exists.
+    pub(crate) fn open(path: &Path) -> Result<ClassFolder, StoreError> {
+        let at = |error| StoreError::Io { path: path.to_owned(), error };
+        let lock = File::open(path).map_err(at)?;
+        // Some file systems do not support locks.
+        if let Err(TryLockError::WouldBlock) = lock.try_lock() {
+            return Err(at(io::Error::new(io::ErrorKind::ResourceBusy, "another raftlab process is using it")));
+        }
+        let class = read_json(&path.join(FILE))?.unwrap_or_else(|| of_earlier_release(path));
+        let mut folder = ClassFolder { path: std::path::absolute(path).map_err(at)?, class, _lock: lock };
+        folder.class.add(folder.graded());
+        Ok(folder)
+    }
+
+    /// Returns the names of the submissions that have a folder here, sorted.
+    pub(crate) fn graded(&self) -> Vec<String> {
+        let entries = fs::read_dir(&self.path).into_iter().flatten().flatten();
+        let graded = entries.filter(|entry| entry.path().join("campaign.json").is_file());
+        let mut names: Vec<String> = graded.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
+        names.sort();
+        names
+    }
+
+    pub(crate) fn save(&mut self) -> Result<(), StoreError> {
+        self.class.format = FORMAT;
+        write_json(&self.path.join(FILE), &self.class)
+    }
+}
+
+/// Earlier releases only kept the order, in their report.
+fn of_earlier_release(path: &Path) -> ClassFile {
+    let report: serde_json::Value = read_json(&path.join("grades.json")).ok().flatten().unwrap_or_default();
+    let names = report["submissions"].as_array().into_iter().flatten().filter_map(|one| one["name"].as_str());
+    ClassFile { submissions: names.map(str::to_owned).collect(), ..ClassFile::default() }
+}

@@ -1,0 +1,175 @@
+//! Unpacks untrusted archives. It only creates folders and regular files, and only below the target.
+
+use std::fs::{self, File};
+use std::io::{self, BufReader, Read, Seek as _};
+use std::path::{Component, Path, PathBuf};
+
+use flate2::read::MultiGzDecoder;
+
+/// The endings of archives that raftlab unpacks, the longest first.
+const ENDINGS: [&str; 5] = [".tar.gz", ".tgz", ".tar", ".zip", ".gz"];
+
+/// The endings of archives that it does not unpack.
+const OTHER_ENDINGS: [&str; 6] = [".tar.bz2", ".tar.xz", ".tar.zst", ".7z", ".rar", ".tbz2"];
+
+/// Folders that contain no sources of the student.
+pub(super) const SKIPPED: [&str; 4] = [".git", "__MACOSX", "target", "node_modules"];
+
+/// Other files than sources and archives are only unpacked up to this size, because repositories contain large logs.
+const OTHER_FILE_MAX: u64 = 64 << 10;
+
+/// Maximum number of nested folders.
+const DEPTH_MAX: usize = 40;
+
+/// What may still be unpacked. All archives of a hand-in share it.
+#[derive(Clone, Copy)]
+pub(super) struct Budget {
+    entries: u64,
+    bytes: u64,
+    says: &'static str,
+}
+
+impl Budget {
+    pub(super) const STUDENT: Budget = Budget { entries: 50_000, bytes: 512 << 20, says: "50,000 entries and 512 MiB" };
+    pub(super) const CLASS: Budget =
+        Budget { entries: 5_000_000, bytes: 32 << 30, says: "5 million entries and 32 GiB" };
+
+    fn exceeded(self) -> io::Error {
+        io::Error::other(format!("it is too large: the limit is {}, unpacked", self.says))
+    }
+
+    fn take(&mut self, entries: u64, bytes: u64) -> io::Result<()> {
+        let left = self.entries.checked_sub(entries).zip(self.bytes.checked_sub(bytes));
+        (self.entries, self.bytes) = left.ok_or_else(|| self.exceeded())?;
+        Ok(())
+    }
+}
+
+/// Returns the name of an archive without its ending, or none if this is not the name of one.
+pub(super) fn stem(name: &str) -> Option<&str> {
+    let cut = |ending: &&str| {
+        let (stem, end) = name.split_at_checked(name.len().checked_sub(ending.len())?)?;
+        end.eq_ignore_ascii_case(ending).then_some(stem)
+    };
+    ENDINGS.iter().chain(&OTHER_ENDINGS).find_map(cut)
+}
+
+/// Unpacks an archive into a folder. Returns the number of entries that were left out because they are links, devices,
+/// or outside of the folder.
+///
+/// # Errors
+/// If the archive is damaged, of an unknown kind or too large, or if the disk is full.
+pub(super) fn unpack(mut archive: File, folder: &Path, budget: &mut Budget) -> io::Result<u64> {
+    if archive.metadata()?.len() > budget.bytes {
+        return Err(budget.exceeded());
+    }
+    fs::create_dir_all(folder)?;
+    // Browsers unpack and students rename, so the ending does not tell the kind.
+    let mut start = Vec::new();
+    (&mut archive).take(262).read_to_end(&mut start)?;
+    archive.rewind()?;
+    let (archive, mut target) = (BufReader::new(archive), Target { folder, budget, left_out: 0 });
+    match &start[..] {
+        [b'P', b'K', ..] => target.zip(archive)?,
+        [0x1f, 0x8b, ..] => target.tar(MultiGzDecoder::new(archive))?,
+        start if start.ends_with(b"ustar") => target.tar(archive)?,
+        _ => return Err(io::Error::other("it is neither a zip, a tar nor a tar.gz archive")),
+    }
+    Ok(target.left_out)
+}
+
+struct Target<'a> {
+    folder: &'a Path,
+    budget: &'a mut Budget,
+    left_out: u64,
+}
+
+impl Target<'_> {
+    fn zip(&mut self, archive: BufReader<File>) -> io::Result<()> {
+        let mut archive = zip::ZipArchive::new(archive)?;
+        self.budget.take(archive.len() as u64, 0)?;
+        for number in 0..archive.len() {
+            let entry = archive.by_index(number)?;
+            // Windows PowerShell separates folders with backslashes.
+            let (name, size) = (String::from_utf8_lossy(entry.name_raw()).replace('\\', "/"), entry.size());
+            if entry.is_symlink() {
+                self.left_out += 1;
+            } else if name.ends_with('/') {
+                self.folder(Path::new(&name))?;
+            } else {
+                // The size in the header can be a lie.
+                let most = self.budget.bytes.min(size).saturating_add(1);
+                let written = self.file(Path::new(&name), size, &mut entry.take(most))?;
+                self.budget.take(0, written)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn tar(&mut self, archive: impl Read) -> io::Result<()> {
+        // Entries that are skipped are decompressed, too, so the limit is on the whole stream.
+        let mut archive = tar::Archive::new(archive.take(self.budget.bytes + 1));
+        let unpacked = archive.entries()?.try_for_each(|entry| {
+            let mut entry = entry?;
+            self.budget.take(1, 0)?;
+            let (path, kind) = (entry.path()?.into_owned(), entry.header().entry_type());
+            if kind.is_file() {
+                self.file(&path, entry.size(), &mut entry)?;
+            } else if kind.is_dir() {
+                self.folder(&path)?;
+            } else if !kind.is_pax_global_extensions() {
+                self.left_out += 1;
+            }
+            Ok(())
+        });
+        self.budget.take(0, self.budget.bytes + 1 - archive.into_inner().limit())?;
+        unpacked
+    }
+
+    /// Returns where an entry belongs, or none if it is not unpacked.
+    fn place(&mut self, path: &Path) -> Option<PathBuf> {
+        let is_below = |part: Component<'_>| matches!(part, Component::Normal(_) | Component::CurDir);
+        if !path.components().all(is_below) || path.components().count() > DEPTH_MAX {
+            self.left_out += 1;
+            return None;
+        }
+        (!path.iter().any(|part| SKIPPED.iter().any(|skipped| part == *skipped))).then(|| self.folder.join(path))
+    }
+
+    /// An empty folder can be a student's hand-in.
+    fn folder(&mut self, path: &Path) -> io::Result<()> {
+        let Some(place) = self.place(path) else { return Ok(()) };
+        self.unless_misplaced(fs::create_dir_all(place)).map(drop)
+    }
+
+    /// Returns the number of bytes that were written.
+    fn file(&mut self, path: &Path, size: u64, content: &mut impl Read) -> io::Result<u64> {
+        let Some(place) = self.place(path) else { return Ok(0) };
+        let create = || place.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| File::create(&place));
+        let Some(mut file) = self.unless_misplaced(create())? else { return Ok(0) };
+        let name = place.file_name().unwrap_or_default().to_string_lossy();
+        let is_source =
+            [".go", ".rs", ".toml", ".mod", ".sum", ".yml", "modules.txt"].iter().any(|end| name.ends_with(end));
+        if size > OTHER_FILE_MAX && !is_source && stem(&name).is_none() {
+            // The empty file shows that its student has handed in something.
+            return Ok(0);
+        }
+        // One student's file must not use up the budget of the class. Its own hand-in then exceeds the limit.
+        io::copy(&mut content.take(Budget::STUDENT.bytes + 1), &mut file)
+    }
+
+    /// Ignores an entry whose name the file system refuses, for example because a file has the name of its folder.
+    fn unless_misplaced<T>(&mut self, created: io::Result<T>) -> io::Result<Option<T>> {
+        use io::ErrorKind::{AlreadyExists, InvalidFilename, InvalidInput, IsADirectory, NotADirectory};
+        match created {
+            Err(error)
+                if [AlreadyExists, InvalidFilename, InvalidInput, IsADirectory, NotADirectory]
+                    .contains(&error.kind()) =>
+            {
+                self.left_out += 1;
+                Ok(None)
+            }
+            created => created.map(Some),
+        }
+    }
+}

@@ -1,0 +1,292 @@
+//! Finds the sources in one student's files, however they are packed.
+
+use std::collections::VecDeque;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::archive::{self, Budget, SKIPPED};
+use super::upload::{Files, Upload, file_name};
+use super::{Content, HandIn, IntakeError};
+use crate::golang::assemble::{self, into_packages, is_of_lab, on_skeleton};
+use crate::grade::gather::{BYTES_MAX, Gathered, Wanted, gather, open_file, read_bytes, write_all};
+use crate::grade::go::{has_go, is_base};
+use crate::grade::remarks::named;
+use crate::grade::submission::is_rust;
+
+/// Limits of the search for sources: the depth, and the number of folders.
+const DEPTH: usize = 6;
+const FOLDERS: usize = 5_000;
+
+/// Maximum number of archives inside of each other.
+const NESTING: usize = 3;
+
+/// Returns the files and folders in a folder, without links, hidden ones, and those that tools add.
+pub(super) fn entries(folder: &Path) -> Vec<PathBuf> {
+    let is_wanted = |entry: &fs::DirEntry| {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        let is_plain = entry.file_type().is_ok_and(|kind| kind.is_dir() || kind.is_file());
+        is_plain && !name.starts_with('.') && !SKIPPED.contains(&&*name)
+    };
+    let mut paths: Vec<PathBuf> =
+        fs::read_dir(folder).into_iter().flatten().flatten().filter(is_wanted).map(|entry| entry.path()).collect();
+    paths.sort();
+    paths
+}
+
+/// Returns the folders in and below `top` that `is_wanted` accepts, without those inside of them.
+fn folders(top: &Path, is_wanted: impl Fn(&Path) -> bool) -> Vec<PathBuf> {
+    let (mut found, mut open) = (Vec::new(), VecDeque::from([(top.to_owned(), 0)]));
+    for _ in 0..FOLDERS {
+        let Some((folder, depth)) = open.pop_front() else { break };
+        if is_wanted(&folder) {
+            found.push(folder);
+        } else if depth < DEPTH {
+            let inside = entries(&folder).into_iter().filter(|path| path.is_dir() && !path.ends_with("vendor"));
+            open.extend(inside.map(|inside| (inside, depth + 1)));
+        }
+    }
+    found
+}
+
+/// Returns whether a folder directly contains Go files of the labs.
+fn has_single_files(folder: &Path) -> bool {
+    let is_lab = |file: &PathBuf| {
+        file_name(file).ends_with(".go") && read_bytes(file, BYTES_MAX).is_ok_and(|bytes| is_of_lab(&bytes))
+    };
+    entries(folder).iter().any(is_lab)
+}
+
+fn has_archives(folder: &Path) -> bool {
+    entries(folder).iter().any(|path| path.is_file() && archive::stem(&file_name(path)).is_some())
+}
+
+/// Returns whether there is something to grade in or below a folder.
+pub(super) fn has_sources(folder: &Path) -> bool {
+    !folders(folder, |folder| has_go(folder) || is_rust(folder) || has_archives(folder)).is_empty()
+}
+
+/// Returns whether a folder is one student's, whatever else it contains.
+pub(super) fn is_one_hand_in(folder: &Path) -> bool {
+    let has = |name: &str| folder.join(name).exists();
+    let is_package = has("raft.go") || ["kvraft", "shardctrler", "shardkv"].into_iter().any(has);
+    is_base(folder) || is_rust(folder) || has("go.mod") || has("src/go.mod") || is_package
+}
+
+/// Prepares uploads for grading.
+pub(crate) struct Unpacker {
+    /// A folder for the files that it creates.
+    work: PathBuf,
+    skeleton: Option<assemble::Files>,
+}
+
+/// What the search has found.
+type Found = (PathBuf, Content);
+
+/// Why a hand-in cannot be used.
+enum Problem {
+    Own(String),
+    DiskFull(io::Error),
+}
+
+impl From<String> for Problem {
+    fn from(text: String) -> Problem {
+        Problem::Own(text)
+    }
+}
+
+fn problem(doing: &str, error: io::Error) -> Problem {
+    if error.kind() == io::ErrorKind::StorageFull {
+        Problem::DiskFull(error)
+    } else {
+        Problem::Own(format!("{doing}: {error}"))
+    }
+}
+
+impl Unpacker {
+    /// `skeleton` is the course's repository, which completes hand-ins in Go.
+    pub(crate) fn new(work: &Path, skeleton: Option<&Path>) -> Result<Unpacker, IntakeError> {
+        let read = |folder: &Path| {
+            let whole = folder.canonicalize().map_err(|error| error.to_string())?;
+            let [base] = &folders(&whole, is_base)[..] else {
+                return Err(
+                    "this is not a folder with one package `raft` or `raft1`; name the course's repository".to_owned()
+                );
+            };
+            gather(&root_of(base), Path::new(""), Wanted::Go).map(|gathered| gathered.files)
+        };
+        let read = |folder: &Path| {
+            read(folder).map_err(|text| IntakeError::Input(format!("--skeleton {}: {text}", folder.display())))
+        };
+        Ok(Unpacker { work: work.to_owned(), skeleton: skeleton.map(read).transpose()? })
+    }
+
+    /// Finds the sources of an upload.
+    ///
+    /// # Errors
+    /// If the disk is full. Any other problem only concerns this hand-in.
+    pub(crate) fn hand_in(&self, upload: &Upload) -> Result<HandIn, IntakeError> {
+        let work = self.work.join("students").join(&upload.name);
+        let mut search = Search {
+            skeleton: self.skeleton.as_ref(),
+            work: &work,
+            made: 0,
+            budget: Budget::STUDENT,
+            remarks: upload.remarks.clone(),
+        };
+        let found = match &upload.files {
+            Files::Folder(folder) => search.folder(folder, 0),
+            Files::Archives(archives) => search.archives(archives, 0),
+            Files::Single(files) => search.copy(files.iter()).and_then(|folder| search.folder(&folder, 0)),
+        };
+        let (path, content) = match found {
+            Ok(found) => found.unwrap_or((work.clone(), Content::Nothing)),
+            Err(Problem::Own(reason)) => {
+                // An archive that has exceeded its limit leaves much behind.
+                let _ = fs::remove_dir_all(&work);
+                (work.clone(), Content::Unusable(reason))
+            }
+            Err(Problem::DiskFull(error)) => return Err(IntakeError::Disk(work, error)),
+        };
+        Ok(HandIn { path, content, remarks: search.remarks })
+    }
+}
+
+/// Returns the folder with the course's packages.
+fn root_of(base: &Path) -> PathBuf {
+    let source = base.join("src");
+    if ["raft", "raft1"].iter().any(|package| has_go(&source.join(package))) { source } else { base.to_owned() }
+}
+
+/// The search in one student's files.
+struct Search<'a> {
+    skeleton: Option<&'a assemble::Files>,
+    work: &'a Path,
+    /// Number of folders in `work`.
+    made: usize,
+    budget: Budget,
+    remarks: Vec<String>,
+}
+
+impl Search<'_> {
+    fn new_folder(&mut self) -> PathBuf {
+        self.made += 1;
+        self.work.join(self.made.to_string())
+    }
+
+    fn copy<'a>(&mut self, files: impl Iterator<Item = (&'a String, &'a PathBuf)>) -> Result<PathBuf, Problem> {
+        let read = |(name, path): (&String, &PathBuf)| {
+            Ok((PathBuf::from(name), read_bytes(path, BYTES_MAX).map_err(|error| problem(name, error))?))
+        };
+        let is_source =
+            |(name, _): &(&String, _)| [".go", ".rs", ".mod", ".sum", ".toml"].iter().any(|end| name.ends_with(end));
+        let files = files.filter(is_source).map(read).collect::<Result<assemble::Files, Problem>>()?;
+        self.write(&files)
+    }
+
+    /// Returns a new folder with these files.
+    fn write(&mut self, files: &assemble::Files) -> Result<PathBuf, Problem> {
+        let folder = self.new_folder();
+        write_all(files, &folder).map_err(|error| problem("its files cannot be copied", error))?;
+        Ok(folder.join("src"))
+    }
+
+    /// `nesting` is the number of archives around the folder.
+    fn folder(&mut self, top: &Path, nesting: usize) -> Result<Option<Found>, Problem> {
+        fs::read_dir(top).map_err(|error| problem("its folder cannot be read", error))?;
+        let is_started = |base: &PathBuf| raft_in(&root_of(base)).is_some_and(|raft| raft.is_started);
+        let mut bases = folders(top, is_base);
+        if bases.len() > 1 && bases.iter().any(is_started) {
+            bases.retain(is_started);
+        }
+        if let Some(base) = only(top, bases)? {
+            return self.repository(base).map(Some);
+        }
+        if let Some(package) = only(top, folders(top, is_rust))? {
+            return Ok(Some((package, Content::Rust)));
+        }
+        // Each of several packages has its folder.
+        let packages = folders(top, has_single_files);
+        let mut around: Vec<PathBuf> =
+            packages.iter().filter_map(|package| Some(package.parent()?.to_owned())).collect();
+        around.dedup();
+        let is_split = packages.len() > 1
+            && packages.iter().all(|package| is_of_lab(format!("package {}", file_name(package)).as_bytes()));
+        if let Some(folder) = only(top, if is_split { around } else { packages })? {
+            return self.completed(&folder).map(Some);
+        }
+        let is_archive = |path: &PathBuf| path.is_file() && archive::stem(&file_name(path)).is_some();
+        let mut archives: Vec<PathBuf> =
+            folders(top, has_archives).iter().flat_map(|folder| entries(folder)).filter(is_archive).collect();
+        // The archive of the latest lab has the last name.
+        archives.reverse();
+        if archives.is_empty() && !folders(top, has_go).is_empty() {
+            return Err("it has code in Go, but no package of the labs".to_owned().into());
+        }
+        self.archives(&archives, nesting)
+    }
+
+    fn archives(&mut self, archives: &[PathBuf], nesting: usize) -> Result<Option<Found>, Problem> {
+        for (place, path) in archives.iter().enumerate() {
+            let (name, folder) = (file_name(path), self.new_folder());
+            if nesting == NESTING {
+                return Err(format!("{name} is inside of {NESTING} other archives").into());
+            }
+            let unpacked = open_file(path).and_then(|file| archive::unpack(file, &folder, &mut self.budget));
+            let left_out = unpacked.map_err(|error| problem(&format!("{name} cannot be unpacked"), error))?;
+            if left_out > 0 {
+                self.remarks.push(format!("{name} has links, or paths outside of its folder; {left_out} were ignored"));
+            }
+            if let Some(found) = self.folder(&folder, nesting + 1)? {
+                let others: Vec<String> = archives[place + 1..].iter().map(|path| file_name(path)).collect();
+                if !others.is_empty() {
+                    self.remarks.push(format!("{name} is graded, and not {}", named(&others)));
+                }
+                return Ok(Some(found));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The skeleton does not change a whole repository, whose student may have removed files on purpose.
+    fn repository(&mut self, base: PathBuf) -> Result<Found, Problem> {
+        let root = root_of(&base);
+        let is_whole = [base.join("go.mod"), root.join("go.mod"), root.join("labrpc")].iter().any(|path| path.exists());
+        if !is_whole && self.skeleton.is_some() {
+            return self.completed(&root);
+        }
+        Ok((base, in_go(&root, !is_whole)))
+    }
+
+    fn completed(&mut self, folder: &Path) -> Result<Found, Problem> {
+        let Gathered { files, remarks } = gather(folder, Path::new(""), Wanted::Go)?;
+        self.remarks.extend(remarks);
+        let none = assemble::Files::new();
+        let skeleton = self.skeleton.unwrap_or(&none);
+        let root = self.write(&on_skeleton(into_packages(files, skeleton), skeleton))?;
+        if !is_base(&root) {
+            return Err("it has no package `raft`; --skeleton can provide one".to_owned().into());
+        }
+        let content = in_go(&root, self.skeleton.is_none());
+        Ok((root, content))
+    }
+}
+
+/// Describes the package of Raft. `Solution::find` would follow links, and read files of any size.
+fn raft_in(root: &Path) -> Option<assemble::Raft> {
+    assemble::raft_in(&gather(root, Path::new(""), Wanted::Go).ok()?.files)
+}
+
+fn in_go(root: &Path, lacks_skeleton: bool) -> Content {
+    Content::Go { numbering: raft_in(root).map(|raft| raft.numbering), lacks_skeleton }
+}
+
+/// Returns the only folder, or none if there is none. Grading another copy than the student means would be worse than asking.
+fn only(top: &Path, mut folders: Vec<PathBuf>) -> Result<Option<PathBuf>, String> {
+    if folders.len() < 2 {
+        return Ok(folders.pop());
+    }
+    let names: Vec<String> =
+        folders.iter().map(|folder| folder.strip_prefix(top).unwrap_or(folder).display().to_string()).collect();
+    Err(format!("it has several solutions: {}; remove all but one, and grade it again with --resume", named(&names)))
+}

@@ -1,0 +1,80 @@
+//! Turns what a teacher has downloaded into one hand-in for each student.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `upload` | Which files belong to which student |
+//! | `canvas`, `gradescope` | The downloads of these services |
+//! | `archive` | Unpacks archives |
+//! | `layout` | Finds the sources in one student's files |
+#![cfg(unix)]
+
+mod archive;
+mod canvas;
+mod gradescope;
+mod layout;
+mod upload;
+
+use std::io;
+use std::path::PathBuf;
+
+use super::student::Student;
+use super::task::Language;
+use crate::lab::Edition;
+pub(crate) use layout::Unpacker;
+pub(crate) use upload::{Upload, uploads};
+
+/// The sources of one student or team.
+#[derive(Clone, Debug)]
+pub(crate) struct HandIn {
+    /// The folder with the sources.
+    pub(crate) path: PathBuf,
+    pub(crate) content: Content,
+    /// For the grader, one sentence each.
+    pub(crate) remarks: Vec<String>,
+}
+
+/// What a hand-in contains.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Content {
+    Rust,
+    Go {
+        /// How its edition numbers the labs, if it can be recognised.
+        numbering: Option<Edition>,
+        /// Whether it consists of single files, and no skeleton has completed them.
+        lacks_skeleton: bool,
+    },
+    /// No sources. This earns no points.
+    Nothing,
+    /// raftlab cannot grade it, for this reason. A person has to decide.
+    Unusable(String),
+}
+
+impl Content {
+    pub(crate) fn language(&self) -> Option<Language> {
+        match self {
+            Content::Rust => Some(Language::Rust),
+            Content::Go { .. } => Some(Language::Go),
+            Content::Nothing | Content::Unusable(_) => None,
+        }
+    }
+}
+
+/// What a download says about a hand-in.
+#[derive(Clone, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Origin {
+    pub(crate) students: Vec<Student>,
+    pub(crate) is_late: bool,
+}
+
+/// Why no hand-in can be graded.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum IntakeError {
+    /// The user has named something that cannot be used.
+    #[error("{0}")]
+    Input(String),
+    #[error("cannot unpack to {}: {}", .0.display(), .1)]
+    Disk(PathBuf, io::Error),
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,174 @@
+//! Reads the list of a class, as spreadsheets, Canvas, Gradescope and GitHub Classroom save it.
+#![cfg(unix)]
+
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+
+use super::student::Student;
+use crate::lab::utf8;
+
+const SIZE_MAX: u64 = 16 << 20;
+
+/// Number of rows in which the header is searched. A title can stand above it.
+const TITLE_ROWS: usize = 20;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Column {
+    Name,
+    FirstName,
+    LastName,
+    Id,
+    /// A student's number, except in the files of Canvas.
+    PlainId,
+    CanvasId,
+    Login,
+    Github,
+    Email,
+    Section,
+    Submission,
+}
+
+/// The headers of each column, in lower case and without spaces or punctuation.
+const HEADERS: [(Column, &[&str]); 11] = [
+    (Column::Name, &["name", "student", "studentname", "fullname"]),
+    (Column::FirstName, &["firstname", "givenname", "first"]),
+    (Column::LastName, &["lastname", "surname", "familyname", "last"]),
+    (Column::Id, &["sisuserid", "sid", "studentid", "studentnumber", "idnumber"]),
+    (Column::PlainId, &["id"]),
+    (Column::CanvasId, &["canvasid", "canvasuserid"]),
+    (Column::Login, &["sisloginid", "login", "loginid", "username", "netid", "identifier"]),
+    (Column::Github, &["github", "githubusername", "githublogin"]),
+    (Column::Email, &["email", "emailaddress", "mail"]),
+    (Column::Section, &["section", "sections"]),
+    (Column::Submission, &["submission", "handin", "folder"]),
+];
+
+/// Reads a roster.
+///
+/// # Errors
+/// If the file cannot be read, has no header, or lists nobody.
+pub(crate) fn read_roster(path: &Path) -> Result<Vec<Student>, String> {
+    let mut bytes = Vec::new();
+    File::open(path)
+        .and_then(|file| file.take(SIZE_MAX + 1).read_to_end(&mut bytes))
+        .map_err(|error| error.to_string())?;
+    if bytes.len() as u64 > SIZE_MAX || bytes.starts_with(b"PK\x03\x04") {
+        return Err("this is not a table in text; save it as CSV".to_owned());
+    }
+    parse(&text(&bytes))
+}
+
+/// Excel's plain CSV has the code page of Western Europe.
+fn text(bytes: &[u8]) -> String {
+    const FROM_0X80: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
+    let western = |byte: &u8| {
+        byte.checked_sub(0x80).and_then(|place| FROM_0X80.chars().nth(place.into())).unwrap_or(char::from(*byte))
+    };
+    String::from_utf8(utf8(bytes).into_owned()).unwrap_or_else(|_| bytes.iter().map(western).collect())
+}
+
+fn column(header: &str) -> Option<Column> {
+    let key: String = header.chars().filter(|letter| letter.is_alphanumeric()).collect::<String>().to_lowercase();
+    HEADERS.iter().find(|(_, names)| names.contains(&&*key)).map(|(column, _)| *column)
+}
+
+fn rows(text: &str, delimiter: u8) -> Vec<csv::StringRecord> {
+    let mut reader = csv::ReaderBuilder::new();
+    reader.delimiter(delimiter).has_headers(false).flexible(true).trim(csv::Trim::All);
+    reader
+        .from_reader(text.as_bytes())
+        .into_records()
+        .flatten()
+        .filter(|row| row.iter().any(|cell| cell.contains(char::is_alphanumeric)))
+        .collect()
+}
+
+fn parse(text: &str) -> Result<Vec<Student>, String> {
+    let tables = [b',', b';', b'\t', b'|'].map(|delimiter| rows(text, delimiter));
+    let known =
+        |row: &csv::StringRecord| row.iter().filter_map(column).filter(|column| *column != Column::Section).count();
+    let headers = tables.iter().flat_map(|rows| (0..rows.len().min(TITLE_ROWS)).map(move |place| &rows[place..]));
+    // With equally many known columns, the first row and the comma win.
+    let table = headers.rev().max_by_key(|rows| known(&rows[0])).filter(|rows| known(&rows[0]) > 0);
+    let Some([header, rows @ ..]) = table else {
+        return Err("no row names its columns; it needs a header such as `name,id,email,login`".to_owned());
+    };
+    let columns: Vec<Option<Column>> = header.iter().map(column).collect();
+    let is_of_canvas = header.iter().any(|cell| cell.to_lowercase().starts_with("sis"))
+        || columns.starts_with(&[Some(Column::Name), Some(Column::PlainId), Some(Column::Section)])
+            && header[0].eq_ignore_ascii_case("student");
+    let is_student = |student: &Student| !student.label().is_empty() && student.name != "Points Possible";
+    let is_header = |row: &&csv::StringRecord| row.iter().eq(header.iter());
+    let students: Vec<Student> = rows
+        .iter()
+        .filter(|row| !is_header(row))
+        .map(|row| student(row, &columns, is_of_canvas))
+        .filter(is_student)
+        .collect();
+    if students.is_empty() { Err("it lists no student below its header".to_owned()) } else { Ok(students) }
+}
+
+fn student(row: &csv::StringRecord, columns: &[Option<Column>], is_of_canvas: bool) -> Student {
+    let cell = |wanted: &[Column]| {
+        let cells =
+            wanted.iter().flat_map(|wanted| columns.iter().zip(row).filter(|(column, _)| **column == Some(*wanted)));
+        cells.map(|(_, cell)| cell).find(|cell| !cell.is_empty()).unwrap_or_default().to_owned()
+    };
+    let (ids, canvas_ids): (&[Column], &[Column]) = if is_of_canvas {
+        (&[Column::Id], &[Column::CanvasId, Column::PlainId])
+    } else {
+        (&[Column::Id, Column::PlainId], &[Column::CanvasId])
+    };
+    let (whole, [first, last]) =
+        (cell(&[Column::Name]), [Column::FirstName, Column::LastName].map(|column| cell(&[column])));
+    Student {
+        name: if whole.is_empty() { format!("{first} {last}").trim().to_owned() } else { whole },
+        id: whole_number(cell(ids)),
+        canvas_id: whole_number(cell(canvas_ids)),
+        login: cell(&[Column::Login]),
+        github: cell(&[Column::Github]),
+        email: cell(&[Column::Email]),
+        section: cell(&[Column::Section]),
+        submission: cell(&[Column::Submission]),
+    }
+}
+
+/// Programs that take a column of IDs for numbers write 11 as `11.0`.
+fn whole_number(id: String) -> String {
+    let is_number = |digits: &&str| digits.bytes().all(|byte| byte.is_ascii_digit());
+    id.strip_suffix(".0").filter(is_number).map(str::to_owned).unwrap_or(id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rosters_are_read_as_spreadsheets_save_them() {
+        let expected =
+            [Student { name: "José Núñez".into(), id: "007".into(), email: "j@x.edu".into(), ..Student::default() }];
+        for bytes in [
+            "name,id,email\nJosé Núñez,007,j@x.edu".as_bytes(),
+            "\u{feff}Class of 2024, section B;;\r\n\r\n;;\r\nNAME;Student ID;E-Mail\r\n;;\r\n José Núñez ;007;j@x.edu\r\n".as_bytes(),
+            "sep=\t\nFirst Name\tLast Name\tSID\tEmail\tRole\nJosé\tNúñez\t007\tj@x.edu\tStudent".as_bytes(),
+            "```\nname,id,email\nJosé Núñez,007.0,j@x.edu\n```".as_bytes(),
+            b"name,id,email\rJos\xe9 N\xfa\xf1ez,007,j@x.edu\r",
+        ] {
+            assert_eq!(parse(&text(bytes)).as_deref(), Ok(&expected[..]), "{}", text(bytes));
+        }
+    }
+
+    #[test]
+    fn gradebook_of_canvas_is_a_roster() {
+        let text = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 2 (5)\n,,,,,Manual Posting\n    Points Possible,,,,,10\n\"Doe, Jane\",11,s1,jd,A,9";
+        let [name, id, canvas_id, login, section] = ["Doe, Jane", "s1", "11", "jd", "A"].map(str::to_owned);
+        assert_eq!(parse(text), Ok(vec![Student { name, id, canvas_id, login, section, ..Student::default() }]));
+    }
+
+    #[test]
+    fn roster_needs_a_header_and_a_student() {
+        assert!(parse("Jane Doe,11\n").is_err_and(|error| error.contains("needs a header")));
+        assert!(parse("name,id\n,\n").is_err_and(|error| error.contains("no student")));
+    }
+}

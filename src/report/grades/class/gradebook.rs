@@ -1,0 +1,98 @@
+//! The input of the reports about a class: the grades, and whose they are.
+
+use std::collections::BTreeSet;
+
+use crate::grade::{Grade, Student, find_students};
+use crate::lab::Points;
+use crate::report::grades::mark;
+use crate::report::plain::line;
+
+/// A submission.
+pub(crate) struct Row<'a> {
+    pub(crate) grade: &'a Grade,
+    /// A team has several. There is none if nothing says whose it is.
+    pub(crate) students: Vec<Student>,
+    pub(crate) is_late: bool,
+    pub(crate) is_go: bool,
+    /// The rule of each failure that has a diagram, and the path of its file below the submission's folder.
+    pub(crate) diagrams: Vec<(String, String)>,
+}
+
+impl Row<'_> {
+    /// Returns one field of all its students.
+    pub(super) fn all(&self, field: impl Fn(&Student) -> &str) -> String {
+        let known: Vec<&str> = self.students.iter().map(field).filter(|text| !text.is_empty()).collect();
+        line(&known.join("; "))
+    }
+}
+
+/// A class.
+#[derive(Default)]
+pub(crate) struct Gradebook<'a> {
+    pub(crate) rows: Vec<Row<'a>>,
+    /// The students of the roster who have handed in nothing.
+    pub(crate) absent: Vec<Student>,
+}
+
+/// The state of such a student.
+pub(super) const ABSENT: &str = "no hand-in";
+
+impl<'a> Gradebook<'a> {
+    pub(super) fn of(grades: &'a [Grade]) -> Gradebook<'a> {
+        let row = |grade| Row { grade, students: vec![], is_late: false, is_go: false, diagrams: vec![] };
+        Gradebook { rows: grades.iter().map(row).collect(), absent: vec![] }
+    }
+
+    /// Replaces what downloads say about the students by their entries in a roster. Returns the submissions that belong to
+    /// none of them.
+    pub(crate) fn identify(&mut self, roster: &[Student]) -> Vec<&'a str> {
+        let (mut present, mut unknown) = (BTreeSet::new(), Vec::new());
+        for row in self.rows.iter_mut().filter(|_| !roster.is_empty()) {
+            let known =
+                if row.students.is_empty() { vec![Student::default()] } else { std::mem::take(&mut row.students) };
+            for known in known {
+                let found = find_students(roster, &row.grade.name, &known);
+                let mut students: Vec<Student> = found.iter().map(|place| roster[*place].clone().or(&known)).collect();
+                if found.is_empty() {
+                    unknown.push(row.grade.name.as_str());
+                    students.extend(Some(known).filter(|known| *known != Student::default()));
+                }
+                students.retain(|student| !row.students.iter().any(|other| other.is(student)));
+                row.students.extend(students);
+                present.extend(found);
+            }
+        }
+        self.absent =
+            (0..roster.len()).filter(|place| !present.contains(place)).map(|place| roster[place].clone()).collect();
+        unknown.dedup();
+        unknown
+    }
+
+    /// Returns the names of the submissions of a student who has more than one.
+    pub(crate) fn doubled(&self) -> Vec<&'a str> {
+        let has = |row: &&Row<'_>, student: &Student| row.students.iter().any(|other| other.is(student));
+        let is_doubled = |student: &Student| self.rows.iter().filter(|row| has(row, student)).nth(1).is_some();
+        self.rows.iter().filter(|row| row.students.iter().any(is_doubled)).map(|row| row.grade.name.as_str()).collect()
+    }
+
+    pub(super) fn grades(&self) -> Vec<&'a Grade> {
+        self.rows.iter().map(|row| row.grade).collect()
+    }
+
+    /// Summarises the states and the scores. Returns none if there are no submissions.
+    pub(super) fn overview(&self) -> Option<String> {
+        self.rows.first()?;
+        let number = |state| self.rows.iter().filter(|row| mark::state_of(row.grade) == state).count();
+        let mut states = ["graded", "partial", "not built"].map(|state| format!("{} {state}", number(state))).to_vec();
+        let rare = [(number("not graded"), "not graded"), (self.absent.len(), "without a hand-in")];
+        states.extend(rare.iter().filter(|(number, _)| *number > 0).map(|(number, state)| format!("{number} {state}")));
+        let mut scores: Vec<u64> =
+            self.rows.iter().filter_map(|row| mark::score_of(row.grade)).map(|score| score.0).collect();
+        scores.sort_unstable();
+        let (Some(least), Some(most)) = (scores.first(), scores.last()) else { return Some(states.join(", ") + ".") };
+        let (sum, len) = (scores.iter().sum::<u64>(), scores.len());
+        let median = u64::midpoint(scores[(len - 1) / 2], scores[len / 2]);
+        let [mean, median, least, most] = [sum / len as u64, median, *least, *most].map(Points);
+        Some(format!("{}; scores from {least} to {most}, mean {mean}, median {median}.", states.join(", ")))
+    }
+}

@@ -1,0 +1,202 @@
+//! A class in Go, from Canvas's download to the gradebook.
+
+use std::fs::{self, File};
+use std::io::Write as _;
+use std::sync::OnceLock;
+
+use crate::common::browser::{browser, load};
+use crate::common::{self, Ended};
+use crate::school::School;
+
+pub(crate) const HOW: &str = "--edition 2024 --test 3A -n 2";
+
+/// As a spreadsheet saves it in much of Europe.
+const ROSTER: &str = "\u{feff}Class of 2026;;\r\n;;\r\nNAME;Canvas ID;Email\r\nJane Doe;11;jane@example.edu\r\n\
+    =1+1 <b>Roe</b>;12;rick@example.edu\r\nPat Poe;13;\r\n;;\r\nSam Loe;14;\r\nKim Moe;15;\r\nAbsent Noe;16;\r\n";
+
+/// Writes `submissions.zip` and `roster.csv`. Jane's solution is correct, and Rick's sends too many heartbeats.
+pub(crate) fn download() -> School {
+    let school = School::for_go();
+    school.hand_in_go("jane", None);
+    school.hand_in_go("rick", Some("beats-too-often"));
+    school.hand_in_go("sam", None);
+    let pack = "mkdir canvas && cd canvas && sed -i 's/^go .*/go 1.99/' ../sam/src/go.mod
+        tar -czf doejane_11_901_lab3a-handin.tar.gz -C ../jane src
+        tar -czf roerick_12_902_lab3a-handin.tar.gz -C ../jane src
+        tar -czf roerick_LATE_12_912_lab3a-handin-1.tar.gz -C .. rick
+        echo 'I forgot my code' >poepat_13_903_notes.txt
+        tar -czf loesam_14_904_lab3a-handin.tar.gz -C ../sam src
+        head -c 300 doejane_11_901_lab3a-handin.tar.gz >moekim_15_905_lab3a-handin.tar.gz";
+    school.shell(pack).says(0, &[]);
+    let mut archive = zip::ZipWriter::new(File::create(school.bench.path("submissions.zip")).expect("it is new"));
+    for file in fs::read_dir(school.bench.path("canvas")).expect("it is there").flatten() {
+        let stored = zip::write::SimpleFileOptions::default().compression_method(zip::CompressionMethod::Stored);
+        archive.start_file(file.file_name().to_string_lossy(), stored).expect("it can be written");
+        archive.write_all(&fs::read(file.path()).expect("it is there")).expect("it can be written");
+    }
+    archive.finish().expect("it can be written");
+    school.bench.write("roster.csv", ROSTER);
+    school
+}
+
+/// Grades the class once, into `grades`, with the self-check and without Rust in the `PATH`.
+pub(crate) fn class() -> &'static (School, Ended) {
+    static CLASS: OnceLock<(School, Ended)> = OnceLock::new();
+    CLASS.get_or_init(|| {
+        let school = download();
+        let grade = format!("$PROGRAM grade submissions.zip {HOW} --roster roster.csv --out grades --cache \"$CACHE\"");
+        let ended = school.shell(&format!("PATH=$(go env GOROOT)/bin NO_COLOR=1 {grade}"));
+        (school, ended)
+    })
+}
+
+/// Returns a new school with a copy of the grades.
+fn graded_school() -> School {
+    let school = School::for_go();
+    common::copy_all(&class().0.bench.path("grades"), &school.bench.path("grades"));
+    school
+}
+
+/// Returns these columns of a CSV file, with a line for each row.
+fn columns(school: &School, file: &str, names: &[&str]) -> Vec<String> {
+    let mut reader = csv::Reader::from_path(school.bench.path(file)).expect("it is there");
+    let head = reader.headers().expect("it has a head").clone();
+    let places: Vec<usize> =
+        names.iter().map(|name| head.iter().position(|column| column == *name).expect("it has the column")).collect();
+    let rows = reader.records().map(|row| row.expect("it is a table"));
+    rows.map(|row| places.iter().map(|place| &row[*place]).collect::<Vec<_>>().join("|")).collect()
+}
+
+#[test]
+fn every_student_has_a_row_and_a_zero_is_the_students() {
+    let (school, ended) = class();
+    ended.says(3, &["checking this machine", "grading 3A (Leader election) for 15 points", "loesam  not graded: "]);
+    let rows = columns(school, "grades/students.csv", &["student", "score", "state", "broken rules", "late"]);
+    let expected = [
+        "Jane Doe|15|graded||",
+        "Sam Loe||not graded||",
+        "Kim Moe||not graded||",
+        "Pat Poe|0|not built||",
+        "'=1+1 <b>Roe</b>|0|graded|heartbeat rate|late",
+        "Absent Noe||no hand-in||",
+    ];
+    assert_eq!(rows, expected);
+    let reasons = columns(school, "grades/students.csv", &["reason"]);
+    assert!(reasons[1].contains("1.99") && reasons[2].contains("cannot be unpacked"), "{reasons:?}");
+    assert_eq!(columns(school, "grades/grades.csv", &["score"]), ["15", "", "", "0", "0", ""]);
+}
+
+#[test]
+fn canvas_only_gets_final_scores() {
+    let rows = columns(&class().0, "grades/canvas.csv", &["Student", "ID", "Lab 3A"]);
+    assert_eq!(rows, ["Points Possible||15", "Jane Doe|11|15", "Pat Poe|13|0", "'=1+1 <b>Roe</b>|12|0"]);
+}
+
+#[test]
+fn feedback_states_a_cause_once_and_its_commands_work() {
+    let school = &class().0;
+    for (file, folder) in [("feedback.md", "rick"), ("grade.md", ".")] {
+        let page = school.text(&format!("grades/roerick/{file}"));
+        assert!(page.contains("course tests: 6/6 passed · rules: heartbeat rate"), "{page}");
+        assert!(!["2A/", "cargo", "::"].iter().any(|word| page.contains(word)), "{page}");
+        assert!(file == "grade.md" || page.matches("VIOLATED").count() == 1 && page.contains("Lab 3A"), "{page}");
+        let command = page.lines().find_map(|line| line.trim().strip_prefix("repeat  ")).expect("there is one");
+        let at_home = "export PATH=$(dirname \"$PROGRAM\"):$PATH";
+        school.shell(&format!("{at_home}; cd {folder} && {command}")).says(1, &["VIOLATED 3A/", "heartbeat rate"]);
+    }
+}
+
+#[test]
+fn page_shows_the_class_and_its_links_work() {
+    let Some(browser) = browser() else { return };
+    let school = &class().0;
+    let (page, console) = load(&browser, &school.bench.path("grades/grades.html"), &[]);
+    assert_eq!(console, [""; 0]);
+    for text in ["Not graded", "Distribution", "heartbeat rate", "3A/re-election", "=1+1 &lt;b&gt;Roe", "Absent Noe"] {
+        assert!(page.contains(text), "{text} is not in:\n{page}");
+    }
+    let links = page.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
+    let files: Vec<&str> = links.filter(|link| !link.starts_with('#')).collect();
+    assert!(files.iter().all(|file| school.bench.path("grades").join(file).is_file()), "{files:?}");
+    let diagram = files.iter().find(|file| file.ends_with(".html")).expect("there is a diagram");
+    let (diagram, console) = load(&browser, &school.bench.path("grades").join(diagram), &[]);
+    assert!(diagram.contains("heartbeat rate") && console.is_empty(), "{console:?}");
+}
+
+#[test]
+fn late_student_adds_a_row() {
+    let school = graded_school();
+    school.hand_in_go("repository", None);
+    school.shell("mkdir 'Absent Noe' && cp repository/src/raft/*.go 'Absent Noe'").says(0, &[]);
+    let late = |options: &str| {
+        common::run({
+            let mut command = school.grade(&format!("{options} --out grades"));
+            command.arg("Absent Noe");
+            command
+        })
+    };
+    late("--test 3B -n 2").says(2, &["has been graded in another way", "3B/basic-agree"]);
+    late("--test 3A -n 2").says(0, &["Absent Noe  15 of 15"]);
+    assert_eq!(columns(&school, "grades/students.csv", &["score"]), ["15", "", "", "0", "0", "15"]);
+}
+
+#[test]
+fn points_change_without_the_hand_ins() {
+    let school = graded_school();
+    school.graded("--write-lab points.toml --edition 2024 --test 3A -n 2").says(0, &["3A (Leader election)"]);
+    school.graded("--write-lab points.toml").says(2, &["already exists"]);
+    school.bench.write("points.toml", &school.text("points.toml").replacen("points = 5", "points = 2.5", 1));
+    school.graded("--resume --lab points.toml --out grades").says(3, &["loesam is not graded"]);
+    assert_eq!(columns(&school, "grades/grades.csv", &["score", "max"])[0], "12.5|12.5");
+    assert!(school.text("grades/doejane/feedback.md").contains("12.5 of 12.5 points"));
+    school.graded("--resume --rules none --out grades").says(2, &["has runs with --rules all"]);
+}
+
+/// Without `--edition`, the hand-in decides what 3A means.
+#[test]
+fn course_tests_alone_can_decide() {
+    let school = School::for_go();
+    school.hand_in_go("rick", Some("beats-too-often"));
+    let ended = school.graded("rick --test 3A -n 1 --rules none");
+    ended.says(0, &["3A (Leader election)", "rick  15 of 15  course tests: 3/3 passed · rules: heartbeat rate"]);
+    assert!(school.text("raftlab-grades/rick/feedback.md").contains("This costs no points"));
+}
+
+#[test]
+fn missing_service_is_stated_once_and_for_go() {
+    let school = School::for_go();
+    school.hand_in_go("jane", None);
+    school.graded("jane --edition 2024 --test 4A").says(0, &["jane  0 of 80"]);
+    let page = school.text("raftlab-grades/jane/feedback.md");
+    assert_eq!(page.matches("its package is missing").count(), 1, "{page}");
+    assert!(!page.contains("::") && !page.contains("did not end"), "{page}");
+}
+
+#[test]
+fn ambiguous_part_needs_an_edition() {
+    let school = School::for_go();
+    for (name, test) in [("earlier", "TestSnapshotInit2D"), ("later", "TestSnapshotInit3D")] {
+        school.hand_in_go(name, None);
+        school.bench.write(&format!("{name}/src/raft/test_test.go"), &format!("package raft\n\nfunc {test}() {{}}\n"));
+    }
+    school
+        .graded("earlier later --test 3A")
+        .says(2, &["--test 3A is ambiguous", "--edition 2024 for 3A (Leader election)"]);
+}
+
+#[test]
+fn time_budget_for_builds_gives_no_zero() {
+    let school = School::for_go();
+    school.hand_in_go("jane", None);
+    school.graded(&format!("jane {HOW} --time-budget 1ms")).says(3, &["jane  not graded: the time budget"]);
+    assert!(school.submission("raftlab-grades", "jane")["score"].is_null());
+}
+
+#[test]
+fn failing_reference_stops_the_grading() {
+    let school = School::for_go();
+    school.hand_in_go("jane", None);
+    let ended = school.shell(&format!("$PROGRAM grade jane {HOW} --build-time 100ms --cache \"$CACHE\""));
+    ended.says(3, &["raftlab's own reference in Go fails here"]);
+    assert!(!school.bench.path("raftlab-grades/jane").exists());
+}

@@ -1,0 +1,38 @@
+//! Grades of an earlier release open whole.
+
+use std::path::Path;
+
+use crate::common;
+use crate::school::{ROOT, School};
+
+fn school() -> School {
+    let school = School::for_go();
+    common::copy_all(&Path::new(ROOT).join("tests/stored/format-3/grades"), &school.bench.path("grades"));
+    school
+}
+
+#[test]
+fn reports_are_written_again_with_the_same_grades() {
+    let school = school();
+    let (table, before) = (school.text("grades/grades.csv"), school.class("grades"));
+    school.graded("--resume --out grades").says(0, &["grades in "]);
+    assert_eq!(school.text("grades/grades.csv"), table);
+    for (old, new) in
+        [0, 1, 2].map(|place| (&before["submissions"][place], school.class("grades")["submissions"][place].take()))
+    {
+        for key in ["name", "score", "max", "state", "played", "remarks", "build_error"] {
+            assert_eq!(new[key], old[key], "{key}");
+        }
+    }
+    assert!(school.text("grades/beats/feedback.md").contains("heartbeat rate"));
+    assert!(school.text("grades/grades.html").contains("heartbeat rate"));
+    school.bench.run(&["grep", "heartbeat rate", "grades/beats"]).says(0, &[]);
+}
+
+#[test]
+fn points_can_be_changed() {
+    let school = school();
+    school.bench.write("points.toml", "[[test]]\nname = \"initial-election\"\npoints = 7.5\n");
+    school.graded("--resume --lab points.toml --out grades").says(0, &[]);
+    assert_eq!(school.submission("grades", "alice")["score"], 7.5);
+}
