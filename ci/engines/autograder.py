@@ -5,8 +5,11 @@ Classroom 50's runner starts it in the student's checkout. Environment variables
 code 0, the runner collects `result.json`, and uses `release-body.md` as the text of the release. Students can read
 both, and the job's log, so raftlab does not mention hidden tests there.
 
-This folder must also contain `lab.toml`, which defines the tests, and the file `secret` if a test has secret seeds. Set
-RAFTLAB to the repository of raftlab, or to a folder with it.
+This folder must also contain `lab.toml`, which defines the tests, and can contain the course's repository as `skeleton`.
+Classroom 50 publishes this folder, so put nothing secret into it: students can read the hidden tests in `lab.toml`. Tests
+with secret seeds get new ones for each submission. To keep tests secret, grade the clones with `raftlab grade` instead.
+
+Set RAFTLAB to the repository of raftlab, or to a folder with it.
 """
 
 import os
@@ -15,6 +18,9 @@ import subprocess
 from pathlib import Path
 
 RAFTLAB = os.environ.get("RAFTLAB", "https://github.com/OWNER/raftlab")
+
+# With another version of Go, the same seeds play other runs.
+GO = os.environ.get("GO", "1.27.3")
 
 # The runner stops after 15 minutes, which include the compilation of raftlab.
 TIME_BUDGET = os.environ.get("TIME_BUDGET", "6m")
@@ -33,10 +39,14 @@ def main():
         if not sources.is_dir():
             run("git", "clone", "--quiet", "--depth", "1", RAFTLAB, sources)
     if shutil.which("raftlab") is None:
-        run("cargo", "install", "--quiet", "--locked", "--path", sources)
+        run("cargo", "install", "--quiet", "--locked", "--path", sources, "--features", "grade")
+    if any(submission.rglob("*.go")):
+        goroot = subprocess.check_output(["bash", sources / "ci/go.sh", GO, here / "go"], text=True).strip()
+        os.environ["PATH"] = f"{goroot}/bin{os.pathsep}{os.environ['PATH']}"
+        os.environ.pop("GOROOT", None)
     grades = here / "grades"
-    secret = ["--secret", here / "secret"] if (here / "secret").is_file() else []
-    run("raftlab", "grade", submission, "--lab", here / "lab.toml", *secret, "--time-budget", TIME_BUDGET,
+    skeleton = ["--skeleton", here / "skeleton"] if (here / "skeleton").is_dir() else []
+    run("raftlab", "grade", submission, "--lab", here / "lab.toml", *skeleton, "--time-budget", TIME_BUDGET,
         "--raftlab", sources, "--out", grades, "--classroom", "result.json")
     shutil.copy(grades / submission.name / "feedback.md", "release-body.md")
 

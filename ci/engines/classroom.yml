@@ -1,5 +1,5 @@
 # Tests a student's repository after every push. Copy this file to .github/workflows in the assignment's template,
-# which is a crate from `raftlab new`.
+# which is a crate from `raftlab new`. For a solution in Go, use student-go.yml.
 #
 # Each part is one step with one command. Its exit code is the result, so other classroom tools can use the same
 # commands. Students can change this file, so do not use its results as grades. autograder.py in this folder

@@ -1,5 +1,8 @@
 # A campaign in GitHub Actions: a matrix of slices, and a job that merges them. Copy this file to
 # .github/workflows in the repository of an implementation, or of raftlab itself.
+#
+# For a solution in Go, set the variable RAFTLAB in the repository's settings to the repository of raftlab, such as
+# `owner/raftlab`.
 name: campaign
 
 on:
@@ -16,7 +19,9 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-      - run: cargo build --locked --release
+        with:
+          repository: ${{ vars.RAFTLAB || github.repository }}
+      - run: cargo build --locked --release ${{ vars.RAFTLAB && '--features go' || '' }}
       - uses: actions/upload-artifact@v4
         with:
           name: program
@@ -31,6 +36,14 @@ jobs:
       matrix:
         slice: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
+      - uses: actions/checkout@v4
+        if: vars.RAFTLAB
+      # With another version of Go, the same seeds play other runs.
+      - uses: actions/setup-go@v5
+        if: vars.RAFTLAB
+        with:
+          go-version: 1.27.3
+          cache: false
       - uses: actions/download-artifact@v4
         with:
           name: program

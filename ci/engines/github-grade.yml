@@ -1,5 +1,6 @@
 # Grades a class in GitHub Actions. Start it by hand. Copy this file to .github/workflows in a private repository that
-# contains one folder per submission in `submissions`. Everybody who can read that repository sees all grades.
+# contains the hand-ins in `submissions`, as folders or archives, in Go or in Rust. Everybody who can read that
+# repository sees all grades.
 #
 # In the repository's settings (Secrets and variables, Actions), set the variable RAFTLAB to the repository of raftlab,
 # such as `owner/raftlab`. If the lab file has tests with secret seeds, also set the secret RAFTLAB_SECRET.
@@ -27,6 +28,11 @@ jobs:
         with:
           repository: ${{ vars.RAFTLAB }}
           path: raftlab
+      # With another version of Go, the same seeds play other runs.
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.27.3
+          cache: false
       - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
       - run: |
           cargo install --locked --path raftlab --features grade

@@ -1,10 +1,9 @@
 # A campaign as a Kubernetes Indexed Job, one slice per index, and a Job that merges them.
 #
 #   kubectl apply -f ci/engines/kubernetes.yaml
-#   kubectl wait --for=condition=complete --timeout=-1s job/raftlab
-#   kubectl patch job raftlab-merge --patch '{"spec": {"suspend": false}}'
-#   kubectl wait --for=condition=complete job/raftlab-merge    # fails if a run failed
-#   kubectl logs job/raftlab-merge
+#   ci/engines/kubernetes-merge.sh raftlab      # waits for both Jobs, and fails if a run or a Job has failed
+#
+# The pods test the solution in Go that the volume contains. If there is none, they test raftlab's reference.
 #
 # Needs Kubernetes 1.33 or later (backoffLimitPerIndex), and the image of Dockerfile. If you delete the Job and apply
 # it again, it continues where it stopped, because its results stay in the volume.
@@ -71,7 +70,8 @@ spec:
           resources:
             # raftlab starts as many workers as the limit has processors.
             requests: {cpu: "2", memory: 256Mi}
-            limits: {cpu: "2", memory: 1Gi}
+            # The services in Go need much more memory than Raft.
+            limits: {cpu: "2", memory: 4Gi}
           volumeMounts:
             - name: results
               mountPath: /results

@@ -3,9 +3,9 @@
 #SBATCH --cpus-per-task=1
 #SBATCH --requeue
 #SBATCH --open-mode=append
-# One slice of a campaign, as a task of a Slurm job array. slurm-submit.sh submits it:
+# One slice of a campaign or of a class, as a task of a Slurm job array. slurm-submit.sh submits it:
 #
-#   slurm.sbatch FOLDER PART|TEST… [OPTION OF raftlab test…]
+#   slurm.sbatch FOLDER [grade] ARGUMENT OF raftlab test OR raftlab grade…
 #
 # --requeue: if a node fails or is needed for other jobs, Slurm starts the task again, and it continues where it
 # stopped. (`--partition` below is raftlab's option, and selects the runs. Slurm's own option is SBATCH_PARTITION.)
@@ -13,14 +13,17 @@ set -uo pipefail
 
 folder=$1
 shift
+[ "$1" = grade ] || set -- test "$@"
 code=0
-"$RAFTLAB" test "$@" --jobs "${SLURM_CPUS_PER_TASK:-1}" --partition auto \
+"$RAFTLAB" "$@" --jobs "${SLURM_CPUS_PER_TASK:-1}" --partition auto \
     --out "$folder/$SLURM_ARRAY_TASK_ID" --resume --quiet || code=$?
 case $code in
     # A run has failed, but the slice is complete. The merge job reports this.
     0 | 1) exit 0 ;;
     # Wrong usage. A retry would not help.
     2 | 4) exit "$code" ;;
+    # A submission is not graded, usually because of its files. The merge job reports this.
+    3) [ "$1" = test ] || exit "$code" ;;
 esac
 # raftlab was killed, or had a problem, but the node still works, so Slurm itself would not retry.
 if [ "${SLURM_RESTART_COUNT:-0}" -lt 3 ]; then

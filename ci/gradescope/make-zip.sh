@@ -4,9 +4,10 @@
 #
 #   ci/gradescope/make-zip.sh autograder.zip
 #
-# LAB     the lab file; the default is the one in this script's folder
-# SECRET  the source of secret seeds; created if it does not exist. Keep it: with another secret, the same
-#         submission plays other runs, and can get another grade
+# LAB       the lab file; the default is the one in this script's folder
+# SKELETON  the course's repository, if students hand in single files in Go
+# SECRET    the source of secret seeds; created if it does not exist. Keep it: with another secret, the same
+#           submission plays other runs, and can get another grade
 set -euo pipefail
 
 if [ $# -ne 1 ]; then
@@ -17,6 +18,14 @@ here=$(cd "$(dirname "$0")" && pwd)
 zip=$(realpath "$1")
 lab=$(realpath "${LAB:-$here/lab.toml}")
 secret=$(realpath "${SECRET:-$here/secret}")
+
+skeleton=()
+if [ -n "${SKELETON:-}" ]; then
+    course=$(realpath -e "$SKELETON")
+    while IFS= read -r -d '' file; do
+        skeleton+=("--prefix=skeleton/${file%"${file##*/}"}" "--add-file=$course/$file")
+    done < <(find "$course" -type f \( -name '*.go' -o -name go.mod -o -name go.sum \) -printf '%P\0')
+fi
 
 if [ ! -f "$secret" ]; then
     (umask 077 && head -c 32 /dev/urandom | od -An -v -tx1 | tr -d ' \n' >"$secret")
@@ -39,5 +48,5 @@ install -m 600 "$secret" "$files/secret"
 # --prefix is for the committed files.
 git archive --format=zip --output="$zip" --prefix= --add-file="$files/setup.sh" \
     --add-file="$files/run_autograder" --add-file="$files/lab.toml" --add-file="$files/secret" \
-    --prefix=raftlab/ HEAD
+    "${skeleton[@]}" --prefix=raftlab/ HEAD
 echo "$zip" >&2

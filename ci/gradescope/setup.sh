@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # Gradescope runs this script once, as root, when it builds the Ubuntu image from the archive of make-zip.sh. It installs
-# Rust and raftlab, and compiles raftlab's libraries, so that submissions do not have to wait for this.
+# Go, Rust and raftlab, and prepares both languages, so that submissions do not have to wait for this.
 #
 # AUTOGRADER  the folder into which Gradescope unpacks the archive
+# GO          the version of Go; with another one, the same seeds play other runs
 # RUST        the toolchain that compiles raftlab and the submissions
 # BIN         the folder for programs
 set -euo pipefail
 
 autograder=${AUTOGRADER:-/autograder}
+go=${GO:-1.27.3}
 rust=${RUST:-stable}
 bin=${BIN:-/usr/local/bin}
 
@@ -18,11 +20,15 @@ apt-get install --yes --no-install-recommends build-essential ca-certificates cu
 
 # Link the toolchain's own programs instead of rustup's proxies. The proxies need a home folder and environment
 # variables, which the compilers of submissions do not have.
-export RUSTUP_HOME=/opt/rust CARGO_HOME=/opt/rust/cargo
+export RUSTUP_HOME=${RUSTUP_HOME:-/opt/rust} CARGO_HOME=${CARGO_HOME:-/opt/rust/cargo}
 curl --proto '=https' --tlsv1.2 --silent --show-error --fail https://sh.rustup.rs |
     sh -s -- -y --no-modify-path --profile minimal --default-toolchain "$rust" --target wasm32-unknown-unknown
 toolchain=$("$CARGO_HOME/bin/rustc" --print sysroot)
 ln -sf "$toolchain/bin/cargo" "$toolchain/bin/rustc" "$bin/"
+
+goroot=$(bash "$autograder/source/raftlab/ci/go.sh" "$go" "$autograder/go")
+ln -sf "$goroot/bin/go" "$bin/"
+PATH=$bin:$PATH
 
 # Use one job, because linking several programs at once needs more memory than the smallest containers have.
 cd "$autograder/source/raftlab"

@@ -8,13 +8,12 @@ use serde_json::Value;
 
 use crate::common;
 use crate::rules::{LAB, UNLUCKY};
-use crate::school::{ROOT, School};
+use crate::school::{ROOT, School, skipped};
 
 const SCHEMA: &str = include_str!("../schemas/gradescope.json");
 
 /// Creates the folders of Gradescope. The libraries are already compiled.
-fn autograder() -> School {
-    let school = School::new();
+fn autograder(school: School) -> School {
     for folder in ["bin", "source", "results", "submission"] {
         fs::create_dir(school.bench.path(folder)).expect("a folder can be made");
     }
@@ -42,7 +41,7 @@ fn scores(results: &Value) -> Vec<f64> {
 
 #[test]
 fn crate_is_found_in_a_subfolder() {
-    let school = autograder();
+    let school = autograder(School::new());
     fs::rename(school.hand_in_hostile("unlucky", UNLUCKY), school.bench.path("submission/my raft")).expect("it moves");
     let below = results(&school);
     assert_eq!(below["tests"].as_array().map(Vec::len), Some(6));
@@ -53,10 +52,25 @@ fn crate_is_found_in_a_subfolder() {
 
 #[test]
 fn missing_crate_is_reported_to_the_student() {
-    let school = autograder();
+    let school = autograder(School::new());
     school.bench.write("submission/raft.txt", "I forgot my crate");
     let results = results(&school);
     assert_eq!(scores(&results), [0.0; 6]);
     let told = results["output"].as_str().expect("it is text");
-    assert!(told.contains("there are no sources") && told.contains("hand in the crate's folder"), "{told}");
+    assert!(told.contains("there are no sources") && told.contains("the crate's folder"), "{told}");
+}
+
+/// Gradescope runs it as root, and its grades are below a folder that only root can open.
+#[test]
+fn reference_in_go_gets_all_points_of_the_example() {
+    if !rustix::process::geteuid().is_root() {
+        skipped("the autograder does not run as root here");
+    }
+    let school = autograder(School::for_go());
+    let example = include_str!("../../ci/gradescope/lab.toml");
+    assert!(example.contains("iterations = 40"));
+    school.bench.write("source/lab.toml", &example.replace("iterations = 40", "iterations = 1"));
+    school.hand_in_go("repository", None);
+    school.shell("tar -czf submission/lab3c-handin.tar.gz -C repository src").says(0, &[]);
+    assert_eq!(scores(&results(&school)), [10.0, 20.0, 20.0, 10.0]);
 }

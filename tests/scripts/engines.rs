@@ -156,6 +156,38 @@ mod scripts {
         bench.shell(wrapped).says(3, &["a night/1 contains no campaign"]);
     }
 
+    /// Submissions that are not graded fail their task.
+    #[test]
+    fn slurm_merges_grades_whatever_the_slices_do() {
+        let bench = bench();
+        bench.write("bin/sbatch", "#!/bin/sh\nprintf '%s\\n' \"$@\" '' >&2\necho 12\n");
+        let script = ci("engines/slurm-submit.sh");
+        let ended = shell(&bench, &format!("chmod +x bin/sbatch; {} lab3 2 grade class.zip", script.display()));
+        ended.says(0, &["\ngrade\nclass.zip\n", "--dependency=afterany:12\n", "lab3/2 --out "]);
+    }
+
+    /// Other hosts only receive the campaign's folder.
+    #[test]
+    fn gnu_parallel_plays_a_copy_of_the_solution() {
+        if !installed("parallel", "GNU parallel") {
+            return;
+        }
+        let bench = Bench::new();
+        bench.write(
+            "fake",
+            "#!/bin/sh\nwhile [ $# -gt 0 ]; do [ \"$1\" != --go ] || find \"$2\" -type f >>found; shift; done\n",
+        );
+        let prepare = "chmod +x fake; mkdir -p mine/src/raft; cd mine; : >src/raft/raft.go";
+        bench
+            .shell(&format!("{prepare}; RAFTLAB=../fake {} night 1 3A", ci("engines/parallel.sh").display()))
+            .says(0, &[]);
+        let found = read(&bench, "mine/night/found");
+        assert!(
+            found.starts_with("input/") && found.ends_with("/mine/src/raft/raft.go\n") && found.lines().count() == 1,
+            "{found}"
+        );
+    }
+
     #[test]
     fn night_run_pins_failed_runs() {
         if !installed("jq", "jq") {
@@ -206,6 +238,40 @@ mod kubernetes {
         let told = env["value"].as_str().and_then(|value| value.parse().ok());
         assert!(told.is_some(), "a variable's value is text");
         assert_eq!(job["completions"].as_integer(), told);
+    }
+
+    #[test]
+    fn merge_script_ends_however_the_jobs_end() {
+        let bench = bench();
+        let kubectl =
+            "#!/bin/sh\ncase $1:$3 in get:*-merge) echo $MERGE;; get:*) echo $SLICES;; *) echo \"$*\" >&2;; esac\n";
+        bench.write("bin/kubectl", kubectl);
+        let script = ci("engines/kubernetes-merge.sh");
+        for (slices, merge, code) in [
+            ("SuccessCriteriaMet Complete", "Complete", 0),
+            ("FailureTarget Failed", "Failed", 1),
+            ("Complete", "Failed", 1),
+        ] {
+            let line = format!("chmod +x bin/kubectl; SLICES='{slices}' MERGE={merge} {} raftlab", script.display());
+            shell(&bench, &line).says(code, &["patch job raftlab-merge", "logs job/raftlab-merge"]);
+        }
+    }
+
+    #[cfg(feature = "grade")]
+    #[test]
+    fn pods_grade_a_class() {
+        let bench = bench();
+        let documents = yaml("engines/kubernetes-grade.yaml");
+        let command =
+            |name| job(&documents, name)["template"]["spec"]["containers"][0]["args"][0].as_str().expect("it is text");
+        // Hand-ins without sources need no compiler.
+        shell(&bench, "mkdir class && cd class && touch ann_1_7_notes.txt ben_2_8_notes.txt").says(0, &[]);
+        for index in 0..2 {
+            let slice = command("raftlab-grade").replace("submissions.zip", "class");
+            shell(&bench, &format!("export JOB_COMPLETIONS=2 JOB_COMPLETION_INDEX={index}\n{slice}")).says(0, &[]);
+        }
+        shell(&bench, command("raftlab-grade-merge")).says(0, &[]);
+        assert_eq!(read(&bench, "grades/grades.csv").matches(",not built,").count(), 2);
     }
 
     #[test]
@@ -305,6 +371,16 @@ exit "${CODE:-0}"
         for command in steps.iter().filter_map(|step| step.as_mapping_get("run")?.as_str()) {
             assert!(!command.contains("${{"), "{command}");
         }
+    }
+
+    #[test]
+    fn workflow_of_students_plays_their_parts() {
+        let step = command(&yaml("engines/student-go.yml")[0]["jobs"]["test"], "raftlab test");
+        let bench = bench();
+        bench.write("step", &step.replace("~/raftlab/bin/", ""));
+        let line = "GITHUB_STEP_SUMMARY=page PARTS='initial-election basic-agree' ITERATIONS=2 bash -e step";
+        shell(&bench, line).says(0, &["4 runs passed"]);
+        assert!(read(&bench, "page").contains("4 runs passed"));
     }
 
     #[test]

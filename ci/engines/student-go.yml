@@ -1,0 +1,52 @@
+# Tests a solution in Go after every push. Copy this file to .github/workflows in your repository, and set the three
+# values under `env`.
+#
+# Failures appear in the summary of the workflow, each with the command that repeats it on your machine.
+name: raftlab
+
+on:
+  push:
+
+permissions:
+  contents: read
+
+env:
+  # The repository of raftlab. Its program is built once and then cached; change the key below to update it.
+  RAFTLAB: https://github.com/OWNER/raftlab
+  # The parts that you have written. Until the 2023 edition, Raft is 2A to 2D.
+  PARTS: 3A 3B 3C 3D
+  ITERATIONS: "20"
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      # With another version of Go, the same seeds play other runs.
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.27.3
+          cache: false
+      - uses: actions/cache/restore@v4
+        id: cache
+        with:
+          key: raftlab-1-${{ runner.os }}-go1.27.3
+          path: ~/raftlab
+      - if: steps.cache.outputs.cache-hit != 'true'
+        run: |
+          rustup toolchain install stable --profile minimal
+          cargo +stable install --locked --git "$RAFTLAB" --features go --root ~/raftlab raftlab
+      # The usual action saves nothing if a test fails.
+      - uses: actions/cache/save@v4
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+          path: ~/raftlab
+      - run: |
+          read -ra parts <<<"$PARTS"
+          ~/raftlab/bin/raftlab test "${parts[@]}" -n "$ITERATIONS" --traces failed --github
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: traces
+          path: raftlab-runs
