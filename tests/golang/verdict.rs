@@ -259,3 +259,12 @@ fn unknown_fields_of_messages_cause_no_findings() {
         ended.says(0, &["not recognised: ", "8 runs passed", "rules: no findings"]);
     }
 }
+
+#[test]
+fn terms_may_begin_at_1() {
+    let solution = Solution::new()
+        .with("raft/log.go", "make([]LogEntry, 1)}", "[]LogEntry{{Term: 1}}}")
+        .with("raft/log.go", "\tBase    int\n", "\tBase    int\n\tSnapshotTerm int\n")
+        .with("raft/raft.go", "votedFor: -1,", "votedFor: -1, currentTerm: 1,");
+    solution.test("3A 3B persist1 --strict").says(0, &["rules: no findings"]);
+}

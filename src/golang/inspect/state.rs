@@ -278,5 +278,9 @@ impl Log {
         if let Some(base_term) = &self.base_term {
             state.base_term = base_term.read(memory, root).map_or(0, index);
         }
+        // Index 0 is no entry, whatever term the solution gives it.
+        if state.inspection.base_index == 0 {
+            state.base_term = 0;
+        }
     }
 }

@@ -31,6 +31,12 @@ impl Facts {
         (self.0[0] >> place & 1 != 0).then(|| self.0[place].max(0).cast_unsigned())
     }
 
+    /// Returns the term of the entry that a request names. Solutions whose terms begin at 1 give that term to index 0, too. It
+    /// means the same as 0, because any real entry is more up to date.
+    fn term_of_entry(&self) -> Option<u64> {
+        self.get(OF_TERM).map(|term| if term == 1 && self.get(INDEX) == Some(0) { 0 } else { term })
+    }
+
     /// The sender's term.
     pub(super) fn term(&self) -> Option<u64> {
         self.get(TERM)
@@ -54,12 +60,12 @@ impl Facts {
                 // The sender is the candidate.
                 candidate: self.get(WHO).map_or(sender, |who| ServerId::new(who as usize)),
                 last_log_index: self.get(INDEX)?,
-                last_log_term: self.get(OF_TERM)?,
+                last_log_term: self.term_of_entry()?,
             },
             APPEND_ENTRIES => Description::AppendEntries {
                 term,
                 prev_log_index: self.get(INDEX)?,
-                prev_log_term: self.get(OF_TERM)?,
+                prev_log_term: self.term_of_entry()?,
                 entries: self.get(AMOUNT)? as usize,
                 leader_commit: self.get(COMMIT)?,
             },
