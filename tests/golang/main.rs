@@ -104,15 +104,22 @@ fn run(bench: &Bench, arguments: &[&str]) -> Ended {
 fn go_reference_passes() {
     let reference = reference();
     let folder = reference.to_str().expect("it is text");
-    // Runs of part 5B take the longest, so only some of them are played here.
+    // Runs whose clients work without a pause take the longest. Of those, these are the ones with the most kinds of faults.
     let parts = [
         "3A",
         "3B",
         "3C",
         "3D",
         "3X",
-        "4A",
-        "4B",
+        "4A/kv-basic",
+        "4A/kv-speed",
+        "4A/kv-one-key",
+        "4A/kv-one-partition",
+        "4A/kv-restarts-partitions-unreliable",
+        "4A/kv-random-keys",
+        "4B/kv-snapshot-rpc",
+        "4B/kv-snapshot-size",
+        "4B/kv-snapshot-random-keys",
         "4X",
         "5A",
         "5B/shards-snapshot",
