@@ -7,7 +7,7 @@ use crate::school::{ROOT, School};
 
 fn school() -> School {
     let school = School::for_go();
-    common::copy_all(&Path::new(ROOT).join("tests/stored/format-3/grades"), &school.bench.path("grades"));
+    common::copy_all(&Path::new(ROOT).join("tests/stored/grades"), &school.bench.path("grades"));
     school
 }
 
