@@ -249,15 +249,17 @@ func (rf *Raft) later(peer int) {
 /// message.
 #[test]
 fn unknown_fields_of_messages_cause_no_findings() {
-    let unknown: [&[(&str, &str)]; 2] = [
-        &[("LastLogIndex", "Height"), ("Success", "Retry")],
-        &[("LeaderCommit", "Safe"), ("VoteGranted", "Rejoices"), ("LastIncludedTerm", "Epoch")],
+    let names = [
+        ("LastLogIndex", "Height"),
+        ("LastLogTerm", "Era"),
+        ("Success", "Retry"),
+        ("LeaderCommit", "Safe"),
+        ("VoteGranted", "Rejoices"),
+        ("LastIncludedTerm", "Epoch"),
     ];
-    for names in unknown {
-        let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
-        let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict");
-        ended.says(0, &["not recognised: ", "8 runs passed", "rules: no findings"]);
-    }
+    let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
+    let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict");
+    ended.says(0, &["not recognised: ", "8 runs passed", "rules: no findings"]);
 }
 
 #[test]

@@ -108,6 +108,8 @@ impl School {
             .envs(common::QUICKLY)
             .envs(common::compiler())
             .stdin(Stdio::null());
+        // With these, raftlab would print commands that begin with `cargo run`.
+        shell.env_remove("CARGO_MANIFEST_DIR").env_remove("CARGO_PKG_NAME");
         shell.env("PROGRAM", env!("CARGO_BIN_EXE_raftlab")).env("RAFTLAB", ROOT).env("CACHE", common::cache());
         shell.output().expect("there is a shell").into()
     }
