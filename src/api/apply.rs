@@ -45,4 +45,10 @@ impl ApplySender {
     pub fn send(&self, message: ApplyMsg) -> impl Future<Output = ()> {
         self.0.give(message)
     }
+
+    /// Like [`ApplySender::send`], for a statement at `place`.
+    #[cfg(all(feature = "grade", not(target_family = "wasm")))]
+    pub(crate) fn send_at(&self, place: crate::sim::Place, message: ApplyMsg) -> impl Future<Output = ()> {
+        self.0.give_at(place, message)
+    }
 }

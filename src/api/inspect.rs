@@ -1,7 +1,7 @@
 //! The glass box: the internal state that a server can show to the tester.
 
 use crate::base::{Index, Term};
-use crate::trace::{Inspection, Progress, SavedState};
+use crate::trace::{Inspection, Progress, SavedState, Variables};
 
 /// A server's internal state, for the rules that check what is not visible from outside.
 ///
@@ -19,6 +19,12 @@ pub trait Inspect {
     /// number. The leader's own element has no meaning. Only called on leaders.
     fn progress(&self, servers: &mut [Progress]) {
         let _ = servers;
+    }
+
+    /// Returns the variables whose values mean nothing. Only raftlab's reader for Go can lack some.
+    #[doc(hidden)]
+    fn unknown(&self) -> Variables {
+        Variables::NONE
     }
 
     /// Decodes saved state. Use only `state`, because an earlier incarnation may have saved it. Returns none if the

@@ -49,6 +49,8 @@ pub(super) enum Command {
     New(NewArgs),
     /// Run tests many times.
     Test(Box<TestArgs>),
+    /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
+    Doctor(DoctorArgs),
     /// Repeat one run and print its trace.
     Replay(ReplayArgs),
     /// Find the smallest scenario that fails like a run, and write it as a test.
@@ -78,6 +80,13 @@ pub(super) enum Command {
         /// The shell.
         shell: clap_complete::Shell,
     },
+}
+
+#[derive(clap::Args)]
+pub(super) struct DoctorArgs {
+    /// Examine the Go solution in this folder. The default is the solution in, below or around the current folder.
+    #[arg(long, value_name = "DIR")]
+    pub(super) go: Option<PathBuf>,
 }
 
 /// Which labs there are.
@@ -310,7 +319,7 @@ pub(super) struct TestArgs {
     #[arg(short, long, conflicts_with = "verbose")]
     pub(super) quiet: bool,
 
-    /// Show every run.
+    /// Show every run, and all details of each cause.
     #[arg(short, long)]
     pub(super) verbose: bool,
 

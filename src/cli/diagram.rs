@@ -76,7 +76,14 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
     } else {
         failure_line(&result)
     });
-    target.take(&Diagram::of_run(&result, explanation.as_ref(), &single.replay, recording))
+    target.take(&Diagram::with_sources(
+        &result,
+        explanation.as_ref(),
+        &single.replay,
+        recording,
+        &single.listing,
+        &single.locate(&result.run),
+    ))
 }
 
 /// A recording that another thread can take if the run gets stuck.
@@ -95,6 +102,10 @@ impl Shared {
 }
 
 impl Sink for Shared {
+    fn wants_acts(&self) -> bool {
+        true
+    }
+
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         // The implementation can panic while one of its messages is formatted. The recording stays usable.
         self.0.lock().unwrap_or_else(PoisonError::into_inner).event(at, event);

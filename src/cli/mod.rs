@@ -13,6 +13,7 @@
 //! | `subject`, `solution` | the implementation under test |
 //! | `partition` | `--partition auto` |
 //! | `failed` | `--failed` |
+//! | `locate` | the source lines of a campaign's findings |
 //! | `gate` | baselines |
 //! | `single_run` | the run that `raftlab replay` and `raftlab view` play |
 //! | `view` | options for viewing traces as text |
@@ -27,6 +28,8 @@ mod args;
 mod bugs;
 mod compare;
 mod diagram;
+#[cfg(feature = "go")]
+mod doctor;
 mod drawings;
 mod error;
 mod explain;
@@ -37,6 +40,7 @@ mod grade;
 mod grep;
 mod interrupt;
 mod list;
+mod locate;
 mod merge;
 mod new;
 mod newest;
@@ -126,6 +130,10 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
     match command {
         Command::New(args) => new::run(&args),
         Command::Test(args) => test::run(&plan::resolve(*args, own)?),
+        #[cfg(feature = "go")]
+        Command::Doctor(args) => doctor::run(args),
+        #[cfg(not(feature = "go"))]
+        Command::Doctor(_) => Err(Failed::not_built_in("go")),
         Command::Replay(mut args) => replay::run(&mut args, own, color),
         Command::Shrink(mut args) => shrink::run(&mut args, own),
         Command::Show(args) => show::run(&args, color),

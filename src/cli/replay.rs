@@ -12,8 +12,8 @@ use super::subject::Own;
 use super::{output, view};
 use crate::api::install_logger;
 use crate::cluster::Figures;
-use crate::report::{ReplayCommand, View, beside, explained_block};
-use crate::runner::{Explanation, RunResult};
+use crate::report::{ReplayCommand, View, beside, located_block};
+use crate::runner::{Explanation, Location, RunResult};
 use crate::trace::{Destination, Scene, TextSink, WithStates};
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
@@ -26,7 +26,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     let play = |sink| {
         let given_up = single.clone();
         single.play(sink, move |run| {
-            tell(&given_up.result(run), None, &given_up.replay);
+            tell(&given_up.result(run), None, &[], &given_up.replay);
             std::process::exit(Exit::Failed as i32);
         })
     };
@@ -59,7 +59,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
-    tell(&result, explanation.as_ref(), &single.replay);
+    tell(&result, explanation.as_ref(), &single.locate(&result.run), &single.replay);
     Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
 }
 
@@ -72,7 +72,7 @@ fn scene_text(scene: &Scene) -> String {
 }
 
 /// Prints the run's outcome to stderr.
-fn tell(result: &RunResult, explanation: Option<&Explanation>, replay: &ReplayCommand) {
+fn tell(result: &RunResult, explanation: Option<&Explanation>, locations: &[Location], replay: &ReplayCommand) {
     let Figures { virtual_time, rpcs, bytes, ops } = result.run.figures;
     let text = if result.run.outcome.passed() {
         let (test, seed, digest) = (result.test.path(), result.seed, result.run.digest);
@@ -82,7 +82,7 @@ fn tell(result: &RunResult, explanation: Option<&Explanation>, replay: &ReplayCo
         );
         passed + &result.run.also.iter().map(beside).collect::<String>()
     } else {
-        explained_block(result, explanation, replay)
+        located_block(result, explanation, locations, replay)
     };
     let _ = writeln!(io::stderr(), "{}", text.trim_end());
 }

@@ -1,8 +1,10 @@
 //! `raftlab shrink`: finds the smallest scenario that fails like a run, and writes it as a test.
+#![expect(clippy::disallowed_types, reason = "the search has a budget of real time, which no run sees")]
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Instant;
 
 use indicatif::ProgressBar;
 
@@ -52,17 +54,25 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
     let FailedRun { test, player, seed } = failed;
     // Without a terminal, this shows nothing.
     let progress = ProgressBar::new_spinner();
+    let began = Instant::now();
     let shrunk = shrink(test.clone(), *player, *seed, effort, |found, played| {
         progress.set_message(format!("{} after {}", size(found), count(played, "run")));
         progress.tick();
     });
     progress.finish_and_clear();
+    let is_out_of_time = began.elapsed() >= effort.time_budget;
     let (found, original) = found(shrunk)?;
     let origin = Origin { test: &test.info, seed: *seed, run: &original };
     let path = write(destination, &found, &scenario_file(&found, &story(&found, *player), &origin))?;
     check(&path, *player, &found)?;
     let shown = quoted(&path.display().to_string());
     output::say(&format!("{}: {} events before, {} now", size(&found), original.events, found.run.events));
+    if is_out_of_time {
+        let budget = effort.time_budget;
+        output::say(&format!(
+            "the time budget of {budget:?} ran out, so a smaller test may exist; `raftlab shrink --time-budget` gives more"
+        ));
+    }
     let strict = if player.rules.strict { " --strict" } else { "" };
     output::say(&format!("written to {shown}; play it with `raftlab test {shown}{strict}`"));
     Ok(())

@@ -12,7 +12,10 @@ use super::subject::{Own, Subject};
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
-use crate::runner::{Explanation, Player, Pulse, Run, RunResult, Suspects, confirm, explain, play_watched};
+use crate::runner::{
+    Explanation, Location, Locator, Player, Pulse, Run, RunResult, Suspects, confirm, explain, play_watched,
+};
+use crate::sources::Listing;
 use crate::trace::Sink;
 
 /// A run that is ready to be played.
@@ -24,6 +27,7 @@ pub(super) struct SingleRun {
     /// Counted from 1, or 0 if it is unknown, because a seed alone does not determine the iteration.
     iteration: u64,
     patience: Duration,
+    pub(super) listing: Listing,
     /// Creates the command that plays the run again.
     pub(super) replay: ReplayCommand,
 }
@@ -42,6 +46,7 @@ impl SingleRun {
             player: Player { submission: subject.submission, rules: args.rules.into() },
             seed: args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration)),
             iteration,
+            listing: subject.listing(),
             patience: args.stuck_after,
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
@@ -63,6 +68,12 @@ impl SingleRun {
     /// Explains a failure.
     pub(super) fn explain(&self, run: &Run) -> Option<Explanation> {
         explain(&self.test, self.player, self.seed, run, self.patience)
+    }
+
+    /// Returns the source lines of a failure.
+    pub(super) fn locate(&self, run: &Run) -> Vec<Location> {
+        Locator { player: self.player, listing: &self.listing, patience: self.patience, pulse: None }
+            .failure(&self.test, self.seed, run)
     }
 
     /// Adds to a result which run it belongs to.

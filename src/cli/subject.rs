@@ -13,9 +13,11 @@ use super::error::Failed;
 use super::solution::solution;
 use crate::api::{ServiceKind, Submission};
 #[cfg(feature = "go")]
-use crate::golang::{Loaded, Loader, Part, Trouble};
-use crate::golang::{Service, Solution};
+use crate::golang::{Loaded, Loader, Trouble};
+use crate::golang::{Part, Service, Solution};
 use crate::lab::{Edition, Lab, LabTexts, SelectError, Test};
+use crate::runner::Location;
+use crate::sources::{Listing, Package};
 
 /// The implementation that a program was built with.
 #[derive(Clone, Copy)]
@@ -35,6 +37,8 @@ pub(super) struct Subject {
     pub(super) program: Option<String>,
     /// The solution in Go, if it is one.
     solution: Option<Solution>,
+    /// Its parts that are compiled.
+    parts: Vec<Part>,
 }
 
 impl Subject {
@@ -54,8 +58,34 @@ impl Subject {
             None if args.go_version.is_some() => Err(Failed::usage(
                 "--go-version is for a Go solution, and there is none here: name its folder with --go",
             )),
-            None => Ok(Subject { name: name.to_owned(), submission, program: None, solution: None }),
+            None => Ok(Subject { name: name.to_owned(), submission, program: None, solution: None, parts: vec![] }),
         }
+    }
+
+    /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is prepared.
+    pub(super) fn listing(&self) -> Listing {
+        #[cfg(feature = "go")]
+        if let Some(solution) = &self.solution {
+            return solution.listing();
+        }
+        let package = Package::of_this_program().filter(|_| self.program.is_none());
+        package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
+    }
+
+    /// Returns what `go vet` finds in the compiled parts. That is an addition, so only `raftlab doctor` reports its errors.
+    pub(super) fn vet(&self) -> Vec<Location> {
+        let mut all: Vec<Location> = vec![];
+        for part in &self.parts {
+            #[cfg(feature = "go")]
+            if let Some(solution) = &self.solution {
+                let found = Loader::new(solution, &cache(), 1).and_then(|loader| vet(&loader, solution, *part));
+                let new: Vec<Location> = found.into_iter().flatten().filter(|one| !all.contains(one)).collect();
+                all.extend(new);
+            }
+            #[cfg(not(feature = "go"))]
+            let _ = (part, &mut all);
+        }
+        all
     }
 
     /// Returns the tests that the user selects, as the edition of a solution in Go plays them.
@@ -169,7 +199,13 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 
 #[cfg(feature = "go")]
 fn in_go(solution: Solution) -> Result<Subject, Failed> {
-    Ok(Subject { name: String::new(), submission: solution.submission(), program: None, solution: Some(solution) })
+    Ok(Subject {
+        name: String::new(),
+        submission: solution.submission(),
+        program: None,
+        solution: Some(solution),
+        parts: vec![],
+    })
 }
 
 #[cfg(not(feature = "go"))]
@@ -210,7 +246,8 @@ impl Subject {
             super::output::say(&format!("Go {name} ({})", solution.edition));
             let Loaded { digest, missing, names: fields, .. } = loader.load(part, &mut tell)?;
             crate::fact::speak_go(&fields);
-            report_unknown_fields(missing, part, self.submission);
+            unknown_fields(&missing).into_iter().for_each(&mut tell);
+            self.parts.push(part);
             names.push(name);
             digests.push(digest);
         }
@@ -218,6 +255,13 @@ impl Subject {
         self.program = Some(digests.join(" "));
         Ok(())
     }
+}
+
+/// Returns what `go vet` finds in a loaded part.
+#[cfg(feature = "go")]
+pub(super) fn vet(loader: &Loader<'_>, solution: &Solution, part: Part) -> Result<Vec<Location>, Trouble> {
+    let listing = solution.listing();
+    Ok(loader.vet(part)?.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect())
 }
 
 /// Refuses another version of Go than the one that has played a run.
@@ -243,16 +287,11 @@ impl From<Trouble> for Failed {
     }
 }
 
-/// Says which variables of a loaded part raftlab does not find, or misreads.
+/// Says which variables of a loaded part raftlab does not find.
 #[cfg(feature = "go")]
-fn report_unknown_fields(mut missing: Vec<String>, part: Part, submission: Submission) {
-    missing.extend(misread(part, submission).into_iter().map(|name| format!("Raft.{name}")));
-    if !missing.is_empty() {
-        super::output::say(&format!(
-            "not recognised: {}; rules that need these do not watch. raftlab.toml can say what they are called",
-            missing.join(", ")
-        ));
-    }
+fn unknown_fields(missing: &[String]) -> Option<String> {
+    let advice = "rules that need these do not watch, and `raftlab doctor` says why";
+    (!missing.is_empty()).then(|| format!("not recognised: {}; {advice}", missing.join(", ")))
 }
 
 #[cfg(not(feature = "grade"))]
@@ -269,56 +308,12 @@ fn load_module(module: &Path) -> Result<Subject, Failed> {
     digest.bytes(&std::fs::read(module).map_err(|error| failed(&error))?);
     let submission = crate::wasm::load(module, &cache()).map_err(|trouble| failed(&trouble))?;
     let name = format!("the submission in {}", module.display());
-    Ok(Subject { name, submission, program: Some(digest.to_string()), solution: None })
-}
-
-/// Plays a calm run to check how raftlab reads the solution's state. Returns the variables that it misreads.
-#[cfg(feature = "go")]
-pub(super) fn misread(part: Part, submission: Submission) -> Vec<&'static str> {
-    use std::cell::RefCell;
-    use std::rc::Rc;
-
-    use crate::base::Seed;
-    use crate::golang::{Check, conclude};
-    use crate::runner::{Player, Rules, play};
-
-    let test = calm_test(part, submission);
-    let check = Rc::new(RefCell::new(Check::new(test.servers)));
-    let player = Player { submission, rules: Rules { keep_going: true, ..Rules::ALL } };
-    play(&test, player, Seed(1), Some(check.clone()), None);
-    let check = check.borrow();
-    conclude(part, &check)
-}
-
-/// Returns a short test without faults.
-#[cfg(feature = "go")]
-fn calm_test(part: Part, submission: Submission) -> Test {
-    use std::time::Duration;
-
-    use crate::scenario::{Script, calm};
-
-    let wanted = match part {
-        Part::Raft if submission.has_snapshots => "2D/snapshot-basic",
-        Part::Raft => "2B/basic-agree",
-        Part::Service(ServiceKind::KeyValue) => "3B/kv-snapshot-size",
-        Part::Service(ServiceKind::Controller) => "4A/controller-minimal",
-        Part::Service(ServiceKind::Sharded) => "4B/shards-snapshot",
-    };
-    let lab = Lab::course(Edition::To2023);
-    let mut test = Test::clone(lab.tests().find(|test| test.path() == wanted).expect("the course has this test"));
-    test.time_limit = Duration::from_secs(10);
-    let service = if let Part::Service(service) = part { Some(service) } else { None };
-    if test.parameters.contains_key("max_raft_state") {
-        // Even groups that receive few commands take snapshots then.
-        Arc::make_mut(&mut test.parameters).insert("max_raft_state".to_owned(), 300);
-    }
-    test.script = Script::Rust(calm(service));
-    test
+    Ok(Subject { name, submission, program: Some(digest.to_string()), solution: None, parts: vec![] })
 }
 
 /// Returns the folder that keeps compiled solutions between invocations.
 #[cfg(feature = "go")]
-fn cache() -> std::path::PathBuf {
+pub(super) fn cache() -> std::path::PathBuf {
     use std::path::PathBuf;
 
     let folder = |variable: &str| std::env::var_os(variable).map(PathBuf::from).filter(|folder| folder.is_absolute());

@@ -5,11 +5,11 @@ use std::process::ExitCode;
 
 use super::error::{Exit, Failed};
 use super::output;
-use super::subject::misread;
 use crate::api::Submission;
 use crate::fact::speak_go;
 use crate::golang::{Part, Solution, Tester, compile_into, is_compiled, load_compiled};
 use crate::grade::{Job, Language, MODULE, Supervised, Task};
+use crate::sources::{Listing, Package};
 use crate::wasm;
 
 /// Performs the task in the submission's folder, which is the current folder.
@@ -54,14 +54,20 @@ fn compile() -> Result<ExitCode, Failed> {
 /// A submission that is ready to play. It holds all that needs its files, because the process cannot read them later.
 struct Loaded {
     submission: Submission,
-    /// The parts of a solution in Go, and its tester.
-    in_go: Option<(Vec<Part>, Tester)>,
+    /// The tester of a solution in Go.
+    tester: Option<Tester>,
+    listing: Listing,
 }
 
 fn load(language: Language) -> Result<Loaded, Failed> {
     let out = out()?;
     if language == Language::Rust {
-        return Ok(Loaded { submission: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?, in_go: None });
+        let listing = Listing::of_rust(Path::new("."), Package::in_folder(Path::new(".")).sources());
+        return Ok(Loaded {
+            listing,
+            submission: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?,
+            tester: None,
+        });
     }
     let mut solution = solution()?;
     for service in &mut solution.services {
@@ -71,16 +77,13 @@ fn load(language: Language) -> Result<Loaded, Failed> {
     for part in &parts {
         speak_go(&load_compiled(&solution, *part, &out)?.names);
     }
-    Ok(Loaded { submission: solution.submission(), in_go: Some((parts, solution.tester())) })
+    Ok(Loaded { submission: solution.submission(), tester: Some(solution.tester()), listing: solution.listing() })
 }
 
 fn play(language: Language) -> Result<ExitCode, Failed> {
     let (mut grader, loaded) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
     // The build has loaded it before, so an error is not the submission's.
-    let Loaded { submission, in_go } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
-    if let Some((parts, tester)) = in_go {
-        parts.into_iter().for_each(|part| drop(misread(part, submission)));
-        grader.tester = Some(tester);
-    }
+    let Loaded { submission, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
+    (grader.tester, grader.listing) = (tester, listing);
     Ok(grader.serve(submission))
 }

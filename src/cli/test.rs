@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use super::error::{Exit, Failed};
 use super::gate::Gate;
 use super::interrupt::stop_on_ctrl_c;
+use super::locate::locate;
 use super::plan::Plan;
 use super::shrink::{Destination, FailedRun, shrink_to};
 use super::{output, report};
@@ -55,12 +56,14 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     }
     let began = Instant::now();
     let controls = Controls { interrupted: interrupted.clone(), traces: traces.clone() };
-    let summary = runner::run(campaign, progress, controls, &mut reporter).map_err(Failed::trouble)?;
+    let mut summary = runner::run(campaign, progress, controls, &mut reporter).map_err(Failed::trouble)?;
 
     traces.tidy();
     reporter.end(&summary);
-    reporter.json.iter_mut().for_each(|json| json.summary(&summary));
     let elapsed = began.elapsed();
+    summary.locations = locate(plan, &summary, &interrupted);
+    reporter.keep_locations(&summary);
+    reporter.json.iter_mut().for_each(|json| json.summary(&summary));
     reporter.human.failures(&summary, |group| explain_group(plan, group));
     reporter.human.summary(&summary, before, elapsed, &traces);
     if let Some(store) = reporter.store.as_ref().filter(|_| traces.path().is_none() && !plan.quiet) {
@@ -211,6 +214,12 @@ impl Reporter {
             self.lost_something = true;
             None
         })
+    }
+
+    fn keep_locations(&mut self, summary: &Summary) {
+        let Some(Err(error)) = self.store.as_ref().map(|store| store.add_locations(&summary.locations)) else { return };
+        self.human.line(&format!("error: cannot store the source lines of the findings: {error}\n"));
+        self.lost_something = true;
     }
 
     /// Stores in the campaign's folder why the campaign ended.

@@ -11,7 +11,7 @@ use super::sampler::Sampler;
 use crate::api::{ApplyMsg, ApplyReceiver, Inspect, Raft, ServerState, Started};
 use crate::base::{Command, Incarnation, Index};
 use crate::sim::Taker;
-use crate::trace::{Event, Trace};
+use crate::trace::{Effect, Event, Stack, Trace};
 
 /// The snapshot that a server has restored.
 pub(super) struct Restored {
@@ -34,7 +34,12 @@ pub(super) fn place(
     let trace = cluster.trace.clone();
     let above = Above { server, trace: trace.clone(), restored: RefCell::new(restored) };
     let below = Below { server, cluster: Rc::downgrade(cluster), trace, sampler };
-    (Rc::new(below), ApplyReceiver::new(channel, move |message| above.applied(message)))
+    let origin = channel.origin();
+    let taken = move |message: &ApplyMsg| {
+        above.trace.act(server, || Effect::Applies(Stack::default()), &origin);
+        above.applied(message);
+    };
+    (Rc::new(below), ApplyReceiver::new(channel, taken))
 }
 
 impl Restored {

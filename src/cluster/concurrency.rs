@@ -49,6 +49,11 @@ impl Concurrency {
         self.level(rule).is_some()
     }
 
+    /// Returns whether a sink wants to know which statement does what.
+    pub(crate) fn wants_acts(&self) -> bool {
+        self.clusters.borrow().first().and_then(Weak::upgrade).is_some_and(|cluster| cluster.trace.wants_acts())
+    }
+
     pub(crate) fn add_probe(&self, probe: Weak<dyn Probe>) {
         let mut probes = self.probes.borrow_mut();
         probes.retain(|probe| probe.strong_count() > 0);

@@ -12,7 +12,7 @@
 use crate::api::Inspect;
 use crate::base::{Incarnation, Index, ServerId, Term};
 use crate::disk::Disk;
-use crate::trace::{Event, Inspection, LogChange, Progress, Role, Trace};
+use crate::trace::{Event, Inspection, LogChange, Progress, Role, Trace, Variables};
 
 /// Number of entries that each save adds to the budget for comparing.
 const COMPARED_PER_SAVE: usize = 8;
@@ -37,6 +37,7 @@ pub(super) struct GlassBox {
     read: Option<(Term, Option<ServerId>, Index)>,
     /// Whether something has been saved since then.
     unread: bool,
+    unknown: Variables,
 }
 
 /// The terms of a log at the last look.
@@ -100,6 +101,10 @@ impl GlassBox {
 
     /// Looks at the server, and reports changes.
     pub(super) fn look(&mut self, shown: &dyn Inspect, viewer: &Viewer<'_>) {
+        let variables = shown.unknown();
+        if std::mem::replace(&mut self.unknown, variables) != variables {
+            viewer.trace.show(&Event::Unread { server: viewer.server, variables });
+        }
         let inspection = shown.inspection();
         let first = self.saves.is_none();
         let saved = self.was_saved(viewer.disk);

@@ -11,7 +11,7 @@ const LIST_TYPE: &[u8] = b"\x0c\xff\x81\x02\x01\x02\xff\x82\x00\x01\x10\x00\x00"
 const LIST: &[u8] = b"\xff\x82\x00";
 
 /// Encodes the snapshot of `commands`, which begin at index 0 and end at `index`.
-pub(super) fn encode(format: SnapshotFormat, index: Index, commands: &[Option<Command>]) -> Bytes {
+pub(crate) fn encode(format: SnapshotFormat, index: Index, commands: &[Option<Command>]) -> Bytes {
     let whole = |command: &Command| {
         let (_, id, value) = typed(command);
         counted(&[&[id][..], &value].concat())

@@ -71,6 +71,8 @@ pub use controller_client::ControllerClient;
 pub use deadlock::Deadlocked;
 pub use failure::{Failure, Step};
 pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
+#[cfg(feature = "go")]
+pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub use kv_client::Client;
 pub use setup::{KvSetup, MakeAnyClerk, MakeAnyServer, Setup};
 pub use sharded::Sharded;

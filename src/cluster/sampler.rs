@@ -94,7 +94,10 @@ impl Sampler {
 
     /// Returns the server's commit index without reporting it. None if the server has no glass box.
     pub(super) fn commit_index(&self) -> Option<Index> {
-        self.raft.inspect().map(|shown| shown.inspection().commit_index)
+        self.raft
+            .inspect()
+            .filter(|shown| !shown.unknown().has(crate::trace::Variables::COMMIT))
+            .map(|shown| shown.inspection().commit_index)
     }
 
     /// Also reports what the server shows of its shards from now on.

@@ -11,7 +11,7 @@ use crate::api::ApplyMsg;
 use crate::base::{Command, Incarnation, Index, ServerId};
 use crate::fact::Fact;
 use crate::sim::Taker;
-use crate::trace::Event;
+use crate::trace::{Effect, Event, Stack};
 
 /// A service takes a snapshot after every tenth command (`SnapShotInterval`, `lab-spec` §2.9).
 const SNAPSHOT_INTERVAL: Index = 10;
@@ -33,10 +33,11 @@ pub(super) struct Service {
 
 /// Receives messages until the incarnation ends.
 pub(super) async fn take_all(service: Service, mut channel: Taker<ApplyMsg>) {
-    let mut ignored = 0;
+    let (mut ignored, origin) = (0, channel.origin());
     loop {
         let message = channel.take().await;
         let Some(cluster) = service.cluster.upgrade() else { return };
+        cluster.trace.act(service.incarnation, || Effect::Applies(Stack::default()), &origin);
         // The course's plain applier ignores snapshots, too.
         let is_ignored = matches!(message, ApplyMsg::Snapshot { .. }) && !cluster.setup.snapshots;
         if is_ignored {

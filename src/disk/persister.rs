@@ -7,7 +7,8 @@ use bytes::Bytes;
 
 use super::{Fuse, Moment, Parts};
 use crate::base::{Alive, Incarnation};
-use crate::trace::{Event, Trace};
+use crate::sim::Place;
+use crate::trace::{Effect, Event, Trace};
 
 #[derive(Default)]
 struct Saved {
@@ -80,13 +81,20 @@ impl Persister {
     }
 
     /// Saves Raft's state and the snapshot atomically. `None` keeps the old snapshot.
+    #[track_caller]
     pub fn save(&self, state: impl Into<Parts>, snapshot: Option<Bytes>) {
+        self.save_at(Some(Place::caller()), state.into(), snapshot);
+    }
+
+    /// Like [`Persister::save`], for a statement at `place`.
+    pub(crate) fn save_at(&self, place: Option<Place>, state: Parts, snapshot: Option<Bytes>) {
         if !self.alive.get() {
             return;
         }
         let fuse = self.disk.fuse.borrow_mut().take_if(Fuse::burn);
         if fuse.as_ref().is_none_or(|fuse| fuse.moment == Moment::After) {
-            self.write(state.into(), snapshot);
+            self.trace.act(self.incarnation, || Effect::Saves, || place?.of_submission());
+            self.write(state, snapshot);
         }
         if let Some(fuse) = fuse {
             self.alive.end();

@@ -687,6 +687,15 @@ facts! {
             after.as_ref().map_or_else(|| "at".to_owned(), |after| format!("between {after} and")),
             arrived.as_ref().map_or_else(String::new, |arrived| format!(", and {arrived} arrived"));
 
+    // Gob
+
+    LowerCaseField { owner: String, field: String, place: String, used: Option<String> }
+        => "gob leaves out {owner}.{field}, because its name does not begin with a capital letter";
+    TypeNotRegistered { name: String, place: String }
+        => "gob cannot encode a {name} in an interface: call labgob.Register with a value of this type first";
+    ReplyReused { field: String, place: String }
+        => "{field} still has its value of an earlier reply: the new value is zero, and gob does not send zeros";
+
     // Nondeterminism
 
     RunsDiffer { first: String }
@@ -745,7 +754,7 @@ facts! {
         => "this test needs snapshots, but the submission is for an edition without them";
     StateNotShown {}
         => "the servers do not show their state, which this lab requires: in Rust, implement `Raft::inspect`; for a \
-            solution in Go, `raftlab test` lists the fields that it does not recognise, and raftlab.toml can name them";
+            solution in Go, `raftlab doctor` says which fields raftlab does not recognise, and why";
     Shortened { text: String }
         => "{text}";
     /// A sentence from a file of format 1, with the instants that it mentions.

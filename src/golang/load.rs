@@ -1,17 +1,20 @@
 //! Compiles and loads a solution, so that raftlab can run it.
 
 use std::path::{Path, PathBuf};
-use std::sync::atomic::Ordering;
+use std::sync::Arc;
 
-use super::build::compile::{Compiled, compile};
+use super::build::compile::{Compiled, compile, folder_of};
 use super::build::compiler::compiler;
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
-use super::inspect::{Check, Glass, learn};
+use super::build::vet::vet;
+use super::inspect::{Mapping, infer};
+use super::run::calibration::calibrate;
 use super::run::engine::Program;
 use super::run::native::Usage;
 use super::run::programs::Programs;
 use super::{Part, Solution, Trouble};
+use crate::sources::Listing;
 
 /// Minimum number of runs at the same time for callers that do not say how many they play.
 const RUNS: usize = 32;
@@ -70,18 +73,30 @@ impl<'a> Loader<'a> {
         let usage = Usage { runs: self.runs, is_confined: false };
         start(self.solution, part, compile(self.solution, part, &self.go, self.cache, tell)?, self.cache, usage)
     }
+
+    /// Returns the loop variables that goroutines of a loaded part capture, and the locks that it copies: each place with
+    /// the message of `go vet`.
+    ///
+    /// # Errors
+    /// If `go vet` fails.
+    pub fn vet(&self, part: Part) -> Result<Vec<(String, String)>, Trouble> {
+        vet(self.solution, part, &self.go, &folder_of(self.solution, self.cache))
+    }
 }
 
-/// Ends the check whether raftlab reads the state of a part's servers correctly. Returns the paper's names of the
-/// variables that it reads incorrectly. If there are any, the rules that need the state are disabled from now on.
-/// This applies to the solution that has loaded the part last.
-///
-/// # Panics
-/// If this part is not loaded.
-pub fn conclude(part: Part, check: &Check) -> Vec<&'static str> {
-    let wrong = check.wrong();
-    Programs::newest(part).glass.is_misread.store(!wrong.is_empty(), Ordering::Relaxed);
-    wrong
+impl Solution {
+    /// Returns which field raftlab takes for each variable of the paper.
+    ///
+    /// # Panics
+    /// If this part is not loaded.
+    pub fn mappings(&self, part: Part) -> Vec<Mapping> {
+        Programs::of(self).get(part).glass.mappings.clone()
+    }
+
+    /// Returns the student's files of all loaded parts, as they were compiled.
+    pub fn listing(&self) -> Listing {
+        Programs::of(self).all().iter().fold(Listing::default(), |all, program| all.and(&program.listing))
+    }
 }
 
 /// Compiles and loads a part of a solution. Reuses the files in `cache` where possible.
@@ -138,12 +153,20 @@ pub fn load_compiled(solution: &Solution, part: Part, out: &Path) -> Result<Load
 
 fn start(solution: &Solution, part: Part, compiled: Compiled, cache: &Path, usage: Usage) -> Result<Loaded, Trouble> {
     let mut program = Program::load(solution, part, &compiled, cache, usage).map_err(Trouble::Engine)?;
-    program.glass = learn(&program);
-    let Glass { missing, names, unknown, .. } = &program.glass;
-    if !unknown.is_empty() {
-        return Err(Settings::unknown(solution, unknown).into());
+    let record = calibrate(&program, compiled.names);
+    let unused = record.catalogue.unused_names();
+    if !unused.is_empty() {
+        return Err(Settings::unknown(solution, &unused).into());
     }
-    let (missing, names) = (missing.clone(), names.clone());
+    program.glass = Arc::new(infer(&record));
+    let mappings = &program.glass.mappings;
+    let missing = mappings
+        .iter()
+        .filter(|mapping| mapping.is_missing())
+        .map(|mapping| format!("{}.{}", mapping.owner, mapping.variable));
+    let named = mappings.iter().filter(|mapping| mapping.owner == "Raft" && mapping.variable != "log");
+    let names = named.filter_map(|mapping| Some((mapping.variable.to_owned(), mapping.field.clone().ok()?))).collect();
+    let missing = missing.collect();
     Programs::of(solution).set(program);
     Ok(Loaded { version: compiled.version, digest: compiled.digest, missing, names })
 }

@@ -29,6 +29,8 @@ pub use find::{
 #[cfg(feature = "go")]
 mod build;
 #[cfg(feature = "go")]
+mod compatibility;
+#[cfg(feature = "go")]
 mod inspect;
 #[cfg(feature = "go")]
 mod load;
@@ -47,6 +49,7 @@ pub(crate) use {
 #[cfg(feature = "go")]
 pub use {
     build::{toolchain::go_root, trouble::Trouble},
-    inspect::Check,
-    load::{Loaded, Loader, compile_into, conclude, load, load_compiled},
+    compatibility::{Check, conclude},
+    inspect::{Mapping, Unknown},
+    load::{Loaded, Loader, compile_into, load, load_compiled},
 };

@@ -68,10 +68,18 @@ fn iterations(unit: u64, planned: u64) -> RangeInclusive<u64> {
     unit.checked_sub(1).map_or(0, last).saturating_add(1)..=last(unit).min(planned)
 }
 
+/// What only the first failures of a test come with.
+#[derive(Default)]
+pub(super) struct Attached {
+    /// The compressed trace.
+    pub(super) trace: Option<Vec<u8>>,
+    pub(super) locations: Vec<crate::runner::Location>,
+}
+
 /// A message from a worker.
 pub(super) enum Report {
     /// A run has finished.
-    Finished { submission: usize, test: usize, result: Box<RunResult>, trace: Option<Vec<u8>> },
+    Finished { submission: usize, test: usize, result: Box<RunResult>, attached: Attached },
     /// Restrictions that this system cannot enforce.
     Gaps(Vec<Gap>),
     /// This submission cannot be played, for a reason that is not its fault.
@@ -135,11 +143,11 @@ impl Crew {
                 break;
             }
             let played = Turn { crew: self, part, test, iteration }.play(&mut playing.1, failed < TRACES, worker);
-            let Some((result, trace)) = played else { break };
+            let Some((result, attached)) = played else { break };
             failed += usize::from(!result.run.outcome.passed());
             part.cut(test).add(&result);
             let submission = part.submission;
-            if !worker.report(Report::Finished { submission, test, result: Box::new(result), trace }) {
+            if !worker.report(Report::Finished { submission, test, result: Box::new(result), attached }) {
                 return false;
             }
         }
@@ -164,15 +172,14 @@ struct Turn<'a> {
     iteration: u64,
 }
 
-/// The result of a run, and its trace.
-type Turned = (RunResult, Option<Vec<u8>>);
+type Turned = (RunResult, Attached);
 
 impl Turn<'_> {
     /// Plays the run in `process`, or in a new process if there is none. Returns none if grading is over, or if the
     /// submission cannot be played. The latter has then been reported.
     fn play(&self, process: &mut Option<Process>, wants_trace: bool, worker: &Worker<'_, Report>) -> Option<Turned> {
         if let Some(death) = self.part.quota.spent() {
-            return Some((self.result(death.run()), None));
+            return Some((self.result(death.run()), Attached::default()));
         }
         let mut running = match process.take() {
             Some(running) => running,
@@ -183,7 +190,7 @@ impl Turn<'_> {
                     started
                 }
                 Err(NotStarted::Death(death)) if death.is_unwanted() => return None,
-                Err(NotStarted::Death(death)) => return Some((self.result(death.run()), None)),
+                Err(NotStarted::Death(death)) => return Some((self.result(death.run()), Attached::default())),
                 Err(NotStarted::Trouble(text)) => {
                     self.part.is_given_up.store(true, Ordering::Relaxed);
                     worker.report(Report::Trouble(self.part.submission, text));
@@ -193,15 +200,15 @@ impl Turn<'_> {
         };
         if let Some(run) = unplayable(self.test(), running.serving, self.part) {
             *process = Some(running);
-            return Some((self.result(run), None));
+            return Some((self.result(run), Attached::default()));
         }
         let before = running.used();
         let answered = running.play(&self.request(wants_trace));
         self.part.quota.add(running.used().saturating_sub(before));
         match answered {
-            Ok(Answered { record, trace, is_last }) => {
+            Ok(Answered { record, locations, trace, is_last }) => {
                 let Some(result) = record.result(self.test().info.clone(), &self.part.folder) else {
-                    return Some((self.result(Death::invalid("an invalid run").run()), None));
+                    return Some((self.result(Death::invalid("an invalid run").run()), Attached::default()));
                 };
                 if !is_last {
                     *process = Some(running);
@@ -210,10 +217,10 @@ impl Turn<'_> {
                 if self.crew.inspect == Inspection::Required {
                     result.run = inspected(result.run);
                 }
-                Some((result, trace))
+                Some((result, Attached { trace, locations }))
             }
             Err(death) if death.is_unwanted() => None,
-            Err(death) => Some((self.result(death.run()), None)),
+            Err(death) => Some((self.result(death.run()), Attached::default())),
         }
     }
 

@@ -158,10 +158,10 @@ fn listen(
     let mut gaps = Vec::new();
     for event in workers {
         match event {
-            Event::Report(Report::Finished { submission, test, result, trace }) => {
+            Event::Report(Report::Finished { submission, test, result, attached }) => {
                 let (ledger, grade) = (&mut books[submission].ledger, &mut grades[submission]);
                 listener.run_finished(&grade.name, &result);
-                if ledger.add(grade, test, *result, trace)? {
+                if ledger.add(grade, test, *result, attached)? {
                     listener.graded(grades, submission);
                 }
             }

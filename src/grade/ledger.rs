@@ -8,12 +8,15 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::crew::Attached;
 use super::cut::Cut;
 use super::iterations::Iterations;
 use super::score::{Grade, Mark, State};
 use super::shown::shown;
 use crate::lab::{Points, Test};
-use crate::runner::{Ending, Manifest, RunResult, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole};
+use crate::runner::{
+    Ending, Locations, Manifest, RunResult, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole,
+};
 
 /// Number of failures of a test that keep a trace. These are the failures with the lowest iterations.
 pub(super) const TRACES: usize = 3;
@@ -99,6 +102,7 @@ impl Ledger {
         } else {
             Store::create(folder, manifest)
         }?;
+        summary.locations = store.locations();
         let name = manifest.implementation.clone();
         let mark = |test: &Arc<Test>| Mark {
             grading: test.grading,
@@ -144,7 +148,7 @@ impl Ledger {
         grade: &mut Grade,
         place: usize,
         mut result: RunResult,
-        trace: Option<Vec<u8>>,
+        Attached { trace, locations }: Attached,
     ) -> Result<bool, StoreError> {
         if !self.pages[place].counts(result.iteration) {
             return Ok(false);
@@ -154,6 +158,14 @@ impl Ledger {
             result.trace = Some(self.store_trace(&result, &trace).map_err(io)?);
         }
         self.store.append(&result).map_err(io)?;
+        if let Some(finding) =
+            result.run.outcome.finding().filter(|_| grade.summary.tests[place].keeps(result.iteration))
+        {
+            let mut new = Locations::default();
+            new.insert(result.seed, finding, locations);
+            self.store.add_locations(&new).map_err(io)?;
+            grade.summary.locations.extend(new);
+        }
         if self.pages[place].add(&result) {
             grade.summary.add(&timeless(result));
         }
@@ -165,9 +177,9 @@ impl Ledger {
         let page = &self.pages[place];
         let Some(state) = page.end() else { return Ok(false) };
         if !page.counts(page.done.last()) {
-            let obstacle = grade.summary.obstacle.take();
+            let (obstacle, locations) = (grade.summary.obstacle.take(), std::mem::take(&mut grade.summary.locations));
             grade.summary = self.without_surplus(&grade.manifest)?;
-            grade.summary.obstacle = obstacle;
+            (grade.summary.obstacle, grade.summary.locations) = (obstacle, locations);
         }
         let summary = &grade.summary.tests[place];
         let planned = self.pages[place].planned;

@@ -19,8 +19,11 @@ use crate::api::{ServiceKind, Submission, install_logger};
 use crate::golang::Tester;
 use crate::lab::{Lab, Test};
 use crate::oracle::RuleSet;
-use crate::runner::{Attempt, Patience, Played, Player, Pulse, Record, Recording, Run, RunResult, Suspects, Watch};
+use crate::runner::{
+    Attempt, Locator, Patience, Played, Player, Pulse, Record, Recording, Rules, Run, RunResult, Suspects, Watch,
+};
 use crate::scenario::Variant;
+use crate::sources::Listing;
 
 /// Real time limit of a step, as a multiple of its processor time limit.
 const REAL_PER_PROCESSOR: u32 = 3;
@@ -34,6 +37,8 @@ pub struct Supervised {
     hello: Hello,
     /// The tester of a solution in Go. It plays the course's tests as `raftlab test` does, so that seeds repeat there.
     pub(crate) tester: Option<Tester>,
+    /// The submission's files, for the source lines of failures.
+    pub(crate) listing: Listing,
 }
 
 impl Supervised {
@@ -50,7 +55,7 @@ impl Supervised {
         let prepared = prepare();
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
-        Ok((Supervised { frames, hello, tester: None }, prepared))
+        Ok((Supervised { frames, hello, tester: None, listing: Listing::default() }, prepared))
     }
 
     /// Plays runs on request until the grader closes the connection.
@@ -88,7 +93,10 @@ impl Supervised {
         {
             Variant::RacesAreFree.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
         }
-        thread::spawn(move || work([&lab, &played], (Player::of(submission), costing), &beat, &requests, &answers));
+        let listing = self.listing.clone();
+        thread::spawn(move || {
+            work([&lab, &played], (Player::of(submission), costing), &listing, &beat, &requests, &answers)
+        });
         while let Some(request) = self.frames.receive::<Request>()? {
             let (answer, trace) = match todo.send(request.clone()) {
                 Ok(()) => self.wait(&request, &done, &pulse)?,
@@ -118,7 +126,7 @@ impl Supervised {
                         let lab = self.hello.labs.lab().map_err(io::Error::other)?;
                         let test = find(&lab, request).ok_or(io::ErrorKind::NotFound)?;
                         let record = record(test, request, run, Duration::ZERO);
-                        return Ok((Answer { record, trace: false, last: true }, None));
+                        return Ok((Answer { record, locations: vec![], trace: false, last: true }, None));
                     }
                 }
             }
@@ -133,6 +141,7 @@ type Done = (Answer, Option<Vec<u8>>);
 fn work(
     [lab, played]: [&Lab; 2],
     (player, costing): (Player, RuleSet),
+    listing: &Listing,
     pulse: &Pulse,
     requests: &Receiver<Request>,
     answers: &Sender<Done>,
@@ -147,10 +156,14 @@ fn work(
         let Played { run, cpu, trace, error: _ } = verdicts::play(&attempt, costing, recording, request.twice);
         // A submission can print more than fits into a frame. The result is more important than the trace.
         let trace = trace.and_then(|trace| trace.compressed().ok()).filter(|trace| trace.len() <= FRAME_MAX);
+        // The main thread watches the steps, so this needs no patience of its own.
+        let player = Player { rules: Rules { watching: costing, ..player.rules }, ..player };
+        let locator = Locator { player, listing, patience: Duration::MAX, pulse: Some(pulse) };
+        let locations = if request.trace { locator.failure(adapted, request.seed, &run) } else { vec![] };
         let record = record(test, &request, run, cpu);
         // A new process frees the names that the submission has used. Otherwise, they could affect the next run.
         let last = crate::wasm::names_are_many() || crate::golang::names_are_many();
-        let answer = Answer { record, trace: trace.is_some(), last };
+        let answer = Answer { record, locations, trace: trace.is_some(), last };
         if answers.send((answer, trace)).is_err() {
             return;
         }

@@ -96,6 +96,7 @@ pub(super) enum NotStarted {
 /// The answer to a request.
 pub(super) struct Answered {
     pub(super) record: Record,
+    pub(super) locations: Vec<crate::runner::Location>,
     /// The compressed trace.
     pub(super) trace: Option<Vec<u8>>,
     /// Whether the process cannot play any more runs.
@@ -162,11 +163,11 @@ impl Process {
         if self.frames.send(request).is_err() {
             return Err(self.ended());
         }
-        let Answer { record, trace, last } = self.receive()?;
+        let Answer { record, locations, trace, last } = self.receive()?;
         let trace = if trace { Some(self.frame()?) } else { None };
         self.stderr.take_in();
         self.measure();
-        Ok(Answered { record, trace, is_last: last })
+        Ok(Answered { record, locations, trace, is_last: last })
     }
 
     /// Returns the processor time that the process had used when its last run ended.

@@ -72,6 +72,9 @@ pub(super) struct Request {
 #[derive(Serialize, Deserialize)]
 pub(super) struct Answer {
     pub(super) record: Record,
+    /// The source lines of a failure whose trace was requested.
+    #[serde(default)]
+    pub(super) locations: Vec<crate::runner::Location>,
     /// Whether another frame with the compressed trace follows.
     pub(super) trace: bool,
     /// Whether the process cannot play any more runs.

@@ -138,7 +138,7 @@ impl Grade {
             .iter_mut()
             .flat_map(|test| test.failures.iter_mut().skip(TRACES))
             .for_each(|failure| failure.trace = None);
-        summary.ending = stored.manifest.ending;
+        (summary.ending, summary.locations) = (stored.manifest.ending, stored.locations());
         summary.forget_histograms();
         Ok((grade, file.details))
     }

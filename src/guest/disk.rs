@@ -2,8 +2,9 @@
 
 use bytes::Bytes;
 
-use crate::guest::door;
 use crate::guest::host_future::taken;
+use crate::guest::{door, names};
+use crate::sim::Place;
 
 #[path = "../disk/parts.rs"]
 mod parts;
@@ -21,11 +22,13 @@ impl Persister {
     }
 
     /// Saves Raft's state and the snapshot atomically. `None` keeps the old snapshot.
+    #[track_caller]
     pub fn save(&self, state: impl Into<Parts>, snapshot: Option<Bytes>) {
         let state = state.into();
         let parts: Vec<[usize; 2]> = state.iter().map(|part| [part.as_ptr().addr(), part.len()]).collect();
         let (snapshot, length) =
             snapshot.as_ref().map_or((std::ptr::null(), 0), |snapshot| (snapshot.as_ptr(), snapshot.len()));
+        door::at(names::number_of_place(Place::caller()));
         door::save(parts.as_ptr(), parts.len(), snapshot, length);
     }
 

@@ -34,6 +34,8 @@ unsafe extern "C" {
 
     /// Tells what the task waits for that is being polled.
     pub(crate) safe fn waits(on: u32, place: u32);
+    /// Says which statement calls `save` or `apply` next.
+    pub(crate) safe fn at(place: u32);
 
     /// Creates a future that ends at `until`, in microseconds. Returns its number.
     pub(crate) safe fn sleep(until: u64) -> u32;

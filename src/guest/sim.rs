@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 
 use crate::base::Instant;
 use crate::guest::host_future::HostFuture;
-use crate::guest::{door, tasks};
+use crate::guest::{door, names, tasks};
 
 #[path = "../sim/channel.rs"]
 mod channel;
@@ -126,6 +126,7 @@ impl<T: Serialize> HandOver<T> {
         let place = Place::caller();
         async move {
             let item = postcard::to_allocvec(&item).expect("messages can be encoded");
+            door::at(names::number_of_place(place));
             let mut given = pin!(HostFuture::new(door::apply(item.as_ptr(), item.len())));
             std::future::poll_fn(|context| ready_or_waits(given.as_mut().poll(context).map(drop), "`send`", place))
                 .await;

@@ -23,7 +23,7 @@ use super::wire::{CallEvent, Wire};
 use super::{Course, Dice, Fate, Link, Message, NetworkRule, Shelf, rules};
 use crate::base::{Alive, Instant, ServerId};
 use crate::sim::{GroupId, Limit, Place, Sim};
-use crate::trace::{Description, Event, Loss, ReplyDescription, Trace};
+use crate::trace::{Description, Effect, Event, Loss, ReplyDescription, Trace};
 
 /// How often a waiting call checks whether its target can still reply (step 5.4).
 const PATIENCE: Duration = Duration::from_millis(100);
@@ -234,6 +234,9 @@ impl Fabric {
         self.bytes.set(self.bytes.get() + request.bytes.len() as u64);
         let Outgoing { name, description, args, bytes, computed, place } = request;
         let call = caller.call(self.next_number(), name, description.kind(), to);
+        if let Wire::Server(call) = call {
+            self.trace.act(call.from, || Effect::Sends(vec![]), || place.of_submission());
+        }
         call.tell(&self.trace, CallEvent::Sent { description, args, bytes, computed });
 
         let key = self.wait_for_outcome(caller, place);

@@ -1,9 +1,10 @@
 //! The violations found so far, and which oracles are still checking.
 
+use super::glass::reads::variables_of;
 use super::rule::Rule;
 use super::{Oracle, Severity, Violation, World};
 use crate::base::Instant;
-use crate::trace::Event;
+use crate::trace::{Event, Variables};
 
 /// The first violation of every broken rule, and the severity of the rule.
 #[derive(Debug, Default)]
@@ -33,12 +34,14 @@ impl Findings {
 pub(super) struct Watched<O> {
     pub(super) oracle: O,
     is_on: bool,
+    /// The variables that its rule needs.
+    reads: Variables,
 }
 
 impl<O: Oracle + Default> Watched<O> {
     /// Creates the oracle. It only checks events if one of its rules was chosen.
     pub(super) fn new(is_chosen: impl Fn(&Rule) -> bool) -> Watched<O> {
-        Watched { oracle: O::default(), is_on: O::RULES.iter().any(is_chosen) }
+        Watched { oracle: O::default(), is_on: O::RULES.iter().any(is_chosen), reads: variables_of(O::RULES[0].name) }
     }
 }
 
@@ -49,7 +52,7 @@ impl<O: Oracle> Watched<O> {
     /// Returns whether the oracle checks anything. If only some servers show their state, no rule looks inside them.
     #[inline]
     fn is_watching(&self, world: &World) -> bool {
-        self.is_on && !(Self::LOOKS_INSIDE && world.is_half_lit())
+        self.is_on && !(Self::LOOKS_INSIDE && (world.is_half_lit() || world.lacks(self.reads)))
     }
 
     #[inline]

@@ -13,7 +13,7 @@ pub(crate) const BUSY_WAITING: &str = "busy waiting";
 pub(crate) const LOOP_AFTER_KILL: &str = "loop after kill";
 pub(crate) const GOROUTINE_LEAK: &str = "goroutine leak";
 
-const fn rule(name: &'static str, says: &'static str, source: &'static str, severity: Severity) -> Rule {
+pub(super) const fn rule(name: &'static str, says: &'static str, source: &'static str, severity: Severity) -> Rule {
     Rule { name, says, source, needs: Needs::Nothing, severity, of_course: false }
 }
 

@@ -142,7 +142,9 @@ impl Heard {
             Event::Client { message: ClientMessage::Sent { .. } | ClientMessage::ReplyDelivered, .. } => Heard::CLIENT,
             // The rules do not restrict how a client finds the leader.
             Event::Client { .. } => Heard::NOTHING,
-            Event::Stalled { .. } | Event::StallEnded { .. } => Heard::NOTHING,
+            Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {
+                Heard::NOTHING
+            }
             Event::Obscured { .. } | Event::Lost { .. } | Event::Log { .. } => Heard::NOTHING,
             Event::Step { .. } | Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::RunFailed { .. } => {
                 Heard::NOTHING

@@ -37,6 +37,7 @@ mod configuration_agreement;
 mod configuration_order;
 mod configurations;
 mod election_safety;
+pub(crate) mod encoding;
 mod findings;
 mod first_heartbeat;
 mod glass;
@@ -121,6 +122,7 @@ pub const AT_ONCE: &[&str] = &[
 ];
 
 pub use catch_up::CATCH_UP_BOUND;
+pub use encoding::OF_GOB;
 pub use goroutines::OF_GOROUTINES;
 pub use groups::SHARD_BOUND;
 pub use reelection::ELECTION_BOUND;

@@ -71,9 +71,7 @@ impl Needs {
             Needs::Descriptions => {
                 ("`Rpc::describe` and `Rpc::describe_reply`", "messages whose fields raftlab recognises")
             }
-            Needs::Inspection => {
-                ("`Raft::inspect` and descriptions", "a `Raft` with a lock, and with fields that raftlab recognises")
-            }
+            Needs::Inspection => ("`Raft::inspect` and descriptions", "a `Raft` whose state raftlab recognises"),
             Needs::Shards => ("`KvServer::shards`", "the servers' shards, which raftlab cannot read in Go"),
             Needs::SavedState => {
                 ("`Raft::inspect` with `Inspect::saved`, and descriptions", "saved state that raftlab recognises")

@@ -1,7 +1,8 @@
 //! What an implementation has shown to the rules. Summaries use this to say which rules were checked.
 
-use super::Needs;
-use crate::trace::{Description, Event, ReplyDescription};
+use super::glass::reads::variables_of;
+use super::{Needs, Rule};
+use crate::trace::{Description, Event, ReplyDescription, Variables};
 
 /// What an implementation has shown, in one run or in many runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
@@ -19,6 +20,9 @@ pub struct Shown {
     /// Whether there were groups that could have shown their shards.
     #[serde(default)]
     groups: bool,
+    /// The variables that the inspections did not contain.
+    #[serde(default, skip_serializing_if = "Variables::is_empty")]
+    unknown: Variables,
 }
 
 impl Shown {
@@ -33,6 +37,7 @@ impl Shown {
             Event::ReplySent { description, .. } => self.replies |= **description != ReplyDescription::Other,
             Event::Inspected { .. } => self.inspection = true,
             Event::SavedInspected { .. } => self.saved = true,
+            Event::Unread { variables, .. } => self.unknown = self.unknown.and(*variables),
             Event::Saved { .. } => self.saves = true,
             Event::ShardsShown { .. } => self.shards = true,
             _ => {}
@@ -57,6 +62,10 @@ impl Shown {
             saves: self.saves | other.saves,
             shards: self.shards | other.shards,
             groups: self.groups | other.groups,
+            unknown: match (self.inspection, other.inspection) {
+                (true, true) => self.unknown.among(other.unknown),
+                _ => self.unknown.and(other.unknown),
+            },
         }
     }
 
@@ -76,6 +85,12 @@ impl Shown {
                 Needs::SavedState => described && self.inspection && self.saved,
                 Needs::Shards => self.shards || !self.groups,
             }
+    }
+
+    /// Returns what a rule lacks, in words, or none if it could be checked.
+    pub fn lack_of(self, rule: &Rule) -> Option<String> {
+        let unknown = self.unknown.among(variables_of(rule.name)).names();
+        self.lacks(rule.needs).map(str::to_owned).or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }
 
     /// Returns what a rule with these needs lacks, in words, or none if it could be checked.

@@ -132,6 +132,7 @@ rules! {
     falling_commit: glass::falling_commit::FallingCommit,
     timer_rule: glass::timer_rule::TimerRule,
     goroutines: goroutines::Goroutines,
+    encoding: encoding::Encoding,
 }
 
 /// Returns all rules that can be checked.

@@ -71,9 +71,9 @@ impl Watch {
 
 impl Sink for Watch {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
-        // Log lines only exist if a trace is written. This must not change the result of a run, not even the instant
+        // Log lines and acts only exist if a sink wants them. This must not change the result of a run, not even the instant
         // at which a rule checks its clock.
-        if matches!(event, Event::Log { .. }) {
+        if matches!(event, Event::Log { .. } | Event::Executed { .. }) {
             return;
         }
         self.shown.observe(event);

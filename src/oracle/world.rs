@@ -12,7 +12,7 @@ use super::stalls::Stalls;
 use super::term_runs::TermRuns;
 use super::unanswered::Unanswered;
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
-use crate::trace::{Call, Description, Event, Inspection, LogChange, Progress, Role, SavedState};
+use crate::trace::{Call, Description, Event, Inspection, LogChange, Progress, Role, SavedState, Variables};
 
 /// The state of a cluster, as its servers have shown it.
 #[derive(Debug, Default)]
@@ -42,6 +42,8 @@ pub(super) struct World {
     told: Option<Told>,
     /// Whether a server has sent a message without being inspected, or can no longer be inspected.
     half_lit: bool,
+    /// The variables that some server does not show.
+    unknown: Variables,
 }
 
 /// Number of senders remembered for each server.
@@ -239,6 +241,7 @@ impl World {
                 self.tells(Told { leader: call.from, term, last_index, commit_index: leader_commit });
             }
             Event::Obscured { .. } => self.half_lit = true,
+            Event::Unread { variables, .. } => self.unknown = self.unknown.and(variables),
             Event::RequestSent { call, .. } => self.half_lit |= self.life(call.from).is_none(),
             Event::Started { server } | Event::Crashed { server } => {
                 self.in_hand.forget(server.server);
@@ -267,7 +270,7 @@ impl World {
     /// Records the consequences of an event, after the rules have checked it.
     pub(super) fn settle(&mut self, event: &Event<'_>) {
         let Event::Inspected { server, .. } = *event else { return };
-        if self.is_outside_only || self.half_lit {
+        if self.is_outside_only || self.half_lit || self.lacks(Variables::LOG) {
             return;
         }
         let seen = &self.servers[server.server];
@@ -463,6 +466,12 @@ impl World {
     #[inline]
     pub(super) fn is_half_lit(&self) -> bool {
         self.half_lit
+    }
+
+    /// Returns whether some server does not show one of these variables.
+    #[inline]
+    pub(super) fn lacks(&self, variables: Variables) -> bool {
+        self.unknown.has(variables)
     }
 
     /// Returns the request that the current reply answers, or none if that request did not describe itself.

@@ -3,7 +3,7 @@
 use super::ReplayCommand;
 #[cfg(feature = "grade")]
 use super::failure::block_with_mistakes;
-use super::failure::{failure_block, warning_block};
+use super::failure::{block, warning_block};
 use super::plain::{clipped, line, plain};
 use super::side_by_side::SideBySide;
 use crate::gate::Comparison;
@@ -66,13 +66,16 @@ impl Account<'_> {
 
     /// Describes a failed run and how to repeat it, as several lines of plain text.
     pub(super) fn block(&self, result: &RunResult) -> String {
-        clipped(&plain(&failure_block(result, self.replay)), BLOCK_MAX)
+        clipped(&plain(&block(result, self.replay, self.summary.locations_of(result), "")), BLOCK_MAX)
     }
 
     /// Like `block`, but also names these mistakes as likely causes.
     #[cfg(feature = "grade")]
     pub(super) fn block_with_mistakes(&self, result: &RunResult, mistakes: &[&Mistake]) -> String {
-        clipped(&plain(&block_with_mistakes(result, self.replay, mistakes)), BLOCK_MAX)
+        clipped(
+            &plain(&block_with_mistakes(result, self.replay, self.summary.locations_of(result), mistakes)),
+            BLOCK_MAX,
+        )
     }
 
     /// Returns the seed, slice, digest and version that are needed to reproduce the campaign.

@@ -6,11 +6,11 @@ use colored::Colorize as _;
 
 use super::finding::beside;
 use super::units::count;
-use crate::runner::{Explanation, Finding, Inevitable, LastLines, Later};
+use crate::runner::{Explanation, Finding, Inevitable, LastLines, Later, Location};
 
 /// Formats an explanation: the contradicting events, the state of every server, and the last events of each. The
 /// lines are indented like those of a failure's block.
-pub(super) fn explanation_text(explanation: &Explanation, finding: &Finding) -> String {
+pub(super) fn explanation_text(explanation: &Explanation, finding: &Finding, locations: &[Location]) -> String {
     let Explanation { cited, scene, tester, servers, otherwise, later, inevitable } = explanation;
     let mut text = String::new();
     if let Some(outcome) = otherwise {
@@ -21,7 +21,9 @@ pub(super) fn explanation_text(explanation: &Explanation, finding: &Finding) -> 
             "note".yellow().bold()
         );
     }
-    if let Some(inevitable) = inevitable {
+    // The instant adds nothing if a source line already has it.
+    let is_news = |inevitable: &&Inevitable| !matches!(inevitable, Inevitable::Since { at, .. } if locations.iter().any(|line| line.at == Some(*at)));
+    if let Some(inevitable) = inevitable.as_ref().filter(is_news) {
         let lines = if let Inevitable::Since { lines, .. } = inevitable { &lines[..] } else { &[] };
         let _ = writeln!(text, "  {}", inevitable_text(inevitable).cyan());
         for line in lines {
@@ -108,7 +110,7 @@ mod tests {
             inevitable: Some(Inevitable::Since { at: Instant::START, lines: vec!["one".to_owned()] }),
         };
         let outcome = Outcome::named("failed", Some(finding())).expect("there is such an outcome");
-        let text = explanation_text(&explanation, outcome.finding().expect("it failed"));
+        let text = explanation_text(&explanation, outcome.finding().expect("it failed"), &[]);
         let text = crate::report::plain::plain(&text);
         let expected = "  inevitable since 000.000000\n    one\n  in the trace\n    two\n  servers at 000.005000\n    S0.0  not started yet\n    \
                         S1.1  unknown    cut off  applied 0\n  last of S1\n    one\n    … and 3 lines about heartbeats\n";

@@ -9,10 +9,11 @@ use super::ReplayCommand;
 use super::explanation::explanation_text;
 use super::finding::{beside, contradiction, rule_line};
 use super::likely::likely;
+use super::snippet::locations_text;
 use super::units::{count, percent};
 use crate::fact::Fact;
 use crate::lab::Mistake;
-use crate::runner::{BrokenRule, Cause, Explanation, Group, RunResult, Summary, failure_rate_upper_95};
+use crate::runner::{BrokenRule, Cause, Explanation, Group, Location, RunResult, Summary, failure_rate_upper_95};
 
 /// Maximum number of likely mistakes that are named.
 const MISTAKES: usize = 3;
@@ -23,12 +24,22 @@ const NAMED: usize = 3;
 /// Describes a failed run: rule or check, time, servers, evidence, and the command that repeats the run. Returns
 /// several lines, or an empty text if the run passed.
 pub fn failure_block(result: &RunResult, replay: &ReplayCommand) -> String {
-    block(result, replay, "")
+    block(result, replay, &[], "")
 }
 
 /// Like [`failure_block`], but also explains the failure and names likely mistakes.
 pub fn explained_block(result: &RunResult, explanation: Option<&Explanation>, replay: &ReplayCommand) -> String {
-    block(result, replay, &surroundings(result, explanation))
+    located_block(result, explanation, &[], replay)
+}
+
+/// Like [`explained_block`], but begins with the source lines of the failure.
+pub fn located_block(
+    result: &RunResult,
+    explanation: Option<&Explanation>,
+    locations: &[Location],
+    replay: &ReplayCommand,
+) -> String {
+    block(result, replay, locations, &surroundings(result, explanation, locations))
 }
 
 /// Describes the failures of one cause: how many there are, and all details of the shortest one.
@@ -42,7 +53,8 @@ pub fn group_block(
     // The campaign lists its races separately.
     let mut shortest = group.shortest.clone();
     shortest.run.also.retain(|finding| !finding.is_race());
-    block(&shortest, replay, &(share + &surroundings(&group.shortest, explanation)))
+    let locations = summary.locations_of(&group.shortest);
+    block(&shortest, replay, locations, &(share + &surroundings(&group.shortest, explanation, locations)))
 }
 
 /// Describes a failed run in one line.
@@ -60,14 +72,19 @@ pub fn group_line(group: &Group, summary: &Summary) -> String {
 
 /// Describes a failed run, and names these mistakes as likely causes.
 #[cfg(feature = "grade")]
-pub(super) fn block_with_mistakes(result: &RunResult, replay: &ReplayCommand, mistakes: &[&Mistake]) -> String {
-    block(result, replay, &usual_mistakes(mistakes))
+pub(super) fn block_with_mistakes(
+    result: &RunResult,
+    replay: &ReplayCommand,
+    locations: &[Location],
+    mistakes: &[&Mistake],
+) -> String {
+    block(result, replay, locations, &usual_mistakes(mistakes))
 }
 
-fn block(result: &RunResult, replay: &ReplayCommand, middle: &str) -> String {
+pub(super) fn block(result: &RunResult, replay: &ReplayCommand, locations: &[Location], middle: &str) -> String {
     let Some(finding) = result.run.outcome.finding() else { return String::new() };
     let also: String = result.run.also.iter().map(beside).collect();
-    let mut block = format!("{}\n{}{also}{middle}", head(result), contradiction(finding));
+    let mut block = format!("{}\n{}{}{also}{middle}", head(result), locations_text(locations), contradiction(finding));
     if let Some(trace) = &result.trace {
         let _ = writeln!(block, "  trace   {}", trace.display());
     }
@@ -83,11 +100,14 @@ pub(super) fn head(result: &RunResult) -> String {
 
 /// Formats outcome and test, such as `VIOLATED 2C/persist1`.
 pub(super) fn title(result: &RunResult) -> String {
-    let name = match result.run.outcome.finding().and_then(|finding| finding.evidence.first()) {
+    format!("{} {}", outcome_word(result).to_uppercase(), result.test.path()).red().bold().to_string()
+}
+
+pub(super) fn outcome_word(result: &RunResult) -> &'static str {
+    match result.run.outcome.finding().and_then(|finding| finding.evidence.first()) {
         Some(Fact::WaitsWithLock { .. } | Fact::EndedWithLock { .. }) => "deadlock",
         _ => result.run.outcome.name(),
-    };
-    format!("{} {}", name.to_uppercase(), result.test.path()).red().bold().to_string()
+    }
 }
 
 /// Describes a rule that was broken but made no run fail: how often that happened, and all details of the first run.
@@ -98,7 +118,12 @@ pub fn warning_block(broken: &BrokenRule, summary: &Summary, replay: &ReplayComm
     let seen = format!("seen in {runs} of {} of {tests}{}", count(played, "run"), rate(*runs, played));
     let (iteration, seed) = (first.iteration, first.seed);
     let mistakes = usual_mistakes(&likely(finding, &first.test));
-    let text = format!("{what}  iteration {iteration}, seed {seed}\n{}  {}\n", contradiction(finding), seen.dimmed());
+    let text = format!(
+        "{what}  iteration {iteration}, seed {seed}\n{}{}  {}\n",
+        locations_text(summary.locations.of(seed, finding)),
+        contradiction(finding),
+        seen.dimmed()
+    );
     text + &mistakes + &repeat(first, replay)
 }
 
@@ -107,9 +132,10 @@ pub(super) fn repeat(result: &RunResult, replay: &ReplayCommand) -> String {
     format!("  repeat  {}\n", replay.of(result))
 }
 
-fn surroundings(result: &RunResult, explanation: Option<&Explanation>) -> String {
+fn surroundings(result: &RunResult, explanation: Option<&Explanation>, locations: &[Location]) -> String {
     let Some(finding) = result.run.outcome.finding() else { return String::new() };
-    let explained = explanation.map_or_else(String::new, |explanation| explanation_text(explanation, finding));
+    let explained =
+        explanation.map_or_else(String::new, |explanation| explanation_text(explanation, finding, locations));
     explained + &usual_mistakes(&likely(finding, &result.test))
 }
 
@@ -146,7 +172,7 @@ fn rate(seen: u64, played: u64) -> String {
     }
 }
 
-fn names(tests: &BTreeSet<usize>, summary: &Summary) -> String {
+pub(super) fn names(tests: &BTreeSet<usize>, summary: &Summary) -> String {
     let mut names: Vec<String> = tests.iter().take(NAMED).map(|place| summary.tests[*place].test.path()).collect();
     if tests.len() > NAMED {
         names.push(format!("{} more", tests.len() - NAMED));

@@ -5,7 +5,7 @@ use super::plain::clipped;
 use super::units::count;
 use super::verdict::verdict;
 use crate::gate::Verdict;
-use crate::runner::TestSummary;
+use crate::runner::{BrokenRule, Location, TestSummary};
 
 /// GitHub shows at most this many errors per step. The summary has more.
 const SHOWN: usize = 10;
@@ -29,8 +29,17 @@ pub fn annotations(account: &Account<'_>) -> String {
 /// Returns a warning for each rule that was broken but made no run fail.
 fn warnings(account: &Account<'_>) -> String {
     let broken = account.summary.broken_rules().filter(|broken| broken.failed == 0);
-    let titles = broken.map(|broken| format!("{} in {}", broken.rule, count(broken.runs, "run")));
-    titles.zip(account.warnings()).take(SHOWN).map(|(title, text)| annotation("warning", &title, &text)).collect()
+    let warning = |(broken, text): (&BrokenRule, String)| {
+        let title = format!("{} in {}", broken.rule, count(broken.runs, "run"));
+        annotation("warning", &title, account.summary.locations.of(broken.first.seed, &broken.finding).first(), &text)
+    };
+    let of_vet = account
+        .summary
+        .locations
+        .vet()
+        .iter()
+        .map(|remark| annotation("warning", "go vet", Some(remark), &remark.says));
+    of_vet.chain(broken.zip(account.warnings()).map(warning)).take(SHOWN).collect()
 }
 
 fn worse(account: &Account<'_>) -> Option<String> {
@@ -41,15 +50,23 @@ fn worse(account: &Account<'_>) -> Option<String> {
 fn failing(account: &Account<'_>, test: &TestSummary) -> String {
     let title = format!("{}: {} of {} runs failed", test.test.path(), test.failed(), test.played);
     let text = test.failures.first().map(|first| account.block(first)).unwrap_or_default();
-    error(&title, &text)
+    annotation(
+        "error",
+        &title,
+        test.failures.first().and_then(|first| account.summary.locations_like(first).first()),
+        &text,
+    )
 }
 
 fn error(title: &str, text: &str) -> String {
-    annotation("error", title, text)
+    annotation("error", title, None, text)
 }
 
-fn annotation(level: &str, title: &str, text: &str) -> String {
-    format!("::{level} title={}::{}\n", property(title), data(clipped(text.trim_end(), TEXT_MAX).trim_end()))
+fn annotation(level: &str, title: &str, location: Option<&Location>, text: &str) -> String {
+    let line = location
+        .map(|location| format!(",file={},line={}", property(&location.path), location.line))
+        .unwrap_or_default();
+    format!("::{level} title={}{line}::{}\n", property(title), data(clipped(text.trim_end(), TEXT_MAX).trim_end()))
 }
 
 /// Escapes the text after the second `::`.
@@ -57,7 +74,7 @@ fn data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// Escapes a title. Colons and commas would end it.
+/// Escapes a title or a path. Colons and commas would end it.
 fn property(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -9,6 +9,7 @@ use colored::Colorize as _;
 use comfy_table::{CellAlignment, Table, presets};
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
+use super::brief::{causes_text, vet_text};
 use super::races::races_text;
 use super::row::Row;
 use super::units::{count, seconds};
@@ -96,15 +97,24 @@ impl Human {
         }
     }
 
-    /// Shows the shortest failure of each cause. `explain` returns the explanation of such a failure, if any.
+    /// Shows the shortest failure of each cause. `explain` returns the explanation of such a failure, if any. Only a
+    /// verbose display asks for it.
     pub fn failures(&self, summary: &Summary, explain: impl Fn(&Group) -> Option<Explanation>) {
         self.progress.finish_and_clear();
+        if summary.broken_rules().next().is_some() || summary.failed() > 0 {
+            self.line("");
+        }
+        let brief = if self.verbose { String::new() } else { causes_text(summary, &self.replay) };
+        (vet_text(summary.locations.vet()) + &brief).strip_suffix('\n').iter().for_each(|text| self.line(text));
+        if self.verbose {
+            self.all_about(summary, explain);
+        }
+    }
+
+    fn all_about(&self, summary: &Summary, explain: impl Fn(&Group) -> Option<Explanation>) {
         let (mut main, mut others) = summary.main_groups();
         for groups in [&mut main, &mut others] {
             groups.retain(|group| group.cause.rule != DATA_RACE);
-        }
-        if summary.broken_rules().next().is_some() || !main.is_empty() {
-            self.line("");
         }
         for group in main {
             self.line(&group_block(group, summary, explain(group).as_ref(), &self.replay));
@@ -172,9 +182,9 @@ impl Human {
         if summary.failed() == summary.played() {
             return;
         }
-        let mut blind: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        let mut blind: BTreeMap<String, Vec<&str>> = BTreeMap::new();
         for rule in summary.not_watched() {
-            blind.entry(summary.shown.lacks(rule.needs).unwrap_or_default()).or_default().push(rule.name);
+            blind.entry(summary.shown.lack_of(&rule).unwrap_or_default()).or_default().push(rule.name);
         }
         for (lack, names) in blind {
             let rules = count(names.len() as u64, "rule");

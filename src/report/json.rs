@@ -50,6 +50,7 @@ impl<W: Write> Json<W> {
             "interrupted": summary.is_incomplete(),
             "ending": summary.ending.map(Ending::name),
             "digest": summary.digest().to_string(),
+            "vet": summary.locations.vet(),
             "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
         }));
     }
@@ -105,6 +106,7 @@ impl<W: Write> Json<W> {
             "rule": cause.rule,
             "severity": severity(&cause.rule).unwrap_or(Severity::Safety).name(),
             "place": cause.place,
+            "locations": summary.locations_of(shortest),
             "phase": circumstances.map(|circumstances| circumstances.phase),
             "roles": circumstances.map(|circumstances| &circumstances.roles),
             "failed": count,
@@ -166,12 +168,13 @@ fn figure_object(test: Option<&TestComparison>, row: &Row) -> Value {
 
 /// Returns a broken rule, whether or not a run failed because of it.
 fn rule_object(broken: &BrokenRule, summary: &Summary) -> Value {
-    let BrokenRule { rule, severity, runs, failed, tests, first, .. } = broken;
+    let BrokenRule { rule, severity, runs, failed, tests, first, finding, .. } = broken;
     json!({
         "type": "rule",
         "rule": rule,
         "severity": severity.name(),
         "runs": runs,
+        "locations": summary.locations.of(first.seed, finding),
         "failed": failed,
         "played": summary.played_of(tests),
         "tests": tests.iter().map(|place| summary.tests[*place].test.path()).collect::<Vec<String>>(),

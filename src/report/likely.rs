@@ -3,9 +3,24 @@
 use crate::lab::{Mistake, Sign, TestInfo, mistakes};
 use crate::runner::Finding;
 
+/// The weight of a sign that looks at the facts, and its least distance from that of the next mistake.
+const SPECIFIC: u32 = 30;
+const MARGIN: u32 = 10;
+
 /// Returns the mistakes that usually cause this finding in this test. The most likely one comes first. Equally likely
 /// ones are in the order of `labs/mistakes.toml`.
 pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
+    weighed(finding, test).into_iter().map(|(_, mistake)| mistake).collect()
+}
+
+/// Returns the most likely mistake if the facts of the evidence indicate it, and not nearly as much another one.
+pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
+    let found = weighed(finding, test);
+    let (weight, first) = *found.first()?;
+    (weight >= SPECIFIC && found.get(1).is_none_or(|(second, _)| weight >= second + MARGIN)).then_some(first)
+}
+
+fn weighed(finding: &Finding, test: &TestInfo) -> Vec<(u32, &'static Mistake)> {
     let path = test.path();
     let fits = |sign: &&Sign| sign.fits(&finding.rule, &finding.evidence, &path);
     let weight = |mistake: &Mistake| mistake.signs.iter().filter(fits).map(Sign::weight).max();
@@ -13,5 +28,5 @@ pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
         mistakes().iter().filter_map(|mistake| Some((weight(mistake)?, mistake))).collect();
     // The sort is stable, so equally likely mistakes stay in the order of the file.
     found.sort_by_key(|(weight, _)| std::cmp::Reverse(*weight));
-    found.into_iter().map(|(_, mistake)| mistake).collect()
+    found
 }

@@ -9,7 +9,9 @@
 //! | `junit`, `markdown`, `html`, `github` | reports of a finished campaign |
 //! | `grades` | reports about grades |
 //! | `account` | the input of reports |
-//! | `failure`, `finding`, `explanation` | descriptions of failures |
+//! | `brief` | the causes of a campaign, each in a few lines |
+//! | `failure`, `finding`, `explanation` | full descriptions of failures |
+//! | `snippet` | lines of a submission |
 //! | `likely` | the mistakes that usually cause a finding |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
 //! | `verdict`, `row`, `units` | results and numbers as text |
@@ -20,6 +22,7 @@
 //! | `diagram` | a run as an interactive page |
 
 mod account;
+mod brief;
 mod comparison;
 mod diagram;
 mod explanation;
@@ -40,14 +43,18 @@ mod replay;
 mod row;
 mod scenario;
 mod side_by_side;
+mod snippet;
 mod units;
 mod verdict;
 mod view;
 
 pub use account::Account;
+pub use brief::vet_text;
 pub use comparison::comparison_text;
 pub use diagram::{Diagram, Recording};
-pub use failure::{explained_block, failure_block, failure_line, group_block, group_line, warning_block};
+pub use failure::{
+    explained_block, failure_block, failure_line, group_block, group_line, located_block, warning_block,
+};
 pub use finding::beside;
 pub use github::annotations;
 #[cfg(feature = "grade")]
@@ -61,7 +68,7 @@ pub use html::{html, shown_failures};
 pub use human::Human;
 pub use json::Json;
 pub use junit::junit;
-pub use likely::likely;
+pub use likely::{likely, supported};
 pub use markdown::markdown;
 pub(crate) use plain::link;
 pub use replay::{ReplayCommand, quoted};

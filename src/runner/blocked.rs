@@ -72,7 +72,7 @@ pub(super) fn deadlock(dead: &[Deadlocked], noticed: &Finding) -> Finding {
 /// Returns the place where the server's first task waits.
 fn place(dead: &Deadlocked) -> Option<String> {
     let own = dead.blocked.first().map(|blocked| blocked.place.clone());
-    own.or_else(|| dead.tasks.first().map(|task| task.place().to_string()))
+    own.or_else(|| Some(dead.tasks.first()?.place().of_submission()?.to_string()))
 }
 
 /// Explains a second borrow of a `RefCell`. Returns the finding's name and the evidence. `is_held` means that the
@@ -119,7 +119,7 @@ pub(super) fn endless(beat: &Beat) -> Finding {
     Finding {
         at: Some(*now),
         servers: group.as_deref().and_then(server_of_group).into_iter().collect(),
-        place: task.map(|task| task.to_string()),
+        place: task.and_then(Place::of_submission).map(|task| task.to_string()),
         ..Finding::new("never yields", evidence)
     }
 }

@@ -9,7 +9,7 @@ use crate::base::{Instant, Random};
 use crate::cluster::{Action, Actions, Concurrency, Observation, Stalling};
 use crate::fact::Fact;
 use crate::lab::Test;
-use crate::oracle::{OF_GOROUTINES, Rule, Severity};
+use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
 use crate::scenario::Variant;
 
 fn stalling(test: &Test) -> Stalling {
@@ -22,6 +22,7 @@ pub(super) fn begin(run: &Concurrency, test: &Test, rules: Rules, members: &[Mem
     run.rules.replace(
         OF_GOROUTINES
             .iter()
+            .chain(OF_GOB)
             .filter(|rule| rules.watching.has(rule.name))
             .map(|rule| (rule.name, level(rule)))
             .collect(),

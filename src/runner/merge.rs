@@ -66,6 +66,7 @@ impl Merged {
             slice.read(|result| {
                 played.insert(sums.add(place, &result));
             })?;
+            sums.progress.summary.locations.extend(slice.locations());
             missing.extend(lacks(slice, played.len() as u64));
         }
         missing.extend(absent(&slices));
@@ -104,7 +105,7 @@ impl Merged {
         for result in runs.values() {
             store.append(result).map_err(|error| StoreError::Io { path: folder.to_owned(), error })?;
         }
-        Ok(())
+        store.add_locations(&self.summary.locations).map_err(|error| StoreError::Io { path: folder.to_owned(), error })
     }
 }
 

@@ -34,11 +34,8 @@
 //! | `summary` | sums up all runs of a campaign |
 //! | `cause` | groups failures by cause |
 //! | `broken` | the rules that were broken in a campaign |
-//! | `explanation` | plays a failed run again to explain it |
-//! | `inevitable` | finds the event after which a run had to fail |
-//! | `symptom` | the first wrong step that the evidence of a finding names |
-//! | `story` | what the servers do during each step of a shrunk test |
-//! | `shrink`, `search` | finds the smallest scenario that fails like a run |
+//! | `explain` | plays a failed run again, to find its lines and to explain it |
+//! | `shrink` | finds the smallest scenario that fails like a run |
 //! | `finding_line` | the finding of a failed run in its trace |
 //!
 //! This module prints nothing. It reports to a listener.
@@ -53,12 +50,11 @@ mod child;
 mod determinism;
 mod ending;
 mod engine;
-mod explanation;
+mod explain;
 mod files;
 mod finding_line;
 mod goroutines;
 mod histogram;
-mod inevitable;
 mod manifest;
 mod member;
 mod merge;
@@ -71,17 +67,14 @@ mod rate;
 mod record;
 mod referee;
 mod schedule;
-mod search;
 mod session;
 mod shrink;
 mod slice;
 mod stop;
 mod stopwatch;
 mod store;
-mod story;
 mod summary;
 mod suspects;
-mod symptom;
 mod traces;
 mod watch;
 mod watched;
@@ -94,11 +87,10 @@ pub use child::{end_group, wait};
 pub use determinism::{Pulse, confirm};
 pub use ending::Ending;
 pub use engine::{Event, Worker, Workers};
-pub use explanation::{Explanation, LastLines, Later, explain};
+pub use explain::{Explanation, Inevitable, LastLines, Later, Location, Locations, Locator, explain, finding_behind};
 pub use files::write_whole;
 pub use finding_line::{failure_in, is_finding_line};
 pub use histogram::Histogram;
-pub use inevitable::Inevitable;
 pub use manifest::{Manifest, TestPlan};
 pub use merge::{Contradiction, Merged};
 pub use outcome::{Finding, NOT_WRITTEN, Outcome};
@@ -108,14 +100,12 @@ pub use rate::failure_rate_upper_95;
 pub use record::{FindingRecord, Record};
 pub use referee::Rules;
 pub use schedule::{Next, Order, Schedule, Todo};
-pub use search::{FailedSteps, fails_alike};
 pub use session::{Controls, Listener, run};
-pub use shrink::{Effort, Obstacle, Shrunk, shrink};
+pub use shrink::{Effort, FailedSteps, Milestone, Obstacle, Shrunk, Story, fails_alike, shrink, story};
 pub use slice::Slice;
 pub use stop::Stop;
 pub use stopwatch::Stopwatch;
 pub use store::{Store, StoreError, StoredCampaign};
-pub use story::{Milestone, Story, story};
 pub use summary::{Summary, TestSummary};
 pub use suspects::Suspects;
 pub use traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};

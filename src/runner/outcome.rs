@@ -54,7 +54,7 @@ impl Finding {
     }
 
     /// Returns what the evidence refers to. If servers are involved, this includes the failure at `at`.
-    pub(super) fn references(&self, at: Instant) -> References {
+    pub(in crate::runner) fn references(&self, at: Instant) -> References {
         let mut references = References::of(&self.evidence);
         references.servers.extend(&self.servers);
         if !references.servers.is_empty() {

@@ -487,7 +487,10 @@ impl RunParts {
         let mut evidence = vec![Fact::NothingCanHappen { scenario: test.scenario_name().to_owned() }];
         evidence.extend(blocked::facts(&tasks));
         let first = tasks.iter().find(|task| server_of_group(&task.group).is_some());
-        Finding { place: first.map(|task| task.place().to_string()), ..self.finding("deadlock", None, evidence) }
+        Finding {
+            place: first.and_then(|task| task.place().of_submission()).map(|place| place.to_string()),
+            ..self.finding("deadlock", None, evidence)
+        }
     }
 
     /// Describes a run whose correctness could not be decided.
@@ -516,7 +519,7 @@ impl RunParts {
             evidence.push(fact);
             place = Some(most);
         }
-        let place = place.map(|place| place.to_string());
+        let place = place.and_then(Place::of_submission).map(|place| place.to_string());
         Finding { place, ..self.finding(&format!("limit {limit}"), Some(culprit), evidence) }
     }
 

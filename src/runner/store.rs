@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use super::campaign::RunResult;
 use super::ending::Ending;
+use super::explain::Locations;
 use super::files::write_whole;
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
@@ -21,6 +22,9 @@ use crate::lab::{TestInfo, read_text, utf8};
 const MANIFEST: &str = "campaign.json";
 /// The file with one line per run.
 const RESULTS: &str = "results.jsonl";
+
+/// The file with the source lines of some findings. Only a campaign that has some has it.
+const LOCATIONS: &str = "locations.json";
 
 /// Why a campaign's folder cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -106,6 +110,8 @@ impl Store {
         fs::create_dir_all(folder).map_err(at(folder))?;
         let results = open_results(folder)?;
         cut_off(&results, folder, 0)?;
+        // Lines of an earlier implementation must not appear with the new results. Usually there are none.
+        let _ = fs::remove_file(folder.join(LOCATIONS));
         // Write the manifest last. If it exists, the results file exists, too.
         write_manifest(folder, manifest)?;
         Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results })
@@ -164,6 +170,24 @@ impl Store {
         self.results.write_all(&line)
     }
 
+    /// Returns the source lines of findings.
+    pub fn locations(&self) -> Locations {
+        locations_in(&self.folder)
+    }
+
+    /// Adds the source lines of findings to those that are stored.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn add_locations(&self, locations: &Locations) -> io::Result<()> {
+        if locations.is_empty() {
+            return Ok(());
+        }
+        let mut all = locations_in(&self.folder);
+        all.extend(locations.clone());
+        write_whole(&self.folder.join(LOCATIONS), &serde_json::to_vec(&all).map_err(io::Error::other)?)
+    }
+
     /// Removes the runs for which `keep` returns false.
     ///
     /// # Errors
@@ -219,6 +243,11 @@ impl StoredCampaign {
         Ok(StoredCampaign { folder: folder.to_owned(), manifest })
     }
 
+    /// Returns the source lines of findings.
+    pub fn locations(&self) -> Locations {
+        locations_in(&self.folder)
+    }
+
     /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.
     ///
     /// # Errors
@@ -270,6 +299,7 @@ impl StoredCampaign {
         self.read(|result| {
             progress.add(&result);
         })?;
+        progress.summary.locations = self.locations();
         Ok(progress)
     }
 
@@ -310,6 +340,11 @@ fn open_results(folder: &Path) -> Result<File, StoreError> {
 
 fn cut_off(results: &File, folder: &Path, length: u64) -> Result<(), StoreError> {
     results.set_len(length).map_err(at(&folder.join(RESULTS)))
+}
+
+/// The results are complete without locations, and `raftlab replay` finds them again. So a damaged file counts as none.
+fn locations_in(folder: &Path) -> Locations {
+    fs::read(folder.join(LOCATIONS)).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default()
 }
 
 fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), StoreError> {

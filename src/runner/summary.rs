@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use super::broken::{BrokenRule, BrokenRules};
 use super::campaign::RunResult;
-use super::cause::{Causes, Group};
+use super::cause::{Cause, Causes, Group};
 use super::ending::Ending;
+use super::explain::{Location, Locations};
 use super::histogram::Histogram;
 use super::rate::failure_rate_upper_95;
 use crate::base::Seed;
@@ -34,6 +35,8 @@ pub struct Summary {
     pub ending: Option<Ending>,
     /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
     pub obstacle: Option<String>,
+    /// The lines behind the findings that reports describe, as far as they are known.
+    pub locations: Locations,
     causes: Causes,
     broken: BrokenRules,
 }
@@ -85,6 +88,7 @@ impl Summary {
             shown: Shown::default(),
             ending: None,
             obstacle: None,
+            locations: Locations::default(),
             causes: Causes::default(),
             broken: BrokenRules::default(),
         }
@@ -113,6 +117,19 @@ impl Summary {
             if is_known || main.len() >= MAIN { others.push(group) } else { main.push(group) }
         }
         (main, others)
+    }
+
+    /// Returns the source lines of a run's failure, if they are known.
+    pub fn locations_of(&self, result: &RunResult) -> &[Location] {
+        result.run.outcome.finding().map_or(&[], |finding| self.locations.of(result.seed, finding))
+    }
+
+    /// Returns those, or else the lines of the shortest failure with the same cause.
+    pub fn locations_like(&self, result: &RunResult) -> &[Location] {
+        let cause = Cause::of(result);
+        let alike = self.groups().into_iter().filter(|group| Some(&group.cause) == cause.as_ref());
+        let all = std::iter::once(result).chain(alike.map(|group| &group.shortest));
+        all.map(|result| self.locations_of(result)).find(|locations| !locations.is_empty()).unwrap_or_default()
     }
 
     /// Returns each pair of lines with a data race, the most frequent first.
@@ -185,7 +202,7 @@ impl Summary {
 
     /// Returns the rules that could not watch, because the implementation does not give them enough information.
     pub fn not_watched(&self) -> impl Iterator<Item = Rule> {
-        rules().filter(|rule| !self.shown.meets(rule.needs))
+        rules().filter(|rule| !self.shown.meets(rule.needs) || self.shown.lack_of(rule).is_some())
     }
 
     /// Returns one digest for all runs. It is always the same for the same tests, seed and implementation, regardless
@@ -245,6 +262,12 @@ impl TestSummary {
         } else {
             self.keep_failure(result);
         }
+    }
+
+    /// Returns whether a failure of this iteration would be among [`TestSummary::failures`].
+    #[cfg(feature = "grade")]
+    pub(crate) fn keeps(&self, iteration: u64) -> bool {
+        self.failures.partition_point(|failure| failure.iteration < iteration) < KEPT
     }
 
     fn keep_failure(&mut self, result: &RunResult) {

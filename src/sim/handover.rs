@@ -10,7 +10,9 @@ use super::place::{Place, waits};
 
 struct Exchange<T> {
     /// Items that were offered but not taken yet, in order, each with its number.
-    offered: VecDeque<(u64, T)>,
+    offered: VecDeque<(u64, Place, T)>,
+    /// Where the latest item taken was offered.
+    place: Option<Place>,
     numbers: u64,
     /// The number of the latest item taken. Items are taken in order.
     taken: u64,
@@ -20,7 +22,8 @@ struct Exchange<T> {
 
 /// Creates an unbuffered channel.
 pub fn handover<T>() -> (HandOver<T>, Taker<T>) {
-    let exchange = Exchange { offered: VecDeque::new(), numbers: 0, taken: 0, givers: Vec::new(), taker: None };
+    let exchange =
+        Exchange { offered: VecDeque::new(), place: None, numbers: 0, taken: 0, givers: Vec::new(), taker: None };
     let exchange = Rc::new(RefCell::new(exchange));
     (HandOver(exchange.clone()), Taker(exchange))
 }
@@ -39,9 +42,13 @@ impl<T> HandOver<T> {
     /// they were made. Dropping the returned future withdraws the offer.
     #[track_caller]
     pub fn give(&self, item: T) -> impl Future<Output = ()> {
-        let place = Place::caller();
+        self.give_at(Place::caller(), item)
+    }
+
+    /// Like [`HandOver::give`], for a statement at `place`.
+    pub(crate) fn give_at(&self, place: Place, item: T) -> impl Future<Output = ()> {
         async move {
-            let offer = Offer { number: self.offer(item), exchange: self };
+            let offer = Offer { number: self.offer(place, item), exchange: self };
             poll_fn(|context| {
                 let mut exchange = self.0.borrow_mut();
                 if exchange.taken >= offer.number {
@@ -55,11 +62,11 @@ impl<T> HandOver<T> {
         }
     }
 
-    fn offer(&self, item: T) -> u64 {
+    fn offer(&self, place: Place, item: T) -> u64 {
         let mut exchange = self.0.borrow_mut();
         exchange.numbers += 1;
         let number = exchange.numbers;
-        exchange.offered.push_back((number, item));
+        exchange.offered.push_back((number, place, item));
         if let Some(taker) = exchange.taker.take() {
             taker.wake();
         }
@@ -76,7 +83,7 @@ impl<T> Drop for Offer<'_, T> {
     fn drop(&mut self) {
         let item = {
             let mut exchange = self.exchange.0.borrow_mut();
-            let place = exchange.offered.iter().position(|(number, _)| *number == self.number);
+            let place = exchange.offered.iter().position(|(number, ..)| *number == self.number);
             place.and_then(|place| exchange.offered.remove(place))
         };
         drop(item);
@@ -87,15 +94,21 @@ impl<T> Drop for Offer<'_, T> {
 pub struct Taker<T>(Rc<RefCell<Exchange<T>>>);
 
 impl<T> Taker<T> {
+    /// Returns a function that says where the latest item taken was offered.
+    pub(crate) fn origin(&self) -> impl Fn() -> Option<Place> + use<T> {
+        let exchange = self.0.clone();
+        move || exchange.borrow().place?.of_submission()
+    }
+
     /// Waits for an item and takes it. Its sender can then continue.
     pub async fn take(&mut self) -> T {
         poll_fn(|context| {
             let mut exchange = self.0.borrow_mut();
-            let Some((number, item)) = exchange.offered.pop_front() else {
+            let Some((number, place, item)) = exchange.offered.pop_front() else {
                 exchange.taker = Some(context.waker().clone());
                 return Poll::Pending;
             };
-            exchange.taken = number;
+            (exchange.taken, exchange.place) = (number, Some(place));
             exchange.givers.drain(..).for_each(Waker::wake);
             Poll::Ready(item)
         })

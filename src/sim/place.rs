@@ -24,6 +24,17 @@ impl Place {
         Place::Own(Location::caller())
     }
 
+    /// Returns the place, unless it is in raftlab's own files, which tell a student nothing.
+    pub fn of_submission(self) -> Option<Place> {
+        // Unit tests have their implementations in these files. In WebAssembly, both crates can have the same paths.
+        let is_apart = cfg!(not(any(test, target_family = "wasm")));
+        let folder = file!().strip_suffix("place.rs").and_then(|folder| folder.get(..folder.len().checked_sub(4)?));
+        let is_own = |file: &str| {
+            folder.and_then(|folder| file.strip_prefix(folder)).is_some_and(|rest| !rest.starts_with(".."))
+        };
+        (!matches!(self, Place::Own(location) if is_apart && is_own(location.file()))).then_some(self)
+    }
+
     /// Returns the name of the source file, without the line.
     pub fn file(&self) -> &'static str {
         match self {
@@ -36,6 +47,7 @@ impl Place {
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Place::Own(_) if self.of_submission().is_none() => f.write_str("the tester's side"),
             Place::Own(location) => location.fmt(f),
             Place::Guest(text) => f.write_str(text),
         }

@@ -7,6 +7,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `package` | The package of the running program, and its files |
+//! | `listing` | The lines of a submission in Go or Rust, with their functions |
 //! | `manifest` | Generates the manifest of a crate that contains an implementation |
 //! | `signs` | What to look for, as a table |
 //! | `imports` | Resolves the names in a file |
@@ -19,6 +20,7 @@
 
 mod containers;
 mod imports;
+mod listing;
 mod manifest;
 mod package;
 mod search;
@@ -27,6 +29,7 @@ mod signs;
 mod tests;
 mod tests_only;
 
+pub use listing::{Line, Listing};
 pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manifest};
 pub use package::{Package, Source};
 pub use search::{Sighting, search};

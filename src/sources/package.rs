@@ -62,6 +62,12 @@ impl Package {
         program.is_none_or(has).then(|| Package { folder: folder.to_owned(), name })
     }
 
+    /// Returns the package whose `src` is in this folder, without reading its manifest.
+    #[cfg(all(unix, feature = "grade"))]
+    pub(crate) fn in_folder(folder: &Path) -> Package {
+        Package { folder: folder.to_owned(), name: String::new() }
+    }
+
     /// Returns all Rust files in the package's `src`, sorted by path. Skips files that cannot be read.
     pub fn sources(&self) -> Vec<Source> {
         let mut sources = Vec::new();

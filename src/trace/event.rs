@@ -3,7 +3,9 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::{Description, Digest, Inspection, LogChange, Progress, ReplyDescription, RpcKind, SavedState};
+use super::{
+    Act, Description, Digest, Inspection, LogChange, Progress, ReplyDescription, RpcKind, SavedState, Variables,
+};
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Gid, Groups, Incarnation, Index, Instant, SHARDS, ServerId,
     ShardState, Term,
@@ -466,6 +468,21 @@ pub enum Event<'a> {
         /// Its server.
         server: Incarnation,
     },
+    /// From now on, the inspections of a server do not contain these variables. Not part of the digest.
+    Unread {
+        /// The server.
+        server: Incarnation,
+        /// The variables.
+        variables: Variables,
+    },
+    /// A statement of the implementation has had an effect. Only for sinks that [want](super::Sink::wants_acts) this, and not
+    /// part of the digest.
+    Executed {
+        /// Its server.
+        server: Incarnation,
+        /// The statement, and what it does.
+        act: &'a Act,
+    },
 }
 
 impl Event<'_> {
@@ -553,7 +570,7 @@ impl Event<'_> {
             }
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
             Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
-            Event::Stalled { .. } | Event::StallEnded { .. } => {}
+            Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {}
         }
     }
 }

@@ -55,6 +55,10 @@ impl Forward {
 }
 
 impl Sink for Forward {
+    fn wants_acts(&self) -> bool {
+        self.to.wants_acts()
+    }
+
     fn event(&mut self, _: Instant, event: &Event<'_>) {
         // The run has its own events for these.
         if matches!(event, Event::Began { .. } | Event::Constructed) {
@@ -68,6 +72,8 @@ impl Sink for Forward {
             | Event::Obscured { .. }
             | Event::Stalled { .. }
             | Event::StallEnded { .. }
+            | Event::Unread { .. }
+            | Event::Executed { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. }
             | Event::RuleBroken { .. }
@@ -139,6 +145,8 @@ impl Event<'_> {
                 tell(&Event::Stalled { server: life(server), time, awaits_message, after, place })
             }
             Event::StallEnded { server } => tell(&Event::StallEnded { server: life(server) }),
+            Event::Unread { server, variables } => tell(&Event::Unread { server: life(server), variables }),
+            Event::Executed { server, act } => tell(&Event::Executed { server: life(server), act }),
             Event::Obscured { server } => tell(&Event::Obscured { server: life(server) }),
             Event::SavedInspected { server, saved, terms, snapshot } => {
                 let saved = &SavedState { voted_for: saved.voted_for.map(id), ..*saved };

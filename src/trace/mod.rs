@@ -9,6 +9,8 @@
 //! | `event` | All events |
 //! | `description` | What requests and replies reveal about Raft |
 //! | `inspection` | What servers reveal about their internal state |
+//! | `variables` | The variables of Figure 2, one by one |
+//! | `act` | What the lines of an implementation do |
 //! | `stream` | The stream that passes events to sinks |
 //! | `digest` | The hash of a run |
 //! | `forward` | Several clusters in one trace |
@@ -17,6 +19,7 @@
 //! | `states` | Lines about the internal state of servers |
 //! | `subject` | Whom an event is about |
 
+mod act;
 mod description;
 mod digest;
 mod event;
@@ -28,7 +31,9 @@ mod stream;
 mod subject;
 mod text;
 mod topic;
+mod variables;
 
+pub use act::{Act, Argument, Effect, Heard, History, Stack};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
 pub use event::{Call, ClientCall, ClientMessage, Computed, Event, Loss, Operation};
@@ -40,3 +45,4 @@ pub use stream::{Sink, Trace, Wants};
 pub use subject::Subject;
 pub use text::{Destination, FINDING, Lines, TextSink};
 pub use topic::Topic;
+pub use variables::{Variable, Variables};

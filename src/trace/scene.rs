@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Event, Inspection, LogChange, Progress, Role, Sink};
+use super::{Event, Inspection, LogChange, Progress, Role, Sink, Variables};
 use crate::base::{Incarnation, Index, Instant, ServerId, Term};
 
 /// Maximum number of runs shown of a log. A run consists of consecutive entries with the same term.
@@ -62,6 +62,7 @@ pub struct ShownState {
     pub base_term: Term,
     /// The leader's state for each server of its cluster. Empty if the server does not lead.
     progress: Vec<Progress>,
+    unknown: Variables,
 }
 
 impl Scene {
@@ -149,6 +150,11 @@ impl Sink for Scene {
             Event::Applied { server, index, .. }
             | Event::SnapshotApplied { server, index, .. }
             | Event::SnapshotRestored { server, index, .. } => self.set_applied(server, index),
+            Event::Unread { server, variables } => {
+                if let Some(state) = self.of(server.server) {
+                    state.shown.get_or_insert_default().unknown = variables;
+                }
+            }
             Event::Inspected { server, inspection, log, progress } => {
                 if let Some(state) = self.of(server.server) {
                     state.shown.get_or_insert_default().update(inspection, log, progress);
@@ -202,7 +208,12 @@ impl ShownState {
         self.base_term = log.base_term;
         self.inspection = *inspection;
         self.progress.clear();
-        self.progress.extend(progress);
+        self.progress.extend(progress.iter().filter(|_| !self.unknown.has(Variables::PROGRESS)));
+    }
+
+    /// Returns the variables that the server does not show.
+    pub fn unknown(&self) -> Variables {
+        self.unknown
     }
 
     /// Returns the state that the leader `me` has for each server, by the server's number. All clusters of a run have the
@@ -289,8 +300,10 @@ impl fmt::Display for ShownState {
             write!(f, "  voted {candidate}")?;
         }
         f.write_str("  log")?;
-        let runs = self.runs();
-        if base_index > 0 {
+        let runs = if self.unknown.has(Variables::LOG) { vec![] } else { self.runs() };
+        if self.unknown.has(Variables::LOG) {
+            f.write_str(" unknown")?;
+        } else if base_index > 0 {
             write!(f, " snapshot through {base_index}/T{}", self.base_term)?;
         } else if runs.is_empty() {
             f.write_str(" empty")?;
@@ -302,7 +315,7 @@ impl fmt::Display for ShownState {
         for (first, last, term) in &runs[hidden..] {
             if first == last { write!(f, " {first}:T{term}")? } else { write!(f, " {first}-{last}:T{term}")? }
         }
-        write!(f, "  commit {commit_index}")
+        if self.unknown.has(Variables::COMMIT) { Ok(()) } else { write!(f, "  commit {commit_index}") }
     }
 }
 

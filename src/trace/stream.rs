@@ -3,13 +3,18 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use super::{Digest, Event};
-use crate::base::{Clock, Instant};
+use super::{Act, Digest, Effect, Event};
+use crate::base::{Clock, Incarnation, Instant};
 
 /// A receiver of a run's events.
 pub trait Sink {
     /// Receives one event. Events arrive in order. This method must not emit events on the same stream.
     fn event(&mut self, at: Instant, event: &Event<'_>);
+
+    /// Returns whether it wants [`Event::Executed`]. This is asked once, before the run.
+    fn wants_acts(&self) -> bool {
+        false
+    }
 }
 
 /// The stream of events of one run.
@@ -19,6 +24,7 @@ pub struct Trace {
     events: Cell<u64>,
     sinks: RefCell<Vec<Rc<RefCell<dyn Sink>>>>,
     wants: Wants,
+    wants_acts: bool,
 }
 
 /// Which expensive events the sinks need. Others are not created.
@@ -34,7 +40,8 @@ impl Trace {
     /// Creates a stream that takes the time from `clock` and passes events to `sinks` in this order.
     pub fn new(clock: Rc<Clock>, sinks: Vec<Rc<RefCell<dyn Sink>>>, wants: Wants) -> Rc<Trace> {
         let digest = Cell::new(Digest::EMPTY);
-        Rc::new(Trace { clock, digest, events: Cell::new(0), sinks: RefCell::new(sinks), wants })
+        let wants_acts = sinks.iter().any(|sink| sink.borrow().wants_acts());
+        Rc::new(Trace { clock, digest, events: Cell::new(0), sinks: RefCell::new(sinks), wants, wants_acts })
     }
 
     /// Emits an event at the current instant.
@@ -62,6 +69,24 @@ impl Trace {
     /// Returns whether a sink needs the internal state of servers.
     pub fn wants_inspections(&self) -> bool {
         self.wants.inspections
+    }
+
+    /// Returns whether a sink wants to know which statement does what.
+    pub fn wants_acts(&self) -> bool {
+        self.wants_acts
+    }
+
+    /// Reports the statement that causes the next event of a server, if a sink wants it and `place` returns it.
+    #[inline]
+    pub fn act<P: ToString>(
+        &self,
+        server: Incarnation,
+        effect: impl FnOnce() -> Effect,
+        place: impl FnOnce() -> Option<P>,
+    ) {
+        if let Some(place) = self.wants_acts.then(place).flatten() {
+            self.show(&Event::Executed { server, act: &Act::at(effect(), place) });
+        }
     }
 
     fn tell(&self, at: Instant, event: &Event<'_>) {

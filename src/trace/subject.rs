@@ -31,6 +31,8 @@ impl Event<'_> {
             | Event::Obscured { server }
             | Event::Stalled { server, .. }
             | Event::StallEnded { server }
+            | Event::Unread { server, .. }
+            | Event::Executed { server, .. }
             | Event::SavedInspected { server, .. }
             | Event::ShardsShown { server, .. }
             | Event::Log { server: Some(server), .. }

@@ -355,6 +355,8 @@ impl<D: Destination> Sink for TextSink<D> {
             Event::Inspected { .. }
             | Event::Obscured { .. }
             | Event::StallEnded { .. }
+            | Event::Unread { .. }
+            | Event::Executed { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. } => return,
             Event::Stalled { server, time, awaits_message, after, place } => {

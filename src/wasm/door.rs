@@ -36,6 +36,7 @@ pub(super) fn define(linker: &mut Linker<Host>) -> Result<()> {
     linker.func_wrap(RAFTLAB, "spawn", spawn)?;
     linker.func_wrap(RAFTLAB, "wake", wake)?;
     linker.func_wrap(RAFTLAB, "waits", waits)?;
+    linker.func_wrap(RAFTLAB, "at", at)?;
     linker.func_wrap(RAFTLAB, "sleep", sleep)?;
     linker.func_wrap(RAFTLAB, "call", request)?;
     linker.func_wrap(RAFTLAB, "apply", apply)?;
@@ -169,13 +170,20 @@ fn request(
     Ok(insert(host, Box::pin(answer)))
 }
 
+fn at(mut call: Call<'_>, place: u32) -> Result<()> {
+    let host = call.data_mut();
+    host.at = Some(Place::Guest(host.name(place)?));
+    Ok(())
+}
+
 fn apply(mut call: Call<'_>, message: u32, length: u32) -> Result<u32> {
     let (memory, host) = open(&mut call)?;
     let message = postcard::from_bytes(slice(memory, message, length)?);
     let message = message.map_err(|_| Error::msg("an invalid message to the service"))?;
     let apply = host.means.apply.clone().ok_or_else(missing)?;
+    let place = host.at.take().unwrap_or(Place::caller());
     let given = async move {
-        apply.send(message).await;
+        apply.send_at(place, message).await;
         None
     };
     Ok(insert(host, Box::pin(given)))
@@ -258,7 +266,7 @@ fn save(mut call: Call<'_>, parts: u32, count: u32, snapshot: u32, snapshot_leng
         0 => None,
         start => Some(Bytes::copy_from_slice(slice(memory, start, snapshot_length)?)),
     };
-    host.means.persister.as_ref().ok_or_else(missing)?.save(state, snapshot);
+    host.means.persister.as_ref().ok_or_else(missing)?.save_at(host.at.take(), state.into(), snapshot);
     Ok(())
 }
 

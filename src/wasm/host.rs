@@ -76,6 +76,8 @@ pub(super) struct Host {
     pub(super) answer: Option<Answered>,
     /// What the current task waits for, if this has changed.
     pub(super) wait: Option<Option<Wait>>,
+    /// The statement that saves or applies next. Modules of earlier releases do not tell it.
+    pub(super) at: Option<crate::sim::Place>,
     /// The message and place of a panic.
     pub(super) panic: Option<Died>,
     pub(super) limit: MemoryLimit,
@@ -97,6 +99,7 @@ impl Host {
             announced: Bytes::new(),
             answer: None,
             wait: None,
+            at: None,
             panic: None,
             limit: MemoryLimit::default(),
         }

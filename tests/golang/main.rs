@@ -4,6 +4,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 mod concurrency;
+mod lines;
 mod search;
 mod toolchains;
 mod verdict;
@@ -569,10 +570,9 @@ fn diagram_opens_at_the_failure() {
 }
 
 #[test]
-fn settings_name_fields_that_are_not_recognised() {
+fn settings_name_fields() {
     let play = ["test", "3B/basic-agree", "-n", "1", "--traces", "none"];
     let solution = Solution::new().renamed("commitIndex", "reached");
-    solution.run(&play).says(0, &["not recognised: Raft.commitIndex; rules that need these do not watch"]);
     let solution = solution.with_settings("\u{feff}[names]\nRaft.reached = \"commitIndex\"\n");
     let ended = solution.run(&play);
     ended.says(0, &["1 run passed"]);

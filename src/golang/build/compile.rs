@@ -24,16 +24,22 @@ pub(in crate::golang) struct Compiled {
     pub(in crate::golang) file: PathBuf,
     /// The import path of the solution's packages.
     pub(in crate::golang) module: String,
-    /// A hash of the module's bytes and its environment.
+    /// A hash of the module's bytes, its environment and the settings.
     pub(in crate::golang) digest: String,
     /// The version of Go that compiled it.
     pub(in crate::golang) version: String,
-    /// The environment variables that describe the edition and the settings to the program.
+    /// The environment variables that describe the edition to the program.
     #[serde(default)]
     pub(in crate::golang) environment: Vec<String>,
     /// The student's code, by the paths in the module.
     #[serde(default)]
     pub(in crate::golang) files: BTreeMap<String, String>,
+    /// The folder of the module.
+    #[serde(default)]
+    pub(in crate::golang) folder: PathBuf,
+    /// The names from `raftlab.toml`.
+    #[serde(default)]
+    pub(in crate::golang) names: BTreeMap<String, String>,
 }
 
 /// Compiles a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
@@ -47,11 +53,9 @@ pub(in crate::golang) fn compile(
     cache: &Path,
     tell: &mut dyn FnMut(String),
 ) -> Result<Compiled, Trouble> {
-    let environment = vec![
-        format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" ")),
-        format!("RAFTLAB_NAMES={}", Settings::of(solution)?.for_guest()),
-    ];
-    let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
+    let environment = vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))];
+    let names = Settings::of(solution)?.names;
+    let folder = folder_of(solution, cache);
     let unwritable = |error| Trouble::Cache(folder.clone(), error);
     let folder = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder)).map_err(unwritable)?;
     let paths = Paths::of(solution, &go.root);
@@ -63,15 +67,22 @@ pub(in crate::golang) fn compile(
         straighten(&std::fs::read(&built).map_err(unwritable)?).map_err(|error| Trouble::Engine(error.into()))?;
     let file = folder.join(part.name()).with_extension("wasm");
     write_once(&file, &bytes).map_err(unwritable)?;
-    let digest = format!("{:016x}", hash(&bytes) ^ hash(environment.concat().as_bytes()));
+    let digest = format!("{:016x}", hash(&bytes) ^ hash(format!("{environment:?}{names:?}").as_bytes()));
     Ok(Compiled {
         file,
         module: paths.module,
+        folder: paths.folder,
+        names,
         digest,
         version: go.version.clone(),
         environment,
         files: build.sources.files,
     })
+}
+
+/// Returns the folder in `cache` that belongs to a solution.
+pub(in crate::golang) fn folder_of(solution: &Solution, cache: &Path) -> PathBuf {
+    cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())))
 }
 
 fn guest_traits(solution: &Solution) -> Vec<&'static str> {

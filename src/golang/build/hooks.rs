@@ -29,6 +29,7 @@ impl Hooks<'_> {
         let mut edits: Vec<Edit> =
             waiting_loops(&source.code).map(|body| (body..body, format!("{OBSERVE}.Loop();"))).collect();
         for mut function in source.declarations.iter().filter_map(|one| Function::of(source, one)) {
+            edits.extend(function.returns().map(|at| (at..at, format!(";{OBSERVE}.Return();"))));
             let calls: String = [self.saving(&function), self.call_in(&mut function)].into_iter().flatten().collect();
             if !calls.is_empty() {
                 edits.push((function.body.start..function.body.start, calls));
@@ -156,6 +157,18 @@ impl<'a> Function<'a> {
         })
     }
 
+    /// Returns where a handler of requests ends: before each `return`, and at its last brace.
+    fn returns(&self) -> impl Iterator<Item = usize> + use<'a> {
+        let is_handler = pattern!(r"\.\p{Lu}").is_match(self.name)
+            && pattern!(r"^\([^,]+,[^,]*\*[^,]+,?\s*\)$").is_match(&self.code[self.parameters.clone()])
+            && self.code[self.results.clone()].trim().is_empty()
+            && self.code[self.body.clone()].ends_with('}');
+        let Range { start, end } = self.body;
+        let statements =
+            pattern!(r"\breturn\b").find_iter(&self.code[start..end]).map(move |found| start + found.start());
+        statements.chain([end.saturating_sub(1)]).filter(move |_| is_handler)
+    }
+
     /// Returns the names of the first parameters.
     fn parameters<const N: usize>(&mut self) -> Option<[String; N]> {
         self.named(self.parameters.clone())
@@ -219,6 +232,18 @@ mod tests {
         assert_eq!(
             hooked("func New(c chan<- ApplyMsg) *Raft {}"),
             "funcNew(cchan<-ApplyMsg)(N*Raft){defero.Make(c,&N)();}"
+        );
+    }
+
+    #[test]
+    fn only_handlers_report_their_returns() {
+        assert_eq!(
+            hooked("func (r *R) Get(a A, b *B) { if a { return } }"),
+            "func(r*R)Get(aA,b*B){ifa{;o.Return();return};o.Return();}"
+        );
+        assert!(
+            !hooked("func (r *R) get(a A, b *B) { return }\nfunc (r *R) Put(a A, b *B) int { return 1 }")
+                .contains("Return")
         );
     }
 

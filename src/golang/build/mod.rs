@@ -12,6 +12,7 @@
 //! | `overlay` | how Go gets the changed files |
 //! | `jumps` | makes the result faster |
 //! | `settings` | `raftlab.toml` |
+//! | `vet` | runs `go vet` |
 //! | `trouble` | errors |
 
 pub(super) mod compile;
@@ -28,3 +29,4 @@ mod sources;
 mod tester;
 pub(super) mod toolchain;
 pub(super) mod trouble;
+pub(super) mod vet;

@@ -38,6 +38,17 @@ impl Overlay {
         Ok(list)
     }
 
+    /// Writes the files that are below `root` to the same paths below `folder`.
+    pub(super) fn copy(&self, root: &Path, folder: &Path) -> std::io::Result<()> {
+        for (path, text) in &self.0 {
+            if let (Ok(path), Some(text)) = (path.strip_prefix(root), text) {
+                std::fs::create_dir_all(folder.join(path.parent().unwrap_or(Path::new(""))))?;
+                std::fs::write(folder.join(path), text)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Replaces the names of the written files in Go's errors by their paths below `root`. Removes the lines that only
     /// name packages.
     pub(super) fn readable(&self, errors: &str, root: &Path) -> String {

@@ -17,7 +17,7 @@ pub(super) struct Paths<'a> {
     pub(super) solution: &'a Solution,
     /// The module's name and folder.
     pub(super) module: String,
-    folder: PathBuf,
+    pub(super) folder: PathBuf,
     /// Go's standard library. Its packages take precedence, because a student may also have a folder `log`.
     library: PathBuf,
 }

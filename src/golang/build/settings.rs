@@ -115,11 +115,6 @@ impl Settings {
         let problem = format!("the solution has no field {}", fields.join(" and no "));
         WrongSettings(format!("{}: {problem}", Settings::file(solution).display()))
     }
-
-    /// Returns the names as `guest/raftlab/inspect/names.go` reads them.
-    pub(super) fn for_guest(&self) -> String {
-        self.names.iter().map(|(field, name)| format!("{field}={name} ")).collect()
-    }
 }
 
 #[cfg(test)]

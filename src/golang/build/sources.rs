@@ -21,7 +21,7 @@ pub(super) struct Sources {
     pub(super) overlay: Overlay,
     /// The import paths of third-party libraries.
     pub(super) libraries: BTreeSet<String>,
-    /// The import paths of the student's packages, and the code of their files by their paths in the module.
+    /// The import paths of the student's packages, and the text of their files by their paths in the module.
     pub(super) packages: BTreeSet<String>,
     pub(super) files: BTreeMap<String, String>,
 }
@@ -53,7 +53,7 @@ impl Sources {
                 all.overlay.put(file.clone(), paths.of_student(hooked, folder));
                 if !is_low && !folder.ends_with("tester1") && !file.ends_with(format!("raftlab_{}", persister::FILE)) {
                     all.packages.insert(paths.import(folder));
-                    all.files.insert(paths.import(file)[paths.module.len() + 1..].to_owned(), source.code.clone());
+                    all.files.insert(paths.import(file)[paths.module.len() + 1..].to_owned(), source.text.clone());
                 }
                 let foreign = source.imports.iter().filter(|import| paths.target(&import.path, folder).is_none());
                 let is_library = |path: &String| {

@@ -1,200 +1,183 @@
-//! Finds the variables of Figure 2 among the fields of a student's `Raft` struct.
+//! The fields of a program's Raft and of its messages, as `guest/raftlab/inspect` lists them.
 //!
-//! Students choose their own names, so patterns describe each variable. If two fields match equally well, neither is
-//! used.
+//! A line such as `field Raft.log[]/Entry.Term int8 +128 [24 +16` has a path, a kind and a route. The path names each struct
+//! on the way with its field. The route leads from the address of the outermost struct to the value:
+//!
+//! | Step | Meaning |
+//! |---|---|
+//! | `+8` | an offset |
+//! | `*` | a pointer |
+//! | `e4096`, `i4096` | an interface, without or with methods, that holds the type at this address |
+//! | `[24`, `#24,5` | each element of a slice, or of an array with five, that has this size |
+//! | `g…`, `b…` | each element of a map |
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::value::{Kind, List, Route, Value};
+use super::maps::Map;
+use super::value::{Elements, Step};
 
-/// The fields that `guest/raftlab/inspect/fields.go` lists.
-#[derive(Debug, Default)]
-pub(super) struct Fields {
-    /// The names as the student has written them, by their normalised form.
-    names: BTreeMap<String, String>,
-    values: Vec<(String, Value)>,
-    lists: Vec<(String, List)>,
-    locks: Vec<(String, Value)>,
-    /// Facts for which a message has no recognised field, such as `AppendEntriesArgs.prevLogTerm`.
-    pub(super) missing_in_messages: Vec<String>,
-    /// Fields in `raftlab.toml` that the solution does not have.
-    pub(super) unknown: Vec<String>,
+/// Maximum numbers of structs, and of fields in each. A program can list anything.
+const STRUCTS: usize = 64;
+const FIELDS: usize = 600;
+
+/// What the value of a field is.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Kind {
+    /// With this many bytes.
+    Integer(u32),
+    Bool,
+    /// The hash of a string.
+    Text,
+    /// 0 for nil, and else 1.
+    Pointer,
+    /// A number that stands for the type in an interface.
+    Type,
+    /// The length of a slice of bytes, and of any other one.
+    Bytes,
+    Length,
+    /// 1 while a mutex is locked.
+    Lock,
 }
 
-/// How to recognise a variable.
-pub(super) struct Pattern {
-    /// The paper's name.
-    pub(super) name: &'static str,
-    /// Groups of words in lower case. A name must contain all words of a group. The first group that matches any
-    /// field is used.
-    like: &'static [&'static [&'static str]],
-    /// Words that the name must not contain.
-    unlike: &'static [&'static str],
+/// A value below a struct, or one value in each element of a list.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Field {
+    /// Its position among the fields of the struct.
+    pub(super) id: usize,
+    /// As the student would write it, such as `log[i].Term`.
+    pub(super) name: String,
+    /// The name for comparisons: in lower case, without underscores, and with the names from `raftlab.toml`.
+    pub(super) key: String,
+    pub(super) kind: Kind,
+    pub(super) route: Vec<Step>,
+    /// If `route` leads to a list: its elements, and the route within each.
+    pub(super) list: Option<(Elements, Vec<Step>)>,
 }
 
-pub(super) const CURRENT_TERM: Pattern = Pattern {
-    name: "currentTerm",
-    like: &[&["currentterm"], &["currterm"], &["curterm"], &["term"]],
-    unlike: &["log", "last", "snap", "includ", "commit", "prev", "entr", "pending"],
-};
-pub(super) const VOTED_FOR: Pattern = Pattern {
-    name: "votedFor",
-    like: &[&["votedfor"], &["votefor"], &["votedto"], &["vote"]],
-    unlike: &["votes", "count", "ticket", "grant", "time"],
-};
-pub(super) const ROLE: Pattern = Pattern {
-    name: "state",
-    like: &[&["role"], &["state"], &["status"], &["stat"], &["identity"]],
-    unlike: &["snap", "machine", "."],
-};
-pub(super) const COMMIT_INDEX: Pattern = Pattern {
-    name: "commitIndex",
-    like: &[&["commitindex"], &["commitidx"], &["committed"], &["commit"]],
-    unlike: &["term", "count", "snap"],
-};
-pub(super) const LAST_APPLIED: Pattern = Pattern {
-    name: "lastApplied",
-    like: &[&["lastapplied"], &["applied"], &["applyindex"], &["applyidx"]],
-    unlike: &["term", "count", "snap"],
-};
-pub(super) const LAST_INCLUDED_INDEX: Pattern = Pattern {
-    name: "lastIncludedIndex",
-    like: &[
-        &["includ", "index"],
-        &["includ", "idx"],
-        &["snap", "index"],
-        &["snap", "idx"],
-        &["base"],
-        &["offset"],
-        &["firstindex"],
-        &["index0"],
-    ],
-    unlike: &["pending", "next", "term"],
-};
-pub(super) const LAST_INCLUDED_TERM: Pattern = Pattern {
-    name: "lastIncludedTerm",
-    like: &[&["includ", "term"], &["snap", "term"], &["baseterm"], &["term0"]],
-    unlike: &["pending"],
-};
-/// Some logs keep more elements in memory than the log has entries.
-pub(super) const LAST_LOG_INDEX: Pattern =
-    Pattern { name: "lastLogIndex", like: &[&["lastlogindex"], &["lastlogidx"]], unlike: &["next", "match"] };
-/// The terms of the log entries.
-pub(super) const LOG: Pattern = Pattern {
-    name: "log",
-    like: &[&["log", "term"], &["entr", "term"], &["term"]],
-    unlike: &["snap", "appl", "pending", "next", "match"],
-};
-/// The indices that some solutions store in their log entries.
-pub(super) const ENTRY_INDEX: Pattern = Pattern {
-    name: "index",
-    like: &[&["log", "ind"], &["log", "idx"], &["entr", "ind"], &["entr", "idx"]],
-    unlike: &["snap", "appl", "pending", "next", "match"],
-};
-pub(super) const NEXT_INDEX: Pattern =
-    Pattern { name: "nextIndex", like: &[&["nextindex"], &["next"]], unlike: &["time", "term"] };
-pub(super) const MATCH_INDEX: Pattern =
-    Pattern { name: "matchIndex", like: &[&["matchindex"], &["match"], &["replicated"]], unlike: &["time", "term"] };
+impl Field {
+    pub(super) fn is_number(&self) -> bool {
+        matches!(self.kind, Kind::Integer(_)) && self.list.is_none()
+    }
 
-impl Pattern {
-    /// Returns the item whose name matches best, if there is exactly one. The paper's own name always wins.
-    /// `raftlab.toml` can give it to a field.
-    fn find<'a, T>(&self, named: &'a [(String, T)]) -> Option<&'a (String, T)> {
-        let paper = self.name.to_lowercase();
-        let is_named = |name: &str| last(name) == paper;
-        let fits = |name: &str, words: &[&str]| {
-            words.iter().all(|word| name.contains(word)) && !self.unlike.iter().any(|word| name.contains(word))
-        };
-        if named.iter().any(|(name, _)| is_named(name)) {
-            return only(named.iter().filter(|(name, _)| is_named(name)));
+    pub(super) fn is_list_of_numbers(&self) -> bool {
+        matches!(self.kind, Kind::Integer(_)) && self.list.is_some()
+    }
+
+    /// Returns whether it can tell one of a few cases.
+    pub(super) fn is_choice(&self) -> bool {
+        matches!(self.kind, Kind::Integer(_) | Kind::Bool | Kind::Text | Kind::Type) && self.list.is_none()
+    }
+
+    /// Parses what follows the word `field`. `names` are those of `raftlab.toml`.
+    fn parse(text: &str, id: usize, names: &BTreeMap<String, String>) -> Option<Field> {
+        let mut words = text.split(' ');
+        let (mut written, mut given) = (vec![], vec![]);
+        for segment in words.next()?.split('/') {
+            let (full, brackets) = segment.split_at(segment.find('[').unwrap_or(segment.len()));
+            let own = full.split_once('.')?.1;
+            written.push(format!("{own}{brackets}"));
+            given.push(format!("{}{brackets}", names.get(full).map_or(own, String::as_str)));
         }
-        let best = self.like.iter().find(|words| named.iter().any(|(name, _)| fits(name, words)))?;
-        only(named.iter().filter(|(name, _)| fits(name, best)))
-    }
-}
-
-/// Returns the field's own name, without the names of the structs around it.
-fn last(name: &str) -> &str {
-    name.rsplit('.').next().unwrap_or(name).trim_end_matches("[]")
-}
-
-/// Returns the item in the fewest nested structs, if there is exactly one.
-fn only<'a, T: 'a>(all: impl Iterator<Item = &'a (String, T)>) -> Option<&'a (String, T)> {
-    let depth = |name: &str| name.matches('.').count();
-    let mut best: Option<(usize, Option<&(String, T)>)> = None;
-    for found in all {
-        let depth = depth(&found.0);
-        best = match best {
-            Some((least, _)) if least < depth => best,
-            Some((least, _)) if least == depth => Some((least, None)),
-            _ => Some((depth, Some(found))),
+        let kind = match words.next()? {
+            "bool" => Kind::Bool,
+            "text" => Kind::Text,
+            "pointer" => Kind::Pointer,
+            "type" => Kind::Type,
+            "bytes" => Kind::Bytes,
+            "length" => Kind::Length,
+            "lock" => Kind::Lock,
+            other => Kind::Integer(other.strip_prefix("int")?.parse().ok()?),
         };
+        let name = written.join(".");
+        let name = name.strip_suffix("[]").unwrap_or(&name).replace("[]", "[i]");
+        let key = given.join(".").to_lowercase().replace('_', "");
+        let mut field = Field { id, name, key, kind, route: vec![], list: None };
+        words.try_for_each(|step| field.add(step))?;
+        Some(field)
     }
-    best?.1
-}
 
-impl Fields {
-    /// Parses lines such as `log[].Term int 8 128[24]16`.
-    pub(super) fn parse(text: &str) -> Fields {
-        let mut fields = Fields::default();
-        for line in text.lines() {
-            if let Some(missing) = line.strip_prefix("? ") {
-                fields.missing_in_messages.push(missing.to_owned());
-            } else if let Some(unknown) = line.strip_prefix("! ") {
-                fields.unknown.push(unknown.to_owned());
-            } else {
-                fields.add(line);
+    fn add(&mut self, step: &str) -> Option<()> {
+        let (sign, numbers) = step.split_at_checked(1)?;
+        let numbers: Vec<u32> =
+            numbers.split_terminator(',').map(|number| number.parse().ok()).collect::<Option<_>>()?;
+        let mut list = |elements| self.list.replace((elements, vec![])).is_none().then_some(());
+        let step = match (sign, &numbers[..]) {
+            ("+", &[offset]) => Step::Offset(offset),
+            ("*", []) => Step::Pointer,
+            ("e" | "i", &[kind]) => Step::Holds { kind, has_methods: sign == "i" },
+            ("[", &[stride]) => return list(Elements::Slice { stride }),
+            ("#", &[stride, count]) => return list(Elements::Array { stride, count }),
+            ("g" | "b", &[group_size, key_size, keys, key_stride, elements, stride]) => {
+                let (keys, elements) = ([keys, key_stride], [elements, stride]);
+                return list(Elements::Map(Map { has_buckets: sign == "b", group_size, key_size, keys, elements }));
             }
-        }
-        fields
+            _ => return None,
+        };
+        self.list.as_mut().map_or(&mut self.route, |(_, route)| route).push(step);
+        Some(())
     }
 
-    fn add(&mut self, line: &str) -> Option<()> {
-        let mut words = line.split(' ');
-        let (name, kind, size, route) = (words.next()?, words.next()?, words.next()?.parse().ok()?, words.next()?);
-        // The element of a list is a variable of its own, such as `peers[i].next`.
-        let written = name.strip_suffix("[]").unwrap_or(name).replace("[]", "[i]");
-        let name = name.to_lowercase().replace('_', "");
-        self.names.insert(name.clone(), written);
-        let value = |route| {
-            let kind = if kind == "text" { Kind::Text } else { Kind::Number(size) };
-            Some(Value { kind, route: Route::parse(route)? })
-        };
-        if let Some((slice, rest)) = route.split_once('[') {
-            let (stride, route) = rest.split_once(']')?;
-            let list = List { slice: Route::parse(slice)?, stride: stride.parse().ok()?, value: value(route)? };
-            self.lists.push((name, list));
-        } else {
-            let to = if kind == "lock" { &mut self.locks } else { &mut self.values };
-            to.push((name, value(route)?));
+    #[cfg(test)]
+    pub(super) fn of(text: &str) -> Field {
+        Field::parse(text, 0, &BTreeMap::new()).expect("it is a field")
+    }
+}
+
+/// A struct with all values below it.
+#[derive(Debug, Default)]
+pub(super) struct Struct {
+    pub(super) name: String,
+    pub(super) fields: Vec<Field>,
+    lines: BTreeSet<String>,
+}
+
+/// All structs that the servers of a program have listed.
+#[derive(Debug, Default)]
+pub(in crate::golang) struct Catalogue {
+    /// By the addresses of their types. The Raft has the number 0.
+    pub(super) structs: BTreeMap<u32, Struct>,
+    /// The types of the arguments and of the reply of each method.
+    pub(super) handlers: BTreeMap<String, [u32; 2]>,
+    /// The paper's names of fields such as `Raft.highest`, from `raftlab.toml`.
+    names: BTreeMap<String, String>,
+}
+
+impl Catalogue {
+    pub(in crate::golang) fn new(names: BTreeMap<String, String>) -> Catalogue {
+        Catalogue { names, ..Catalogue::default() }
+    }
+
+    /// Adds a listing. Fields that are known keep their positions.
+    pub(in crate::golang) fn add(&mut self, text: &str) -> Option<()> {
+        let mut lines = text.lines();
+        match lines.next()?.split(' ').collect::<Vec<_>>()[..] {
+            _ if self.structs.len().max(self.handlers.len()) > STRUCTS => {}
+            ["handler", method, args, reply] => {
+                self.handlers.insert(method.to_owned(), [args.parse().ok()?, reply.parse().ok()?]);
+            }
+            ["struct", number, name] => {
+                let known = self.structs.entry(number.parse().ok()?).or_default();
+                name.clone_into(&mut known.name);
+                for line in lines.filter_map(|line| line.strip_prefix("field ")) {
+                    if known.lines.len() < FIELDS && known.lines.insert(line.to_owned()) {
+                        known.fields.extend(Field::parse(line, known.fields.len(), &self.names));
+                    }
+                }
+            }
+            _ => {}
         }
         Some(())
     }
 
-    pub(super) fn value(&self, pattern: &Pattern) -> Option<Value> {
-        pattern.find(&self.values).map(|(_, value)| value.clone())
+    pub(super) fn fields(&self, number: u32) -> &[Field] {
+        self.structs.get(&number).map_or(&[], |known| &known.fields)
     }
 
-    pub(super) fn list(&self, pattern: &Pattern) -> Option<List> {
-        pattern.find(&self.lists).map(|(_, list)| list.clone())
-    }
-
-    /// Returns the paper's names of the variables that were found, each with the solution's name.
-    pub(super) fn names(&self) -> Vec<(String, String)> {
-        let values = [CURRENT_TERM, VOTED_FOR, COMMIT_INDEX, LAST_APPLIED, LAST_INCLUDED_INDEX, LAST_INCLUDED_TERM];
-        let values = values.map(|pattern| (pattern.name, pattern.find(&self.values).map(|(name, _)| name)));
-        let lists =
-            [NEXT_INDEX, MATCH_INDEX].map(|pattern| (pattern.name, pattern.find(&self.lists).map(|(name, _)| name)));
-        let written = |(paper, name): (&str, Option<&String>)| Some((paper.to_owned(), self.names.get(name?)?.clone()));
-        values.into_iter().chain(lists).filter_map(written).collect()
-    }
-
-    /// Returns the lock that guards the struct, which the course calls `mu`. If there is none with such a name,
-    /// returns all locks.
-    pub(super) fn locks(&self) -> Vec<Value> {
-        let main = |(name, _): &&(String, Value)| ["mu", "mutex", "rwmutex", "lock"].contains(&name.as_str());
-        let main: Vec<Value> = self.locks.iter().filter(main).map(|(_, lock)| lock.clone()).collect();
-        if main.is_empty() { self.locks.iter().map(|(_, lock)| lock.clone()).collect() } else { main }
+    /// Returns the fields in `raftlab.toml` that no struct has. Returns none of them if no server has started.
+    pub(in crate::golang) fn unused_names(&self) -> Vec<String> {
+        let paths = || self.structs.values().flat_map(|known| &known.lines).filter_map(|line| line.split(' ').next());
+        let is_used = |name: &str| paths().any(|path| path.split(['/', '[']).any(|segment| segment == name));
+        self.names.keys().filter(|name| self.structs.contains_key(&0) && !is_used(name)).cloned().collect()
     }
 }
 
@@ -202,67 +185,16 @@ impl Fields {
 mod tests {
     use super::*;
 
-    /// Creates fields with these names. Their types do not matter.
-    fn named(names: &[&str]) -> Fields {
-        let lines = names.iter().enumerate().map(|(number, name)| match name.contains("[]") {
-            true => format!("{name} int 8 {number}[8]0"),
-            false => format!("{name} int 8 {number}"),
-        });
-        Fields::parse(&lines.collect::<Vec<_>>().join("\n"))
-    }
-
-    fn found(fields: &Fields, pattern: &Pattern) -> Option<String> {
-        let place =
-            |value: Value| fields.values.iter().find(|(_, other)| *other == value).map(|(name, _)| name.clone());
-        let list = |list: List| fields.lists.iter().find(|(_, other)| *other == list).map(|(name, _)| name.clone());
-        fields.value(pattern).and_then(place).or_else(|| fields.list(pattern).and_then(list))
-    }
-
-    /// These names are from real solutions.
     #[test]
-    fn variables_are_found_under_many_names() {
-        let cases: [(&[&str], &Pattern, &str); 12] = [
-            (&["dead", "curTerm", "lastIncludedTerm"], &CURRENT_TERM, "curterm"),
-            (&["term", "lastSnapshotTerm"], &CURRENT_TERM, "term"),
-            (&["votesGranted", "votedTo", "votedMe[]"], &VOTED_FOR, "votedto"),
-            (&["ServerState", "log.status"], &ROLE, "serverstate"),
-            (&["highestCommittedIndex", "highestAppliedIndex"], &COMMIT_INDEX, "highestcommittedindex"),
-            (&["highestCommittedIndex", "highestAppliedIndex"], &LAST_APPLIED, "highestappliedindex"),
-            (&["pendingSnapshotIndex", "lastIncludedIndex"], &LAST_INCLUDED_INDEX, "lastincludedindex"),
-            (&["log.snapshot.Index", "log.snapshot.Term"], &LAST_INCLUDED_INDEX, "log.snapshot.index"),
-            (&["log.Entries[].Term", "log.Entries[].Index"], &LOG, "log.entries[].term"),
-            (&["logs[].CommandTerm", "logs[].SnapshotTerm"], &LOG, "logs[].commandterm"),
-            (&["peerTrackers[].nextIndex", "peerTrackers[].matchIndex"], &NEXT_INDEX, "peertrackers[].nextindex"),
-            (&["nextLogIndexToSend[]", "highestReplicatedIndex[]"], &MATCH_INDEX, "highestreplicatedindex[]"),
-        ];
-        for (names, pattern, expected) in cases {
-            assert_eq!(found(&named(names), pattern).as_deref(), Some(expected), "{names:?}");
-        }
-    }
-
-    #[test]
-    fn variables_in_the_same_list_have_different_names() {
-        let names = |fields: &[&str]| named(fields).names().into_iter().map(|(_, name)| name).collect::<Vec<_>>();
-        assert_eq!(names(&["nextIndex[]", "matchIndex[]"]), ["nextIndex", "matchIndex"]);
-        assert_eq!(names(&["peers[].next", "peers[].match"]), ["peers[i].next", "peers[i].match"]);
-    }
-
-    #[test]
-    fn ambiguous_fields_are_not_used() {
-        assert_eq!(found(&named(&["leaderTerm", "myTerm"]), &CURRENT_TERM), None);
-        assert_eq!(found(&named(&["leaderTerm", "x.currentTerm"]), &CURRENT_TERM).as_deref(), Some("x.currentterm"));
-        assert_eq!(found(&named(&["term", "peer.term"]), &CURRENT_TERM).as_deref(), Some("term"));
-    }
-
-    #[test]
-    fn lock_named_mu_is_preferred() {
-        let fields = Fields::parse("mu lock 4 0\napplyMu lock 4 8");
-        assert_eq!(fields.locks().len(), 1);
-        assert_eq!(Fields::parse("one lock 4 0\nother lock 4 8").locks().len(), 2);
-    }
-
-    #[test]
-    fn missing_message_fields_are_recorded() {
-        assert_eq!(Fields::parse("? VoteArgs term").missing_in_messages, ["VoteArgs term"]);
+    fn fields_have_the_students_names_and_those_of_the_settings() {
+        let names = [("Raft.my_entries", "log"), ("Raft.absent", "state")];
+        let mut catalogue = Catalogue::new(names.map(|(field, name)| (field.to_owned(), name.to_owned())).into());
+        let listing =
+            "struct 0 Raft\nfield Raft.my_entries[]/Entry.Term int8 +8 [24\nfield Raft.Next_Index[] int4 [4\nfield ?";
+        catalogue.add(listing);
+        catalogue.add(listing);
+        let names: Vec<(&str, &str)> = catalogue.fields(0).iter().map(|field| (&*field.name, &*field.key)).collect();
+        assert_eq!(names, [("my_entries[i].Term", "log[].term"), ("Next_Index", "nextindex[]")]);
+        assert_eq!(catalogue.unused_names(), ["Raft.absent"]);
     }
 }

@@ -32,15 +32,16 @@ pub(super) struct Values {
     pub(super) terms: Vec<Term>,
     /// The numbers in the first element of the log.
     pub(super) of_first: Vec<i64>,
-    /// Whether a map or bytes were skipped, which may contain the log.
-    is_opaque: bool,
-    has_log: bool,
+    /// Whether a map, a list or bytes were skipped, which may contain anything.
+    pub(super) is_opaque: bool,
+    pub(super) has_log: bool,
 }
 
 impl Values {
-    /// Returns none if the bytes are not such a stream.
-    pub(super) fn decode(bytes: &[u8]) -> Option<Values> {
-        let mut stream = Stream { rest: bytes, types: FxHashMap::default(), values: Values::default(), fields: 0 };
+    /// Returns none if the bytes are not such a stream. `entry_term` is the name of the field with an entry's term.
+    pub(super) fn decode(bytes: &[u8], entry_term: &str) -> Option<Values> {
+        let mut stream =
+            Stream { rest: bytes, entry_term, types: FxHashMap::default(), values: Values::default(), fields: 0 };
         while !stream.rest.is_empty() {
             stream.unsigned()?;
             let id = stream.type_of_value()?;
@@ -48,11 +49,6 @@ impl Values {
             stream.collect(id, true, 0)?;
         }
         Some(stream.values)
-    }
-
-    /// Returns whether `terms` is the saved log, which is empty if the server has not saved any.
-    pub(super) fn shows_log(&self) -> bool {
-        self.has_log || !self.is_opaque
     }
 }
 
@@ -71,6 +67,7 @@ enum Type {
 
 struct Stream<'a> {
     rest: &'a [u8],
+    entry_term: &'a str,
     types: FxHashMap<i64, Rc<Type>>,
     values: Values,
     /// Number of collected fields. Those that are not sent need no bytes.
@@ -133,7 +130,7 @@ impl<'a> Stream<'a> {
             (_, 0) => stream.name_and_type().map(drop),
             (3, _) => (0..stream.unsigned()?).try_for_each(|_| {
                 let (name, id) = stream.name_and_type()?;
-                let is_term = name.ends_with("term") && !name.contains("snap") && matches!(id, INT | UINT);
+                let is_term = name.eq_ignore_ascii_case(stream.entry_term.as_bytes()) && matches!(id, INT | UINT);
                 term = term.or(is_term.then_some(fields.len()));
                 fields.push(id);
                 Some(())
@@ -149,13 +146,13 @@ impl<'a> Stream<'a> {
         })
     }
 
-    fn name_and_type(&mut self) -> Option<(String, i64)> {
+    fn name_and_type(&mut self) -> Option<(&'a [u8], i64)> {
         let (mut name, mut id) = (&[][..], 0);
         self.each_field(|stream, place| match place {
             0 => stream.bytes().map(|bytes| name = bytes),
             _ => stream.signed().map(|number| id = number),
         })?;
-        Some((String::from_utf8_lossy(name).to_ascii_lowercase(), id))
+        Some((name, id))
     }
 
     /// Skips the zero before a whole value that is no struct.
@@ -258,17 +255,17 @@ mod tests {
 
     #[test]
     fn numbers_and_the_log_are_found() {
-        let values = Values::decode(SAVED).expect("it can be read");
+        let values = Values::decode(SAVED, "term").expect("it can be read");
         assert_eq!((values.numbers, values.terms, values.of_first), (vec![300, 0, -5], vec![0, 2, 3], vec![9]));
     }
 
     #[test]
     fn damaged_streams_cause_no_panic() {
-        assert!((7..SAVED.len()).all(|length| Values::decode(&SAVED[..length]).is_none()));
+        assert!((7..SAVED.len()).all(|length| Values::decode(&SAVED[..length], "term").is_none()));
         for (place, byte) in (0..SAVED.len()).flat_map(|place| (0..=255).map(move |byte| (place, byte))) {
             let mut damaged = SAVED.to_vec();
             damaged[place] = byte;
-            assert!(Values::decode(&damaged).is_none_or(|values| values.terms.len() < SAVED.len()));
+            assert!(Values::decode(&damaged, "term").is_none_or(|values| values.terms.len() < SAVED.len()));
         }
     }
 }

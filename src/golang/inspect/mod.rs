@@ -1,21 +1,45 @@
-//! Reads the state of a Go server from its memory between two steps, for the rules that look inside servers.
+//! Reads the state and the messages of a Go server from its memory, for the rules that look inside servers.
+//!
+//! Students choose their own names and conventions. So a calibration run records all fields, beside what the servers
+//! do. The field that follows a variable of the paper is this variable. Names only decide between fields that behave alike.
 //!
 //! | Purpose | File |
 //! |---|---|
-//! | Finding out where a solution keeps its state | `learn` |
-//! | Recognising the variables of Figure 2 by the names that students give them | `fields` |
-//! | Checking that the state is read correctly | `check` |
-//! | Reading the state | `state`, with `value` |
+//! | The fields of a program, and their values in memory | `fields`, `value`, `maps` |
+//! | What the calibration run has seen | `record` |
+//! | Finding out what the fields mean | `infer`, with `names` |
+//! | The result for people | `mapping` |
+//! | Reading the state | `state`, with `log` |
+//! | Reading messages | `message` |
 //! | Reading what a server has saved | `saved`, with `gob` |
 
-mod check;
 mod fields;
 mod gob;
-mod learn;
+mod infer;
+mod log;
+mod mapping;
+mod maps;
+mod message;
+mod names;
+pub(super) mod record;
 mod saved;
 mod state;
 mod value;
 
-pub use check::Check;
-pub(super) use learn::{Glass, learn};
-pub(super) use state::{Layout, LogBase, State, Whereabouts};
+pub(super) use fields::Catalogue;
+pub(super) use infer::infer;
+pub(super) use log::LogBase;
+pub use mapping::{Mapping, Unknown};
+pub(super) use message::{Facts, Messages, Place};
+pub(super) use state::{Layout, State, Watched, Whereabouts};
+
+/// How to read the servers of a program.
+#[derive(Debug, Default)]
+pub(super) struct Glass {
+    /// None if not even the term was found.
+    pub(super) layout: Option<Layout>,
+    pub(super) messages: Messages,
+    /// None if nothing was saved, or if its meaning is not clear.
+    pub(super) saved: Option<saved::Form>,
+    pub(super) mappings: Vec<Mapping>,
+}

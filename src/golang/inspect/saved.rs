@@ -1,48 +1,37 @@
 //! Decodes the state that a server has saved.
 
 use super::gob::Values;
-use super::state::LogBase;
+use super::log::{LogBase, natural};
+use super::state::Vote;
 use crate::base::{ServerId, Term};
 use crate::trace::SavedState;
+
+/// What a saved state contains of a variable.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Stored<T> {
+    Found(T),
+    /// The state does not contain it. That is a mistake, which the rules must see.
+    Missing,
+    /// It may be in a part that raftlab cannot decode.
+    Hidden,
+}
 
 /// The format of the state that a solution saves.
 #[derive(Debug)]
 pub(in crate::golang) struct Form {
-    /// How many numbers it has. A state with more or fewer has another format.
-    numbers: usize,
-    /// The positions of the term and the vote among the numbers. The vote is none if it is not saved, which is a
-    /// mistake.
-    current_term: usize,
-    voted_for: Option<usize>,
-    /// Whether the first element of the log is no entry.
-    pub(super) has_dummy: bool,
-    /// Whether the log contains only entries, apart from such a first element.
-    pub(super) has_log: bool,
+    /// How many numbers it has, if that is always the same. A state with more or fewer has another format.
+    pub(super) numbers: Option<usize>,
+    /// The positions among the numbers. The term is none if it is not saved.
+    pub(super) term: Option<usize>,
+    pub(super) vote: Stored<(usize, i64)>,
+    /// The name of the field with the term of an entry, and whether the saved log lacks the dummy that is in memory.
+    pub(super) entry_term: String,
+    pub(super) log: Stored<bool>,
 }
 
 impl Form {
-    /// Finds the positions of the term and the vote in a saved state. The server was in `term`, and had voted for
-    /// `vote`. Returns none if the term was not saved, or if either value matches several numbers.
-    pub(super) fn find(bytes: &[u8], term: i64, vote: i64) -> Option<Form> {
-        let Values { numbers, .. } = Values::decode(bytes)?;
-        let places = |wanted: i64| {
-            let places = numbers.iter().enumerate().filter(|(_, number)| **number == wanted).map(|(place, _)| place);
-            places.collect::<Vec<usize>>()
-        };
-        let voted_for = match places(vote)[..] {
-            [] => None,
-            [place] => Some(place),
-            _ => return None,
-        };
-        match places(term)[..] {
-            [current_term] => {
-                Some(Form { current_term, voted_for, numbers: numbers.len(), has_dummy: false, has_log: true })
-            }
-            _ => None,
-        }
-    }
-
-    /// Decodes a saved state, and the terms of the saved entries. Returns none if the base of the log is unknown.
+    /// Decodes a saved state, and the terms of the saved entries. Returns none if the base of the log is unknown. `vote` is
+    /// the one in memory.
     ///
     /// The types do not tell which number is the base. But if one of the numbers equals one of the `recent` bases in
     /// memory, the server has saved it. Otherwise, the saved `base` is still the previous one.
@@ -50,28 +39,35 @@ impl Form {
         &self,
         bytes: &[u8],
         recent: &[LogBase],
-        servers: usize,
+        (vote, servers): (Option<ServerId>, usize),
         base: &mut Option<LogBase>,
     ) -> Option<(SavedState, Option<Vec<Term>>)> {
-        let values = Values::decode(bytes).filter(|values| values.numbers.len() == self.numbers)?;
-        let has_log = self.has_log && values.shows_log();
-        let Values { numbers, of_first, terms, .. } = values;
-        let others = numbers
-            .iter()
-            .enumerate()
-            .filter(|(place, _)| *place != self.current_term && Some(*place) != self.voted_for);
+        let values = Values::decode(bytes, &self.entry_term)?;
+        let Values { numbers, of_first, terms, .. } = Some(values)
+            .filter(|values| !bytes.is_empty() && self.numbers.is_none_or(|count| count == values.numbers.len()))?;
+        let place_of_vote = if let Stored::Found((place, _)) = self.vote { Some(place) } else { None };
+        let others =
+            numbers.iter().enumerate().filter(|(place, _)| ![self.term, place_of_vote].contains(&Some(*place)));
         let others = others.map(|(_, number)| number).chain(&of_first);
         let is_saved = |base: &&LogBase| base.index > 0 && others.clone().any(|number| *number == base.stored);
         let is_compacted = recent.first()?.index > 0;
         *base = recent.iter().find(is_saved).copied().or(*base).filter(|_| is_compacted);
-        let LogBase { index: base_index, term: base_term, .. } =
-            if is_compacted { (*base)? } else { LogBase::default() };
-        let vote = self.voted_for.and_then(|place| usize::try_from(*numbers.get(place)?).ok());
-        let vote = vote.filter(|vote| *vote < servers);
-        let current_term = (*numbers.get(self.current_term)?).max(0).cast_unsigned();
-        let saved = SavedState { current_term, voted_for: vote.map(ServerId::new), base_index, base_term };
-        let terms = terms.into_iter().skip(usize::from(self.has_dummy)).collect();
-        Some((saved, Some(terms).filter(|_| has_log)))
+        let LogBase { index: base_index, term: base_term, has_dummy, .. } =
+            if is_compacted { (*base)? } else { recent[0] };
+        let voted_for = match self.vote {
+            Stored::Found((place, offset)) => Vote::server(*numbers.get(place)?, offset, servers),
+            Stored::Missing => None,
+            Stored::Hidden => vote,
+        };
+        let current_term = self.term.map_or(Some(0), |place| numbers.get(place).copied().map(natural))?;
+        let terms = match self.log {
+            Stored::Found(lacks_dummy) => {
+                Some(terms.into_iter().skip(usize::from(has_dummy && !lacks_dummy)).collect())
+            }
+            Stored::Missing => Some(vec![]),
+            Stored::Hidden => None,
+        };
+        Some((SavedState { current_term, voted_for, base_index, base_term }, terms))
     }
 }
 
@@ -84,33 +80,28 @@ mod tests {
         numbers.iter().flat_map(|number| [3, 4, 0, number * 2]).collect()
     }
 
-    fn form() -> Form {
-        Form::find(&bytes([7, 4, 0]), 7, 4).expect("it is clear")
+    fn form(vote: Stored<(usize, i64)>) -> Form {
+        Form { numbers: Some(3), term: Some(0), vote, entry_term: "term".to_owned(), log: Stored::Hidden }
     }
 
     fn state(index: u64) -> [LogBase; 1] {
-        [LogBase { index, term: 2, stored: index.cast_signed() }]
+        [LogBase { index, term: 2, stored: index.cast_signed(), has_dummy: false }]
     }
 
     #[test]
-    fn term_and_vote_are_distinguished_by_their_values() {
-        let (saved, _) = form().read(&bytes([3, 1, 0]), &state(0), 5, &mut None).expect("it can be read");
-        assert_eq!((saved.current_term, saved.voted_for, saved.base_index), (3, Some(ServerId::new(1)), 0));
-        assert!(Form::find(&bytes([7, 4, 0]), 8, 4).is_none(), "the term was not saved");
-        assert!(Form::find(&bytes([4, 4, 0]), 4, 4).is_none(), "it could be either");
-    }
-
-    #[test]
-    fn unsaved_vote_is_read_as_none() {
-        let form = Form::find(&bytes([7, 0, 0]), 7, 4).expect("the term is there");
-        assert_eq!(form.read(&bytes([3, 1, 0]), &state(0), 5, &mut None).expect("it can be read").0.voted_for, None);
+    fn only_a_vote_that_is_not_saved_is_read_as_none() {
+        let [one, two] = [1, 2].map(|number| Some(ServerId::new(number)));
+        let vote =
+            |stored| form(stored).read(&bytes([3, 1, 0]), &state(0), (two, 5), &mut None).map(|read| read.0.voted_for);
+        assert_eq!([Stored::Found((1, 0)), Stored::Missing, Stored::Hidden].map(vote), [one, None, two].map(Some));
     }
 
     #[test]
     fn unsaved_base_keeps_its_earlier_value() {
-        let (form, mut base) = (form(), None);
-        let mut saved =
-            |number, state: &[LogBase]| Some(form.read(&bytes([3, 1, number]), state, 5, &mut base)?.0.base_index);
+        let (form, mut base) = (form(Stored::Found((1, 0))), None);
+        let mut saved = |number, state: &[LogBase]| {
+            Some(form.read(&bytes([3, 1, number]), state, (None, 5), &mut base)?.0.base_index)
+        };
         assert_eq!(saved(0, &state(9)), None, "it may be saved in a way that is not understood");
         assert_eq!(saved(9, &state(9)), Some(9));
         assert_eq!(saved(9, &state(19)), Some(9));

@@ -1,116 +1,176 @@
-//! Reads values from a server's memory.
-//!
-//! `guest/raftlab/inspect/fields.go` describes the location of each value by a route. A route starts with the offset from the
-//! beginning of the `Raft` struct. After each pointer on the way, another offset follows, such as in `128>16`. Routes
-//! can also lead into slices, such as `40[24]16`. There, 40 leads to the slice, 24 is the size of its elements, and
-//! 16 is the offset of the value in an element.
+//! Reads the values of fields from a server's memory.
 
 use std::hash::Hasher as _;
 
+use super::fields::{Field, Kind};
+use super::maps::Map;
 use crate::golang::run::memory::{long, slice};
 
-/// Offsets that are separated by pointers.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Route(Vec<u32>);
+/// One step from an address to the next.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Step {
+    Offset(u32),
+    Pointer,
+    /// Stays at an interface if it holds the type with this address. An interface with methods names the type in a table.
+    Holds {
+        kind: u32,
+        has_methods: bool,
+    },
+}
 
-impl Route {
-    pub(super) fn parse(text: &str) -> Option<Route> {
-        text.split('>').map(|offset| offset.parse().ok()).collect::<Option<Vec<u32>>>().map(Route)
+/// How the elements of a list are stored.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Elements {
+    Slice { stride: u32 },
+    Array { stride: u32, count: u32 },
+    Map(Map),
+}
+
+/// The values of all fields of one struct, in memory or as they were recorded.
+pub(super) trait Values {
+    /// Returns none if a pointer on the way is nil.
+    fn number(&self, field: &Field) -> Option<i64>;
+
+    /// Calls `visit` with the key and the value of each element, in the order of the keys. A value behind a nil pointer is 0.
+    fn each(&self, list: &Field, visit: impl FnMut(i64, i64));
+
+    /// Returns the address of a list and its length.
+    fn extent(&self, list: &Field) -> (u32, usize);
+
+    fn element(&self, list: &Field, key: i64) -> Option<i64> {
+        let mut found = None;
+        self.each(list, |at, value| found = found.or((at == key).then_some(value)));
+        found
     }
 
-    /// Returns the address at the end of the route, or none if a pointer on the way is nil.
-    fn follow(&self, memory: &[u8], from: u32) -> Option<u32> {
-        let (first, rest) = self.0.split_first()?;
-        rest.iter().try_fold(from.checked_add(*first)?, |address, offset| match pointer(memory, address)? {
-            0 => None,
-            target => target.checked_add(*offset),
-        })
+    fn first(&self, list: &Field) -> Option<i64> {
+        let mut found = None;
+        self.each(list, |_, value| found = found.or(Some(value)));
+        found
     }
 }
 
-fn pointer(memory: &[u8], address: u32) -> Option<u32> {
+/// A struct in memory.
+#[derive(Clone, Copy)]
+pub(super) struct Memory<'a> {
+    pub(super) bytes: &'a [u8],
+    pub(super) at: u32,
+}
+
+pub(super) fn pointer(memory: &[u8], address: u32) -> Option<u32> {
     long(memory, address).ok()?.try_into().ok()
 }
 
-/// The type of a value.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
-    /// A number or a boolean with this many bytes.
-    Number(u32),
-    /// A string, which is read as its hash.
-    Text,
-}
-
-/// The type and location of a value.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Value {
-    pub(super) kind: Kind,
-    pub(super) route: Route,
-}
-
-impl Value {
-    /// Returns the value, or none if a pointer on the way is nil.
-    pub(super) fn read(&self, memory: &[u8], from: u32) -> Option<i64> {
-        let address = self.route.follow(memory, from)?;
-        match self.kind {
-            Kind::Number(size) => number(slice(memory, address, size).ok()?),
-            Kind::Text => {
-                let (text, length) = slice_at(memory, address)?;
-                let mut hasher = rustc_hash::FxHasher::default();
-                hasher.write(slice(memory, text, length).ok()?);
-                Some(hasher.finish().cast_signed())
-            }
-        }
-    }
-}
-
-/// Decodes a signed number of up to 8 bytes. Single bytes are unsigned, because they are booleans.
-fn number(bytes: &[u8]) -> Option<i64> {
-    let is_negative = bytes.last()? & 0x80 != 0 && bytes.len() > 1;
-    let mut whole = [if is_negative { 0xff } else { 0 }; 8];
+/// Decodes a signed number of up to 8 bytes.
+pub(super) fn integer(memory: &[u8], address: u32, size: u32) -> Option<i64> {
+    let bytes = slice(memory, address, size).ok()?;
+    let mut whole = [if bytes.last()? & 0x80 != 0 { 0xff } else { 0 }; 8];
     whole.get_mut(..bytes.len())?.copy_from_slice(bytes);
     Some(i64::from_le_bytes(whole))
 }
 
-/// Returns the address and the length of the content of a slice or a string.
-fn slice_at(memory: &[u8], address: u32) -> Option<(u32, u32)> {
-    Some((pointer(memory, address)?, pointer(memory, address + 8)?))
+fn follow(route: &[Step], memory: &[u8], from: u32) -> Option<u32> {
+    route.iter().try_fold(from, |address, step| match *step {
+        Step::Offset(offset) => address.checked_add(offset),
+        Step::Pointer => pointer(memory, address).filter(|target| *target != 0),
+        Step::Holds { kind, has_methods } => {
+            let word = pointer(memory, address)?;
+            let held = if has_methods { pointer(memory, word.checked_add(8)?)? } else { word };
+            (held == kind).then_some(address)
+        }
+    })
 }
 
-/// The location of one value in each element of a slice.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct List {
-    pub(super) slice: Route,
-    /// The size of an element.
-    pub(super) stride: u32,
-    pub(super) value: Value,
+fn read(kind: Kind, memory: &[u8], address: u32) -> Option<i64> {
+    let length = || pointer(memory, address.checked_add(8)?);
+    match kind {
+        Kind::Integer(size) => integer(memory, address, size),
+        Kind::Bool => integer(memory, address, 1),
+        Kind::Lock => integer(memory, address, 4).map(|state| state & 1),
+        Kind::Type => integer(memory, address, 8),
+        Kind::Pointer => pointer(memory, address).map(|target| i64::from(target != 0)),
+        Kind::Length | Kind::Bytes => length().map(i64::from),
+        Kind::Text => {
+            let mut hasher = rustc_hash::FxHasher::default();
+            hasher.write(slice(memory, pointer(memory, address)?, length()?).ok()?);
+            Some(hasher.finish().cast_signed())
+        }
+    }
 }
 
-impl List {
-    /// Returns the address of the first element, and the number of elements. Both are 0 if a pointer on the way is nil.
-    pub(super) fn extent(&self, memory: &[u8], from: u32) -> (u32, u32) {
-        self.slice.follow(memory, from).and_then(|address| slice_at(memory, address)).unwrap_or_default()
+impl Memory<'_> {
+    /// Returns the address of a value, or of the list that contains it.
+    pub(super) fn address(&self, field: &Field) -> Option<u32> {
+        follow(&field.route, self.bytes, self.at)
     }
 
-    /// Returns the values of all elements. A value behind a nil pointer is 0.
-    pub(super) fn read<'a>(&'a self, memory: &'a [u8], from: u32) -> impl Iterator<Item = i64> + 'a {
-        let (first, count) = self.extent(memory, from);
-        // A log is read after each save, and nearly all have their terms directly in the entries.
-        let direct = if let (Kind::Number(8), [offset]) = (self.value.kind, &self.value.route.0[..]) {
-            Some(*offset)
-        } else {
-            None
-        };
-        (0..count).map(move |number| {
-            let element = first + number * self.stride;
-            match direct {
-                Some(offset) => memory
-                    .get(element as usize + offset as usize..)
-                    .and_then(<[u8]>::first_chunk)
-                    .map_or(0, |bytes| i64::from_le_bytes(*bytes)),
-                None => self.value.read(memory, element).unwrap_or_default(),
+    /// Returns the address, the distance and the number of elements that lie in a row.
+    pub(super) fn row(&self, list: &Field) -> Option<(u32, u32, u32)> {
+        let address = self.address(list)?;
+        let (first, stride, count) = match list.list.as_ref()?.0 {
+            Elements::Slice { stride } => {
+                (pointer(self.bytes, address)?, stride, pointer(self.bytes, address.checked_add(8)?)?)
             }
-        })
+            Elements::Array { stride, count } => (address, stride, count),
+            Elements::Map(_) => return None,
+        };
+        slice(self.bytes, first, stride.max(1).checked_mul(count)?).ok().map(|_| (first, stride, count))
+    }
+
+    fn in_element(&self, list: &Field, element: u32) -> i64 {
+        let address = list.list.as_ref().and_then(|(_, route)| follow(route, self.bytes, element));
+        address.and_then(|address| read(list.kind, self.bytes, address)).unwrap_or_default()
+    }
+}
+
+impl Values for Memory<'_> {
+    fn number(&self, field: &Field) -> Option<i64> {
+        read(field.kind, self.bytes, self.address(field)?)
+    }
+
+    fn each(&self, list: &Field, mut visit: impl FnMut(i64, i64)) {
+        let Some((elements, route)) = &list.list else { return };
+        if let Elements::Map(map) = elements {
+            let slots = self.address(list).map(|address| map.slots(self.bytes, address)).unwrap_or_default();
+            return slots.into_iter().for_each(|(key, element)| visit(key, self.in_element(list, element)));
+        }
+        let Some((first, stride, count)) = self.row(list) else { return };
+        // A log is read after each save, and nearly all have their terms directly in the entries.
+        let direct = match (list.kind, &route[..]) {
+            (Kind::Integer(8), []) => Some(0),
+            (Kind::Integer(8), [Step::Offset(offset)]) => Some(*offset as usize),
+            _ => None,
+        };
+        for number in 0..count {
+            let element = first + number * stride;
+            let value = match direct {
+                Some(offset) => {
+                    let bytes = self.bytes.get(element as usize + offset..).and_then(<[u8]>::first_chunk);
+                    bytes.map_or(0, |bytes| i64::from_le_bytes(*bytes))
+                }
+                None => self.in_element(list, element),
+            };
+            visit(number.into(), value);
+        }
+    }
+
+    fn extent(&self, list: &Field) -> (u32, usize) {
+        if let Some((Elements::Map(_), _)) = list.list {
+            let map = self.address(list).and_then(|address| pointer(self.bytes, address)).filter(|map| *map != 0);
+            return map.and_then(|map| Some((map, pointer(self.bytes, map)? as usize))).unwrap_or_default();
+        }
+        self.row(list).map_or((0, 0), |(first, _, count)| (first, count as usize))
+    }
+
+    fn first(&self, list: &Field) -> Option<i64> {
+        match self.row(list) {
+            Some((first, _, count)) => (count > 0).then(|| self.in_element(list, first)),
+            None => {
+                let mut found = None;
+                self.each(list, |_, value| found = found.or(Some(value)));
+                found
+            }
+        }
     }
 }
 
@@ -123,40 +183,43 @@ mod tests {
         longs.iter().flat_map(|long| long.to_le_bytes()).collect()
     }
 
-    fn value(size: u32, route: &str) -> Value {
-        Value { kind: Kind::Number(size), route: Route::parse(route).expect("it is a route") }
+    fn number(longs: &[i64], field: &str) -> Option<i64> {
+        Memory { bytes: &memory(longs), at: 0 }.number(&Field::of(&format!("Raft.x {field}")))
+    }
+
+    fn list(longs: &[i64], field: &str) -> Vec<(i64, i64)> {
+        let mut all = vec![];
+        let field = Field::of(&format!("Raft.x[] {field}"));
+        Memory { bytes: &memory(longs), at: 0 }.each(&field, |key, value| all.push((key, value)));
+        all
     }
 
     #[test]
     fn numbers_keep_their_sign() {
-        let memory = memory(&[-1, 0x1_0000_0002]);
-        assert_eq!(value(8, "0").read(&memory, 0), Some(-1));
-        assert_eq!(value(4, "4").read(&memory, 0), Some(-1));
-        assert_eq!(value(4, "0").read(&memory, 8), Some(2));
-        assert_eq!(value(1, "0").read(&[0xff], 0), Some(0xff), "truth values have no sign");
-        assert_eq!(value(8, "12").read(&memory, 0), None, "that is outside of the memory");
+        let longs = [-1, 0x1_0000_0002];
+        assert_eq!(["int8", "int4 +4", "int4 +8"].map(|field| number(&longs, field)), [Some(-1), Some(-1), Some(2)]);
+        assert_eq!(number(&longs, "int8 +12"), None, "that is outside of the memory");
     }
 
     #[test]
-    fn pointers_are_followed() {
-        let memory = memory(&[16, 0, 7, 8]);
-        assert_eq!(value(8, "0>8").read(&memory, 0), Some(8));
-        assert_eq!(value(8, "8>8").read(&memory, 0), None, "nil points nowhere");
+    fn pointers_and_interfaces_are_followed() {
+        let longs = [16, 0, 7, 8];
+        assert_eq!(number(&longs, "int8 * +8"), Some(8));
+        assert_eq!(number(&longs, "int8 +8 * +8"), None, "nil points nowhere");
+        assert_eq!(number(&longs, "int8 i8 +16"), Some(7), "the table at 16 names the type 8");
+        assert_eq!(number(&longs, "int8 e8 +16"), None, "it holds another type");
     }
 
     #[test]
     fn lists_are_read_element_by_element() {
-        let memory = memory(&[24, 2, 2, 5, 6, 7, 8]);
-        let list = List { slice: Route::parse("0").expect("it is a route"), stride: 16, value: value(8, "8") };
-        assert_eq!(list.read(&memory, 0).collect::<Vec<_>>(), [6, 8]);
-        assert_eq!(list.extent(&memory, 0), (24, 2));
+        assert_eq!(list(&[24, 2, 2, 5, 6, 7, 8], "int8 [16 +8"), [(0, 6), (1, 8)]);
+        assert_eq!(list(&[24, 2, 2], "int8 #8,2"), [(0, 24), (1, 2)]);
+        assert_eq!(list(&[24, i64::from(u32::MAX), 2], "int8 [0"), [], "no memory has so many");
     }
 
     #[test]
     fn different_texts_have_different_values() {
-        let mut memory = memory(&[32, 3, 35, 3]);
-        memory.extend(b"onetwo");
-        let read = |route| Value { kind: Kind::Text, route: Route::parse(route).expect("it is one") }.read(&memory, 0);
-        assert!(read("0").is_some() && read("0") != read("16"));
+        let longs = [32, 3, 35, 3, i64::from_le_bytes(*b"onetwo  ")];
+        assert!(number(&longs, "text").is_some() && number(&longs, "text") != number(&longs, "text +16"));
     }
 }

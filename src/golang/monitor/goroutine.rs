@@ -66,11 +66,13 @@ impl Monitor {
         if let Some(detector) = &mut self.detector {
             detector.clocks.spawn(parent, self.last_id);
         }
+        self.journal.iter_mut().for_each(|journal| journal.spawn(parent, self.last_id));
         self.last_id
     }
 
     pub(super) fn exit(&mut self, stack: Stack<'_>) {
         self.goroutines.remove(&stack.goroutine);
+        self.record_in_journal(|journal, _| journal.exit(stack.goroutine));
         if let Some(detector) = &mut self.detector {
             detector.clocks.exit(stack.goroutine);
         }
@@ -89,6 +91,7 @@ impl Monitor {
             return;
         }
         goroutine.interruptions = 0;
+        self.journal.iter_mut().for_each(|journal| journal.wait(stack, operation, &self.symbols));
         if self.killed.is_some_and(|killed| killed < self.now) && line != 0 {
             match goroutine.late_waits.iter_mut().find(|(known, _)| *known == line) {
                 Some((_, count)) => *count += 1,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use wasmtime::{Error, Linker, Result};
 
 use super::Monitor;
+use super::goroutine::Operation;
 use super::races::{ACQUIRES, FORGETS, RELEASES};
 use super::shadow::Kind;
 use super::stack::{Runtime, Stack};
@@ -28,7 +29,10 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     tells(linker, "read_for", |monitor, stack| monitor.access_for(stack, Kind::Read))?;
     tells(linker, "write_for", |monitor, stack| monitor.access_for(stack, Kind::Write))?;
     tells(linker, "encode", |monitor, stack| monitor.access_by_gob(stack, Kind::Encode))?;
-    tells(linker, "decode", |monitor, stack| monitor.access_by_gob(stack, Kind::Write))?;
+    tells(linker, "decode", |monitor, stack| {
+        monitor.decodes_reply(stack);
+        monitor.access_by_gob(stack, Kind::Write);
+    })?;
     tells(linker, "edge", |monitor, stack| monitor.edge(stack.argument(0), stack.argument(1), stack.argument(2)))?;
     tells(linker, "acquire", |monitor, stack| monitor.library_edge(stack, stack.argument(0), ACQUIRES))?;
     tells(linker, "release", |monitor, stack| monitor.library_edge(stack, stack.argument(0), RELEASES))?;
@@ -47,6 +51,8 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     tells(linker, "collected", |monitor, _| {
         monitor.detector.iter_mut().for_each(|detector| detector.forget());
         monitor.locks.forget_orders();
+        monitor.replies.clear();
+        monitor.record_in_journal(|journal, _| journal.forget());
     })?;
     tells(linker, "name", |monitor, stack| monitor.fields.add(stack))?;
     tells(linker, "want", Monitor::want)?;
@@ -56,8 +62,24 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     tells(linker, "busy", Monitor::busy)?;
     tells(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
+    tells(linker, "mark", |monitor, stack| monitor.record_in_journal(|journal, symbols| journal.mark(stack, symbols)))?;
+    tells(linker, "applies_to", |monitor, stack| {
+        monitor.record_in_journal(|journal, _| journal.applies_to(stack.argument(0)))
+    })?;
+    tells(linker, "unregistered", Monitor::unregistered)?;
+    tells(linker, "survives", Monitor::survives)?;
+    linker.func_wrap(MODULE, "lower_case", |mut call: Call<'_>, pointer: u32| {
+        let (memory, guest) = open(&mut call)?;
+        let monitor = &mut guest.open().monitor;
+        monitor.lower_case(Stack::at(memory, pointer, monitor.runtime), &guest.code);
+        Ok(())
+    })?;
     asks(linker, "spawn", 2, |mailbox, stack| mailbox.monitor.spawn(stack.argument(0), stack.argument(1)).into())?;
     asks(linker, "stall", 1, |mailbox, stack| {
+        if Operation::of(stack.argument(0)) == Operation::Go {
+            let child = mailbox.monitor.last_id;
+            mailbox.monitor.record_in_journal(|journal, symbols| journal.spawned(stack, child, symbols));
+        }
         let time = mailbox.for_stall(stack.memory).and_then(|(monitor, is_locked)| monitor.stall(stack, is_locked));
         time.unwrap_or_default().as_nanos() as u64
     })?;
@@ -73,6 +95,7 @@ fn tells(
     let function = move |mut call: Call<'_>, pointer: u32| -> Result<()> {
         let (memory, guest) = open(&mut call)?;
         let monitor = &mut guest.open().monitor;
+        monitor.record_in_journal(|journal, _| journal.poll(memory));
         hook(monitor, Stack::at(memory, pointer, monitor.runtime));
         Ok(())
     };
@@ -97,9 +120,10 @@ fn asks(
 
 fn begin(mut call: Call<'_>, pointer: u32) -> Result<()> {
     let (memory, guest) = open(&mut call)?;
-    let [header, running, id_offset] =
-        [0, 1, 2].map(|place| Stack::at(memory, pointer, Runtime::default()).argument(place));
-    let symbols = guest.code.symbols.get_or_init(|| Symbols::read(memory, header, &guest.code).map(Arc::new));
+    let [header, running, id_offset, function_data] =
+        [0, 1, 2, 3].map(|place| Stack::at(memory, pointer, Runtime::default()).argument(place));
+    let symbols =
+        guest.code.symbols.get_or_init(|| Symbols::read(memory, header, function_data, &guest.code).map(Arc::new));
     let monitor = &mut guest.open().monitor;
     monitor.symbols = symbols.clone().ok_or_else(|| Error::msg("raftlab cannot read the symbols of this Go"))?;
     monitor.runtime = Runtime { running, id_offset };

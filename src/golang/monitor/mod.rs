@@ -13,11 +13,15 @@
 //! | `locks` | who holds which lock, lock orders and deadlocks |
 //! | `stalls` | goroutines that lose the processor |
 //! | `waste` | busy waiting, and goroutines that do not end |
+//! | `misuse` | mistakes in the use of gob |
+//! | `journal` | which line writes, sends, saves and applies |
 
 mod clocks;
 mod goroutine;
 pub(super) mod hooks;
+mod journal;
 mod locks;
+mod misuse;
 mod names;
 mod races;
 mod shadow;
@@ -31,6 +35,7 @@ use std::sync::Arc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::goroutine::{Goroutine, Id};
+pub(super) use self::journal::Journal;
 use self::symbols::{LineId, Symbols};
 use crate::base::{Incarnation, Instant};
 use crate::cluster::StallPlan;
@@ -61,6 +66,10 @@ pub(super) struct Monitor {
     fields: names::Fields,
     locks: locks::Locks,
     pub(super) stalls: stalls::Stalls,
+    /// None unless the run explains a failure.
+    pub(super) journal: Option<Box<Journal>>,
+    /// The addresses that have received a reply.
+    replies: FxHashSet<u32>,
     next_census: Instant,
     reported: FxHashSet<(&'static str, LineId, LineId)>,
     found: Vec<Found>,
@@ -81,6 +90,28 @@ impl Monitor {
         self.describe_races();
         self.count_goroutines();
         std::mem::take(&mut self.found)
+    }
+
+    /// Returns the journal, if there is one, and the running goroutine.
+    #[inline]
+    pub(super) fn journal_of(&mut self, memory: &[u8]) -> Option<(&mut Journal, Id)> {
+        let journal = self.journal.as_deref_mut()?;
+        journal.poll(memory);
+        Some((journal, self.runtime.goroutine(memory)))
+    }
+
+    #[inline]
+    fn record_in_journal(&mut self, record: impl FnOnce(&mut Journal, &Symbols)) {
+        if let Some(journal) = &mut self.journal {
+            record(journal, &self.symbols);
+        }
+    }
+
+    /// Returns whether one of the student's goroutines waits to send on a channel.
+    pub(super) fn has_waiting_sender(&self) -> bool {
+        self.goroutines
+            .values()
+            .any(|goroutine| goroutine.wait.operation == goroutine::Operation::Send && goroutine.wait.line != 0)
     }
 
     /// Returns whether a rule is broken at these lines for the first time.

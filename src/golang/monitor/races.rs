@@ -45,6 +45,7 @@ impl Monitor {
     /// Records an access by instrumented code.
     #[inline]
     pub(super) fn access(&mut self, stack: Stack<'_>, size: u32, kind: Kind) {
+        self.tell_journal(stack, size, kind);
         if self.watches(stack)
             && let Some((Owner::Student, line)) = stack.client(&self.symbols)
         {
@@ -54,6 +55,7 @@ impl Monitor {
 
     /// Records an access that the runtime makes for a caller, for example in a map.
     pub(super) fn access_for(&mut self, stack: Stack<'_>, kind: Kind) {
+        self.tell_journal(stack, stack.argument(1), kind);
         match self.symbols.frame(stack.argument(2)).filter(|_| self.watches(stack)) {
             Some((Owner::Student, line, _)) => self.record(stack, stack.argument(1), kind, line),
             // One function of a map can call another one.
@@ -73,6 +75,13 @@ impl Monitor {
             let line = stack.line(&self.symbols).or_else(|| Some(self.goroutines.get(&stack.goroutine)?.line));
             self.record(stack, stack.argument(1), kind, line.unwrap_or(0));
         }
+    }
+
+    #[inline]
+    fn tell_journal(&mut self, stack: Stack<'_>, size: u32, kind: Kind) {
+        self.record_in_journal(|journal, symbols| {
+            if kind.writes() { journal.write(stack, size, symbols) } else { journal.read(stack, symbols) }
+        });
     }
 
     #[inline]
@@ -122,6 +131,11 @@ impl Monitor {
 
     /// Records an atomic operation. Its own return address and arguments follow the return address of the hook.
     pub(super) fn atomic(&mut self, stack: Stack<'_>, kind: u32) {
+        if self.journal.is_some()
+            && self.symbols.frame(stack.argument(0)).is_some_and(|(owner, ..)| owner != Owner::Primitive)
+        {
+            self.tell_journal(stack.of_caller(), 1, if kind == ACQUIRES { Kind::Read } else { Kind::Write });
+        }
         let Some((owner, line, _)) = self.symbols.frame(stack.argument(0)).filter(|_| self.detector.is_some()) else {
             return;
         };

@@ -13,6 +13,12 @@ pub(super) struct Runtime {
     pub(super) id_offset: u32,
 }
 
+impl Runtime {
+    pub(super) fn goroutine(self, memory: &[u8]) -> Id {
+        word(memory, word(memory, self.running, 0), self.id_offset)
+    }
+}
+
 /// The stack at a call. It begins with the return address, which the arguments follow.
 #[derive(Clone, Copy)]
 pub(super) struct Stack<'a> {
@@ -77,6 +83,18 @@ impl<'a> Stack<'a> {
             Some((owner, line))
         };
         std::iter::from_fn(next).take(DEPTH)
+    }
+
+    /// Returns the addresses to which the calls in the student's code return, the innermost first.
+    pub(super) fn addresses(self, symbols: &Symbols) -> impl Iterator<Item = u32> {
+        let mut pointer = self.pointer;
+        let next = move || {
+            let address = word(self.memory, pointer, 0);
+            let (owner, _, size) = symbols.frame(address).filter(|_| self.contains(pointer))?;
+            pointer = pointer.saturating_add(8 + size);
+            Some((owner == Owner::Student).then_some(address))
+        };
+        std::iter::from_fn(next).take(DEPTH).flatten()
     }
 
     /// Returns for whom Go's library works: the student, with the line, or the tester.

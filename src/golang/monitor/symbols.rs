@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use crate::golang::find::source::pattern;
 use crate::golang::run::memory::word;
+use crate::sources::Listing;
 
 /// The position of a line in [`Symbols`]. 0 is an unknown line.
 pub(super) type LineId = u32;
@@ -16,8 +17,8 @@ pub(super) type LineId = u32;
 pub(in crate::golang) struct Code {
     /// The import path of the solution's packages.
     pub(in crate::golang) module: String,
-    /// The student's files, by their paths in the module.
-    pub(in crate::golang) files: BTreeMap<String, String>,
+    /// The student's files.
+    pub(in crate::golang) listing: Arc<Listing>,
     pub(in crate::golang) symbols: OnceLock<Option<Arc<Symbols>>>,
 }
 
@@ -41,6 +42,8 @@ struct Function {
     frame_size: u32,
     /// For the student's functions, the line of each address.
     lines: Vec<LineId>,
+    /// For each address in a function that is inlined here, the address of its call.
+    calls: Vec<Option<u32>>,
 }
 
 /// A line of the student.
@@ -70,8 +73,8 @@ impl Default for Symbols {
 }
 
 impl Symbols {
-    /// Reads the tables that begin at `header`. Returns none if they do not have the expected form.
-    pub(super) fn read(memory: &[u8], header: u32, code: &Code) -> Option<Symbols> {
+    /// Reads the tables that begin at `header`, and the lists of inlined calls behind `function_data`. Returns none if they do not have the expected form.
+    pub(super) fn read(memory: &[u8], header: u32, function_data: u32, code: &Code) -> Option<Symbols> {
         let word = |at: u32| word(memory, at).ok();
         let [units, names, values, list] = [40, 48, 56, 64].map(|field| header + word(header + field).unwrap_or(0));
         // Later versions of Go store the number of a function instead of its address.
@@ -95,8 +98,19 @@ impl Symbols {
             } else {
                 vec![]
             };
+            let inlined = || {
+                // The third table has positions in the fourth list, whose elements have the call as their third word.
+                let (tables, lists) = (word(at + 28)?, word(at + 40)? >> 24);
+                let list =
+                    word(at + 44 + 4 * (tables + 3)).filter(|list| tables > 2 && lists > 3 && *list != u32::MAX)?;
+                let call = |position| word(function_data + list + 16 * u32::try_from(position).ok()? + 8);
+                Some(table(44 + 4 * 2).filter(|_| word(at + 44 + 4 * 2) != Some(0))?.into_iter().map(call).collect())
+            };
+            let calls = (owner == Owner::Student).then(inlined).flatten().unwrap_or_default();
             let frame_size = table(16)?.into_iter().max().unwrap_or(0).max(0).cast_unsigned();
-            symbols.functions.resize((word(entry + 8)? >> shift) as usize, Function { owner, frame_size, lines });
+            symbols
+                .functions
+                .resize((word(entry + 8)? >> shift) as usize, Function { owner, frame_size, lines, calls });
         }
         Some(symbols)
     }
@@ -117,6 +131,14 @@ impl Symbols {
         Some((owner, line, function.frame_size))
     }
 
+    /// Returns the line to which a call returns at this address, and the calls that the compiler has inlined to get there.
+    pub(super) fn lines_at(&self, address: u32) -> impl Iterator<Item = LineId> {
+        let function = self.functions.get((address >> 16) as usize);
+        let first = u32::from((address as u16).saturating_sub(1));
+        let addresses = std::iter::successors(Some(first), move |at| *function?.calls.get(*at as usize)?);
+        addresses.take(32).filter_map(move |at| function?.lines.get(at as usize).copied()).filter(|line| *line != 0)
+    }
+
     pub(super) fn line(&self, line: LineId) -> &Line {
         &self.lines[line as usize]
     }
@@ -135,7 +157,7 @@ impl Code {
     fn owner(&self, file: &str) -> Owner {
         let is_in = |places: &[&str]| places.iter().any(|place| file.starts_with(place));
         match self.in_module(file) {
-            Some(name) if self.files.contains_key(name) => Owner::Student,
+            Some(name) if self.listing.code(name).is_some() => Owner::Student,
             Some(_) => Owner::Tester,
             None if is_in(&[
                 "sync/mutex",
@@ -155,10 +177,22 @@ impl Code {
         }
     }
 
+    /// Returns the place of a field's declaration, if it is in a struct of the student.
+    pub(super) fn field(&self, owner: &str, field: &str) -> Option<String> {
+        let owner = owner.split('[').next()?;
+        let head = regex::Regex::new(&format!(r"\b{}(\[.*\])?\s+struct\s*\{{", regex::escape(owner))).ok()?;
+        self.listing.names().find_map(|name| {
+            let code = self.listing.code(name)?;
+            let start = head.find(code).filter(|_| !owner.is_empty())?.end();
+            let at = pattern!(r"\w+").find_iter(&code[start..]).find(|word| word.as_str() == field)?.start();
+            Some(format!("{name}:{}", code[..start + at].matches('\n').count() + 1))
+        })
+    }
+
     /// Returns none for lines that are not the student's.
     fn line(&self, file: &str, number: i32) -> Option<Line> {
         let name = self.in_module(file)?;
-        let before: Vec<&str> = self.files.get(name)?.lines().take(number.try_into().ok()?).collect();
+        let before: Vec<&str> = self.listing.code(name)?.lines().take(number.try_into().ok()?).collect();
         let head = before.iter().rfind(|line| line.starts_with("func "));
         let head = head.and_then(|head| pattern!(r"^func\s+(?:\([^)]*?(\w+)(?:\[.*\])?\s*\)\s*)?(\w+)").captures(head));
         let [receiver, function] = [1, 2]

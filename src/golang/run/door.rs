@@ -3,10 +3,9 @@
 use bytes::Bytes;
 use wasmtime::{Linker, Result};
 
-use super::facts::Facts;
 use super::frame::{self, Deed, Frame};
 use super::guest::Guest;
-use super::memory::{Call, long, open, outside, slice, text, write};
+use super::memory::{Call, open, outside, slice, text, write};
 use crate::api::{ApplyMsg, Started};
 use crate::base::Command;
 
@@ -27,9 +26,11 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     })?;
     linker.func_wrap(RAFTLAB, "call", called)?;
     linker.func_wrap(RAFTLAB, "answer", |mut call: Call<'_>, id: u32, reply: u32, length: u32, told: u32| {
-        done(&mut call, |memory| {
-            Ok(Deed::Answered { id, reply: slice(memory, reply, length)?.to_vec(), facts: facts(memory, told)? })
-        })
+        let (memory, guest) = open(&mut call)?;
+        let (reply, mailbox) = (slice(memory, reply, length)?.to_vec(), &mut guest.open());
+        let facts = mailbox.answers(memory, id, told);
+        mailbox.does(Deed::Answered { id, reply, facts });
+        Ok(())
     })?;
     linker.func_wrap(RAFTLAB, "save", saved)?;
     linker.func_wrap(RAFTLAB, "apply", applied)?;
@@ -65,15 +66,17 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         guest.open().stacks = text(memory, stacks, length)?;
         Ok(())
     })?;
-    linker.func_wrap(RAFTLAB, "shows", |call: Call<'_>, root: u32| {
-        let mut mailbox = call.data().open();
+    linker.func_wrap(RAFTLAB, "shows", |mut call: Call<'_>, root: u32| {
+        let (memory, guest) = open(&mut call)?;
+        let mut mailbox = guest.open();
         mailbox.whereabouts.root = root;
-        u32::from(mailbox.lesson.is_some())
+        mailbox.monitor.journal.iter_mut().for_each(|journal| journal.begin(memory, root));
+        Ok(())
     })?;
     linker.func_wrap(RAFTLAB, "fields", |mut call: Call<'_>, list: u32, length: u32| {
         let (memory, guest) = open(&mut call)?;
-        if let Some(lesson) = &mut guest.open().lesson {
-            lesson.fields = text(memory, list, length)?;
+        if let Some(recorder) = &guest.open().recorder {
+            recorder.catalogue().add(&text(memory, list, length)?);
         }
         Ok(())
     })?;
@@ -89,8 +92,8 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         write(memory, to, &description).map(|()| description.len() as u32)
     })?;
     linker.func_wrap(RAFTLAB, "count_clerk", |call: Call<'_>| call.data().open().shared.count_controller_clerk())?;
-    linker.func_wrap(RAFTLAB, "hears", |call: Call<'_>, term: i64| {
-        call.data().open().questions.heard(term.try_into().ok())
+    linker.func_wrap(RAFTLAB, "hears", |mut call: Call<'_>, id: u32, is_reply: u32, message: u32| {
+        open(&mut call).map(|(memory, guest)| guest.open().hears(memory, id, is_reply != 0, message))
     })?;
     linker.func_wrap(RAFTLAB, "overloaded", |call: Call<'_>| {
         call.get_fuel().map(|fuel| u32::from(call.data().open().interrupts(fuel)))
@@ -172,10 +175,12 @@ fn called(
     args_length: u32,
     told: u32,
 ) -> Result<()> {
-    done(&mut call, |memory| {
-        let (method, args) = (text(memory, name, name_length)?, slice(memory, args, args_length)?.to_vec());
-        Ok(Deed::Called(frame::Call { id, to, method, args, facts: facts(memory, told)? }))
-    })
+    let (memory, guest) = open(&mut call)?;
+    let (method, args) = (text(memory, name, name_length)?, slice(memory, args, args_length)?.to_vec());
+    let mut mailbox = guest.open();
+    let facts = mailbox.sends(memory, id, told);
+    mailbox.does(Deed::Called(frame::Call { id, to, method, args, facts }));
+    Ok(())
 }
 
 fn saved(
@@ -197,19 +202,14 @@ fn saved(
 
 fn applied(mut call: Call<'_>, is_snapshot: u32, index: i64, term: i64, data: u32, length: u32) -> Result<()> {
     let (index, term) = (natural(index), natural(term));
-    done(&mut call, |memory| {
-        let data = slice(memory, data, length)?;
-        Ok(Deed::Applied(match is_snapshot {
-            0 => ApplyMsg::Command { index, command: Command::from(data) },
-            _ => ApplyMsg::Snapshot { index, term, snapshot: Bytes::copy_from_slice(data) },
-        }))
-    })
-}
-
-fn facts(memory: &[u8], at: u32) -> Result<Facts> {
-    let mut facts = Facts::default();
-    for (place, fact) in (at..).step_by(8).zip(&mut facts.0) {
-        *fact = long(memory, place)?.cast_signed();
+    let (memory, guest) = open(&mut call)?;
+    let (data, mut mailbox) = (slice(memory, data, length)?, guest.open());
+    if let Some((journal, goroutine)) = mailbox.monitor.journal_of(memory) {
+        journal.applies(goroutine);
     }
-    Ok(facts)
+    mailbox.does(Deed::Applied(match is_snapshot {
+        0 => ApplyMsg::Command { index, command: Command::from(data) },
+        _ => ApplyMsg::Snapshot { index, term, snapshot: Bytes::copy_from_slice(data) },
+    }));
+    Ok(())
 }

@@ -9,9 +9,11 @@ use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
 use crate::golang::build::compile::Compiled;
+use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
 use crate::golang::{Edition, Part, Solution};
+use crate::sources::Listing;
 
 /// Memory from which Go collects garbage all the time, in bytes.
 const SCARCE: usize = MEMORY / 4 * 3;
@@ -27,7 +29,8 @@ pub(in crate::golang) struct Program {
     pub(super) name: String,
     pub(super) packages: Vec<PathBuf>,
     /// How to read the state of its servers.
-    pub(in crate::golang) glass: Glass,
+    pub(in crate::golang) glass: Arc<Glass>,
+    pub(in crate::golang) listing: Arc<Listing>,
     pub(super) native: Arc<Native>,
     environment: Arc<[String]>,
     code: Arc<Code>,
@@ -49,13 +52,16 @@ impl Program {
         // a step. It finishes its work at once, because there is no other thread for it. It must not change the size of
         // new stacks, which a patch sets.
         let collector = ["GOGC=off", &format!("GOMEMLIMIT={SCARCE}"), "GODEBUG=gcstoptheworld=1,adaptivestackstart=0"];
+        let file = |(name, text): (&String, &String)| (name.clone(), text.clone(), Source::new(text.clone()).code);
+        let listing = Arc::new(Listing::of_go(&compiled.folder, compiled.files.iter().map(file)));
         Ok(Program {
             part,
             edition: solution.edition,
             name: compiled.module.clone(),
             packages: solution.packages(part),
-            glass: Glass::default(),
-            code: Arc::new(Code { module: compiled.module.clone(), files: compiled.files.clone(), ..Code::default() }),
+            glass: Arc::default(),
+            listing: listing.clone(),
+            code: Arc::new(Code { module: compiled.module.clone(), listing, ..Code::default() }),
             native: Native::new(std::fs::read(&compiled.file)?, cache, usage)?,
             environment: collector.map(str::to_owned).into_iter().chain(compiled.environment.clone()).collect(),
         })

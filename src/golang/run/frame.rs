@@ -2,11 +2,10 @@
 
 use bytes::Bytes;
 
-use super::facts::Facts;
 use super::words::Writer;
 use crate::api::{ApplyMsg, Started};
 use crate::base::{Command, Index, ServerId, Term};
-use crate::golang::inspect::{LogBase, State};
+use crate::golang::inspect::{Facts, LogBase, State};
 
 /// The kind of a frame. The order must be the same as in `guest/raftlab/host`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -36,6 +35,8 @@ pub(super) enum Kind {
     Clerk,
     /// An operation for a clerk.
     Operate,
+    /// A question for the fields of the Raft, in the calibration run.
+    List,
 }
 
 /// One message from raftlab to the server.
@@ -108,6 +109,8 @@ pub(super) enum Deed {
     Returned { clerk: u32, result: Vec<u8> },
     /// It has printed a line.
     Printed(String),
+    /// A statement has had an effect. Only a run with a journal has these.
+    Executed(Box<crate::trace::Act>),
 }
 
 /// A request to a server.

@@ -15,7 +15,8 @@ use super::output::Output;
 use super::questions::Questions;
 use super::shared::Shared;
 use crate::base::{Index, Instant, Random};
-use crate::golang::inspect::{Layout, State, Whereabouts};
+use crate::golang::inspect::record::Recorder;
+use crate::golang::inspect::{Glass, Layout, State, Whereabouts};
 use crate::golang::monitor::Monitor;
 use crate::golang::monitor::symbols::Code;
 
@@ -34,15 +35,6 @@ const BACKLOG: usize = 16;
 /// Delay with which a goroutine wakes up, as on real machines; in microseconds.
 const OVERSHOOT: std::ops::RangeInclusive<u64> = 60..=260;
 
-/// What a server reports about its solution.
-#[derive(Clone, Debug, Default)]
-pub(in crate::golang) struct Lesson {
-    /// The fields of its `Raft` struct and of its messages, as `guest/raftlab/inspect/fields.go` lists them.
-    pub(in crate::golang) fields: String,
-    /// The last saved state.
-    pub(in crate::golang) saved: Option<Vec<u8>>,
-}
-
 /// The state that raftlab and one server share.
 pub(in crate::golang) struct Mailbox {
     pub(super) shared: Shared,
@@ -53,16 +45,18 @@ pub(in crate::golang) struct Mailbox {
     pub(super) told: Option<Frame>,
     /// Number of frames that the server may receive before it waits again.
     allowance: usize,
-    /// How to read the server's state from its memory; none if that is not known.
-    layout: Option<Arc<Layout>>,
+    /// How to read the server's state and messages.
+    pub(super) glass: Arc<Glass>,
     pub(in crate::golang) whereabouts: Whereabouts,
     /// The server's state when all of its goroutines last waited.
     pub(super) state: State,
     /// Whether it has saved something since then.
-    has_saved: bool,
+    pub(super) has_saved: bool,
+    /// The snapshots of leaders that it has not answered yet.
+    pub(super) open_snapshots: Vec<u32>,
     pub(super) questions: Questions,
-    /// What the server reports about its solution; none if raftlab does not want to know.
-    pub(in crate::golang) lesson: Option<Lesson>,
+    /// Only in the calibration run.
+    pub(super) recorder: Option<Recorder>,
     /// The stacks of all goroutines, if the server was asked for them.
     pub(super) stacks: String,
     /// Actions of the server that have not taken effect yet, in order.
@@ -95,7 +89,7 @@ impl Mailbox {
         shared: Shared,
         seeds: [u64; 2],
         date: u64,
-        layout: Option<Arc<Layout>>,
+        glass: Arc<Glass>,
         whereabouts: Whereabouts,
     ) -> Mailbox {
         Mailbox {
@@ -104,12 +98,13 @@ impl Mailbox {
             frames: VecDeque::new(),
             told: None,
             allowance: 0,
-            layout,
+            glass,
             whereabouts,
             state: State::default(),
             has_saved: false,
             questions: Questions::default(),
-            lesson: None,
+            open_snapshots: Vec::new(),
+            recorder: None,
             stacks: String::new(),
             deeds: Vec::new(),
             wait: None,
@@ -147,8 +142,17 @@ impl Mailbox {
     /// raftlab itself.
     pub(in crate::golang) fn for_stall(&mut self, memory: &[u8]) -> Option<(&mut Monitor, impl Fn() -> bool)> {
         let is_free = !self.hurries && !self.questions.is_open && self.clock.stopped.is_none();
-        let (layout, root) = (self.layout.as_deref(), self.whereabouts.root);
-        is_free.then_some((&mut self.monitor, move || layout.is_some_and(|layout| layout.is_locked(memory, root))))
+        let (layout, at, state) = (self.glass.layout.as_ref(), self.whereabouts, &self.state);
+        // Without a mutex, any change can be a part of a larger one.
+        let has_changed = move |layout: &Layout| {
+            let mut now = state.clone();
+            layout.read(memory, &at, false, &mut now);
+            (now.inspection, now.turn(), &now.progress) != (state.inspection, state.turn(), &state.progress)
+        };
+        let is_locked = move || {
+            layout.is_some_and(|layout| layout.is_locked(memory, at.root).unwrap_or_else(|| has_changed(layout)))
+        };
+        is_free.then_some((&mut self.monitor, is_locked))
     }
 
     /// Returns whether the step has to end now, because the server's goroutines never all wait.
@@ -170,7 +174,8 @@ impl Mailbox {
     pub(super) fn rest(&mut self, fuel: u64, timeout: Option<u64>, listens: bool) -> Wait {
         self.clock.rest(fuel);
         // The state at the end of such a step does not belong to any one of its messages.
-        self.state.is_locked |= self.is_overloaded || self.was_overloaded;
+        self.monitor.journal.iter_mut().for_each(|journal| journal.end_step());
+        self.state.is_torn |= self.is_overloaded || self.was_overloaded;
         self.was_overloaded = std::mem::take(&mut self.is_overloaded);
         let until = timeout.map(|timeout| {
             let late = self.overshoot.between(OVERSHOOT) * 1_000;
@@ -179,22 +184,19 @@ impl Mailbox {
         Wait { until, listens }
     }
 
-    /// Reads the server's state from its memory.
-    pub(super) fn look(&mut self, memory: &[u8]) {
-        if let Some(layout) = &self.layout {
-            layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
-        }
-    }
-
     /// Records what the server saves.
     pub(super) fn saves(&mut self, memory: &[u8], state: Vec<u8>, snapshot: Option<Bytes>) {
         self.has_saved = true;
         self.clock.copies(state.len() + snapshot.as_ref().map_or(0, Bytes::len));
         self.clock.uses_entries(self.frames.len() < BACKLOG);
-        if let Some(lesson) = &mut self.lesson {
-            lesson.saved = Some(state.clone());
+        if let Some(recorder) = &mut self.recorder {
+            recorder.saves.push((state.clone(), recorder.sample(memory, 0, self.whereabouts.root)));
         }
-        let base = self.layout.as_ref().and_then(|layout| layout.base(memory, &self.whereabouts));
+        if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
+            journal.does(goroutine, crate::trace::Effect::Saves);
+        }
+        self.pass_acts();
+        let base = self.glass.layout.as_ref().and_then(|layout| layout.base(memory, &self.whereabouts));
         self.deeds.push(Deed::Saved { state, snapshot, base });
     }
 
@@ -207,7 +209,12 @@ impl Mailbox {
     /// Asks the server for its term and role if they may have changed, and if no earlier question is still open.
     /// Returns whether it asked.
     pub(super) fn ask(&mut self) -> bool {
-        let asks = self.questions.ask(self.clock.time, self.layout.as_ref().map(|_| self.state.turn()));
+        let layout = self.glass.layout.as_ref();
+        let asks = self.questions.ask(
+            self.clock.time,
+            layout.map(|_| self.state.turn()),
+            layout.is_some_and(Layout::shows_leader),
+        );
         if asks {
             self.frames.push_front(Frame::new(Kind::State));
         }
@@ -230,9 +237,15 @@ impl Mailbox {
             Deed::Answered { facts, .. } if facts.term().is_some() => self.questions.sent(facts),
             Deed::Started { answer, .. } => self.questions.started(answer.map(|started| started.term)),
             Deed::Accepted { term, .. } => self.questions.started(Some(*term)),
-            Deed::Reported { term, is_leader } => self.questions.answered(*term, *is_leader),
+            Deed::Reported { term, is_leader } => {
+                self.questions.answered(*term, *is_leader);
+                if *is_leader {
+                    self.ends_campaign();
+                }
+            }
             _ => {}
         }
+        self.pass_acts();
         self.deeds.push(deed);
     }
 

@@ -25,7 +25,7 @@ use crate::api::{Environment, OutOfMemory};
 use crate::base::Instant;
 use crate::golang::inspect::Whereabouts;
 use crate::sim::{Notify, Place};
-use crate::trace::Computed;
+use crate::trace::{Act, Computed};
 
 /// The program, which runs until all goroutines wait.
 type Fiber = Pin<Box<dyn Future<Output = wasmtime::Result<()>>>>;
@@ -124,7 +124,7 @@ impl Instance {
         let shared = (*environment.shared::<Shared>()).clone();
         let date = shared.date(environment.random_bits());
         let seeds = [environment.random_bits(), environment.random_bits()];
-        let guest = Guest::new(Mailbox::new(shared, seeds, date, program.glass.layout.clone(), whereabouts));
+        let guest = Guest::new(Mailbox::new(shared, seeds, date, program.glass.clone(), whereabouts));
         let mut machine = program.machine(guest.clone());
         let fiber = async move { machine.run().await };
         Instance {
@@ -141,9 +141,13 @@ impl Instance {
     }
 
     /// Starts a task that belongs to the server or clerk.
-    #[track_caller]
     pub(super) fn spawn(&self, task: impl Future<Output = ()> + 'static) {
         self.environment.spawn(Place::caller(), task);
+    }
+
+    /// Reports which statement has had an effect.
+    pub(super) fn executed(&self, act: &Act) {
+        self.reporter.executed(act);
     }
 
     /// Returns how long the instance has computed or stalled up to now, and how far its clock is ahead.

@@ -6,17 +6,18 @@
 //! | One instance of a program | `instance`, with `output`, `reporter` and `death` |
 //! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions` and `shared` |
 //! | Functions that it calls | `wasi` and `door`, with `memory` |
-//! | Its messages | `messages`, with `facts`, `names` and `words` |
+//! | Its messages | `messages`, with `names` and `words` |
+//! | What raftlab reads from its memory, and the run that shows how | `observed`; `calibration` |
 //! | One life of a server; all clerks | `server`; `clerk` |
 //! | The interfaces of `api` | `raft`, `service`, `kv`, `controller`, `shards` |
 
+pub(super) mod calibration;
 mod clerk;
 mod clock;
 mod controller;
 mod death;
 mod door;
 pub(super) mod engine;
-mod facts;
 pub(super) mod frame;
 pub(super) mod guest;
 mod instance;
@@ -25,6 +26,7 @@ pub(super) mod memory;
 mod messages;
 pub(super) mod names;
 pub(super) mod native;
+mod observed;
 mod output;
 pub(super) mod programs;
 mod questions;
@@ -32,7 +34,7 @@ mod raft;
 mod reporter;
 mod server;
 mod service;
-pub(super) mod shards;
-pub(super) mod shared;
+mod shards;
+mod shared;
 mod wasi;
 mod words;

@@ -52,7 +52,16 @@ impl Programs {
         loaded.programs.insert((self.0, program.part), Arc::new(program));
     }
 
-    pub(super) fn get(self, part: Part) -> Arc<Program> {
+    pub(in crate::golang) fn all(self) -> Vec<Arc<Program>> {
+        loaded()
+            .programs
+            .iter()
+            .filter(|((number, _), _)| *number == self.0)
+            .map(|(_, program)| program.clone())
+            .collect()
+    }
+
+    pub(in crate::golang) fn get(self, part: Part) -> Arc<Program> {
         loaded().programs.get(&(self.0, part)).expect("servers are made after the program was loaded").clone()
     }
 }

@@ -3,11 +3,14 @@
 //! The rules need every change of term and role at once. But the course's tester only asks twice a second, and a solution
 //! may do much work in this call. So raftlab only asks if the answer has probably changed.
 
-use super::facts::Facts;
 use crate::base::Term;
+use crate::golang::inspect::Facts;
 
 /// Time after which a server is asked anyway if its memory does not show its term and role, in nanoseconds.
 const INTERVAL: u64 = 50_000_000;
+
+/// The term in memory, and the field that tells whether the server leads.
+type Turn = (Term, Option<i64>);
 
 /// What is known about a server's term and role.
 #[derive(Default)]
@@ -15,7 +18,7 @@ pub(super) struct Questions {
     /// Whether a question has no answer yet. If this lasts, a goroutine holds the server's lock.
     pub(super) is_open: bool,
     /// The time of the last question, and what the memory showed then.
-    last: Option<(u64, Option<(Term, i64)>)>,
+    last: Option<(u64, Option<Turn>)>,
     term: Term,
     is_leader: bool,
     /// Whether anything has contradicted the last answer.
@@ -23,16 +26,20 @@ pub(super) struct Questions {
 }
 
 impl Questions {
-    /// Returns whether to ask now. `shown` is the term and the role in the server's memory, if raftlab can read them.
-    pub(super) fn ask(&mut self, now: u64, shown: Option<(Term, i64)>) -> bool {
+    /// Returns whether to ask now. `shown` is what the server's memory shows, and `is_certain` whether that includes the role.
+    pub(super) fn ask(&mut self, now: u64, shown: Option<Turn>, is_certain: bool) -> bool {
         let is_due = self
             .last
-            .is_none_or(|(at, then)| shown != then || shown.is_none() && (self.is_doubtful || now >= at + INTERVAL));
+            .is_none_or(|(at, then)| shown != then || !is_certain && (self.is_doubtful || now >= at + INTERVAL));
         let asks = is_due && !self.is_open;
         if asks {
             (self.last, self.is_open, self.is_doubtful) = (Some((now, shown)), true, false);
         }
         asks
+    }
+
+    pub(super) fn leads(&self) -> bool {
+        self.is_leader
     }
 
     pub(super) fn answered(&mut self, term: Term, is_leader: bool) {
@@ -65,7 +72,7 @@ mod tests {
         let mut questions = Questions::default();
         let mut asks = |now, heard| {
             questions.heard(Some(heard));
-            let asks = questions.ask(now, None);
+            let asks = questions.ask(now, None, false);
             questions.answered(heard, false);
             asks
         };

@@ -6,9 +6,9 @@ use super::guest::Guest;
 use crate::api::Environment;
 use crate::base::Incarnation;
 use crate::cluster::{Concurrency, Observation, Probe};
-use crate::golang::monitor::{Found, Monitor};
+use crate::golang::monitor::{Found, Journal, Monitor};
 use crate::oracle::goroutines::DATA_RACE;
-use crate::trace::Event;
+use crate::trace::{Act, Event};
 
 pub(super) struct Reporter {
     guest: Guest,
@@ -22,7 +22,12 @@ impl Reporter {
     /// Gives a new instance its monitor.
     pub(super) fn attach(guest: Guest, environment: Environment) -> Rc<Reporter> {
         let (run, server) = (environment.shared::<Concurrency>(), environment.name().parse().ok());
-        guest.open().monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
+        let mut mailbox = guest.open();
+        mailbox.monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
+        if server.is_some() && run.wants_acts() {
+            mailbox.monitor.journal = Some(Box::new(Journal::new(mailbox.glass.clone(), mailbox.whereabouts)));
+        }
+        drop(mailbox);
         let reporter = Rc::new(Reporter { guest, environment, run, server });
         reporter.run.add_probe(Rc::downgrade(&reporter) as Weak<dyn Probe>);
         reporter
@@ -43,6 +48,10 @@ impl Reporter {
             self.run.show(server, |server| Event::Stalled { server, time, awaits_message, after, place });
         }
         (0..ended).for_each(|_| self.run.show(server, |server| Event::StallEnded { server }));
+    }
+
+    pub(super) fn executed(&self, act: &Act) {
+        self.server.iter().for_each(|server| self.run.show(*server, |server| Event::Executed { server, act }));
     }
 
     fn observation(&self, Found { rule, place, evidence }: Found) -> Observation {

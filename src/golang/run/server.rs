@@ -5,26 +5,24 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::{Rc, Weak};
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
 use rustc_hash::FxHashMap;
 
 use super::death::blocked;
-use super::facts::Facts;
 use super::frame::{Call, Deed, Frame, Kind};
 use super::instance::{Instance, Living, ask, live, log};
 use super::messages::{Callee, encoded, send, send_to};
 use super::names::name;
 use super::programs::Programs;
-use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, ServiceKind, SnapshotFormat, Started};
+use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started};
 use crate::base::{Index, Instant, ServerId, Term};
 use crate::golang::Part;
-use crate::golang::inspect::{Glass, LogBase, State, Whereabouts};
+use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
-use crate::trace::{Inspection, Progress, Role, SavedState};
+use crate::trace::{Inspection, Progress, Role, SavedState, Variables};
 
 /// Maximum number of times that a server is asked for its term and role at one instant. This limits servers whose
 /// answers change every time.
@@ -36,7 +34,6 @@ const MOMENT: Duration = Duration::from_micros(100);
 /// One life of a server.
 pub(super) struct Server {
     boot: Boot,
-    programs: Programs,
     /// The servers outside of its cluster that it can call.
     outside: Vec<Callee>,
     instance: Instance,
@@ -153,7 +150,6 @@ impl Server {
             is_ready: Cell::new(outside.is_empty()),
             above: OnceCell::new(),
             outside,
-            programs,
             boot,
         })
     }
@@ -172,12 +168,11 @@ impl Server {
         self.instance.guest.open().whereabouts.root != 0
     }
 
-    /// Returns the term that earlier lives have saved. All services have the same Raft, and the program of the shard
-    /// controller is known to start it at once.
+    /// Returns the term that earlier lives have saved.
     fn saved_term(&self) -> Term {
-        let controller = self.programs.get(Part::Service(ServiceKind::Controller));
-        let saved = controller.glass.saved.as_ref().and_then(|form| {
-            form.read(&self.boot.persister.state(), &[LogBase::default()], self.boot.peers.len(), &mut None)
+        let (form, servers) = (self.instance.program.glass.saved.as_ref(), self.boot.peers.len());
+        let saved = form.and_then(|form| {
+            form.read(&self.boot.persister.state(), &[LogBase::default()], (None, servers), &mut None)
         });
         saved.map_or(0, |(saved, _)| saved.current_term)
     }
@@ -250,7 +245,7 @@ impl Server {
 
     /// Returns the server if the rules can look into it.
     pub(super) fn inspect(&self) -> Option<&dyn Inspect> {
-        (self.has_raft() && self.is_readable() && !self.shown.borrow().is_locked).then_some(self)
+        (self.has_raft() && self.is_readable() && !self.shown.borrow().is_torn).then_some(self)
     }
 
     /// Returns the goroutines that wait.
@@ -268,11 +263,16 @@ impl Inspect for Server {
     }
 
     fn log_term(&self, index: Index) -> Option<Term> {
-        let state = self.shown.borrow();
-        match index.checked_sub(state.inspection.base_index)? {
-            0 => Some(state.base_term),
-            place => state.terms.get(place as usize - 1).copied(),
-        }
+        self.shown.borrow().term_at(index)
+    }
+
+    fn unknown(&self) -> Variables {
+        self.instance
+            .program
+            .glass
+            .layout
+            .as_ref()
+            .map_or(Variables::NONE, |layout| layout.unknown(self.has_compacted.get()))
     }
 
     fn progress(&self, servers: &mut [Progress]) {
@@ -284,14 +284,14 @@ impl Inspect for Server {
     }
 
     fn saved_terms(&self, state: &[u8]) -> Option<Vec<Term>> {
-        self.read_saved(state).and_then(|(_, terms)| terms)
+        self.read_saved(state).and_then(|(_, terms)| terms).filter(|_| !self.unknown().has(Variables::LOG))
     }
 }
 
 impl Server {
     fn read_saved(&self, state: &[u8]) -> Option<(SavedState, Option<Vec<Term>>)> {
         if self.above.get().is_some()
-            && self.base_at_save.get().is_some_and(|base| base.stored != self.shown.borrow().stored_base)
+            && self.base_at_save.get().is_some_and(|base| base.stored != self.shown.borrow().base.stored)
         {
             // A service can compact its log several times in one step. The state that is shown does not tell where this
             // saved log begins.
@@ -300,18 +300,20 @@ impl Server {
         let mut base = self.saved_base.get();
         let form = self.instance.program.glass.saved.as_ref()?;
         // A server can move the base after it has saved, and it can save a base before it moves it.
-        let shown = self.shown.borrow().base();
-        let saved =
-            form.read(state, &[shown, self.base_at_save.get().unwrap_or(shown)], self.boot.peers.len(), &mut base);
+        let (shown, vote) = (self.shown.borrow().base, self.shown.borrow().inspection.voted_for);
+        let saved = form.read(
+            state,
+            &[shown, self.base_at_save.get().unwrap_or(shown)],
+            (vote, self.boot.peers.len()),
+            &mut base,
+        );
         self.saved_base.set(base);
         saved
     }
 
     /// Returns whether raftlab finds the server's state in its memory.
     fn is_readable(&self) -> bool {
-        let Glass { layout, is_misread, .. } = &self.instance.program.glass;
-        !is_misread.load(Ordering::Relaxed)
-            && layout.as_ref().is_some_and(|layout| layout.is_complete(self.has_compacted.get()))
+        self.instance.program.glass.layout.is_some()
     }
 
     /// Infers the server's term and role from a message that it sends. This is for servers that cannot answer because
@@ -345,13 +347,13 @@ impl Server {
     fn show(&self) {
         let (mailbox, mut shown) = (self.instance.guest.open(), self.shown.borrow_mut());
         shown.copy(&mailbox.state);
-        shown.is_locked |= mailbox.wait.is_none() || mailbox.whereabouts.root == 0;
+        shown.is_torn |= mailbox.wait.is_none() || mailbox.whereabouts.root == 0;
     }
 
     /// Lets actions take effect. If there is a service, the rules must hear the state before they hear what the service
     /// has got from it. Saves that come first belong to this state, so the rules hear it after them.
     fn all_happen(self: &Rc<Server>, deeds: Vec<Deed>) {
-        let shows_nothing = |deed: &Deed| matches!(deed, Deed::Saved { .. } | Deed::Printed(_));
+        let shows_nothing = |deed: &Deed| matches!(deed, Deed::Saved { .. } | Deed::Printed(_) | Deed::Executed(_));
         let first = deeds.iter().take_while(|deed| shows_nothing(deed)).count();
         // A server that crashes while it saves does nothing after that.
         let mut deeds = deeds.into_iter().take_while(|_| self.boot.persister.is_alive());
@@ -388,6 +390,7 @@ impl Server {
                 self.goes_on_applying();
             }
             Deed::Printed(line) => log(&line),
+            Deed::Executed(act) => self.instance.executed(&act),
             Deed::Ready => {
                 self.is_ready.set(true);
                 self.instance.guest.open().monitor.stalls.is_ready = true;
@@ -400,7 +403,10 @@ impl Server {
     fn called(self: &Rc<Server>, request: &Call) {
         let (to, Boot { me, peers, .. }) = (request.to as usize, &self.boot);
         match to.checked_sub(peers.len()) {
-            None => send(self, peers.sender(), ServerId::new(to), request, request.facts.request(*me)),
+            None => {
+                let description = request.facts.request(*me, &self.shown.borrow());
+                send(self, peers.sender(), ServerId::new(to), request, description.unwrap_or_default());
+            }
             Some(place) => send_to(self, &self.outside, place, request),
         }
     }

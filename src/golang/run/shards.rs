@@ -30,14 +30,6 @@ pub(super) fn make_clerk(programs: Programs, boot: ShardClerkBoot) -> Rc<dyn api
     Rc::new(KvClerk(Clerk::make(programs.get(PART), controller, Outside { callees, description: names(&directory) })))
 }
 
-/// Returns what a server has to know about its surroundings if it runs alone.
-pub(in crate::golang) fn alone(part: Part) -> Vec<u8> {
-    const GID: Gid = 100;
-    const CONTROLLERS: usize = 3;
-    let no_names = Writer::default().number(0).bytes();
-    if part == PART { group(GID, CONTROLLERS, &no_names) } else { vec![] }
-}
-
 fn group(gid: Gid, controllers: usize, names: &[u8]) -> Vec<u8> {
     let numbers = Writer::default().number(gid.cast_signed()).number(controllers as i64).bytes();
     [&numbers, names].concat()

@@ -97,6 +97,8 @@ impl Durability {
 
     fn claim(&mut self, world: &World, claim: Claim) -> Result<(), Violation> {
         let Some(disk) = world.life(claim.server).and_then(|seen| seen.disk.as_ref()) else { return Ok(()) };
+        let is_unknown = matches!(claim.says, Says::VotedFor(_)) && world.lacks(crate::trace::Variables::VOTE);
+        let claim = if is_unknown { Claim { says: Says::Term, ..claim } } else { claim };
         match is_durable(disk, &claim) {
             Some(true) => return Ok(()),
             Some(false) if disk.is_current => return Err(forgettable(disk, &claim)),

@@ -47,7 +47,7 @@ impl Oracle for Grants {
                     && let Some(voter) = world.life(server)
                     && (term, voter.now.current_term) == (request.term, request.term)
                 {
-                    return granted(at, server, voter, request);
+                    return granted(at, server, voter, request, !world.lacks(crate::trace::Variables::LOG));
                 }
             }
             Event::Inspected { server, .. } => {
@@ -76,7 +76,13 @@ fn voted(world: &World, at: Instant, server: Incarnation, voter: &Seen) -> Resul
     }
 }
 
-fn granted(at: Instant, server: Incarnation, voter: &Seen, request: &Request) -> Result<(), Violation> {
+fn granted(
+    at: Instant,
+    server: Incarnation,
+    voter: &Seen,
+    request: &Request,
+    shows_log: bool,
+) -> Result<(), Violation> {
     let Request { term, what, last_log: voter_log, state, .. } = *request;
     let Description::RequestVote { candidate, last_log_index, last_log_term, .. } = what else { return Ok(()) };
     let last_log = (last_log_term, last_log_index);
@@ -88,7 +94,7 @@ fn granted(at: Instant, server: Incarnation, voter: &Seen, request: &Request) ->
         return violation(Fact::VotedForIs { voted_for: voter.now.voted_for });
     }
     let is_repeated = (state.current_term, state.voted_for) == (term, Some(candidate));
-    if !is_repeated && last_log < voter_log && voter_log == voter.last_log() {
+    if shows_log && !is_repeated && last_log < voter_log && voter_log == voter.last_log() {
         let ((term, index), (own_term, own_index)) = (last_log, voter_log);
         return violation(Fact::CandidateLogIsOlder { candidate, term, index, own_term, own_index });
     }

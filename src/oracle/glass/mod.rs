@@ -15,6 +15,7 @@ pub(super) mod leader_completeness;
 pub(super) mod ledger;
 pub(super) mod log_matching;
 pub(super) mod match_truth;
+pub(super) mod reads;
 pub(super) mod refusals;
 pub(super) mod reply_term;
 pub(super) mod reply_truth;

@@ -9,8 +9,8 @@ use crate::fact::{Fact, References};
 use crate::report::explanation::inevitable_text;
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
-use crate::report::{ReplayCommand, explained_block};
-use crate::runner::{Explanation, Finding, Inevitable, RunResult, failure_in};
+use crate::report::{ReplayCommand, located_block};
+use crate::runner::{Explanation, Finding, Inevitable, Location, RunResult, failure_in};
 
 /// What the page needs to know about a run, apart from its events.
 #[derive(Serialize)]
@@ -87,10 +87,11 @@ impl About {
     pub(super) fn run(
         result: &RunResult,
         explanation: Option<&Explanation>,
+        locations: &[Location],
         replay: &ReplayCommand,
         trace: &str,
     ) -> About {
-        let block = plain(&explained_block(result, explanation, replay));
+        let block = plain(&located_block(result, explanation, locations, replay));
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
         let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
         let failure = |finding| Failure { inevitable, ..Failure::of(finding, block, lines) };

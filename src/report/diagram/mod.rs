@@ -6,6 +6,7 @@
 //! | `style.css`, `*.js` | what the page looks like, and what it does |
 //! | `about` | the description of the run |
 //! | `states` | the states of all servers |
+//! | `sources` | the statement behind each event |
 //! | `packed` | gzip and base64 |
 //!
 //! The scripts are used as they are, without a build step. `SCRIPTS` lists them.
@@ -15,22 +16,25 @@
 
 mod about;
 mod packed;
+mod sources;
 mod states;
 
 use std::path::Path;
 
 use self::about::About;
 use self::packed::packed;
+use self::sources::Sources;
 use self::states::States;
 use super::ReplayCommand;
 use crate::base::Instant;
-use crate::runner::{Explanation, RunResult, is_finding_line};
+use crate::runner::{Explanation, Location, RunResult, is_finding_line};
+use crate::sources::Listing;
 use crate::trace::{Event, Sink, TextSink};
 
 const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");
 /// The scripts, in the order in which they are loaded.
-const SCRIPTS: [&str; 23] = [
+const SCRIPTS: [&str; 24] = [
     include_str!("base.js"),
     include_str!("trace.js"),
     include_str!("scale.js"),
@@ -50,6 +54,7 @@ const SCRIPTS: [&str; 23] = [
     include_str!("logs.js"),
     include_str!("servers.js"),
     include_str!("lines.js"),
+    include_str!("sources.js"),
     include_str!("search.js"),
     include_str!("export.js"),
     include_str!("keys.js"),
@@ -61,17 +66,19 @@ pub struct Diagram {
     about: About,
     trace: Vec<u8>,
     states: Vec<u8>,
+    sources: Vec<u8>,
 }
 
 /// A sink that records what a diagram shows of a run.
 pub struct Recording {
     trace: TextSink<Vec<u8>>,
     states: States,
+    sources: Sources,
 }
 
 impl Default for Recording {
     fn default() -> Recording {
-        Recording { trace: TextSink::new(Vec::new()), states: States::default() }
+        Recording { trace: TextSink::new(Vec::new()), states: States::default(), sources: Sources::default() }
     }
 }
 
@@ -79,6 +86,11 @@ impl Sink for Recording {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         self.trace.event(at, event);
         self.states.event(at, event);
+        self.sources.event(at, event);
+    }
+
+    fn wants_acts(&self) -> bool {
+        true
     }
 }
 
@@ -88,18 +100,30 @@ impl Diagram {
         result: &RunResult,
         explanation: Option<&Explanation>,
         replay: &ReplayCommand,
+        recording: Recording,
+    ) -> Diagram {
+        Diagram::with_sources(result, explanation, replay, recording, &Listing::default(), &[])
+    }
+
+    /// Like [`Diagram::of_run`], but also shows the lines of `listing` behind events, and the `locations` of the failure.
+    pub fn with_sources(
+        result: &RunResult,
+        explanation: Option<&Explanation>,
+        replay: &ReplayCommand,
         mut recording: Recording,
+        listing: &Listing,
+        locations: &[Location],
     ) -> Diagram {
         let trace = recording.trace.finish().ok().flatten().unwrap_or_default();
         let trace = without_finding(&trace);
-        let about = About::run(result, explanation, replay, &String::from_utf8_lossy(&trace));
-        Diagram { about, trace, states: recording.states.finish() }
+        let about = About::run(result, explanation, locations, replay, &String::from_utf8_lossy(&trace));
+        Diagram { about, trace, states: recording.states.finish(), sources: recording.sources.finish(listing) }
     }
 
     /// Creates the diagram of a stored trace. It does not contain the states of the servers.
     pub fn of_trace(path: &Path, trace: Vec<u8>) -> Diagram {
         let about = About::stored(path, &String::from_utf8_lossy(&trace));
-        Diagram { about, trace: without_finding(&trace), states: Vec::new() }
+        Diagram { about, trace: without_finding(&trace), states: Vec::new(), sources: Vec::new() }
     }
 
     /// Returns test and seed, such as `2C-persist1-0x74b0ce914b827734`, for the name of a file.
@@ -121,6 +145,7 @@ impl Diagram {
                 ("\"ABOUT\"", &about.replace('<', "\\u003c")),
                 ("TRACE", &packed(&self.trace)),
                 ("STATES", &packed(&self.states)),
+                ("SOURCES", &packed(&self.sources)),
             ],
         )
     }
@@ -155,7 +180,7 @@ mod tests {
         let template = "<b>TRACE</b> /*STYLE*/ STATES";
         let values = [("STATES", "TRACE"), ("TRACE", "/*STYLE*/"), ("/*STYLE*/", "STATES")];
         assert_eq!(fill(template, &values), "<b>/*STYLE*/</b> STATES TRACE");
-        for name in ["/*STYLE*/", "/*SCRIPTS*/", "\"ABOUT\"", "TRACE", "STATES"] {
+        for name in ["/*STYLE*/", "/*SCRIPTS*/", "\"ABOUT\"", "TRACE", "STATES", "SOURCES"] {
             assert_eq!(PAGE.matches(name).count(), 1, "{name}");
         }
     }

@@ -17,6 +17,7 @@
             /** What can have caused the failure or a chosen event. Everything else is faded. Null if nothing is. */
             this.causes = null;
             this.states = null;
+            this.sources = null;
             this.selected = this.firstEvent();
             this.now = trace.times[this.selected] ?? 0;
             this.scale = new raftlab.RealTime(trace);
@@ -99,6 +100,7 @@
             const { trace, selected } = this;
             byId("sentence").textContent = trace.count
                 ? `${clock(trace.times[selected])}  ${raftlab.sentence(trace, selected)}` : "The run has no events.";
+            this.sources?.draw(trace, selected);
             byId("scale").hidden = false;
             byId("scale").firstElementChild.textContent = this.scale.isReal ? "Real time" : "Idle time is shortened";
             byId("everything").ariaPressed = String(!this.causes);
@@ -302,6 +304,7 @@
         // The states take longer, so the diagram appears before them.
         setTimeout(async () => {
             page.states = raftlab.states(page.trace, await raftlab.embedded("states"));
+            page.sources = new raftlab.Sources(await raftlab.embedded("sources"));
             page.draw();
             raftlab.ready = true;
         });

@@ -11,7 +11,8 @@
         return element("span", properties, `${name} `, ...before, element("b", {}, String(value)));
     }
 
-    const voteOf = ({ vote }) => vote === null ? "–" : `S${vote}`;
+    const voteOf = ({ vote, unknown }) => unknown?.includes("vote") ? "unknown" : vote === null ? "–" : `S${vote}`;
+    const commitOf = ({ commit, unknown }) => unknown?.includes("commit") ? "unknown" : commit;
 
     class Servers {
         constructor(page) {
@@ -66,11 +67,12 @@
             const head = element("div", { className: "facts" }, element("b", { className: "name" }, `S${server}`));
             head.append(span(`role ${role.replace(" ", "-")}`, role));
             if (!state) return head;
-            const { term, commit, applied } = state;
+            const { term, applied } = state;
             // At the failure, changes are often the point.
             const old = this.page.failure?.isAbout(server, this.page.now) && before ? before : state;
             head.append(fact("term", term, { old: old.term }), fact("vote", voteOf(state), { old: voteOf(old) }));
-            head.append(fact("commit", commit, { old: old.commit }), fact("applied", applied), ...this.progress(server));
+            head.append(fact("commit", commitOf(state), { old: commitOf(old) }), fact("applied", applied));
+            head.append(...this.progress(server));
             return head;
         }
 
@@ -87,7 +89,10 @@
         }
 
         log({ state, before }, columns, leader) {
-            const boxes = state.last ? raftlab.boxes(columns, state, before, leader) : [span("empty", "empty log")];
+            // Messages that raftlab cannot read do not reveal entries either.
+            const isUnknown = state.unknown?.includes("log") || !state.last && state.applied > 0;
+            const none = span("empty", isUnknown ? "log unknown" : "empty log");
+            const boxes = state.last && !isUnknown ? raftlab.boxes(columns, state, before, leader) : [none];
             const removed = raftlab.removed(state, before);
             const text = removed && `removes ${raftlab.entryRange(removed)} of term ${removed.term}`;
             const log = element("div", { className: "log" }, ...boxes);

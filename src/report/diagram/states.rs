@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value, json};
 
 use crate::base::{Instant, ServerId};
-use crate::trace::{Event, Progress, Role, Scene, ServerState, ShownState, Sink};
+use crate::trace::{Event, Progress, Role, Scene, ServerState, ShownState, Sink, Variables};
 
 /// A sink that writes a line when the state of a server has changed. A line contains the instant, the server, and the
 /// fields that differ from the server's previous line. The first line of each life contains all fields.
@@ -91,7 +91,13 @@ fn fields_of(state: &ServerState) -> Option<Map<String, Value>> {
         "next": of_all(|progress| progress.next_index),
         "match": of_all(|progress| progress.match_index),
     });
-    let Value::Object(fields) = fields else { unreachable!("this is an object") };
+    let Value::Object(mut fields) = fields else { unreachable!("this is an object") };
+    let variables = [(Variables::VOTE, "vote"), (Variables::LOG, "log"), (Variables::COMMIT, "commit")];
+    let unknown: Vec<&str> =
+        variables.into_iter().filter(|(variable, _)| shown.unknown().has(*variable)).map(|(_, name)| name).collect();
+    if !unknown.is_empty() {
+        fields.insert("unknown".to_owned(), unknown.into());
+    }
     Some(fields)
 }
 

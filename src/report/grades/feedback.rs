@@ -17,8 +17,9 @@ use crate::report::account::BLOCK_MAX;
 use crate::report::failure::{head, repeat, title, usual_mistakes};
 use crate::report::finding::contradiction;
 use crate::report::plain::{clipped, plain, rule_name};
+use crate::report::snippet::locations_text;
 use crate::report::units::count;
-use crate::runner::{Cause, RunResult, TestSummary};
+use crate::runner::{Cause, RunResult, Summary, TestSummary};
 
 /// Maximum number of causes per test, and of findings that cost no points.
 const SHOWN: usize = 3;
@@ -57,6 +58,7 @@ pub(crate) fn first_of_each_cause<'a>(
 /// Writes the feedback for one student, which describes each cause once.
 pub(super) struct Feedback<'a> {
     replay: &'a ReplayCommand,
+    summary: &'a Summary,
     numbering: Edition,
     mistakes: Mistakes,
     /// The visible test that has described each cause.
@@ -64,9 +66,10 @@ pub(super) struct Feedback<'a> {
 }
 
 impl<'a> Feedback<'a> {
-    pub(super) fn new(grade: &Grade, replay: &'a ReplayCommand) -> Feedback<'a> {
+    pub(super) fn new(grade: &'a Grade, replay: &'a ReplayCommand) -> Feedback<'a> {
         Feedback {
             replay,
+            summary: &grade.summary,
             numbering: grade.manifest.numbering(),
             mistakes: Mistakes::default(),
             described: BTreeMap::new(),
@@ -98,7 +101,8 @@ impl<'a> Feedback<'a> {
     pub(super) fn block(&mut self, result: &RunResult, mark: &Mark, tests: &[String]) -> String {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         self.described.extend(key(result).map(|key| (key, result.test.path())));
-        let mut told = clipped(&plain(&contradiction(finding)), BLOCK_MAX);
+        let mut told =
+            locations_text(self.summary.locations_of(result)) + &clipped(&plain(&contradiction(finding)), BLOCK_MAX);
         if tests.len() > 1 {
             let _ = writeln!(told, "  seen in {}: {}", count(tests.len() as u64, "test"), tests.join(", "));
         }

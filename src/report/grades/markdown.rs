@@ -54,7 +54,7 @@ fn not_watched(grade: &Grade) -> Vec<String> {
     if summary.failed() == summary.played() {
         return vec![];
     }
-    let lack = |rule: Rule| Some(format!("{}, which needs {}", rule.name, summary.shown.lacks(rule.needs)?));
+    let lack = |rule: Rule| Some(format!("{}, which needs {}", rule.name, summary.shown.lack_of(&rule)?));
     summary.not_watched().filter_map(lack).collect()
 }
 

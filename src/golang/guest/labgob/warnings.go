@@ -41,6 +41,7 @@ func review(kind reflect.Type) *reviewed {
 			field := kind.Field(i)
 			if !field.IsExported() {
 				hasWarned = true
+				gob.ReportLowerCase(kind.Name(), field.Name)
 				fmt.Printf("labgob error: lower-case field %v of %v in RPC or persist/snapshot will break your Raft\n",
 					field.Name, kind.Name())
 			}

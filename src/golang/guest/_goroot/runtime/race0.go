@@ -38,7 +38,7 @@ func raftlabEdge(goroutine uintptr, at unsafe.Pointer, kind uintptr)
 
 //go:wasmimport gojs begin
 //go:noescape
-func raftlabBegin(table, running unsafe.Pointer, idOffset uintptr)
+func raftlabBegin(table, running unsafe.Pointer, idOffset, functionData uintptr)
 
 //go:wasmimport gojs spawn
 //go:noescape
@@ -60,7 +60,8 @@ const (
 )
 
 func raceinit() (uintptr, uintptr) {
-	raftlabBegin(unsafe.Pointer(firstmoduledata.pcHeader), unsafe.Pointer(&m0.curg), unsafe.Offsetof(g0.racectx))
+	raftlabBegin(unsafe.Pointer(firstmoduledata.pcHeader), unsafe.Pointer(&m0.curg), unsafe.Offsetof(g0.racectx),
+		firstmoduledata.gofunc)
 	return 0, 0
 }
 

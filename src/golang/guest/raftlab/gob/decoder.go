@@ -41,6 +41,7 @@ func (dec *Decoder) Decode(e any) (err error) {
 		return errors.New("gob: DecodeValue of unassignable value")
 	}
 	defer func() { err = errorOf(recover()) }()
+	decodes()
 	dec.at = len(dec.message)
 	id := dec.readType(false)
 	dec.schema.planOf(id, kind).read(dec, at)

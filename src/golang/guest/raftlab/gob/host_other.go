@@ -25,6 +25,13 @@ func encodes(int) {}
 
 func reads(unsafe.Pointer, uintptr) {}
 
+func decodes() {}
+
+func unregistered(string) {}
+
+// ReportLowerCase has nobody to tell.
+func ReportLowerCase(_, _ string) {}
+
 func share(_, _ string) {}
 
 func shared() []registration { return nil }

@@ -14,6 +14,13 @@ var (
 
 func reads(at unsafe.Pointer, size uintptr) { host.Reads(at, size) }
 
+func decodes() { host.Mark(host.Decoding) }
+
+func unregistered(kind string) { host.Unregistered(kind) }
+
+// ReportLowerCase tells raftlab about a field that is not encoded.
+func ReportLowerCase(owner, field string) { host.LowerCase(owner, field) }
+
 func share(name, kind string) { host.Registers(kind + "\n" + name) }
 
 func shared() (all []registration) {

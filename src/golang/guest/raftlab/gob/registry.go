@@ -74,6 +74,7 @@ func (c *coder) registeredName() string {
 			return c.name
 		}
 	}
+	unregistered(c.kind.String())
 	fail("type not registered for interface: %s", c.kind)
 	return ""
 }

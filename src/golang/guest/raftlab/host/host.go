@@ -25,6 +25,7 @@ const (
 	Skip
 	Clerk
 	Operate
+	List
 )
 
 // Has returns whether the solution's edition has a trait. `find/edition.rs` lists them.
@@ -38,8 +39,12 @@ type Frame struct {
 	Data           []byte
 }
 
-// Facts describe a message with the paper's terms; see `describe.go`.
-type Facts [8]int64
+// Message is a request or a reply of a Raft, whose fields raftlab reads. For other messages, it is zero.
+type Message struct {
+	Method string
+	// The addresses of its type and of itself.
+	Kind, At unsafe.Pointer
+}
 
 //go:wasmimport raftlab next
 //go:noescape
@@ -58,11 +63,11 @@ func handles(name unsafe.Pointer, nameLen uint32)
 
 //go:wasmimport raftlab call
 //go:noescape
-func call(id, to uint32, name unsafe.Pointer, nameLen uint32, args unsafe.Pointer, argsLen uint32, facts unsafe.Pointer)
+func call(id, to uint32, name unsafe.Pointer, nameLen uint32, args unsafe.Pointer, argsLen uint32, message unsafe.Pointer)
 
 //go:wasmimport raftlab answer
 //go:noescape
-func answer(id uint32, reply unsafe.Pointer, replyLen uint32, facts unsafe.Pointer)
+func answer(id uint32, reply unsafe.Pointer, replyLen uint32, message unsafe.Pointer)
 
 //go:wasmimport raftlab save
 //go:noescape
@@ -86,7 +91,7 @@ func snapshotted()
 func stacks(text unsafe.Pointer, length uint32)
 
 //go:wasmimport raftlab shows
-func shows(root uint32) uint32
+func shows(root uint32)
 
 //go:wasmimport raftlab fields
 //go:noescape
@@ -197,14 +202,14 @@ func Handles(name string) {
 }
 
 // Call sends a request. A Reply frame with this id contains the outcome.
-func Call(id, to uint32, name string, args []byte, facts *Facts) {
+func Call(id, to uint32, name string, args []byte, message *Message) {
 	text := []byte(name)
-	call(id, to, pointer(text), uint32(len(text)), pointer(args), uint32(len(args)), unsafe.Pointer(facts))
+	call(id, to, pointer(text), uint32(len(text)), pointer(args), uint32(len(args)), unsafe.Pointer(message))
 }
 
 // Answer sends the reply to a Request frame.
-func Answer(id uint32, reply []byte, facts *Facts) {
-	answer(id, pointer(reply), uint32(len(reply)), unsafe.Pointer(facts))
+func Answer(id uint32, reply []byte, message *Message) {
+	answer(id, pointer(reply), uint32(len(reply)), unsafe.Pointer(message))
 }
 
 // Save saves the state. It replaces the snapshot only if withSnapshot is true.
@@ -241,16 +246,19 @@ func Snapshotted() { snapshotted() }
 // TellStacks answers a Stacks frame.
 func TellStacks(text []byte) { stacks(pointer(text), uint32(len(text))) }
 
-// Shows tells raftlab the address of the Raft struct. If it returns true, the caller must call Fields.
-func Shows(root uintptr) bool { return shows(uint32(root)) != 0 }
+// Shows tells raftlab the address of the Raft struct.
+func Shows(root uintptr) { shows(uint32(root)) }
 
 //go:wasmimport raftlab hears
-func hears(term int64)
+//go:noescape
+func hears(id, isReply uint32, message unsafe.Pointer)
 
-// Hears reports the term in a message from another Raft, or -1 if it is unknown.
-func Hears(term int64) { hears(term) }
+// Hears reports that this goroutine has got the request or the reply of a frame.
+func Hears(id uint32, isReply bool, message *Message) {
+	hears(id, bit(isReply), unsafe.Pointer(message))
+}
 
-// Fields describes the Raft struct and the messages, with one item per line.
+// Fields describes the Raft struct or a message, with one item per line.
 func Fields(list string) {
 	text := []byte(list)
 	fields(pointer(text), uint32(len(text)))

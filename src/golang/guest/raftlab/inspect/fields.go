@@ -1,100 +1,171 @@
 package inspect
 
 import (
+	"fmt"
 	"reflect"
-	"strconv"
+	"slices"
 	"strings"
+	"unsafe"
 
-	"guest/raftlab/host"
+	"guest/raftlab/gob"
 )
 
-// Handler is a method that handles requests.
-type Handler struct {
-	Name        string
-	Args, Reply reflect.Type
+// listing describes the values below a struct, one per line: its path, its kind and its route. `inspect/fields.rs` reads them.
+type listing struct {
+	// The beginning of the import paths of the student's packages.
+	module string
+	lines  []string
 }
 
-// Show tells raftlab the address of the Raft struct, so that raftlab can read it between steps. Before the first run,
-// it also describes the struct's fields and the messages.
-func Show(server any, handlers []Handler) {
-	value := reflect.ValueOf(server)
-	if value.Kind() != reflect.Ptr || value.Elem().Kind() != reflect.Struct {
+// place is a value on the way.
+type place struct {
+	kind reflect.Type
+	// nil if there is no such value at the moment. Only the content of interfaces depends on it.
+	at          unsafe.Pointer
+	path, route string
+	isInList    bool
+	// The structs around it. Some point back to one of these.
+	outer []reflect.Type
+}
+
+// The maximum numbers of nested structs and of lines.
+const (
+	deepest = 6
+	most    = 500
+)
+
+func list(number uintptr, kind reflect.Type, at unsafe.Pointer) string {
+	all := listing{module: kind.PkgPath()[:strings.LastIndexByte(kind.PkgPath(), '/')+1]}
+	all.add(place{kind: kind, at: at})
+	return fmt.Sprintf("struct %d %s\n%s", number, nameOf(kind), strings.Join(all.lines, ""))
+}
+
+func nameOf(kind reflect.Type) string {
+	name, _, _ := strings.Cut(kind.Name(), "[")
+	return name
+}
+
+func (p place) plus(offset uintptr, kind reflect.Type) place {
+	if p.at != nil {
+		p.at = unsafe.Add(p.at, offset)
+	}
+	if p.kind = kind; offset > 0 {
+		p.route += fmt.Sprint(" +", offset)
+	}
+	return p
+}
+
+func (p place) target(kind reflect.Type) place {
+	if p.at != nil {
+		p.at = *(*unsafe.Pointer)(p.at)
+	}
+	p.kind, p.route = kind, p.route+" *"
+	return p
+}
+
+func (p place) elements(step string) place {
+	p.kind, p.at, p.path, p.route, p.isInList = p.kind.Elem(), nil, p.path+"[]", p.route+" "+step, true
+	return p
+}
+
+func (all *listing) leaf(p place, kind string) {
+	if p.path != "" && len(all.lines) < most {
+		all.lines = append(all.lines, "field "+p.path[1:]+" "+kind+p.route+"\n")
+	}
+}
+
+func isInteger(kind reflect.Type) bool {
+	return kind.Kind() >= reflect.Int && kind.Kind() <= reflect.Uint64
+}
+
+func (all *listing) add(p place) {
+	switch sort := p.kind.Kind(); {
+	case sort == reflect.Bool:
+		all.leaf(p, "bool")
+	case isInteger(p.kind):
+		all.leaf(p, fmt.Sprint("int", p.kind.Size()))
+	case sort == reflect.String:
+		all.leaf(p, "text")
+	case sort == reflect.Struct:
+		all.addStruct(p)
+	case sort == reflect.Pointer && p.kind.Elem().Kind() != reflect.Pointer:
+		all.leaf(p, "pointer")
+		all.add(p.target(p.kind.Elem()))
+	case sort == reflect.Interface:
+		all.addInterface(p)
+	case p.isInList:
+	case sort == reflect.Slice && p.kind.Elem().Kind() == reflect.Uint8:
+		all.leaf(p, "bytes")
+	case sort == reflect.Slice:
+		all.leaf(p, "length")
+		all.add(p.elements(fmt.Sprint("[", p.kind.Elem().Size())))
+	case sort == reflect.Array:
+		all.add(p.elements(fmt.Sprint("#", p.kind.Elem().Size(), ",", p.kind.Len())))
+	case sort == reflect.Map && isInteger(p.kind.Key()) && p.kind.Elem().Size() <= largestInMap:
+		all.add(p.elements(mapStep(p.kind)))
+	}
+}
+
+func (all *listing) addInterface(p place) {
+	all.leaf(p, "type")
+	if p.at == nil {
 		return
 	}
-	if !host.Shows(value.Pointer()) {
+	held := reflect.NewAt(p.kind, p.at).Elem().Elem()
+	if !held.IsValid() {
 		return
 	}
-	raft := value.Elem().Type()
-	list := fieldList{raft: raft}
-	list.addStruct(raft, "", "", 0, 0)
-	for _, handler := range handlers {
-		list.lines = append(list.lines, missing(handler.Name, handler.Args, false)...)
-		list.lines = append(list.lines, missing(handler.Name, handler.Reply, true)...)
+	step := " e"
+	if p.kind.NumMethod() > 0 {
+		step = " i"
 	}
-	list.lines = append(list.lines, unusedNames()...)
-	host.Fields(strings.Join(list.lines, "\n"))
-}
-
-// fieldList describes values by their name, kind, size and route. See `value.rs` for the routes.
-type fieldList struct {
-	// The type of the Raft struct. Structs of other packages are skipped, except locks and atomics.
-	raft  reflect.Type
-	lines []string
-}
-
-// deepest is the maximum number of pointers and slices on the way to a value.
-const deepest = 3
-
-func (list *fieldList) add(kind reflect.Type, name, route string, offset uintptr, depth int) {
-	here := route + strconv.Itoa(int(offset))
-	leaf := func(what string) {
-		list.lines = append(list.lines, name+" "+what+" "+strconv.Itoa(int(kind.Size()))+" "+here)
-	}
-	switch kind.Kind() {
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64, reflect.Uint, reflect.Uint8, reflect.Uint16,
-		reflect.Uint32, reflect.Uint64, reflect.Bool:
-		leaf("int")
-	case reflect.String:
-		leaf("text")
-	case reflect.Struct:
-		list.addStruct(kind, name, route, offset, depth)
-	case reflect.Ptr:
-		// Some helper structs point back to their Raft struct.
-		if depth < deepest && kind.Elem() != list.raft {
-			list.add(kind.Elem(), name, here+">", 0, depth+1)
-		}
-	case reflect.Slice:
-		if depth < deepest && !strings.Contains(route, "[") {
-			list.add(kind.Elem(), name+"[]", here+"["+strconv.Itoa(int(kind.Elem().Size()))+"]", 0, depth+1)
-		}
+	p.route += fmt.Sprint(step, uintptr(gob.Address(held.Type())))
+	// An interface contains a value that is a single pointer, and points to any other.
+	switch data := p.plus(unsafe.Sizeof(p.at), held.Type()); {
+	case held.Kind() == reflect.Pointer || held.Kind() == reflect.Map:
+		all.add(data)
+	case isInteger(held.Type()) || held.Type().Size() != unsafe.Sizeof(p.at):
+		all.add(data.target(held.Type()))
 	}
 }
 
-func (list *fieldList) addStruct(kind reflect.Type, name, route string, offset uintptr, depth int) {
+func (all *listing) addStruct(p place) {
+	kind := p.kind
+	isOwn := kind.PkgPath() == "" || strings.HasPrefix(kind.PkgPath(), all.module) && !strings.HasSuffix(kind.PkgPath(), "labrpc")
 	switch {
-	case kind.PkgPath() == "sync" && (kind.Name() == "Mutex" || kind.Name() == "RWMutex"):
-		state := offset + firstInt32(kind)
-		list.lines = append(list.lines, name+" lock 4 "+route+strconv.Itoa(int(state)))
-	case kind.PkgPath() == "sync/atomic" && kind.NumField() > 0:
+	case len(p.outer) == deepest || slices.Contains(p.outer, kind) || kind.Name() == "Persister":
+	case kind.PkgPath() == "sync":
+		if kind.Name() == "Mutex" || kind.Name() == "RWMutex" {
+			all.leaf(p.plus(stateOf(kind), kind), "lock")
+		}
+	case kind.PkgPath() == "sync/atomic":
 		value := kind.Field(kind.NumField() - 1)
-		list.add(value.Type, name, route, offset+value.Offset, depth)
-	case kind.PkgPath() == list.raft.PkgPath() && kind.Name() != "Persister":
-		for i := 0; i < kind.NumField(); i++ {
+		if nameOf(kind) == "Pointer" {
+			// Its first field is an empty array of the typed pointer.
+			value.Type = kind.Field(0).Type.Elem()
+		}
+		all.add(p.plus(value.Offset, value.Type))
+	default:
+		p.outer = append(slices.Clip(p.outer), kind)
+		for i := range kind.NumField() {
 			field := kind.Field(i)
-			inner := fieldName(kind, field)
-			if name != "" {
-				inner = name + "." + inner
+			inner, isStruct := p.plus(field.Offset, field.Type), field.Type.Kind() == reflect.Struct
+			switch {
+			case !isOwn && isStruct:
+				// Of a library, only a lock or an atomic value that it wraps matters.
+				all.add(inner)
+			case isOwn:
+				if !field.Anonymous || !isStruct || p.path == "" && field.Type.PkgPath() != kind.PkgPath() {
+					inner.path += "/" + nameOf(kind) + "." + field.Name
+				}
+				all.add(inner)
 			}
-			if field.Anonymous && field.Type.PkgPath() == list.raft.PkgPath() {
-				inner = name
-			}
-			list.add(field.Type, inner, route, offset+field.Offset, depth)
 		}
 	}
 }
 
-// firstInt32 returns the offset of a mutex's state, which is odd while the mutex is locked.
-func firstInt32(kind reflect.Type) uintptr {
+// stateOf returns the offset of a mutex's state, which is odd while the mutex is locked.
+func stateOf(kind reflect.Type) uintptr {
 	for kind.Kind() == reflect.Struct {
 		i := 0
 		for kind.Field(i).Type.Size() == 0 {
@@ -107,46 +178,4 @@ func firstInt32(kind reflect.Type) uintptr {
 		}
 	}
 	return 0
-}
-
-// missing lists the facts that no field of a message holds. It skips unfinished messages, which lack more than half.
-func missing(method string, kind reflect.Type, isReply bool) []string {
-	plan := makePlan(method, kind, isReply)
-	found := map[int]bool{}
-	for _, fact := range plan.facts {
-		found[fact.place] = true
-	}
-	var lines []string
-	expected := papersFacts(plan.kind, isReply)
-	for _, fact := range expected {
-		if !found[fact.place] {
-			lines = append(lines, "? "+kind.Name()+"."+fact.name)
-		}
-	}
-	if 2*len(lines) > len(expected) {
-		return nil
-	}
-	return lines
-}
-
-type papersFact struct {
-	place int
-	name  string
-}
-
-// papersFacts returns the facts in Figures 2 and 13 that raftlab's rules need.
-func papersFacts(kind int, isReply bool) []papersFact {
-	switch {
-	case isReply && kind == requestVote:
-		return []papersFact{{term, "term"}, {verdict, "voteGranted"}}
-	case isReply && kind == appendEntries:
-		return []papersFact{{term, "term"}, {verdict, "success"}}
-	case kind == requestVote:
-		return []papersFact{{term, "term"}, {index, "lastLogIndex"}, {ofTerm, "lastLogTerm"}}
-	case kind == appendEntries:
-		return []papersFact{{term, "term"}, {index, "prevLogIndex"}, {ofTerm, "prevLogTerm"}, {amount, "entries"}, {commit, "leaderCommit"}}
-	case kind == installSnapshot && !isReply:
-		return []papersFact{{term, "term"}, {index, "lastIncludedIndex"}, {ofTerm, "lastIncludedTerm"}, {amount, "data"}}
-	}
-	return nil
 }

@@ -32,7 +32,13 @@ func Persister(persister any, savedState, savedSnapshot []byte) {
 }
 
 // Saved is called at the end of a function that writes these fields.
-func Saved(withSnapshot bool) { host.Save(*state, *snapshot, withSnapshot) }
+func Saved(withSnapshot bool) {
+	host.Mark(host.Saving)
+	host.Save(*state, *snapshot, withSnapshot)
+}
+
+// Return is called before a handler returns.
+func Return() { host.Mark(host.Returning) }
 
 var (
 	makeClerk    func([]*labrpc.ClientEnd)

@@ -15,6 +15,9 @@ var hasSnapshots = host.Has("snapshots")
 // Raft is the Raft of this server, once it has been made.
 var Raft any
 
+// IsAlone is true if the Raft runs without its service, so that there is nothing to report.
+var IsAlone bool
+
 // Made puts the constructors before the tester's calls.
 var Made host.Order
 
@@ -33,15 +36,17 @@ func watch(channel unsafe.Pointer, taken func(unsafe.Pointer))
 // Make is called when a constructor of Raft begins, and its result when the constructor ends. It gets the apply channel, and
 // the address of the constructor's result. It cannot be generic, because many solutions use Go 1.15.
 func Make(applied, result any) func() {
-	if isMaking {
-		// One constructor calls another.
+	// One constructor can call another.
+	if isMaking || IsAlone {
 		return func() {}
 	}
 	isMaking = true
 	made := reflect.ValueOf(result).Elem()
 	_, canAsk = made.Type().MethodByName("CondInstallSnapshot")
 	read, done := Reader(reflect.TypeOf(applied).Elem()), host.AtOnce()
+	host.AppliesTo(reflect.ValueOf(applied).UnsafePointer())
 	watch(reflect.ValueOf(applied).UnsafePointer(), func(at unsafe.Pointer) {
+		host.Mark(host.Taking)
 		host.Aside(func() { taken(read(at)) })
 	})
 	return func() {

@@ -3,7 +3,6 @@ package rpc
 
 import (
 	"bytes"
-	"fmt"
 	"reflect"
 	"time"
 
@@ -44,23 +43,18 @@ func (end End) Call(name string, args, reply any) bool {
 		return false
 	}
 	method := methodNamed(name)
-	outcome := <-end.send(method, args)
+	id, done := end.send(method, args)
+	outcome := <-done
 	if !outcome.arrived {
 		return false
 	}
-	if err := labgob.NewDecoder(bytes.NewBuffer(outcome.reply)).Decode(reply); err != nil {
-		panic(fmt.Sprintf("ClientEnd.Call(): decode reply: %v", err))
-	}
-	if target := reflect.ValueOf(reply); target.Kind() == reflect.Pointer {
-		host.Writes(target.UnsafePointer(), target.Type().Elem().Size())
-	}
-	if method.isRaft {
-		method.replies.Heard(reflect.ValueOf(reply))
-	}
+	receive(outcome.reply, reply)
+	message := method.message(reflect.ValueOf(reply))
+	host.Hears(id, true, &message)
 	return true
 }
 
-func (end End) send(method *method, args any) chan outcome {
+func (end End) send(method *method, args any) (uint32, chan outcome) {
 	var buffer bytes.Buffer
 	if !end.IsForeign {
 		method.checkCall(reflect.TypeOf(args))
@@ -71,11 +65,12 @@ func (end End) send(method *method, args any) chan outcome {
 	if err := labgob.NewEncoder(&buffer).Encode(args); err != nil && !ignoresErrors {
 		panic(err)
 	}
-	facts, done := method.requests.Facts(reflect.ValueOf(args)), make(chan outcome, 1)
+	message, done := method.message(reflect.ValueOf(args)), make(chan outcome, 1)
 	lastCall++
 	waiting[lastCall] = done
-	host.Call(lastCall, end.Number, method.requests.Method, buffer.Bytes(), &facts)
-	return done
+	host.Mark(host.Calling)
+	host.Call(lastCall, end.Number, method.inNetwork, buffer.Bytes(), &message)
+	return lastCall, done
 }
 
 // Returned delivers the outcome of a call.

@@ -15,9 +15,10 @@ import (
 
 // method is a name that is called or handled, such as Raft.RequestVote.
 type method struct {
-	service, name     string
-	isRaft            bool
-	requests, replies inspect.Message
+	service, name string
+	// The methods of Raft have no service in raftlab's network.
+	inNetwork string
+	isRaft    bool
 	// The types are nil unless a declared service has this method.
 	args, reply        reflect.Type
 	function, receiver reflect.Value
@@ -43,11 +44,17 @@ func methodNamed(full string) *method {
 	}
 	made := &method{service: full[:dot], name: full[dot+1:], isRaft: full[:dot] == raftService}
 	called[full] = made
-	if made.isRaft {
-		full = made.name
+	if made.inNetwork = full; made.isRaft {
+		made.inNetwork = made.name
 	}
-	made.requests, made.replies = inspect.Message{Method: full}, inspect.Message{Method: full, IsReply: true}
 	return made
+}
+
+func (m *method) message(value reflect.Value) host.Message {
+	if !m.isRaft {
+		return host.Message{}
+	}
+	return inspect.Message(m.inNetwork, value)
 }
 
 func serviceName(kind reflect.Type) string {
@@ -73,8 +80,8 @@ func Declare(kind reflect.Type) {
 				function := found.Func.Interface()
 				*(*unsafe.Pointer)(unsafe.Pointer(&method.direct)) = (*[2]unsafe.Pointer)(unsafe.Pointer(&function))[1]
 			}
-			services[service], handled[method.requests.Method] = append(services[service], method), method
-			host.Handles(method.requests.Method)
+			services[service], handled[method.inNetwork] = append(services[service], method), method
+			host.Handles(method.inNetwork)
 		}
 	}
 }
@@ -86,7 +93,7 @@ func Register(object any) (handlers []inspect.Handler) {
 	host.Name(value)
 	for _, method := range services[serviceName(value.Type())] {
 		method.receiver = value
-		handlers = append(handlers, inspect.Handler{Name: method.requests.Method, Args: method.args, Reply: method.reply})
+		handlers = append(handlers, inspect.Handler{Name: method.inNetwork, Args: method.args, Reply: method.reply})
 	}
 	return handlers
 }
@@ -145,9 +152,8 @@ func Handle(id uint32, name, request []byte) {
 	if err := labgob.NewDecoder(from).Decode(args.Interface()); err != nil && hasProcesses {
 		panic(fmt.Sprintf("%s: the arguments are no %v: %v", name, kind, err))
 	}
-	if method.isRaft {
-		method.requests.Heard(args)
-	}
+	message := method.message(args)
+	host.Hears(id, false, &message)
 	if method.direct != nil {
 		method.direct(method.receiver.UnsafePointer(), *(*unsafe.Pointer)(args.UnsafePointer()), reply.UnsafePointer())
 	} else {
@@ -158,6 +164,6 @@ func Handle(id uint32, name, request []byte) {
 		// As in the course, only the caller fails, if the reply arrives.
 		fmt.Printf("labrpc: cannot encode the reply to %s: %v\n", name, err)
 	}
-	facts := method.replies.Facts(reply)
-	host.Answer(id, buffer.Bytes(), &facts)
+	message = method.message(reply)
+	host.Answer(id, buffer.Bytes(), &message)
 }

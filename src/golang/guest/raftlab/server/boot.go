@@ -34,6 +34,9 @@ func bootOf(frame host.Frame) *Boot {
 	return boot
 }
 
+// isCalibration returns whether a first frame begins the run in which raftlab finds out where a Raft keeps its state.
+func isCalibration(first host.Frame) bool { return first.Kind == host.Boot && first.B != 0 }
+
 // Restore returns a persister with what earlier lives have saved.
 func Restore[Persister any](boot *Boot) *Persister {
 	persister := new(Persister)

@@ -10,10 +10,14 @@ import (
 	"guest/raftlab/rpc"
 )
 
-// RunService runs one server or all clerks of a service. constructor is the student's function that start calls.
-func RunService(constructor any, start func(*Boot) any, makeClerk func(*ClerkBoot) Clerk) {
+// RunService runs one server or all clerks of a service. constructor is the student's function that start calls. alone runs
+// its Raft without it.
+func RunService(alone func(host.Frame), constructor any, start func(*Boot) any, makeClerk func(*ClerkBoot) Clerk) {
 	var first host.Frame
 	host.Next(&first)
+	if isCalibration(first) {
+		alone(first)
+	}
 	rpc.Declare(reflect.TypeOf(constructor).Out(0))
 	if first.Kind == host.Clerk {
 		runClerks(first, makeClerk)

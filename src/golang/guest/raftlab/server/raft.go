@@ -7,6 +7,7 @@ import (
 
 	"guest/raftlab/command"
 	"guest/raftlab/host"
+	"guest/raftlab/inspect"
 	"guest/raftlab/observe"
 	"guest/raftlab/rpc"
 )
@@ -21,8 +22,15 @@ type Raft interface {
 func RunRaft[M any](start func(*Boot, chan M) Raft) {
 	var first host.Frame
 	host.Next(&first)
+	ServeRaft(first, start)
+}
+
+// ServeRaft is like RunRaft, after the first frame.
+func ServeRaft[M any](first host.Frame, start func(*Boot, chan M) Raft) {
+	inspect.IsCalibration = isCalibration(first)
 	var m member
 	applied, taken := make(chan M), make(chan struct{}, 1)
+	host.AppliesTo(reflect.ValueOf(applied).UnsafePointer())
 	m.begin(bootOf(first), func(boot *Boot) any {
 		observe.Raft = start(boot, applied)
 		rpc.RegisterRaft(observe.Raft)
@@ -45,6 +53,8 @@ func RunRaft[M any](start func(*Boot, chan M) Raft) {
 			go submit(raft, frame)
 		case host.Snapshot:
 			go compact(raft, frame)
+		case host.List:
+			inspect.List(raft)
 		case host.Applied:
 			if !isKilled {
 				taken <- struct{}{}

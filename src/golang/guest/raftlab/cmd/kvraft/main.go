@@ -2,13 +2,14 @@
 package main
 
 import (
+	"guest/raftlab/alone"
 	"guest/raftlab/server"
 	kvraft "guest/solution/kvraft"
 	tester "guest/tester1"
 )
 
 func main() {
-	server.RunService(kvraft.StartKVServer, func(boot *server.Boot) any {
+	server.RunService(alone.Run, kvraft.StartKVServer, func(boot *server.Boot) any {
 		return kvraft.StartKVServer(boot.Peers, boot.Me, server.Restore[tester.Persister](boot), boot.Limit)
 	}, func(boot *server.ClerkBoot) server.Clerk {
 		clerk := kvraft.MakeClerk(boot.Servers)

@@ -4,6 +4,7 @@ package main
 import (
 	"sort"
 
+	"guest/raftlab/alone"
 	"guest/raftlab/observe"
 	"guest/raftlab/server"
 	shardctrler "guest/solution/shardctrler"
@@ -20,7 +21,7 @@ const (
 
 func main() {
 	observe.MakeControllerClerk(shardctrler.MakeClerk)
-	server.RunService(shardctrler.StartServer, func(boot *server.Boot) any {
+	server.RunService(alone.Run, shardctrler.StartServer, func(boot *server.Boot) any {
 		return shardctrler.StartServer(boot.Peers, boot.Me, server.Restore[tester.Persister](boot))
 	}, func(boot *server.ClerkBoot) server.Clerk {
 		clerk := shardctrler.MakeClerk(boot.Servers)

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"guest/raftlab/alone"
 	"guest/raftlab/observe"
 	"guest/raftlab/server"
 	shardctrler "guest/solution/shardctrler"
@@ -11,7 +12,7 @@ import (
 
 func main() {
 	observe.MakeControllerClerk(shardctrler.MakeClerk)
-	server.RunService(shardkv.StartServer, func(boot *server.Boot) any {
+	server.RunService(alone.Run, shardkv.StartServer, func(boot *server.Boot) any {
 		persister := server.Restore[tester.Persister](boot)
 		return shardkv.StartServer(boot.Peers, boot.Me, persister, boot.Limit, boot.Gid, boot.Controllers, boot.Connect)
 	}, func(boot *server.ClerkBoot) server.Clerk {

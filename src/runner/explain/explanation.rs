@@ -4,18 +4,18 @@
 use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
-use std::sync::{Arc, mpsc};
-use std::thread;
+use std::sync::Arc;
 use std::time::Duration;
 
-use super::finding_line::CITED;
 use super::inevitable::{Inevitable, inevitable};
-use super::outcome::{Finding, NOT_WRITTEN, Outcome};
-use super::play::{Player, Run, play};
-use super::referee::Rules;
+use super::within;
 use crate::base::{Instant, PerServer, Seed, ServerId};
 use crate::fact::References;
 use crate::lab::Test;
+use crate::runner::finding_line::CITED;
+use crate::runner::outcome::{Finding, NOT_WRITTEN, Outcome};
+use crate::runner::play::{Player, Run, play};
+use crate::runner::referee::Rules;
 use crate::trace::{Description, Event, Lines, Loss, ReplyDescription, Scene, Sink, Subject};
 
 /// Number of last lines that are kept for each server and for the tester.
@@ -71,7 +71,8 @@ pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience
     let finding = run.outcome.finding().filter(|finding| finding.rule != NOT_WRITTEN)?;
     finding.at?;
     let was_given_up = run.events == 0;
-    let names_its_lines = crate::oracle::OF_GOROUTINES.iter().any(|rule| rule.name == finding.rule);
+    let names_its_lines =
+        crate::oracle::OF_GOROUTINES.iter().chain(crate::oracle::OF_GOB).any(|rule| rule.name == finding.rule);
     if was_given_up || names_its_lines || matches!(run.outcome, Outcome::Nondeterministic(_)) {
         return None;
     }
@@ -84,26 +85,6 @@ pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience
     let was_ended = run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));
     let later = was_ended.then(|| within(patience, move |_| play_on(&again, player, seed, &rule))).flatten();
     Some(Explanation { inevitable, later, ..explained })
-}
-
-/// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block
-/// when it is played again. So another thread plays it, and this one can stop waiting.
-fn within<T: Send + 'static>(
-    patience: Duration,
-    work: impl FnOnce(&(dyn Fn() + Sync)) -> T + Send + 'static,
-) -> Option<T> {
-    let (sender, receiver) = mpsc::channel();
-    // Sending fails if the caller has stopped waiting. That is fine.
-    let played = thread::Builder::new().spawn(move || {
-        let result = work(&|| drop(sender.send(None)));
-        drop(sender.send(Some(result)));
-    });
-    played.ok()?;
-    loop {
-        if let Some(result) = receiver.recv_timeout(patience).ok()? {
-            return Some(result);
-        }
-    }
 }
 
 fn replay(test: &Test, player: Player, seed: Seed, first: &Run) -> Option<Explanation> {

@@ -12,10 +12,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use rayon::ThreadPool;
 use rayon::prelude::*;
 
-use super::play::{Player, Run, play, play_recorded};
 use crate::base::Seed;
 use crate::fact::Fact;
 use crate::lab::Test;
+use crate::runner::play::{Player, Run, play, play_recorded};
 use crate::scenario::{Frame, Script, Steps};
 
 /// Number of seeds that are tried for each scenario.

@@ -3,10 +3,10 @@
 //! Evidence also names correct steps, such as the first of two votes. And some rules only report when a server has
 //! misbehaved for a while. So the wrong step is not always the earliest or the latest one in the evidence.
 
-use super::outcome::{Finding, Outcome};
 use crate::base::{ClientId, Instant, ServerId};
 use crate::fact::Fact;
 use crate::oracle::AT_ONCE;
+use crate::runner::outcome::{Finding, Outcome};
 use crate::trace::{ClientMessage, Event, Subject};
 
 /// A step in which a server has visibly done something wrong.

@@ -17,11 +17,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use rayon::prelude::*;
 
-use super::files::write_whole;
-use super::play::{Player, Run, play, play_measured};
 use super::symptom::{Kind, Symptom};
 use crate::base::{Instant, Seed, Turn};
 use crate::lab::Test;
+use crate::runner::files::write_whole;
+use crate::runner::play::{Player, Run, play, play_measured};
 use crate::trace::{Event, Lines, Sink, Subject, Topic};
 
 /// How many continuations must fail.

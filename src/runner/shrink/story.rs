@@ -6,9 +6,9 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use super::play::{Player, play};
 use super::search::FailedSteps;
 use crate::base::{Index, Instant, ServerId, Term};
+use crate::runner::play::{Player, play};
 use crate::trace::{Event, Sink};
 
 /// An event that helps to follow a run.

@@ -1,22 +1,29 @@
 //! Finds the smallest scenario that fails in the same way as a run.
 //!
 //! The search plays in threads of its own. If time runs out, or a run never ends, the caller still has the best result.
+//! `search` makes steps smaller, and `story` tells what the servers do during each step of the result.
 #![expect(clippy::disallowed_types, reason = "the search has a budget of real time, which no run sees")]
+
+mod search;
+mod story;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use super::engine::{Event, Worker, Workers};
-use super::outcome::Outcome;
-use super::play::{Player, Run, play_recorded};
-use super::schedule::Schedule;
-use super::search::{FailedSteps, Search, try_steps};
-use super::stop::Stop;
+use crate::runner::engine::{Event, Worker, Workers};
+use crate::runner::outcome::Outcome;
+use crate::runner::play::{Player, Run, play_recorded};
+use crate::runner::schedule::Schedule;
+pub use search::{FailedSteps, fails_alike};
+use search::{Search, try_steps};
+pub use story::{Milestone, Story, story};
+
 use crate::api::ServiceKind;
 use crate::base::{self, Seed};
 use crate::cluster::Action;
 use crate::lab::Test;
+use crate::runner::stop::Stop;
 use crate::scenario::{Check, Steps};
 
 /// Number of seeds with which the search tries to repeat the run. The original one nearly always suffices.

@@ -1,0 +1,99 @@
+//! `raftlab doctor`: shows how raftlab builds and reads a solution in Go.
+
+use std::fmt::Write as _;
+
+use comfy_table::{Table, presets};
+
+use super::args::DoctorArgs;
+use super::error::{Exit, Failed};
+use super::output;
+use super::subject::{cache, vet};
+use crate::golang::{Loader, Mapping, Part, Solution, go_root};
+use crate::report::vet_text;
+
+/// Fails if a part does not compile, or if rules have to do without a variable.
+pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
+    let subject = super::args::SubjectArgs { go: Some(args.go.unwrap_or_else(|| ".".into())), ..Default::default() };
+    let solution = super::solution::solution(&subject)?.ok_or_else(|| Failed::usage("there is no Go solution here"))?;
+    let print = |text: &str| output::print(text.as_bytes());
+    print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.edition))?;
+    let cache = cache();
+    let loader = Loader::new(&solution, &cache, 1)?;
+    print(&format!(
+        "toolchain  {} in {}\ncache      {}\n",
+        loader.version(),
+        go_root(&solution.place())?.display(),
+        cache.display()
+    ))?;
+    print(&parts(&solution))?;
+    if !solution.is_started {
+        return Ok(Exit::Passed);
+    }
+    loader.prepare(output::setting_up_go)?;
+    let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
+    for part in solution.parts() {
+        if let Err(trouble) = loader.load(part, &mut |note| notes.push(format!("note: {note}\n"))) {
+            is_well = false;
+            print(&format!("\n{} does not run: {trouble}\n", part.title()))?;
+            continue;
+        }
+        let mappings = solution.mappings(part);
+        is_well &= !mappings.iter().any(Mapping::is_missing);
+        // A service usually has the same Raft.
+        let table = table(&mappings);
+        if shown.replace(table.clone()).as_ref() != Some(&table) {
+            print(&format!(
+                "\nHow raftlab reads the {}:\n{table}\n",
+                if part == Part::Raft { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
+            ))?;
+        }
+        match vet(&loader, &solution, part) {
+            Ok(remarks) => notes.push(vet_text(&remarks)),
+            Err(trouble) => notes.push(format!("note: {trouble}\n")),
+        }
+    }
+    let mut told = std::collections::BTreeSet::new();
+    notes.retain(|note| !note.is_empty() && told.insert(note.clone()));
+    let end = if is_well {
+        "raftlab can read all that is written"
+    } else {
+        "some tests or rules cannot work; the lines above say why"
+    };
+    print(&format!("\n{}{end}\n", notes.concat()))?;
+    Ok(if is_well { Exit::Passed } else { Exit::Failed })
+}
+
+fn parts(solution: &Solution) -> String {
+    let services = solution.services.iter().map(|service| (Part::Service(service.kind), service.is_started));
+    let mut text = String::new();
+    for (place, (part, is_started)) in std::iter::once((Part::Raft, solution.is_started)).chain(services).enumerate() {
+        let state = if is_started { "started" } else { "still the course's skeleton" };
+        let _ = writeln!(
+            text,
+            "{:11}{} in {}: {state}",
+            if place == 0 { "parts" } else { "" },
+            part.title(),
+            solution.place_of(part).display()
+        );
+    }
+    text
+}
+
+fn table(mappings: &[Mapping]) -> String {
+    let mut table = Table::new();
+    table.load_style(presets::NOTHING);
+    for mapping in mappings {
+        let Mapping { owner, variable, field, remark, .. } = mapping;
+        let field = match field {
+            Ok(field) => field.clone(),
+            Err(unknown) if mapping.is_missing() => format!("UNKNOWN: {unknown}"),
+            Err(unknown) => format!("none: {unknown}"),
+        };
+        table.add_row([
+            owner.clone(),
+            (*variable).to_owned(),
+            field + &remark.as_ref().map(|remark| format!(" ({remark})")).unwrap_or_default(),
+        ]);
+    }
+    table.trim_fmt()
+}

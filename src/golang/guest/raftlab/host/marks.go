@@ -1,0 +1,44 @@
+package host
+
+import "unsafe"
+
+// These functions talk to `monitor/journal.rs` and `monitor/misuse.rs`, which read the caller's stack.
+
+// The kinds of marks, in the same order as in `journal.rs`.
+const (
+	Calling = iota
+	Saving
+	Returning
+	Decoding
+	Taking
+)
+
+// Mark reports what the student's code is about to do.
+//
+//go:wasmimport gojs mark
+//go:noescape
+func Mark(kind uintptr)
+
+// AppliesTo reports the address of the apply channel.
+//
+//go:wasmimport gojs applies_to
+//go:noescape
+func AppliesTo(channel unsafe.Pointer)
+
+// LowerCase reports a field that gob leaves out.
+//
+//go:wasmimport gojs lower_case
+//go:noescape
+func LowerCase(owner, field string)
+
+// Unregistered reports a type in an interface that gob does not know.
+//
+//go:wasmimport gojs unregistered
+//go:noescape
+func Unregistered(kind string)
+
+// Survives reports a field of a reply that has kept its old value, because the new one is zero.
+//
+//go:wasmimport gojs survives
+//go:noescape
+func Survives(reply unsafe.Pointer, field string)

@@ -1,0 +1,193 @@
+//! Finds the term, the role and the vote.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Inference;
+use super::choice::{Candidate, Fit, Found, Tally, choose};
+use crate::base::Term;
+use crate::golang::inspect::Unknown;
+use crate::golang::inspect::fields::{Field, Kind};
+use crate::golang::inspect::log::natural;
+use crate::golang::inspect::names::{CURRENT_TERM, ROLE, VOTED_FOR};
+use crate::golang::inspect::record::{Moment, Step};
+use crate::golang::inspect::state::Vote;
+use crate::golang::inspect::value::Values as _;
+
+/// The steps in which the role of a server is certain.
+pub(super) struct Elections<'a> {
+    pub(super) term: Option<Field>,
+    /// It has begun a term by itself, and sends its first requests.
+    pub(super) campaigns: Vec<&'a Step>,
+    /// It answers in a term in which only this other server campaigns.
+    followers: Vec<(&'a Step, usize)>,
+}
+
+impl Elections<'_> {
+    fn term_of(&self, step: &Step) -> Option<Term> {
+        let own = self.term.as_ref().and_then(|term| step.state.number(term));
+        own.map(natural).or(step.report.map(|(term, _)| term))
+    }
+}
+
+/// Returns the value that a field has in most of these steps, and how often it has it.
+fn usual<'a>(field: &Field, steps: impl Iterator<Item = &'a Step> + Clone) -> Option<(i64, Tally)> {
+    let mut counts: BTreeMap<i64, usize> = BTreeMap::new();
+    steps.clone().filter_map(|step| step.state.number(field)).for_each(|value| *counts.entry(value).or_default() += 1);
+    let value = *counts.iter().max_by_key(|(_, count)| **count)?.0;
+    Some((value, Tally::of(steps.map(|step| (step.state.number(field), value)))))
+}
+
+impl<'a> Inference<'a> {
+    pub(super) fn elections(&mut self) -> Elections<'a> {
+        let term = self.term();
+        let mut elections =
+            Elections { term: self.note("currentTerm", term, true), campaigns: vec![], followers: vec![] };
+        let mut terms = vec![0; self.record.servers];
+        let mut has_begun = vec![false; self.record.servers];
+        let mut candidates: BTreeMap<Term, BTreeSet<usize>> = BTreeMap::new();
+        for step in &self.record.steps {
+            let Some(term) = elections.term_of(step) else { continue };
+            if term > terms[step.server] {
+                // After a pre-vote, a reply begins the term.
+                let is_own = !step.has_heard || terms.iter().all(|known| *known < term);
+                (has_begun[step.server], terms[step.server]) = (is_own, term);
+            }
+            if !step.requests.is_empty() && std::mem::take(&mut has_begun[step.server]) && !step.leads() {
+                elections.campaigns.push(step);
+                candidates.entry(term).or_default().insert(step.server);
+            }
+        }
+        for step in self.record.steps.iter().filter(|step| !step.answers.is_empty() && !step.leads()) {
+            let only = elections.term_of(step).and_then(|term| candidates.get(&term)).filter(|all| all.len() == 1);
+            let other = only.and_then(BTreeSet::first).filter(|candidate| **candidate != step.server);
+            elections.followers.extend(other.map(|other| (step, *other)));
+        }
+        elections
+    }
+
+    fn term(&self) -> Result<Found<Field>, Unknown> {
+        let steps = &self.record.steps;
+        if steps.iter().all(|step| step.requests.is_empty()) {
+            return Err(self.too_little("no server sends a request"));
+        }
+        let reported: BTreeSet<Term> = steps.iter().filter_map(|step| Some(step.report?.0)).collect();
+        let candidate = |field: &'a Field| {
+            let values =
+                || steps.iter().filter_map(|step| Some((step.state.number(field).map(natural), step.report?.0)));
+            let tally = Tally::of(values());
+            // If `GetState` always returns the same, that is the mistake.
+            let fit = Some(tally.fit()).filter(|fit| *fit > Fit::Doubtful || reported.len() < 2)?;
+            Some(Candidate { field, fit, score: tally.right, value: field.clone() })
+        };
+        let found =
+            choose(&CURRENT_TERM, self.fields.iter().filter(|field| field.is_number()), candidate, self.are_alike())?;
+        if steps
+            .iter()
+            .any(|step| step.moment == Moment::First && step.state.number(&found.value).is_some_and(|term| term < 0))
+        {
+            return Err(Unknown::Unsupported("the terms begin below 0"));
+        }
+        Ok(found)
+    }
+
+    pub(super) fn role(&mut self, elections: &Elections<'_>) -> Option<(Field, i64)> {
+        let steps = &self.record.steps;
+        let candidate = |field: &'a Field| {
+            let (follower, following) = usual(field, elections.followers.iter().map(|(step, _)| *step))?;
+            let (candidate, campaigning) = usual(field, elections.campaigns.iter().copied())?;
+            let all: BTreeSet<i64> = steps.iter().filter_map(|step| step.state.number(field)).collect();
+            let leading = usual(field, steps.iter().filter(|step| step.leads()));
+            let is_third =
+                leading.is_some_and(|(leader, tally)| tally.is_always() && ![follower, candidate].contains(&leader));
+            let is_exact = following.is_always() && campaigning.is_always() && all.len() == 3 && !ROLE.excludes(field);
+            let fit = if is_exact && is_third { Fit::Follows } else { Fit::Plausible };
+            let value = (field.clone(), follower);
+            (follower != candidate && following.is_usually() && campaigning.is_usually()).then_some(Candidate {
+                field,
+                fit,
+                score: 0,
+                value,
+            })
+        };
+        // All of them tell candidates from followers, so any one will do.
+        let found = choose(&ROLE, self.fields.iter().filter(|field| field.is_choice()), candidate, |_, _| true);
+        let role = self.note("state", found, false);
+        self.instead("a server counts as a candidate from its own vote until it hears from a leader");
+        role
+    }
+
+    pub(super) fn leader(&self) -> Option<Field> {
+        let tells = |field: &&Field| {
+            let values = |leads: bool| -> BTreeSet<(usize, Option<i64>)> {
+                let steps = self.record.steps.iter().filter(|step| step.report.is_some_and(|report| report.1 == leads));
+                steps.map(|step| (step.server, step.state.number(field))).collect()
+            };
+            let leading = values(true);
+            (1..=self.record.servers).contains(&leading.len()) && leading.is_disjoint(&values(false))
+        };
+        let all = self.fields.iter().filter(|field| field.is_choice()).filter(tells);
+        all.min_by_key(|field| ROLE.rank(field).or(field.key.contains("leader").then_some(100)).unwrap_or(usize::MAX))
+            .cloned()
+    }
+
+    pub(super) fn vote(&mut self, elections: &Elections<'_>) -> Option<Vote> {
+        let servers = self.record.servers;
+        let read = |vote: &Vote, step: &Step| {
+            vote.read(&step.state, elections.term_of(step)?, servers).map(|candidate| candidate.number() as u64)
+        };
+        let with_offset = |field: &'a Field, offset| {
+            let mut value = Vote { field: field.clone(), offset, guard: None };
+            let own =
+                |vote: &Vote| Tally::of(elections.campaigns.iter().map(|step| (read(vote, step), step.server as u64)));
+            // A follower need not vote, and some forget their vote.
+            let others = |vote: &Vote| {
+                let given = elections
+                    .followers
+                    .iter()
+                    .filter_map(|(step, other)| Some((Some(read(vote, step)?), *other as u64)));
+                Tally::of(given)
+            };
+            let is_guard = |guard: &&Field| {
+                let guarded = Vote { guard: Some((*guard).clone()), ..value.clone() };
+                let is_stale = |step: &Step| read(&value, step).is_some() && read(&guarded, step).is_none();
+                let (before, after) = (others(&value), others(&guarded));
+                own(&guarded).is_always()
+                    && after.is_always()
+                    && after.right >= before.right.min(2)
+                    && self.record.steps.iter().any(is_stale)
+            };
+            let can_guard = |guard: &&Field| {
+                (guard.is_number() || guard.kind == Kind::Bool && guard.list.is_none())
+                    && guard.key.contains("vote")
+                    && *guard != field
+            };
+            let is_reset =
+                self.record.steps.iter().any(|step| read(&value, step).is_none()) && others(&value).is_always();
+            if !is_reset {
+                value.guard = self.fields.iter().filter(can_guard).find(is_guard).cloned();
+            }
+            let (own, others) = (own(&value), others(&value));
+            let fit = match (own.is_usually() && others.is_always(), own.is_often() || others.is_often()) {
+                (true, _) => Fit::Follows,
+                (_, true) => Fit::Plausible,
+                _ => return None,
+            };
+            Some(Candidate { field, fit, score: own.right + others.right, value })
+        };
+        let candidate = |field| {
+            [-1, 0].into_iter().filter_map(|offset| with_offset(field, offset)).max_by_key(|one| (one.fit, one.score))
+        };
+        let fields = self.fields.iter().filter(|field| matches!(field.kind, Kind::Integer(_)));
+        let found = if elections.campaigns.is_empty() {
+            Err(self.too_little("no server begins an election"))
+        } else {
+            choose(&VOTED_FOR, fields, candidate, self.are_alike())
+        };
+        let remark = |vote: &Vote| match (&vote.guard, vote.offset) {
+            (Some(guard), _) => Some(format!("while `{}` says that it counts", guard.name)),
+            (None, -1) => Some("the server's number +1".to_owned()),
+            _ => vote.field.list.as_ref().map(|_| "by term".to_owned()),
+        };
+        self.note("votedFor", found.map(|found| found.with(remark)), true)
+    }
+}

@@ -1,0 +1,145 @@
+//! Finds out from the calibration run what the fields of a program mean.
+//!
+//! A bug must not hide the variable that would reveal it. So there are two kinds of evidence. Some values are right in
+//! nearly every solution that gets anywhere, such as the commit index of a server that has applied everything. A field with a
+//! fitting name only needs these. Any other field must follow the variable all the time.
+//!
+//! | File | Variables |
+//! |---|---|
+//! | `choice` | how a field is chosen |
+//! | `election` | term, role and vote |
+//! | `log` | the log, and where it begins and ends |
+//! | `indices` | `commitIndex`, `lastApplied`, `nextIndex` and `matchIndex` |
+//! | `requests`, `replies` | the fields of messages |
+//! | `saved` | the saved state |
+
+mod choice;
+mod election;
+mod indices;
+mod log;
+mod replies;
+mod requests;
+mod saved;
+
+use self::choice::Found;
+use super::fields::{Field, Kind};
+use super::record::{Record, Step};
+use super::state::{Layout, State, Whereabouts};
+use super::{Glass, Mapping, Messages, Unknown};
+use crate::base::ServerId;
+
+/// The run, and the mappings so far.
+struct Inference<'a> {
+    record: &'a Record,
+    /// The fields of the Raft.
+    fields: &'a [Field],
+    mappings: Vec<Mapping>,
+}
+
+/// A step, with the state that the layout reads from it.
+struct Seen<'a> {
+    step: &'a Step,
+    state: State,
+    /// The state at the server's previous step.
+    before: State,
+    /// Whether the server asks for votes in a new term.
+    campaigns: bool,
+}
+
+/// Returns how to read the servers of a program.
+pub(in crate::golang) fn infer(record: &Record) -> Glass {
+    let mut inference = Inference { record, fields: record.catalogue.fields(0), mappings: vec![] };
+    let elections = inference.elections();
+    let layout = elections.term.clone().map(|term| inference.layout(term, &elections));
+    let seen = inference.seen(layout.as_ref(), &elections.campaigns);
+    let messages = Messages(inference.messages(&seen, layout.as_ref()));
+    let saved = layout.as_ref().and_then(|layout| inference.saved(layout));
+    Glass { layout, messages, saved, mappings: inference.mappings }
+}
+
+impl<'a> Inference<'a> {
+    fn layout(&mut self, term: Field, elections: &election::Elections<'_>) -> Layout {
+        let vote = self.vote(elections);
+        let (role, leader) = (self.role(elections), self.leader());
+        // A crash can hide that a server has won. The rules for logs then need to know that it was a candidate.
+        let log = if vote.is_none() && role.is_none() {
+            self.note("log", Err(Unknown::Needs("votedFor or the role")), true)
+        } else {
+            self.log()
+        };
+        let commit = self.commit(log.as_ref());
+        let applied = self.applied(log.as_ref(), commit.as_ref());
+        let [next, matched] = self.progress(log.as_ref(), commit.as_ref());
+        Layout { term, vote, role, leader, log, commit, applied, next, matched, locks: self.locks() }
+    }
+
+    /// Returns the lock that the course calls `mu`. If there is none with such a name, returns all locks.
+    fn locks(&mut self) -> Vec<Field> {
+        let all = || self.fields.iter().filter(|field| field.kind == Kind::Lock && field.list.is_none());
+        let is_main = |lock: &&Field| ["mu", "mutex", "rwmutex", "lock"].contains(&&*lock.key);
+        let has_main = all().any(|lock| is_main(&lock));
+        let locks: Vec<Field> = all().filter(|lock| !has_main || is_main(lock)).cloned().collect();
+        let names: Vec<&str> = locks.iter().map(|lock| &*lock.name).collect();
+        let found = (!names.is_empty()).then(|| Found { value: (), field: names.join(", "), remark: None });
+        self.note("mu", found.ok_or(Unknown::Unsupported("there is no mutex")), false);
+        self.instead("raftlab reads the state whenever all goroutines wait");
+        locks
+    }
+
+    fn seen(&self, layout: Option<&Layout>, campaigns: &[&Step]) -> Vec<Seen<'a>> {
+        let mut last = vec![State::default(); self.record.servers];
+        let see = |step: &'a Step| {
+            let at = Whereabouts { root: 0, me: ServerId::new(step.server), servers: self.record.servers };
+            let (before, state) = (last[step.server].clone(), &mut last[step.server]);
+            match layout {
+                Some(layout) => layout.read_values(&step.state, &at, true, state),
+                None => {
+                    state.inspection.current_term = step.report.map_or(before.inspection.current_term, |(term, _)| term)
+                }
+            }
+            Seen { step, state: state.clone(), before, campaigns: campaigns.iter().any(|one| std::ptr::eq(*one, step)) }
+        };
+        self.record.steps.iter().map(see).collect()
+    }
+
+    /// Returns the reason why the run has shown too little. If the run has had no trouble, this part is not written.
+    fn too_little(&self, missing: &'static str) -> Unknown {
+        // Many solutions accept commands before they can apply any.
+        let is_begun =
+            !self.record.committed.is_empty() || self.record.steps.iter().all(|step| step.accepted.is_none());
+        self.record.trouble.clone().filter(|_| is_begun).map_or(Unknown::NotWritten(missing), Unknown::Unfinished)
+    }
+
+    /// Adds the mapping of a variable of the Raft.
+    fn note<T>(&mut self, variable: &'static str, found: Result<Found<T>, Unknown>, is_needed: bool) -> Option<T> {
+        self.note_in("Raft", variable, found, is_needed)
+    }
+
+    fn note_in<T>(
+        &mut self,
+        owner: &str,
+        variable: &'static str,
+        found: Result<Found<T>, Unknown>,
+        is_needed: bool,
+    ) -> Option<T> {
+        let (value, field, remark) = match found {
+            Ok(Found { value, field, remark }) => (Some(value), Ok(field), remark),
+            Err(unknown) => (None, Err(unknown), None),
+        };
+        self.mappings.push(Mapping { owner: owner.to_owned(), variable, field, remark, is_needed });
+        value
+    }
+
+    /// Says how raftlab does without the last variable, if that is unknown.
+    fn instead(&mut self, remark: &str) {
+        if let Some(mapping) = self.mappings.last_mut().filter(|mapping| mapping.field.is_err()) {
+            (mapping.remark, mapping.is_needed) = (Some(remark.to_owned()), false);
+        }
+    }
+
+    /// Returns whether two fields of the Raft have always had the same value.
+    fn are_alike(&self) -> impl Fn(&Field, &Field) -> bool + use<'a> {
+        let steps = &self.record.steps;
+        |one, other| steps.iter().all(|step| step.state.has_alike(one, other))
+    }
+}

@@ -1,0 +1,192 @@
+//! Reads the content of messages in the paper's terms.
+
+use super::fields::Field;
+use super::log::{Number, natural};
+use super::state::State;
+use super::value::{Memory, Values};
+use crate::base::{Index, ServerId, Term};
+use crate::golang::run::memory::slice;
+use crate::trace::{Argument, Description, ReplyDescription, Role, RpcKind};
+
+/// Where a message is, as `host.Message` tells it.
+#[derive(Clone, Copy)]
+pub(in crate::golang) struct Place<'a> {
+    pub(super) method: &'a str,
+    /// The address of its type; 0 for the messages of services.
+    pub(super) kind: u32,
+    pub(super) at: u32,
+}
+
+impl Place<'_> {
+    pub(in crate::golang) fn is_of_raft(&self) -> bool {
+        !self.method.is_empty()
+    }
+
+    pub(in crate::golang) fn read(memory: &[u8], address: u32) -> Option<Place<'_>> {
+        let word = |number: u32| super::value::pointer(memory, address.checked_add(8 * number)?);
+        let method = std::str::from_utf8(slice(memory, word(0)?, word(1)?).ok()?).ok()?;
+        Some(Place { method, kind: word(2)?, at: word(3)? })
+    }
+}
+
+/// A field that says yes or no.
+#[derive(Clone, Debug)]
+pub(super) struct Verdict {
+    pub(super) field: Field,
+    /// The values for both answers. Others leave it open.
+    pub(super) yes: Vec<i64>,
+    pub(super) no: Vec<i64>,
+}
+
+/// How to read the requests or the replies of one method.
+#[derive(Clone, Debug)]
+pub(super) struct Plan {
+    pub(super) method: String,
+    pub(super) type_address: u32,
+    pub(super) is_reply: bool,
+    pub(super) kind: RpcKind,
+    pub(super) term: Field,
+    pub(super) candidate: Option<Number>,
+    /// `lastLogIndex`, `prevLogIndex` or `lastIncludedIndex`, and the term of this entry.
+    pub(super) entry: Option<(Number, Field)>,
+    /// The entries, or the snapshot.
+    pub(super) amount: Option<Field>,
+    pub(super) commit: Option<Number>,
+    pub(super) verdict: Option<Verdict>,
+    /// Fields that are only set if the message has another purpose: a pre-vote, or a snapshot instead of entries.
+    pub(super) other_uses: Vec<Field>,
+    /// Whether the type has no room for entries.
+    pub(super) is_heartbeat: bool,
+}
+
+/// How to read all messages of a Raft.
+#[derive(Debug, Default)]
+pub(in crate::golang) struct Messages(pub(super) Vec<Plan>);
+
+/// What is known about one message.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(in crate::golang) struct Facts {
+    /// With the sender's term.
+    kind: Option<(RpcKind, Term)>,
+    is_reply: bool,
+    candidate: Option<u64>,
+    entry: Option<(Index, Term)>,
+    amount: Option<usize>,
+    commit: Index,
+    verdict: Option<bool>,
+}
+
+impl Messages {
+    fn plan(&self, place: &Place<'_>, is_reply: bool) -> Option<&Plan> {
+        let fits =
+            |plan: &&Plan| (plan.type_address, plan.is_reply, &*plan.method) == (place.kind, is_reply, place.method);
+        self.0.iter().find(fits)
+    }
+
+    pub(in crate::golang) fn read(&self, bytes: &[u8], place: &Place<'_>, is_reply: bool) -> Facts {
+        self.plan(place, is_reply).and_then(|plan| plan.read(&Memory { bytes, at: place.at })).unwrap_or_default()
+    }
+
+    /// Returns the addresses of the fields of a message.
+    pub(in crate::golang) fn addresses(&self, bytes: &[u8], place: &Place<'_>, is_reply: bool) -> Vec<(Argument, u32)> {
+        let Some(plan) = self.plan(place, is_reply) else { return vec![] };
+        let fields = [
+            (Argument::Term, Some(&plan.term)),
+            (Argument::Index, plan.entry.as_ref().map(|(index, _)| &index.field)),
+            (Argument::EntryTerm, plan.entry.as_ref().map(|(_, term)| term)),
+            (Argument::Entries, plan.amount.as_ref()),
+            (Argument::Commit, plan.commit.as_ref().map(|commit| &commit.field)),
+            (Argument::Verdict, plan.verdict.as_ref().map(|verdict| &verdict.field)),
+        ];
+        let memory = Memory { bytes, at: place.at };
+        fields.into_iter().filter_map(|(argument, field)| Some((argument, memory.address(field?)?))).collect()
+    }
+}
+
+impl Plan {
+    fn read(&self, values: &impl Values) -> Option<Facts> {
+        let is_set = |field: &Field| values.number(field).is_some_and(|value| value != 0);
+        if self.other_uses.iter().any(is_set) {
+            return None;
+        }
+        let entry = self.entry.as_ref().and_then(|(index, term)| {
+            let (value, term) = (values.number(&index.field)?, natural(values.number(term)?));
+            // Heartbeats can leave both at 0, even where that is the index of an entry.
+            let index = if (value, term) == (0, 0) { 0 } else { index.convert(value, 0) };
+            // Solutions whose terms begin at 1 give that term to index 0, too. It means the same as 0, because any real
+            // entry is more up to date.
+            Some((index, if (index, term) == (0, 1) { 0 } else { term }))
+        });
+        let verdict = self.verdict.as_ref().and_then(|Verdict { field, yes, no }| {
+            let value = values.number(field)?;
+            (yes.contains(&value) || no.contains(&value)).then(|| yes.contains(&value))
+        });
+        let amount = self.amount.as_ref().map(|amount| values.number(amount).map_or(0, natural) as usize);
+        Some(Facts {
+            kind: Some((self.kind, natural(values.number(&self.term)?))),
+            is_reply: self.is_reply,
+            candidate: self.candidate.as_ref().and_then(|candidate| candidate.read(values, 0)),
+            entry: entry.or(self.is_heartbeat.then_some((0, 0))),
+            amount: amount.or(self.is_heartbeat.then_some(0)),
+            commit: self
+                .commit
+                .as_ref()
+                .filter(|commit| is_set(&commit.field))
+                .and_then(|commit| commit.read(values, 0))
+                .unwrap_or(0),
+            verdict,
+        })
+    }
+}
+
+impl Facts {
+    /// The sender's term.
+    pub(in crate::golang) fn term(&self) -> Option<Term> {
+        self.kind.map(|(_, term)| term)
+    }
+
+    pub(in crate::golang) fn kind(&self) -> RpcKind {
+        self.kind.map_or(RpcKind::Other, |(kind, _)| kind)
+    }
+
+    /// Whether this is a request that only leaders send.
+    pub(in crate::golang) fn is_of_leader(&self) -> bool {
+        matches!(self.kind(), RpcKind::AppendEntries | RpcKind::InstallSnapshot) && !self.is_reply
+    }
+
+    /// Describes a request of `sender`, which is in this state, if all necessary facts are known.
+    pub(in crate::golang) fn request(&self, sender: ServerId, state: &State) -> Option<Description> {
+        let (kind, term) = self.kind?;
+        Some(match kind {
+            RpcKind::RequestVote => {
+                // Even if the request does not tell, voters must not elect a candidate with an old log.
+                let own = Some(state.inspection).filter(|own| (own.current_term, own.role) == (term, Role::Candidate));
+                let own = own.and_then(|own| Some((own.last_index, state.term_at(own.last_index)?)));
+                let (last_log_index, last_log_term) = self.entry.or(own)?;
+                let candidate = self.candidate.and_then(|number| u8::try_from(number).ok());
+                let candidate = candidate.map_or(sender, |number| ServerId::new(number.into()));
+                Description::RequestVote { term, candidate, last_log_index, last_log_term }
+            }
+            RpcKind::AppendEntries => {
+                let ((prev_log_index, prev_log_term), entries) = self.entry.zip(self.amount)?;
+                Description::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit: self.commit }
+            }
+            RpcKind::InstallSnapshot => {
+                let ((last_included_index, last_included_term), size) = self.entry.zip(self.amount)?;
+                Description::InstallSnapshot { term, last_included_index, last_included_term, size }
+            }
+            RpcKind::Other => return None,
+        })
+    }
+
+    pub(in crate::golang) fn reply(&self) -> ReplyDescription {
+        match (self.kind, self.verdict) {
+            (Some((RpcKind::RequestVote, term)), Some(vote_granted)) => {
+                ReplyDescription::RequestVote { term, vote_granted }
+            }
+            (Some((RpcKind::AppendEntries, term)), Some(success)) => ReplyDescription::AppendEntries { term, success },
+            (Some((RpcKind::InstallSnapshot, term)), _) => ReplyDescription::InstallSnapshot { term },
+            _ => ReplyDescription::Other,
+        }
+    }
+}

@@ -1,0 +1,277 @@
+//! Records which line writes each variable, sends, answers, saves and applies. Only a run that explains a failure has a journal.
+//!
+//! The race detector's hook comes before a write, and only knows its address. So the journal reads the variables again at
+//! the next hooks, and gives any change to the last write. This works wherever a variable is, also in maps and atomics.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use rustc_hash::FxHashMap;
+
+use super::goroutine::{Id, Operation};
+use super::stack::Stack;
+use super::symbols::Symbols;
+use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
+use crate::trace::{self, Act, Argument, Effect, Heard, History, Variable};
+
+/// Number of hooks within which a write has happened. An assignment to a map reads its key first.
+const POLLS: u8 = 3;
+
+/// Maximum number of places in a stack, and of bytes of a write that are remembered. Messages are smaller.
+const PLACES: usize = 16;
+const BYTES: u32 = 256;
+
+/// Size of Go's `hchan`, within which the race detector reads for a send.
+const CHANNEL: u32 = 96;
+
+/// Maximum number of stacks, addresses, calls and offers that are remembered.
+const CAPACITY: usize = 1 << 20;
+
+/// The kinds of marks, as in `guest/raftlab/host/marks.go`. All others are treated alike.
+const RETURNING: u32 = 2;
+const DECODING: u32 = 3;
+
+pub(in crate::golang) struct Journal {
+    glass: Arc<Glass>,
+    pub(in crate::golang) at: Whereabouts,
+    /// The variables at the last hook, and the buffer for the next.
+    watched: [Vec<Watched>; 2],
+    last_write: Option<Write>,
+    /// Stacks by their return addresses, and the buffer for the next.
+    stacks: FxHashMap<Vec<u32>, trace::Stack>,
+    addresses: Vec<u32>,
+    /// The last write to each address, with its number.
+    written: FxHashMap<u32, (u64, trace::Stack)>,
+    writes: u64,
+    goroutines: FxHashMap<Id, Goroutine>,
+    /// The open requests of this server.
+    calls: FxHashMap<u32, Heard>,
+    /// The message that has begun this step. Goroutines pass messages on through channels.
+    heard: Option<Heard>,
+    channel: u32,
+    /// The sends to the apply channel that nobody has taken yet.
+    offers: VecDeque<(trace::Stack, History)>,
+    has_restored: bool,
+    /// The acts that the run does not have yet.
+    pub(in crate::golang) acts: Vec<Act>,
+}
+
+struct Write {
+    stack: trace::Stack,
+    history: History,
+    address: u32,
+    polls: u8,
+}
+
+#[derive(Default)]
+struct Goroutine {
+    history: History,
+    mark: trace::Stack,
+    /// Its handler's `return`, which deferred calls follow.
+    returned: trace::Stack,
+}
+
+impl Journal {
+    pub(in crate::golang) fn new(glass: Arc<Glass>, at: Whereabouts) -> Journal {
+        Journal {
+            glass,
+            at,
+            watched: Default::default(),
+            last_write: None,
+            stacks: FxHashMap::default(),
+            addresses: vec![],
+            written: FxHashMap::default(),
+            writes: 0,
+            goroutines: FxHashMap::default(),
+            calls: FxHashMap::default(),
+            heard: None,
+            channel: 0,
+            offers: VecDeque::new(),
+            has_restored: false,
+            acts: vec![],
+        }
+    }
+
+    fn places(&mut self, stack: Stack<'_>, symbols: &Symbols) -> trace::Stack {
+        self.addresses.clear();
+        self.addresses.extend(stack.addresses(symbols));
+        if let Some(known) = self.stacks.get(&self.addresses) {
+            return known.clone();
+        }
+        let lines = self.addresses.iter().flat_map(|address| symbols.lines_at(*address));
+        let places: trace::Stack = lines.take(PLACES).map(|line| symbols.line(line).place.clone()).collect();
+        if self.stacks.len() < CAPACITY {
+            self.stacks.insert(self.addresses.clone(), places.clone());
+        }
+        places
+    }
+
+    fn history(&self, goroutine: Id) -> History {
+        let own = self.goroutines.get(&goroutine).map(|known| known.history.clone()).unwrap_or_default();
+        History { heard: own.heard.or(self.heard), ..own }
+    }
+
+    /// Begins to follow the variables, once `Make` has returned.
+    pub(in crate::golang) fn begin(&mut self, memory: &[u8], root: u32) {
+        self.at.root = root;
+        self.last_write = None;
+        self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
+    }
+
+    /// Records what the last write has changed. Every hook calls this first.
+    pub(super) fn poll(&mut self, memory: &[u8]) {
+        let (Some(write), Some(layout)) = (self.last_write.as_mut().filter(|_| self.at.root != 0), &self.glass.layout)
+        else {
+            return;
+        };
+        layout.watch(memory, &self.at, &mut self.watched[1]);
+        self.watched.swap(0, 1);
+        let [now, before] = &self.watched;
+        for (now, before) in now.iter().zip(before) {
+            let is_replaced = write.polls == POLLS && before.addresses[1].contains(&write.address);
+            if now.value != before.value || is_replaced || now.addresses[1] != before.addresses[1] {
+                let effect = Effect::Writes { variable: now.variable, values: [before.value, now.value] };
+                self.acts.push(Act { effect, stack: write.stack.clone(), history: write.history.clone() });
+            }
+        }
+        write.polls -= 1;
+        self.last_write.take_if(|write| write.polls == 0);
+    }
+
+    pub(super) fn write(&mut self, stack: Stack<'_>, size: u32, symbols: &Symbols) {
+        let address = stack.argument(0);
+        if stack.contains(address) {
+            return;
+        }
+        let places = self.places(stack, symbols);
+        if places.is_empty() {
+            return;
+        }
+        if self.written.len() > CAPACITY {
+            self.forget();
+        }
+        self.writes += 1;
+        for offset in (0..size.min(BYTES)).step_by(8) {
+            self.written.insert(address.wrapping_add(offset), (self.writes, places.clone()));
+        }
+        self.last_write = Some(Write { stack: places, history: self.history(stack.goroutine), address, polls: POLLS });
+    }
+
+    pub(super) fn read(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+        let address = stack.argument(0);
+        if self.channel != 0 && address.wrapping_sub(self.channel) < CHANNEL {
+            let offer = (self.places(stack, symbols), self.history(stack.goroutine));
+            // A `select` can offer the same message again and again.
+            if !offer.0.is_empty() && self.offers.len() < CAPACITY {
+                self.offers.push_back(offer);
+            }
+            return;
+        }
+        let Some(watched) = self.watched[0].iter().find(|watched| watched.addresses[0].contains(&address)) else {
+            return;
+        };
+        let variable = watched.variable;
+        let places = self.places(stack, symbols);
+        let history = &mut self.goroutines.entry(stack.goroutine).or_default().history;
+        match variable {
+            Variable::Term | Variable::Role => history.read_turn = places,
+            Variable::Log => history.read_log = places,
+            _ => {}
+        }
+    }
+
+    pub(super) fn mark(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+        if stack.argument(0) == RETURNING {
+            self.goroutines.entry(stack.goroutine).or_default().returned = self.places(stack, symbols);
+        } else if stack.argument(0) != DECODING {
+            self.goroutines.entry(stack.goroutine).or_default().mark = self.places(stack, symbols);
+        } else if self.at.root == 0 && !std::mem::replace(&mut self.has_restored, true) {
+            let stack = self.places(stack, symbols);
+            self.acts.push(Act { effect: Effect::Restores, stack, history: History::default() });
+        }
+    }
+
+    pub(super) fn applies_to(&mut self, channel: u32) {
+        self.channel = channel;
+    }
+
+    /// Notes a `go` statement, which runs on the scheduler's stack. So the parent's stack comes with the next hook.
+    pub(super) fn spawn(&mut self, parent: Id, child: Id) {
+        let History { started, woke, .. } = self.history(parent);
+        self.goroutines.entry(child).or_default().history = History { started, woke, ..History::default() };
+    }
+
+    /// Notes the stack of the goroutine that has just started `child`.
+    pub(super) fn spawned(&mut self, stack: Stack<'_>, child: Id, symbols: &Symbols) {
+        let places = self.places(stack, symbols);
+        if let Some(Goroutine { history, .. }) = self.goroutines.get_mut(&child) {
+            history.started = places.iter().chain(history.started.iter()).take(PLACES).cloned().collect();
+        }
+    }
+
+    pub(super) fn exit(&mut self, goroutine: Id) {
+        self.goroutines.remove(&goroutine);
+    }
+
+    /// Notes that a goroutine waits, and not because raftlab has interrupted it.
+    pub(super) fn wait(&mut self, stack: Stack<'_>, operation: Operation, symbols: &Symbols) {
+        if matches!(operation, Operation::Sleep | Operation::Cond | Operation::Receive | Operation::Select) {
+            let woke = self.places(stack, symbols);
+            let history = &mut self.goroutines.entry(stack.goroutine).or_default().history;
+            *history = History { started: history.started.clone(), woke, ..History::default() };
+        }
+    }
+
+    /// After a garbage collection, addresses can belong to other objects.
+    pub(super) fn forget(&mut self) {
+        self.written.clear();
+    }
+
+    pub(in crate::golang) fn end_step(&mut self) {
+        self.heard = None;
+    }
+
+    /// Notes that a goroutine has got a request with these facts, or the reply to a call.
+    pub(in crate::golang) fn hears(&mut self, goroutine: Id, call: Option<u32>, facts: &Facts) {
+        self.heard = match call {
+            Some(call) => self.calls.remove(&call),
+            None => Some(Heard { is_reply: false, kind: facts.kind(), term: facts.term() }),
+        };
+        let history = &mut self.goroutines.entry(goroutine).or_default().history;
+        (history.heard, history.read_turn, history.read_log) = (self.heard, Default::default(), Default::default());
+    }
+
+    pub(in crate::golang) fn sends(&mut self, goroutine: Id, call: u32, facts: &Facts, fields: &[(Argument, u32)]) {
+        if self.calls.len() < CAPACITY {
+            self.calls.insert(call, Heard { is_reply: true, kind: facts.kind(), term: facts.term() });
+        }
+        self.does(goroutine, Effect::Sends(self.writers(fields)));
+    }
+
+    pub(in crate::golang) fn answers(&mut self, goroutine: Id, fields: &[(Argument, u32)]) {
+        let known = self.goroutines.entry(goroutine).or_default();
+        known.mark = std::mem::take(&mut known.returned);
+        self.does(goroutine, Effect::Answers(self.writers(fields)));
+    }
+
+    /// Records an act at the goroutine's last mark.
+    pub(in crate::golang) fn does(&mut self, goroutine: Id, effect: Effect) {
+        let stack = self.goroutines.get(&goroutine).map(|known| known.mark.clone()).unwrap_or_default();
+        self.acts.push(Act { effect, stack, history: self.history(goroutine) });
+    }
+
+    /// Notes that a goroutine has taken a message from the apply channel.
+    pub(in crate::golang) fn applies(&mut self, goroutine: Id) {
+        let taken = self.goroutines.get(&goroutine).map(|known| known.mark.clone()).unwrap_or_default();
+        let (stack, history) = self.offers.pop_front().unwrap_or_default();
+        self.acts.push(Act { effect: Effect::Applies(taken), stack, history });
+    }
+
+    fn writers(&self, fields: &[(Argument, u32)]) -> Vec<(Argument, trace::Stack)> {
+        // A write of a whole struct is only noted for each word.
+        let last = |address: u32| {
+            [address, address & !7].into_iter().filter_map(|at| self.written.get(&at)).max_by_key(|(number, _)| *number)
+        };
+        fields.iter().filter_map(|(argument, address)| Some((*argument, last(*address)?.1.clone()))).collect()
+    }
+}

@@ -1,0 +1,101 @@
+//! The calibration run, from which `inspect` learns what the fields of a program mean.
+//!
+//! It must show as much as possible of a solution that is unfinished or wrong. So it has a cluster of its own, without the
+//! tester's checks, stalls or chance. It uses the parts of Raft in the order of the labs, and ends where one does not work.
+//! Its faults give different values to variables that are usually equal.
+
+mod cluster;
+mod node;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use self::cluster::{Cluster, SERVERS};
+use super::engine::Program;
+use crate::golang::inspect::record::{Moment, Record};
+
+/// Virtual time within which the labs demand a leader, and within which commands are applied.
+const ELECTION: Duration = Duration::from_secs(6);
+const AGREEMENT: Duration = Duration::from_secs(3);
+
+/// Time for the replies that are still on their way.
+const QUIET: Duration = Duration::from_millis(10);
+
+/// Plays the run. `names` are those of `raftlab.toml`.
+pub(in crate::golang) fn calibrate(program: &Program, names: BTreeMap<String, String>) -> Record {
+    let mut cluster = Cluster::new(program, names);
+    let trouble = play(&mut cluster, program.edition.has_snapshots()).err();
+    cluster.finish(trouble)
+}
+
+fn play(cluster: &mut Cluster<'_>, has_snapshots: bool) -> Result<(), &'static str> {
+    let first = elect(cluster)?;
+    // Followers have to answer a heartbeat, even if nothing else is written.
+    cluster.run(Duration::from_millis(250), |_| false);
+    if !cluster.submit(first) {
+        return Ok(());
+    }
+    agree(cluster, 0)?;
+    agree(cluster, 5)?;
+
+    // The first leader gets entries that are never committed.
+    cluster.cut_off(Some(first));
+    (0..2).for_each(|_| _ = cluster.submit(first));
+    let second = elect(cluster)?;
+    cluster.sample(first, Moment::Stranded);
+    agree(cluster, 3)?;
+
+    // Its requests are refused, and its entries are replaced.
+    let third = (0..SERVERS).find(|server| ![first, second].contains(server)).expect("there are three");
+    cluster.cut_off(Some(second));
+    cluster.mute(Some(third));
+    cluster.run(Duration::from_millis(1_500), |cluster| cluster.has_asked_as_follower(first));
+    cluster.mute(None);
+    elect(cluster)?;
+    cluster.cut_off(None);
+    agree(cluster, 1)?;
+    if !has_snapshots {
+        return Ok(());
+    }
+
+    cluster.compact();
+    agree(cluster, 1)?;
+
+    // A follower needs a snapshot, and gets it in a later term.
+    let leader = elect(cluster)?;
+    cluster.cut_off(Some((leader + 1) % SERVERS));
+    agree(cluster, 2)?;
+    cluster.compact();
+    agree(cluster, 1)?;
+    cluster.cut_off(Some(leader));
+    agree(cluster, 1)?;
+    cluster.cut_off(None);
+    agree(cluster, 1)?;
+    cluster.compact();
+    agree(cluster, 1)
+}
+
+fn elect(cluster: &mut Cluster<'_>) -> Result<usize, &'static str> {
+    cluster.run(ELECTION, |cluster| cluster.leader().is_some());
+    cluster.leader().ok_or("no leader is elected")
+}
+
+/// Submits commands, and waits until all connected servers have applied everything.
+fn agree(cluster: &mut Cluster<'_>, mut commands: usize) -> Result<(), &'static str> {
+    // A server that comes back can depose the leader.
+    for _ in 0..3 {
+        let leader = elect(cluster)?;
+        (0..commands).for_each(|_| _ = cluster.submit(leader));
+        cluster.run(AGREEMENT, |cluster| cluster.has_agreed() || cluster.leader() != Some(leader));
+        if cluster.has_agreed() {
+            cluster.run(QUIET, |_| false);
+            cluster.settle();
+            return Ok(());
+        }
+        if cluster.leader() == Some(leader) {
+            break;
+        }
+        commands = 1;
+    }
+    Err("the servers do not apply a command")
+}

@@ -1,0 +1,82 @@
+//! One server of the calibration run.
+
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Waker};
+
+use crate::base::{Instant, ServerId};
+use crate::golang::inspect::Whereabouts;
+use crate::golang::inspect::record::Recorder;
+use crate::golang::run::death::died;
+use crate::golang::run::engine::Program;
+use crate::golang::run::frame::{Deed, Frame};
+use crate::golang::run::guest::{Guest, Mailbox};
+use crate::golang::run::shared::Shared;
+
+/// Number of slices after which raftlab gives up on a server that still does not wait.
+const SLICES: usize = 100;
+
+/// The date at which the run begins, in nanoseconds since 1970. Solutions seed their timeouts with it.
+const DATE: u64 = 1_710_000_000_000_000_000;
+
+pub(super) struct Node {
+    pub(super) guest: Guest,
+    life: Pin<Box<dyn Future<Output = wasmtime::Result<()>>>>,
+    /// Why it no longer runs.
+    pub(super) end: Option<String>,
+}
+
+impl Node {
+    pub(super) fn new(program: &Program, number: usize, servers: usize, recorder: Recorder) -> Node {
+        let (me, seed) = (ServerId::new(number), number as u64);
+        let at = Whereabouts { root: 0, me, servers };
+        let mut mailbox =
+            Mailbox::new(Shared::default(), [seed + 1, seed + 11], DATE + seed * 6_007, Arc::default(), at);
+        mailbox.recorder = Some(recorder);
+        let mut boot = Frame::boot(me, servers, None, &[], Default::default());
+        boot.numbers[2] = 1;
+        mailbox.frames.push_back(boot);
+        let guest = Guest::new(mailbox);
+        let mut machine = program.machine(guest.clone());
+        Node { guest, life: Box::pin(async move { machine.run().await }), end: None }
+    }
+
+    /// Returns when it has something to do.
+    pub(super) fn wakes(&self) -> Option<Instant> {
+        let mailbox = self.guest.open();
+        let next = if mailbox.has_news() { Some(Instant::START) } else { mailbox.wait?.until };
+        next.filter(|_| self.end.is_none()).map(|next| next.max(mailbox.ends()))
+    }
+
+    /// Lets it work until all goroutines wait. Returns what it has done, and how many instructions that took.
+    pub(super) fn work(&mut self, now: Instant, module: &str) -> (Vec<Deed>, u64) {
+        if self.end.is_some() {
+            return (vec![], 0);
+        }
+        self.guest.open().begin(now);
+        let mut has_ended = false;
+        let waits = (0..SLICES).any(|_| {
+            has_ended = self.life.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready();
+            has_ended || self.guest.open().wait.is_some()
+        });
+        let mut mailbox = self.guest.open();
+        if has_ended {
+            let died = died(&mailbox.output.last_words(), mailbox.exit, "it ends", module);
+            let message: String = died
+                .message
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .chars()
+                .filter(|sign| !sign.is_control())
+                .take(200)
+                .collect();
+            self.end = Some(format!("a server fails at {}: {message}", died.place));
+        } else if !waits {
+            self.end = Some("a server computes for a second without waiting".to_owned());
+        }
+        let mut deeds = std::mem::take(&mut mailbox.deeds);
+        deeds.retain(|deed| !matches!(deed, Deed::Printed(_)));
+        (deeds, std::mem::take(&mut mailbox.clock.instructions))
+    }
+}

@@ -1,0 +1,106 @@
+//! What raftlab reads from the memory of a server: its messages when it sends or gets them, and its state when it waits.
+
+use super::frame::Deed;
+use super::guest::Mailbox;
+use crate::api::ApplyMsg;
+use crate::golang::inspect::{Facts, Place};
+use crate::trace::{Inspection, Role, RpcKind};
+
+impl Mailbox {
+    /// Reads the message that `host.Message` describes at an address. `request` is the number of a request to this server.
+    fn read<'a>(
+        &mut self,
+        memory: &'a [u8],
+        at: u32,
+        is_reply: bool,
+        request: Option<u32>,
+    ) -> Option<(Facts, Place<'a>)> {
+        let place = Place::read(memory, at)?;
+        if let Some(recorder) = self.recorder.as_mut().filter(|_| !is_reply || request.is_some()) {
+            recorder.message(memory, &place, request);
+        }
+        Some((self.glass.messages.read(memory, &place, is_reply), place))
+    }
+
+    pub(super) fn sends(&mut self, memory: &[u8], call: u32, message: u32) -> Facts {
+        let Some((facts, place)) = self.read(memory, message, false, None) else { return Facts::default() };
+        if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
+            journal.sends(goroutine, call, &facts, &self.glass.messages.addresses(memory, &place, false));
+        }
+        facts
+    }
+
+    pub(super) fn answers(&mut self, memory: &[u8], request: u32, message: u32) -> Facts {
+        self.open_snapshots.retain(|open| *open != request);
+        let Some((facts, place)) = self.read(memory, message, true, Some(request)) else { return Facts::default() };
+        if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
+            journal.answers(goroutine, &self.glass.messages.addresses(memory, &place, true));
+        }
+        facts
+    }
+
+    /// Notes that a goroutine has got the request with this number, or the reply to the call with it.
+    pub(super) fn hears(&mut self, memory: &[u8], id: u32, is_reply: bool, message: u32) {
+        let Some((facts, place)) = self.read(memory, message, is_reply, (!is_reply).then_some(id)) else { return };
+        if place.is_of_raft() {
+            self.questions.heard(facts.term());
+        }
+        if facts.kind() == RpcKind::InstallSnapshot && !is_reply {
+            self.open_snapshots.push(id);
+        }
+        if facts.is_of_leader() && facts.term() == Some(self.state.inspection.current_term) {
+            self.ends_campaign();
+        }
+        if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
+            journal.hears(goroutine, is_reply.then_some(id), &facts);
+        }
+    }
+
+    /// Without a field for the role, only events show that a server is no longer a candidate.
+    pub(super) fn ends_campaign(&mut self) {
+        if self.glass.layout.as_ref().is_some_and(|layout| !layout.shows_role()) {
+            self.state.inspection.role = Role::Follower;
+        }
+    }
+
+    /// Reads the server's state from its memory.
+    pub(super) fn look(&mut self, memory: &[u8]) {
+        if let Some(recorder) = self.recorder.as_mut().filter(|_| !self.deeds.is_empty()) {
+            recorder.state = recorder.sample(memory, 0, self.whereabouts.root);
+        }
+        self.pass_acts();
+        let Some(layout) = &self.glass.layout else { return };
+        let before = self.state.inspection;
+        layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
+        let is_held =
+            layout.is_locked(memory, self.whereabouts.root).unwrap_or_else(|| self.monitor.has_waiting_sender());
+        self.state.is_torn = is_held && (self.state.is_torn || self.looks_unfinished(&before));
+    }
+
+    /// Returns whether a goroutine that waits with the lock may be in the middle of a change. Most of them only wait for the
+    /// service, after they have changed everything.
+    fn looks_unfinished(&self, before: &Inspection) -> bool {
+        let Inspection { current_term, commit_index, last_index, last_applied, .. } = self.state.inspection;
+        let is_early = |deed: &Deed| match deed {
+            Deed::Applied(ApplyMsg::Command { index, .. }) => *index > commit_index,
+            Deed::Applied(ApplyMsg::Snapshot { index, .. }) => *index != self.state.inspection.base_index,
+            _ => false,
+        };
+        // Some leaders count their commit index up while they apply.
+        let is_counting = self.questions.leads()
+            && commit_index != before.commit_index
+            && self.state.term_at(commit_index) != Some(current_term);
+        is_counting
+            || !self.open_snapshots.is_empty()
+            || last_applied > commit_index
+            || commit_index > last_index
+            || self.deeds.iter().any(is_early)
+    }
+
+    /// Adds what the journal has recorded to the actions.
+    pub(super) fn pass_acts(&mut self) {
+        if let Some(journal) = &mut self.monitor.journal {
+            self.deeds.extend(journal.acts.drain(..).map(|act| Deed::Executed(Box::new(act))));
+        }
+    }
+}

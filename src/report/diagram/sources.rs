@@ -1,0 +1,62 @@
+//! Collects the statement behind each event of a run.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use crate::base::Instant;
+use crate::sources::Listing;
+use crate::trace::{ClientMessage, Effect, Event, Stack, Variable};
+
+/// Maximum number of statements. A page with more would not open.
+const MOST: usize = 500_000;
+
+/// The statements that have had an effect.
+#[derive(Default)]
+pub(super) struct Sources {
+    /// The instant, the server, the kind of effect, the number of the call or 0, and the number of the stack.
+    acts: Vec<(u64, usize, &'static str, u64, usize)>,
+    stacks: BTreeMap<Stack, usize>,
+}
+
+impl Sources {
+    pub(super) fn event(&mut self, at: Instant, event: &Event<'_>) {
+        let (wanted, number) = match *event {
+            Event::Executed { server, act } if self.acts.len() < MOST => {
+                let kind = match act.effect {
+                    Effect::Sends(_) => "sends",
+                    Effect::Answers(_) => "answers",
+                    Effect::Saves => "saves",
+                    Effect::Applies(_) => "applies",
+                    Effect::Restores => "restores",
+                    Effect::Writes { variable: Variable::Term | Variable::Role, .. } => "turns",
+                    Effect::Writes { .. } => "writes",
+                };
+                let next = self.stacks.len();
+                let stack = *self.stacks.entry(act.stack.clone()).or_insert(next);
+                return self.acts.push((at.as_micros(), server.server.number(), kind, 0, stack));
+            }
+            Event::RequestSent { call, .. } => ("sends", call.number),
+            Event::ReplySent { call, .. } => ("answers", call.number),
+            Event::Client { call, message: ClientMessage::Answered { .. } } => ("answers", call.number),
+            _ => return,
+        };
+        if let Some((time, _, kind, call @ 0, _)) = self.acts.last_mut()
+            && (*time, *kind) == (at.as_micros(), wanted)
+        {
+            *call = number;
+        }
+    }
+
+    /// Returns the statements as JSON. A stack has the place, the function and the text of its first lines.
+    pub(super) fn finish(&self, listing: &Listing) -> Vec<u8> {
+        let mut stacks = vec![Value::Null; self.stacks.len()];
+        for (stack, number) in &self.stacks {
+            let lines = stack.iter().filter_map(|place| listing.line(place)).take(3);
+            stacks[*number] = lines
+                .map(|line| json!([format!("{}:{}", line.file, line.number), line.function, line.text.trim()]))
+                .collect();
+        }
+        json!({ "acts": self.acts, "stacks": stacks }).to_string().into_bytes()
+    }
+}

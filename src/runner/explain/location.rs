@@ -1,0 +1,147 @@
+//! Lines of a submission that explain a finding, and how a campaign keeps them.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::{Instant, Seed};
+use crate::runner::outcome::Finding;
+use crate::sources::Listing;
+
+/// Maximum number of characters of each text, and of locations of a finding.
+const TEXT: usize = 300;
+pub(super) const MOST: usize = 4;
+
+/// A line of a submission, and what it has done.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Location {
+    /// The file as in other places, such as `raft/raft.go`.
+    pub file: String,
+    /// The file from the top of its repository, such as `src/raft/raft.go`.
+    pub path: String,
+    /// The number of the line, from 1.
+    pub line: u32,
+    /// The function or type around it. Empty if there is none.
+    pub function: String,
+    /// The text of the line.
+    pub text: String,
+    /// When it has run, if that is known.
+    #[serde(rename = "at_us")]
+    pub at: Option<Instant>,
+    /// What it has done, for people.
+    pub says: String,
+}
+
+impl Location {
+    /// Describes a place such as `raft/raft.go:88`. Returns none unless it is a line of `listing`.
+    pub fn of(listing: &Listing, place: &str, at: Option<Instant>, says: &str) -> Option<Location> {
+        let line = listing.line(place)?;
+        let [file, function, text, says] = [line.file, line.function, line.text.trim_end(), says].map(str::to_owned);
+        Some(
+            Location { path: listing.path_in_repository(&file), file, line: line.number, function, text, at, says }
+                .cleaned(),
+        )
+    }
+
+    /// Returns the file and the line, such as `raft/raft.go:88`.
+    pub fn place(&self) -> String {
+        format!("{}:{}", self.file, self.line)
+    }
+
+    /// Shortens the texts, which a submission controls, and removes what could control a terminal.
+    fn cleaned(mut self) -> Location {
+        for text in [&mut self.file, &mut self.path, &mut self.function, &mut self.text, &mut self.says] {
+            *text = text
+                .chars()
+                .map(|sign| if sign.is_control() && sign != '\t' { ' ' } else { sign })
+                .take(TEXT)
+                .collect();
+        }
+        self
+    }
+}
+
+/// The locations of some findings of a campaign. The first location of each is the statement that has done wrong.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(from = "Vec<Entry>", into = "Vec<Entry>")]
+pub struct Locations(BTreeMap<Key, Vec<Location>>);
+
+/// Identifies a finding. Each test has other seeds.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+struct Key {
+    seed: String,
+    rule: String,
+    place: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Entry {
+    #[serde(flatten)]
+    key: Key,
+    locations: Vec<Location>,
+}
+
+impl Key {
+    fn of_vet() -> Key {
+        Key { seed: String::new(), rule: "go vet".to_owned(), place: None }
+    }
+
+    fn of(seed: Seed, finding: &Finding) -> Key {
+        // Races that begin at the same line differ in their other one.
+        let lines = crate::fact::race_in(&finding.evidence).map(|lines| lines.join(" "));
+        Key { seed: seed.to_string(), rule: finding.rule.clone(), place: lines.or_else(|| finding.place.clone()) }
+    }
+}
+
+impl Locations {
+    /// Returns the locations of a finding of the run with this seed. They are empty if nobody has looked for them.
+    pub fn of(&self, seed: Seed, finding: &Finding) -> &[Location] {
+        self.0.get(&Key::of(seed, finding)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Keeps the locations of a finding of the run with this seed.
+    pub fn insert(&mut self, seed: Seed, finding: &Finding, locations: Vec<Location>) {
+        self.keep(Key::of(seed, finding), locations);
+    }
+
+    /// Returns what `go vet` has found.
+    pub fn vet(&self) -> &[Location] {
+        self.0.get(&Key::of_vet()).map_or(&[], Vec::as_slice)
+    }
+
+    /// Keeps the first remarks of `go vet`.
+    pub fn set_vet(&mut self, remarks: Vec<Location>) {
+        self.keep(Key::of_vet(), remarks);
+    }
+
+    /// Adds those of `other`.
+    pub fn extend(&mut self, other: Locations) {
+        self.0.extend(other.0);
+    }
+
+    /// Returns whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn keep(&mut self, key: Key, locations: Vec<Location>) {
+        if !locations.is_empty() {
+            self.0.insert(key, locations.into_iter().take(MOST).map(Location::cleaned).collect());
+        }
+    }
+}
+
+impl From<Vec<Entry>> for Locations {
+    fn from(entries: Vec<Entry>) -> Locations {
+        let mut all = Locations::default();
+        entries.into_iter().for_each(|entry| all.keep(entry.key, entry.locations));
+        all
+    }
+}
+
+impl From<Locations> for Vec<Entry> {
+    fn from(all: Locations) -> Vec<Entry> {
+        all.0.into_iter().map(|(key, locations)| Entry { key, locations }).collect()
+    }
+}

@@ -1,0 +1,51 @@
+//! Explains a failure by playing its run again.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `locate` | Finds the lines behind a finding |
+//! | `steps` | Records what each statement does during that play |
+//! | `reading` | Looks for steps, and turns them into locations |
+//! | `safety`, `progress` | Which steps explain which rule |
+//! | `location` | The result, and how a campaign keeps it |
+//! | `explanation` | The trace lines and the states around a failure |
+//! | `inevitable` | Finds the event after which a run had to fail |
+//! | `symptom` | The first wrong step that the evidence of a finding names |
+
+mod explanation;
+mod inevitable;
+mod locate;
+mod location;
+mod progress;
+mod reading;
+mod safety;
+mod steps;
+mod symptom;
+
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration;
+
+pub use explanation::{Explanation, LastLines, Later, explain};
+pub use inevitable::Inevitable;
+pub use locate::{Locator, finding_behind};
+pub use location::{Location, Locations};
+
+/// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block
+/// when it is played again. So another thread plays it, and this one can stop waiting.
+fn within<T: Send + 'static>(
+    patience: Duration,
+    work: impl FnOnce(&(dyn Fn() + Sync)) -> T + Send + 'static,
+) -> Option<T> {
+    let (sender, receiver) = mpsc::channel();
+    // Sending fails if the caller has stopped waiting. That is fine.
+    let played = thread::Builder::new().spawn(move || {
+        let result = work(&|| drop(sender.send(None)));
+        drop(sender.send(Some(result)));
+    });
+    played.ok()?;
+    loop {
+        if let Some(result) = receiver.recv_timeout(patience).ok()? {
+            return Some(result);
+        }
+    }
+}

@@ -1,0 +1,252 @@
+//! Which steps explain too much traffic, too little progress, or a wrong result of a service.
+//!
+//! No single step is wrong here. So the locations are those of the last steps that could have helped, and their texts only
+//! say what has happened there.
+
+use std::collections::BTreeMap;
+
+use super::reading::{Reading, name};
+use super::steps::{Shown, Step};
+use crate::base::{Instant, ServerId};
+use crate::fact::Fact;
+use crate::trace::{Argument, Description, Effect, ReplyDescription, RpcKind, Variable};
+
+/// Number of last requests among which the most frequent statement is chosen.
+const REQUESTS: usize = 12;
+
+impl<'a> Reading<'a> {
+    pub(super) fn progress(&mut self, evidence: &[Fact], servers: &[ServerId]) -> Option<()> {
+        evidence
+            .iter()
+            .find_map(|fact| {
+                self.of_traffic(fact).or_else(|| self.of_standstill(fact, evidence)).or_else(|| self.of_services(fact))
+            })
+            .or_else(|| {
+                let is_of_service = self.steps.iter().any(|step| matches!(step.shown, Shown::Result(_)));
+                is_of_service.then(|| self.taker(servers.first().copied())).flatten()
+            })
+    }
+
+    fn of_traffic(&mut self, fact: &Fact) -> Option<()> {
+        match *fact {
+            Fact::TooManyHeartbeats { leader, to, count, .. } | Fact::TooManyIdleRequests { leader, to, count, .. } => {
+                let send = self.usual_request(leader.server, to)?;
+                self.add(
+                    &send.act.history.woke,
+                    send.at,
+                    &format!("waited too briefly: {count} requests went to {to} within a second"),
+                );
+                self.decision(send, &send.act.stack, "sent them")
+            }
+            Fact::RepeatedAppend { leader, to, .. } | Fact::SentSnapshot { leader, to, .. } => {
+                let send = self.usual_request(leader.server, to)?;
+                self.decision(send, &send.act.stack, "sent the same request again and again")?;
+                self.statement(self.reply_at(to, send.at), "answered it");
+                Some(())
+            }
+            Fact::BecameLeader { leader, at, .. } => self.statement(
+                self.write(leader, Variable::Role, at),
+                &format!("{leader} became the leader, and sent nothing"),
+            ),
+            Fact::WentToTermUndisturbed { server, at, .. } => {
+                let step = self.write(server, Variable::Term, at)?;
+                self.statement(
+                    self.reply_at(server.server, step.at),
+                    "answered the leader's last request before the election",
+                );
+                self.add(&step.act.history.woke, at, "ended its wait");
+                self.decided(Some(step), Step::change)
+            }
+            Fact::GaveUpLeadership { server, at } => {
+                self.decided(self.write(server, Variable::Role, at), |_| format!("{server} gave up its leadership"))
+            }
+            _ => None,
+        }
+    }
+
+    fn of_standstill(&mut self, fact: &Fact, evidence: &[Fact]) -> Option<()> {
+        let unapplied = evidence.iter().find_map(|fact| {
+            if let Fact::CommittedButNotApplied { servers, .. } = fact { servers.first() } else { None }
+        });
+        match *fact {
+            Fact::StartReturnedNoIndex { .. }
+            | Fact::CommandRejected { .. }
+            | Fact::AcceptedAtWrongIndex { .. }
+            | Fact::WrongIndex { .. } => self.declaration("Start", "returned this result"),
+            Fact::TermTooLow { .. } | Fact::LeadsWithoutMajority { .. } => {
+                self.declaration("GetState", "reported this")
+            }
+            Fact::StoppedApplying { server, .. } => self.lagging(server),
+            Fact::NoAgreement { .. }
+                if evidence.iter().any(|fact| matches!(fact, Fact::StartReturnedNoIndex { .. })) =>
+            {
+                None
+            }
+            Fact::NoAgreement { .. } | Fact::AppliedByTooFew { .. } => match unapplied {
+                Some(server) => self.lagging(*server),
+                None => self.unanswered().or_else(|| self.leaderless()),
+            },
+            Fact::NobodyLed { .. }
+            | Fact::StillNobodyServes { .. }
+            | Fact::NoneOfMajorityLed { .. }
+            | Fact::NoLaterLeader { .. } => self.leaderless(),
+            Fact::AppliedWithGap { server, .. }
+            | Fact::AppliedUnexpectedIndex { server, .. }
+            | Fact::AppliedOtherCommand { server, .. }
+            | Fact::AppliedImpossibleIndex { server, .. }
+            | Fact::AppliedDifferently { server, .. }
+            | Fact::GivenEmptySnapshot { server }
+            | Fact::GivenForeignSnapshot { server, .. }
+            | Fact::GivenWrongSnapshot { server, .. } => {
+                self.statement(self.applied(server, self.steps.last()?.at), "gave it to the service")
+            }
+            _ => None,
+        }
+    }
+
+    fn of_services(&mut self, fact: &Fact) -> Option<()> {
+        match fact {
+            Fact::ReadWithoutPut { read, .. }
+            | Fact::ReadWithoutAppend { read, .. }
+            | Fact::ReadLeadsBack { read, .. } => {
+                let is_result = |step: &&Step| {
+                    Some(step.at) <= read.returned
+                        && matches!(step.shown, Shown::Result(client) if client == read.client)
+                };
+                let result = self.steps.iter().rfind(is_result)?;
+                self.statement(Some(result), "returned the value of this read")?;
+                self.taker(Some(result.server.server));
+                Some(())
+            }
+            _ => None,
+        }
+    }
+
+    /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
+    fn taker(&mut self, server: Option<ServerId>) -> Option<()> {
+        self.steps.iter().rev().filter(|step| server.is_none_or(|server| server == step.server.server)).find_map(
+            |step| match &step.act.effect {
+                Effect::Applies(taken) => self.add(taken, step.at, "takes the commands that the service executes"),
+                _ => None,
+            },
+        )
+    }
+
+    /// Returns the last one of the requests to a server that most often come from the same statement, after the same wait.
+    fn usual_request(&self, from: ServerId, to: ServerId) -> Option<&'a Step> {
+        let mut alike: BTreeMap<_, (usize, &Step)> = BTreeMap::new();
+        for step in
+            self.of(from).filter(|step| matches!(step.shown, Shown::Request(call, _) if call.to == to)).take(REQUESTS)
+        {
+            alike.entry((&step.act.stack, &step.act.history.woke)).or_insert((0, step)).0 += 1;
+        }
+        alike.into_values().max_by_key(|(count, step)| (*count, step.number)).map(|(_, step)| step)
+    }
+
+    /// Follows the way of an entry to a server that does not apply it, backwards.
+    fn lagging(&mut self, server: ServerId) -> Option<()> {
+        let (life, end) = (self.of(server).next()?.server, self.steps.last()?.at);
+        let applied = self.applied(server, end).filter(|step| step.server == life);
+        let index = applied.and_then(|step| if let Shown::Applied(index) = step.shown { Some(index) } else { None });
+        let commit = self.write(life, Variable::Commit, end);
+        let committed = commit.and_then(|step| step.wrote(Variable::Commit)?[1]);
+        if committed > index {
+            self.statement(commit, &format!("{}, and the service got nothing more", commit?.change()));
+            return self.statement(applied, "gave it the last message").or(Some(()));
+        }
+        let reply =
+            self.reply_at(server, end).filter(|reply| commit.is_none_or(|commit| !commit.led || commit.at < reply.at));
+        match reply.map(|reply| (reply, reply.shown)) {
+            Some((reply, Shown::Reply(call, ReplyDescription::AppendEntries { success, .. }))) => {
+                let request = self.request(&call.into());
+                let has_news = matches!(request.map(|step| step.shown), Some(Shown::Request(_, Description::AppendEntries { leader_commit, .. })) if Some(leader_commit) > committed.max(Some(0)));
+                match (success, has_news) {
+                    (false, _) => self.refused(reply),
+                    (true, true) => self.statement(
+                        Some(reply),
+                        &format!(
+                            "accepted {}, and {} stayed behind the leader's",
+                            crate::fact::CallId::from(call),
+                            name(Variable::Commit)
+                        ),
+                    ),
+                    (true, false) => self.uncommitted(call.from.server),
+                }
+            }
+            _ => self.unanswered(),
+        }
+    }
+
+    /// Explains why the last leader does not commit.
+    fn unanswered(&mut self) -> Option<()> {
+        let last = self
+            .steps
+            .iter()
+            .rfind(|step| matches!(step.shown, Shown::Reply(call, _) if call.kind != RpcKind::Other))?;
+        match last.shown {
+            Shown::Reply(_, ReplyDescription::AppendEntries { success: false, .. }) => self.refused(last),
+            Shown::Reply(call, ReplyDescription::AppendEntries { .. }) => self.uncommitted(call.from.server),
+            Shown::Reply(call, ReplyDescription::InstallSnapshot { .. }) => {
+                self.statement(self.request(&call.into()), "still sent a snapshot at the end")
+            }
+            _ => None,
+        }
+    }
+
+    /// Adds the leader's reaction to a follower that keeps refusing, and the refusal.
+    fn refused(&mut self, refusal: &Step) -> Option<()> {
+        let Shown::Reply(call, _) = refusal.shown else { return None };
+        let follower = refusal.server.server;
+        match self.write(call.from, Variable::Next(follower), refusal.at).filter(|step| {
+            step.act.history.heard.is_some_and(|heard| heard.is_reply && heard.kind == RpcKind::AppendEntries)
+        }) {
+            Some(step) => self.statement(Some(step), &format!("{}, and {follower} still refuses", step.change())),
+            None => self.statement(
+                self.request(&call.into()),
+                &format!("sent a request that {follower} refuses, and did not go further back"),
+            ),
+        };
+        self.statement(Some(refusal), "refused the last request").or((!self.found.is_empty()).then_some(()))
+    }
+
+    /// Adds the last progress of a leader whose followers accept its requests.
+    fn uncommitted(&mut self, leader: ServerId) -> Option<()> {
+        let is_progress = |step: &&Step| matches!(step.act.effect, Effect::Writes { variable: Variable::Match(_), values: [before, after] } if after > before);
+        let step = self.of(leader).find(is_progress);
+        self.statement(step, &format!("{}, and no commit followed", step.map(Step::change).unwrap_or_default()))
+            .or_else(|| {
+                let request = self.of(leader).find(|step| matches!(step.shown, Shown::Request(..)));
+                self.statement(request, "sent requests that were accepted, and no commit followed")
+            })
+    }
+
+    /// Adds the last answer to a request for a vote, or else the last election.
+    fn leaderless(&mut self) -> Option<()> {
+        let is_request =
+            |step: &&Step| matches!(step.shown, Shown::Request(call, _) if call.kind == RpcKind::RequestVote);
+        let Some(request) = self.steps.iter().rfind(is_request) else {
+            return self.declaration("Make", "started servers that never ask for votes");
+        };
+        let reply = self
+            .steps
+            .iter()
+            .rfind(|step| matches!(step.shown, Shown::Reply(call, _) if call.kind == RpcKind::RequestVote));
+        let is_recent =
+            |at: Instant| self.steps.last().is_some_and(|last| last.at.as_micros() - at.as_micros() < 2_000_000);
+        match reply.filter(|reply| is_recent(reply.at)).map(|reply| (reply, reply.shown)) {
+            Some((reply, Shown::Reply(_, ReplyDescription::RequestVote { vote_granted: false, .. }))) => {
+                self.add(
+                    reply
+                        .filled(Argument::Verdict)
+                        .filter(|stack| self.listing.line(&stack[0]).is_some_and(|line| line.is_guarded()))
+                        .unwrap_or(&reply.act.stack),
+                    reply.at,
+                    "refused the last request for a vote",
+                );
+                self.statement(Some(request), "asked for it")
+            }
+            Some(_) => self.statement(Some(request), "got a vote, and nobody leads"),
+            None => self.statement(Some(request), "was the last request for a vote"),
+        }
+    }
+}

@@ -1,0 +1,165 @@
+//! Looks for steps of a run, and turns them into locations.
+
+use super::location::Location;
+use super::steps::{Shown, Step};
+use crate::base::{Incarnation, Instant, ServerId};
+use crate::fact::{CallId, Text};
+use crate::sources::Listing;
+use crate::trace::{Argument, Effect, Heard, Stack, Variable};
+
+/// The steps up to a finding, and the locations that have been chosen so far.
+pub(super) struct Reading<'a> {
+    pub(super) steps: &'a [Step],
+    pub(super) listing: &'a Listing,
+    pub(super) found: Vec<Location>,
+}
+
+impl Step {
+    /// Returns the values before and after the step, if it writes this variable.
+    pub(super) fn wrote(&self, wanted: Variable) -> Option<[Option<u64>; 2]> {
+        match self.act.effect {
+            Effect::Writes { variable, values } if variable == wanted => Some(values),
+            _ => None,
+        }
+    }
+
+    pub(super) fn saves(&self) -> bool {
+        matches!(self.act.effect, Effect::Saves)
+    }
+
+    /// Returns the statement that has set a field of the step's message.
+    pub(super) fn filled(&self, wanted: Argument) -> Option<&Stack> {
+        let (Effect::Sends(fields) | Effect::Answers(fields)) = &self.act.effect else { return None };
+        fields.iter().find(|(argument, _)| *argument == wanted).map(|(_, stack)| stack)
+    }
+
+    /// Returns the request of an earlier term whose reply the step reacts to.
+    pub(super) fn stale_reply(&self) -> Option<Heard> {
+        self.act.history.heard.filter(|heard| heard.is_reply && heard.term.is_some_and(|term| term < self.term))
+    }
+
+    /// Says what the step has written, such as `commitIndex changed from 3 to 5`.
+    pub(super) fn change(&self) -> String {
+        let Effect::Writes { variable, values } = self.act.effect else { return String::new() };
+        let [before, after] = values.map(|value| match (variable, value) {
+            (Variable::Vote, Some(server)) => format!("S{server}"),
+            (_, Some(number)) => number.to_string(),
+            (_, None) => "none".to_owned(),
+        });
+        match variable {
+            Variable::Role => format!("{} changed its role", self.server),
+            Variable::Log if before == after => format!("{} replaced entries of its log", self.server),
+            Variable::Log => format!("the log of {} changed from {before} to {after} elements", self.server),
+            _ => format!("{} of {} changed from {before} to {after}", name(variable), self.server),
+        }
+    }
+}
+
+/// Returns the reader's name of a variable.
+pub(super) fn name(variable: Variable) -> String {
+    let marked = |text: &str| Text::try_from(text.to_owned()).map(|text| text.to_string()).unwrap_or_default();
+    match variable {
+        Variable::Term => marked("{current_term}"),
+        Variable::Vote => marked("{voted_for}"),
+        Variable::Role => "the role".to_owned(),
+        Variable::Log => "the log".to_owned(),
+        Variable::Base => marked("{last_included_index}"),
+        Variable::Commit => marked("{commit_index}"),
+        Variable::Applied => marked("{last_applied}"),
+        Variable::Next(server) => format!("{}[{}]", marked("{next_index}"), server.number()),
+        Variable::Match(server) => format!("{}[{}]", marked("{match_index}"), server.number()),
+    }
+}
+
+impl<'a> Reading<'a> {
+    /// Returns the steps of a server, the last one first.
+    pub(super) fn of(&self, server: ServerId) -> impl DoubleEndedIterator<Item = &'a Step> + use<'a> {
+        self.steps.iter().rev().filter(move |step| step.server.server == server)
+    }
+
+    /// Returns the last write of a variable up to an instant.
+    pub(super) fn write(&self, server: Incarnation, variable: Variable, until: Instant) -> Option<&'a Step> {
+        self.of(server.server).find(|step| step.server == server && step.at <= until && step.wrote(variable).is_some())
+    }
+
+    pub(super) fn request(&self, wanted: &CallId) -> Option<&'a Step> {
+        self.steps.iter().rfind(|step| matches!(step.shown, Shown::Request(call, _) if call.number == wanted.number))
+    }
+
+    pub(super) fn reply(&self, wanted: &CallId) -> Option<&'a Step> {
+        self.steps.iter().rfind(|step| matches!(step.shown, Shown::Reply(call, _) if call.number == wanted.number))
+    }
+
+    /// Returns the last reply to a server up to an instant.
+    pub(super) fn reply_at(&self, server: ServerId, until: Instant) -> Option<&'a Step> {
+        self.of(server).find(|step| step.at <= until && matches!(step.shown, Shown::Reply(..)))
+    }
+
+    /// Returns the last message to the service up to an instant.
+    pub(super) fn applied(&self, server: ServerId, until: Instant) -> Option<&'a Step> {
+        self.of(server).find(|step| step.at <= until && matches!(step.act.effect, Effect::Applies(_)))
+    }
+
+    /// Adds the statement of a stack. A function that only passes something on stands for its caller.
+    pub(super) fn add(&mut self, stack: &Stack, at: Instant, says: &str) -> Option<()> {
+        let is_own = |place: &&std::sync::Arc<str>| self.listing.line(place).is_some_and(|line| !line.is_in_helper());
+        self.add_place(stack.iter().find(is_own).or(stack.last())?, Some(at), says)
+    }
+
+    pub(super) fn add_place(&mut self, place: &str, at: Option<Instant>, says: &str) -> Option<()> {
+        let location = Location::of(self.listing, place, at, says)?;
+        if self.found.iter().all(|known| known.place() != location.place()) {
+            self.found.push(location);
+        }
+        Some(())
+    }
+
+    /// Adds the statement of a step.
+    pub(super) fn statement(&mut self, step: Option<&Step>, says: &str) -> Option<()> {
+        step.and_then(|step| self.add(&step.act.stack, step.at, says))
+    }
+
+    /// Adds the statement itself, and then its caller. Use this where either of them can lack a condition.
+    pub(super) fn with_caller(&mut self, step: &Step, says: &str) -> Option<()> {
+        self.add_place(step.act.stack.first()?, Some(step.at), says)?;
+        step.act.stack.get(1).and_then(|caller| self.add_place(caller, Some(step.at), "called it"));
+        Some(())
+    }
+
+    /// Adds the innermost call that a condition guards, because that condition has allowed the step.
+    pub(super) fn decision(&mut self, step: &Step, stack: &Stack, says: &str) -> Option<()> {
+        let is_guarded = |place: &&std::sync::Arc<str>| self.listing.line(place).is_some_and(|line| line.is_guarded());
+        match stack.iter().chain(step.act.history.started.iter().take(2)).find(is_guarded) {
+            Some(place) => self.add_place(place, Some(step.at), says),
+            None => self.add(stack, step.at, says),
+        }
+    }
+
+    /// Adds the decision for a write, and says so if it follows from a reply of an earlier term.
+    pub(super) fn decided(&mut self, step: Option<&Step>, says: impl FnOnce(&Step) -> String) -> Option<()> {
+        let step = step?;
+        let Some(Heard { term: Some(term), .. }) = step.stale_reply() else {
+            return self.decision(step, &step.act.stack, &says(step));
+        };
+        // The check before the first write has let the reply pass. Later ones are about something else.
+        let first = self
+            .of(step.server.server)
+            .take_while(|other| other.at >= step.at)
+            .filter(|other| other.at == step.at && other.stale_reply() == step.stale_reply())
+            .last();
+        let passed = format!("let a reply to a request of term {term} pass in term {}", step.term);
+        match self.add(&first?.act.history.read_turn, step.at, &passed) {
+            Some(()) => self.statement(Some(step), &says(step)),
+            None => self.decision(
+                step,
+                &step.act.stack,
+                &format!("{} in term {}, for a reply to a request of term {term}", says(step), step.term),
+            ),
+        }
+    }
+
+    /// Adds the declaration of one of Raft's functions.
+    pub(super) fn declaration(&mut self, function: &str, says: &str) -> Option<()> {
+        self.add_place(&self.listing.declaration("raft", function)?, None, says)
+    }
+}

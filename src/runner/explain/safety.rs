@@ -1,0 +1,419 @@
+//! Which steps explain a broken rule about Raft's safety. Each function returns none if it finds no location.
+
+use super::reading::{Reading, name};
+use super::steps::{Shown, Step};
+use crate::base::{Incarnation, Instant, ServerId};
+use crate::fact::{CallId, Claim, Fact};
+use crate::trace::{Argument, Effect, ReplyDescription, RpcKind, Variable};
+
+impl<'a> Reading<'a> {
+    /// Chooses by the facts of a finding at `at`, because one rule can be broken in several ways.
+    pub(super) fn safety(&mut self, evidence: &[Fact], at: Instant) -> Option<()> {
+        self.of_elections(evidence)
+            .or_else(|| self.of_messages(evidence))
+            .or_else(|| self.of_logs(evidence, at))
+            .or_else(|| self.of_commits(evidence))
+    }
+
+    fn of_elections(&mut self, evidence: &[Fact]) -> Option<()> {
+        match *evidence {
+            [Fact::Vote { voter, candidate, at, .. }, Fact::Vote { voter: again, at: second, .. }, ..] => {
+                self.lost_vote(voter, candidate, at, again, second);
+                let grant = self.of(voter.server).find(|step| step.at <= second && is_vote(step))?;
+                self.decision(
+                    grant,
+                    grant.filled(Argument::Verdict).unwrap_or(&grant.act.stack),
+                    "gave the second vote",
+                )
+            }
+            [Fact::BecameLeader { .. }, Fact::BecameLeader { leader, term, at }, ..]
+            | [Fact::BecameLeader { leader, term, at }, Fact::VotesReceived { .. }, ..] => {
+                // A winner that raises its term leads one in which nobody has voted.
+                let raised = self
+                    .write(leader, Variable::Term, at)
+                    .filter(|step| step.at == at && step.act.history.heard.is_some_and(|heard| heard.is_reply));
+                self.changed(raised);
+                self.decided(self.write(leader, Variable::Role, at), |_| {
+                    format!("{leader} became the leader of term {term}")
+                })
+            }
+            [Fact::ReportedTerm { server, at, .. }, Fact::ReportedTerm { server: again, at: later, .. }, ..] => {
+                match server == again {
+                    true => self.with_caller(
+                        self.write(server, Variable::Term, later)?,
+                        &self.write(server, Variable::Term, later)?.change(),
+                    ),
+                    false => self.lost_in_crash(server, Variable::Term, at),
+                }
+            }
+            [Fact::GaveVote { at, server, candidate, .. }, ref reason, ..] => {
+                let grant = self.reply_at(server.server, at)?;
+                let says = match reason {
+                    Fact::CandidateLogIsOlder { .. } => format!("{server} voted for {candidate}, whose log is older"),
+                    _ => format!("{server} voted for {candidate}, and {} does not say so", name(Variable::Vote)),
+                };
+                self.decision(grant, grant.filled(Argument::Verdict).unwrap_or(&grant.act.stack), &says)?;
+                if matches!(reason, Fact::CandidateLogIsOlder { .. }) {
+                    // A save reads the log again.
+                    let before_save =
+                        self.write(server, Variable::Vote, at).filter(|vote| vote.at == grant.at).unwrap_or(grant);
+                    self.add(&before_save.act.history.read_log, at, "read its own log for the comparison");
+                }
+                Some(())
+            }
+            [Fact::VoteIsGiven { at, server, .. }, ..] => self.changed(self.write(server, Variable::Vote, at)),
+            [Fact::WentToTerm { at, server, .. }, Fact::VoteKept { .. }, ..] => {
+                let step = self.write(server, Variable::Term, at)?;
+                self.with_caller(step, &format!("{}, and {} stayed", step.change(), name(Variable::Vote)))
+            }
+            [
+                Fact::WasInRole { server, .. },
+                Fact::TookRoleWithoutOwnVote { at, .. }
+                | Fact::LeaderCampaigned { at, .. }
+                | Fact::CampaignedInSameTerm { at, .. }
+                | Fact::LedWithoutCampaign { at, .. },
+                ..,
+            ] => {
+                let step = [Variable::Role, Variable::Vote]
+                    .map(|variable| self.write(server, variable, at))
+                    .into_iter()
+                    .flatten()
+                    .max_by_key(|step| step.at)?;
+                if step.wrote(Variable::Vote).is_some() {
+                    self.with_caller(step, &step.change())
+                } else {
+                    self.decided(Some(step), Step::change)
+                }
+            }
+            [Fact::AnsweredLeaderInTerm { at, server, .. }, ..] => {
+                self.statement(self.reply_at(server.server, at), "returned, and the server is still a candidate")
+            }
+            [Fact::ReportedState { .. }, ..] => {
+                self.declaration("GetState", "reports another state than the server has")
+            }
+            _ => None,
+        }
+    }
+
+    fn of_messages(&mut self, evidence: &[Fact]) -> Option<()> {
+        match *evidence {
+            [
+                Fact::MessageSaid { server, is_answer, ref call, at, claim },
+                Fact::SavedByThen { term, voted_for, .. },
+                ..,
+            ] => {
+                let variable = match claim {
+                    Claim::Term(said) | Claim::Vote(_, said) | Claim::Entry(said, ..) if said > term => Variable::Term,
+                    Claim::Vote(candidate, _) if voted_for != Some(candidate) => Variable::Vote,
+                    _ => Variable::Log,
+                };
+                let message = if is_answer { self.reply(call) } else { self.request(call) };
+                // An election changes both, and the vote is the later statement.
+                let vote = self
+                    .write(server, Variable::Vote, at)
+                    .filter(|step| matches!(claim, Claim::Vote(..)) && self.save_after(step, at).is_none());
+                self.unsaved(server, if vote.is_some() { Variable::Vote } else { variable }, at);
+                self.statement(message, &format!("{} {call}", if is_answer { "answered" } else { "sent" }));
+                self.statement(self.of(server.server).find(|step| step.saves()), "was the last save");
+                (!self.found.is_empty()).then_some(())
+            }
+            [Fact::HadReportedTerm { ref call, .. }, Fact::GrantedOldRequest { .. }, ..] => {
+                self.verdict(call, "granted a request of an earlier term")
+            }
+            [Fact::RequestArrived { ref call, term, .. }, Fact::IgnoredTerm { .. }, ..] => {
+                self.statement(self.reply(call), &format!("returned without going to term {term}"))
+            }
+            [Fact::AnsweredWithTerm { ref call, term, .. }, ..] => {
+                let reply = self.reply(call)?;
+                match reply.filled(Argument::Term) {
+                    Some(stack) => self
+                        .add(stack, reply.at, &format!("set the reply's term to {term}"))
+                        .and(self.statement(Some(reply), "returned")),
+                    None => self.statement(Some(reply), "returned without setting the reply's term"),
+                }
+            }
+            [Fact::SentAsLeader { ref call, term, .. } | Fact::SentRequestOfTerm { ref call, term, .. }, ..] => {
+                self.filled(call, &[Argument::Term], &format!("put term {term} into the request"))
+            }
+            [Fact::SentRequest { ref call, .. }, Fact::AskedForAnother { .. }, ..] => {
+                self.filled(call, &[Argument::Term], "made the request")
+            }
+            [Fact::SentRequestSaying { ref call, .. }, ..] => self.filled(
+                call,
+                &[Argument::EntryTerm, Argument::Index, Argument::Entries],
+                "described a log that the server does not have",
+            ),
+            [Fact::AcceptedRequest { ref call, .. }, ..] => {
+                self.verdict(call, "accepted entries, and the log is not the leader's")
+            }
+            [
+                Fact::RefusedRequest { server, ref call, at, .. } | Fact::AnsweredRequest { server, ref call, at, .. },
+                ref reason,
+                ..,
+            ] => {
+                if matches!(reason, Fact::ChangedLogInTerm { .. }) {
+                    let step = [Variable::Log, Variable::Commit]
+                        .map(|variable| self.write(server, variable, at))
+                        .into_iter()
+                        .flatten()
+                        .max_by_key(|step| step.number);
+                    self.decided(step, |step| format!("{}, for a request of an earlier term", step.change()));
+                }
+                self.statement(self.reply(call), &format!("answered {call}"))
+            }
+            _ => None,
+        }
+    }
+
+    fn of_logs(&mut self, evidence: &[Fact], end: Instant) -> Option<()> {
+        match *evidence {
+            [
+                Fact::Acknowledged { server, at: acknowledged, .. },
+                Fact::EntryAfterRestart { .. } | Fact::LogEndAfterRestart { .. },
+                ..,
+            ] => {
+                let life = self.of(server).find(|step| step.at <= acknowledged)?.server;
+                self.lost_in_crash(life, Variable::Log, acknowledged)
+            }
+            [Fact::Acknowledged { server, .. }, Fact::RemovedAcknowledged { at, .. }, ..] => self.cut(server, at),
+            [Fact::EntryFollowedByEarlierTerm { at, server, .. } | Fact::LogEndsWithTerm { at, server, .. }, ..]
+            | [_, Fact::TermBeginsElsewhere { at, server, .. }, ..] => {
+                self.changed(self.write(server, Variable::Log, at))
+            }
+            [
+                Fact::LeadsTerm { leader, .. } | Fact::LedUntilThen { leader, .. },
+                Fact::EntryIsGone { at, .. } | Fact::AppendedForeignTerm { at, .. },
+                ..,
+            ] => self.decided(self.write(leader, Variable::Log, at), Step::change),
+            [Fact::SavedLogBegins { at, server, .. }, ..] => {
+                let save = self.of(server.server).find(|step| step.at <= at && step.saves())?;
+                self.with_caller(save, "saved a log that does not begin where the saved snapshot ends")
+            }
+            [Fact::LogBegins { at, server, .. }, ..] => {
+                self.changed(self.write(server, Variable::Base, at).or_else(|| self.write(server, Variable::Log, at)))
+            }
+            [Fact::LeaderBelieves { at, leader, follower, match_index, next_index, .. }, ..] => {
+                let variable = if match_index > 0
+                    || next_index > 0 && self.write(leader, Variable::Next(follower), at).is_none()
+                {
+                    Variable::Match(follower)
+                } else {
+                    Variable::Next(follower)
+                };
+                let (elected, write) = (self.write(leader, Variable::Role, at), self.write(leader, variable, at));
+                match elected.filter(|elected| write.is_none_or(|write| write.at < elected.at)) {
+                    Some(elected) => self.statement(
+                        Some(elected),
+                        &format!("{leader} became the leader, and {} stayed", name(variable)),
+                    ),
+                    None => self.decided(write, Step::change),
+                }
+            }
+            [Fact::CommittedInEarlierTerm { index, .. }, Fact::LedWithoutCommitted { at, leader, term, .. }, ..] => {
+                let commits = |step: &&Step| {
+                    step.led
+                        && step
+                            .wrote(Variable::Commit)
+                            .is_some_and(|[before, after]| before < Some(index) && after >= Some(index))
+                };
+                self.decided(self.steps.iter().find(commits), Step::change);
+                self.decided(self.write(leader, Variable::Role, at.min(end)), |_| {
+                    format!("{leader} became the leader of term {term} without that entry")
+                })
+            }
+            _ => None,
+        }
+    }
+
+    fn of_commits(&mut self, evidence: &[Fact]) -> Option<()> {
+        let applied = |fact: &Fact| match *fact {
+            Fact::AppliedOutOfOrder { server, at, .. }
+            | Fact::SnapshotLedBack { server, at, .. }
+            | Fact::Applied { server, at, .. }
+            | Fact::SnapshotApplied { server, at, .. } => Some((server, at)),
+            _ => None,
+        };
+        match *evidence {
+            [Fact::HasCommitIndex { at, server, .. }, Fact::AppliedUncommitted { .. }, ..] => {
+                self.wrong_apply(server, at)
+            }
+            [Fact::HasCommitIndex { at, server, .. }, Fact::HasAppliedUncommitted { .. }, ..] => {
+                self.last_of(server, [Variable::Applied, Variable::Commit], at)
+            }
+            [
+                Fact::HasCommitIndex { at, server, .. },
+                Fact::OwnLogEnds { .. } | Fact::EntryIsNotCommitted { .. },
+                ..,
+            ] => self.last_of(server, [Variable::Log, Variable::Commit], at),
+            [Fact::LeaderCommitted { at, leader: server, .. } | Fact::HasCommitIndex { at, server, .. }, ..] => {
+                self.decided(self.write(server, Variable::Commit, at), Step::change)
+            }
+            _ => evidence
+                .iter()
+                .filter_map(applied)
+                .max_by_key(|(_, at)| *at)
+                .and_then(|(server, at)| self.wrong_apply(server, at)),
+        }
+    }
+
+    /// Adds whichever of two variables has changed last.
+    fn last_of(&mut self, server: Incarnation, variables: [Variable; 2], at: Instant) -> Option<()> {
+        let writes = variables.map(|variable| self.write(server, variable, at));
+        self.decided(writes.into_iter().flatten().max_by_key(|step| step.number), Step::change)
+    }
+
+    /// Adds a write, with the values that it has changed.
+    fn changed(&mut self, step: Option<&Step>) -> Option<()> {
+        self.statement(step, &step?.change())
+    }
+
+    /// Returns the write that has removed entries in the last change of a log. An append usually follows it.
+    fn shortening(&self, server: ServerId, until: Instant) -> Option<&'a Step> {
+        let mut writes =
+            self.of(server).filter(|step| step.at <= until && step.wrote(Variable::Log).is_some()).peekable();
+        let at = writes.peek()?.at;
+        writes
+            .take_while(|step| step.at == at)
+            .find(|step| step.wrote(Variable::Log).is_some_and(|[before, after]| after < before))
+    }
+
+    fn cut(&mut self, server: ServerId, at: Instant) -> Option<()> {
+        let last = || self.of(server).find(|step| step.at <= at && step.wrote(Variable::Log).is_some());
+        self.decided(self.shortening(server, at).or_else(last), Step::change)
+    }
+
+    /// Adds the statement that has said yes to a request.
+    fn verdict(&mut self, call: &CallId, says: &str) -> Option<()> {
+        let reply = self.reply(call)?;
+        self.decision(reply, reply.filled(Argument::Verdict).unwrap_or(&reply.act.stack), says)
+    }
+
+    /// Adds the statement that has set the first known one of these fields of a request, and then the send.
+    fn filled(&mut self, call: &CallId, arguments: &[Argument], says: &str) -> Option<()> {
+        let request = self.request(call)?;
+        arguments.iter().find_map(|argument| self.add(request.filled(*argument)?, request.at, says));
+        self.statement(Some(request), &format!("sent {call}"))
+    }
+
+    fn save_after(&self, write: &Step, until: Instant) -> Option<&'a Step> {
+        self.of(write.server.server)
+            .rfind(|step| step.server == write.server && step.number > write.number && step.at <= until && step.saves())
+    }
+
+    /// Adds the last write of a variable if no save follows it, and otherwise the save that has left it out.
+    fn unsaved(&mut self, server: Incarnation, variable: Variable, until: Instant) -> Option<()> {
+        let write = self.write(server, variable, until)?;
+        match self.save_after(write, until) {
+            None => self.statement(Some(write), &format!("{}, and no save followed", write.change())),
+            // The save is right, but the server has taken its vote back.
+            Some(_)
+                if variable == Variable::Vote
+                    && write.wrote(variable).is_some_and(|[before, after]| before.is_some() && after.is_none()) =>
+            {
+                self.with_caller(write, &write.change())
+            }
+            // The save is right, but the log has lost the entry before it.
+            Some(_) if variable == Variable::Log && self.shortening(server.server, until).is_some() => {
+                self.cut(server.server, until)
+            }
+            Some(save) => {
+                self.with_caller(save, &format!("saved another value of {} than the server has", name(variable)))
+            }
+        }
+    }
+
+    /// Explains why a variable had another value after a restart than at `at`.
+    fn lost_in_crash(&mut self, life: Incarnation, variable: Variable, at: Instant) -> Option<()> {
+        let end = self.steps.last()?.at;
+        if self.write(life, variable, at).is_some_and(|write| self.save_after(write, end).is_none()) {
+            return self.unsaved(life, variable, at);
+        }
+        let restored = self
+            .of(life.server)
+            .find(|step| step.server.life > life.life && matches!(step.act.effect, Effect::Restores));
+        let says = format!("read the saved state, and {} did not come back", name(variable));
+        self.statement(restored, &says)
+            .or_else(|| self.declaration("Make", &format!("started the server again without {}", name(variable))));
+        self.statement(
+            self.of(life.server).find(|step| step.server == life && step.saves()),
+            "was the last save before the crash",
+        );
+        (!self.found.is_empty()).then_some(())
+    }
+
+    /// Explains why a server did not remember its vote of `first` at `second`.
+    fn lost_vote(
+        &mut self,
+        voter: Incarnation,
+        candidate: ServerId,
+        first: Instant,
+        again: Incarnation,
+        second: Instant,
+    ) -> Option<()> {
+        if voter != again {
+            return self.lost_in_crash(voter, Variable::Vote, first);
+        }
+        let vote = Some(candidate.number() as u64);
+        let forgets = |step: &&Step| {
+            (first..=second).contains(&step.at)
+                && step.wrote(Variable::Vote).is_some_and(|[before, after]| before == vote && after != vote)
+        };
+        match self.of(voter.server).find(forgets) {
+            // The second vote itself has replaced it.
+            Some(step) if step.at == second && step.wrote(Variable::Vote)?[1].is_some() => None,
+            Some(step) => self.with_caller(step, &format!("{}, and the term stayed {}", step.change(), step.term)),
+            None => {
+                let given = self
+                    .of(voter.server)
+                    .find(|step| step.at <= first && is_vote(step))
+                    .filter(|_| self.write(voter, Variable::Vote, second).is_some())?;
+                self.statement(
+                    Some(given),
+                    &format!("gave the first vote, and {} does not say so", name(Variable::Vote)),
+                )
+            }
+        }
+    }
+
+    /// Explains a message to the service that is out of order, or not committed.
+    fn wrong_apply(&mut self, server: Incarnation, at: Instant) -> Option<()> {
+        let applied = self.applied(server.server, at)?;
+        let own = || self.of(server.server).filter(|step| step.server == server && step.number < applied.number);
+        let before = own()
+            .filter(|step| matches!(step.act.effect, Effect::Applies(_)))
+            .take(2)
+            .last()
+            .map_or(0, |step| step.number);
+        let goes_back = |step: &&Step| {
+            step.wrote(Variable::Applied).or(step.wrote(Variable::Commit)).is_some_and(|[before, after]| after < before)
+        };
+        let (back, restored) = (
+            own().take_while(|step| step.number > before).find(goes_back),
+            own().find(|step| matches!(step.act.effect, Effect::Restores)),
+        );
+        self.decided(back, Step::change);
+        if before == 0 {
+            self.statement(
+                restored,
+                &format!("read the saved state, and {} does not fit the snapshot", name(Variable::Applied)),
+            );
+        }
+        let index = if let Shown::Applied(index) = applied.shown { format!("index {index}") } else { "it".to_owned() };
+        self.statement(Some(applied), &format!("gave {index} to the service"))?;
+        // Two goroutines that apply can overtake each other.
+        let other = self
+            .of(server.server)
+            .find(|step| step.number < applied.number && matches!(step.act.effect, Effect::Applies(_)));
+        self.statement(other, "gave it the message before");
+        Some(())
+    }
+}
+
+/// Returns whether a step gives a vote, to another server or with a request for votes.
+fn is_vote(step: &Step) -> bool {
+    match step.shown {
+        Shown::Reply(_, ReplyDescription::RequestVote { vote_granted, .. }) => vote_granted,
+        Shown::Request(call, _) => call.kind == RpcKind::RequestVote,
+        _ => false,
+    }
+}

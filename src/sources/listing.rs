@@ -1,0 +1,200 @@
+//! The text of a submission's files, so that reports can show its lines.
+//!
+//! A place comes from the submission, which can invent any. So a listing only looks in memory, and never opens a file.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, LazyLock};
+
+use regex::Regex;
+
+use super::Source;
+
+/// Maximum number of lines of a function that only does what its caller has decided.
+const SMALL: usize = 4;
+
+static HEAD: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*func\s+(?:\([^)]*\)\s*)?(\w+)\s*[(\[]|\bfn\s+(\w+)"));
+static BRANCH: LazyLock<Regex> = LazyLock::new(|| pattern(r"\b(if|else|case|default|match|while)\b|\bfor\s+[^{\s]"));
+static EXIT: LazyLock<Regex> = LazyLock::new(|| pattern(r"\b(return|continue|break|goto)\b"));
+static LOGGING: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?i)print|debug|\blog\w*\.|logf|lock\(\)"));
+
+fn pattern(text: &str) -> Regex {
+    Regex::new(text).expect("the pattern is valid")
+}
+
+fn in_repository(folder: &Path) -> PathBuf {
+    let folder = Path::new(".").join(folder).canonicalize().unwrap_or_default();
+    let top = folder.ancestors().find(|top| top.is_absolute() && top.join(".git").exists());
+    top.and_then(|top| folder.strip_prefix(top).ok()).map(Path::to_owned).unwrap_or_default()
+}
+
+/// The files of a submission, by their names in places such as `raft/raft.go:88`.
+#[derive(Clone, Default, Debug)]
+pub struct Listing {
+    /// The folder to which the names are relative, from the top of its repository.
+    folder: PathBuf,
+    files: BTreeMap<String, Arc<File>>,
+}
+
+#[derive(Debug)]
+struct File {
+    text: String,
+    /// The same lines without comments and strings.
+    code: String,
+}
+
+/// A line of a submission, with the function around it.
+#[derive(Clone, Debug)]
+pub struct Line<'a> {
+    /// The name of its file.
+    pub file: &'a str,
+    /// Its number, from 1.
+    pub number: u32,
+    /// Its text.
+    pub text: &'a str,
+    /// The name of its function or type. Empty if there is none.
+    pub function: &'a str,
+    /// The code of the function, and the line's position in it.
+    body: Vec<&'a str>,
+    position: usize,
+}
+
+impl Listing {
+    /// Creates the listing of Go files below `folder`. Each has a name, a text, and this text without comments and strings.
+    pub(crate) fn of_go(folder: &Path, files: impl Iterator<Item = (String, String, String)>) -> Listing {
+        Listing {
+            folder: in_repository(folder),
+            files: files.map(|(name, text, code)| (name, Arc::new(File { text, code }))).collect(),
+        }
+    }
+
+    /// Creates the listing of a Rust package in `folder`.
+    pub fn of_rust(folder: &Path, sources: Vec<Source>) -> Listing {
+        let file = |Source { path, text }| {
+            let code = text.lines().flat_map(|line| [line.split("//").next().unwrap_or(line), "\n"]).collect();
+            (path.to_string_lossy().replace('\\', "/"), Arc::new(File { text, code }))
+        };
+        Listing { folder: in_repository(folder), files: sources.into_iter().map(file).collect() }
+    }
+
+    /// Returns the files of both listings, which have the same folder.
+    #[must_use]
+    pub fn and(mut self, other: &Listing) -> Listing {
+        self.files.extend(other.files.clone());
+        Listing { folder: other.folder.clone(), ..self }
+    }
+
+    /// Returns the names of all files.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.files.keys().map(String::as_str)
+    }
+
+    /// Returns the text of a file.
+    pub fn text(&self, name: &str) -> Option<&str> {
+        Some(&self.files.get(name)?.text)
+    }
+
+    /// Returns the text of a file without comments.
+    pub fn code(&self, name: &str) -> Option<&str> {
+        Some(&self.files.get(name)?.code)
+    }
+
+    /// Returns the path of a file from the top of its Git repository, as GitHub needs it. Without one, returns its name.
+    pub fn path_in_repository(&self, name: &str) -> String {
+        self.folder.join(name).to_string_lossy().replace('\\', "/")
+    }
+
+    /// Returns the line at a place such as `raft/raft.go:88` or `src/log.rs:3:9`, or none if that is no line of the
+    /// submission.
+    pub fn line(&self, place: &str) -> Option<Line<'_>> {
+        let (name, rest) = [".go:", ".rs:"].iter().find_map(|end| Some(place.split_at(place.rfind(end)? + 3)))?;
+        let number: u32 = rest.split(':').nth(1)?.parse().ok()?;
+        // Cargo names the files of a workspace's member from the workspace's folder.
+        let is_end = |known: &String| name.ends_with(".rs") && name.ends_with(&format!("/{known}"));
+        let (file, File { text, code }) = (self.files.get_key_value(name))
+            .or_else(|| self.files.iter().find(|(known, _)| is_end(known)))
+            .map(|(name, file)| (name, &**file))?;
+        let at = (number as usize).checked_sub(1)?;
+        let (text, lines) = (text.lines().nth(at)?, code.lines().collect::<Vec<_>>());
+        let is_head = |line: &&str| HEAD.is_match(line) || line.starts_with("type ");
+        let first = lines.get(..=at)?.iter().rposition(is_head).unwrap_or(at);
+        let last = lines[at + 1..].iter().position(is_head).map_or(lines.len(), |after| at + 1 + after);
+        let function = match HEAD.captures(lines[first]) {
+            Some(head) => head.get(1).or(head.get(2)).map(|name| name.as_str()),
+            None => lines[first].strip_prefix("type ").and_then(|rest| rest.split_whitespace().next()),
+        };
+        let (body, function) = (lines[first..last].to_vec(), function.unwrap_or_default());
+        Some(Line { file, number, text, function, body, position: at - first })
+    }
+
+    /// Returns the place of the first function with this name, in a file whose name contains `folder`.
+    pub fn declaration(&self, folder: &str, function: &str) -> Option<String> {
+        let is_it = |line: &str| {
+            HEAD.captures(line).is_some_and(|head| head.iter().flatten().any(|name| name.as_str() == function))
+        };
+        let mut files = self.files.iter().filter(|(name, _)| name.split('/').any(|part| part.starts_with(folder)));
+        files.find_map(|(name, file)| Some(format!("{name}:{}", file.code.lines().position(is_it)? + 1)))
+    }
+}
+
+impl Line<'_> {
+    /// Returns whether the line's function has decided that it runs: it is in a branch, or behind a conditional exit.
+    pub fn is_guarded(&self) -> bool {
+        // For each open block, whether it is a branch.
+        let mut blocks: Vec<bool> = vec![];
+        let mut is_pending = false;
+        for line in self.body.iter().take(self.position).skip(1) {
+            is_pending |= BRANCH.is_match(line);
+            for brace in line.matches(['{', '}']) {
+                if brace == "{" { blocks.push(is_pending) } else { _ = blocks.pop() }
+            }
+            if EXIT.is_match(line) && (is_pending || blocks.contains(&true)) || line.trim_start().starts_with("case ") {
+                return true;
+            }
+            is_pending &= !line.contains('{');
+        }
+        blocks.contains(&true) || BRANCH.is_match(self.body[self.position])
+    }
+
+    /// Returns whether the line's function is so small that it only does what its caller has decided.
+    pub fn is_in_helper(&self) -> bool {
+        let counts = |line: &&&str| line.contains(char::is_alphanumeric) && !LOGGING.is_match(line);
+        self.body.iter().skip(1).filter(counts).count() <= SMALL && !self.is_guarded()
+    }
+
+    /// Returns the line without comments.
+    pub fn code(&self) -> &str {
+        self.body[self.position]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXT: &str = "package raft\ntype Log struct {\n\tbase int\n}\nfunc (rf *Raft) set(role int) {\n\trf.role = role\n}\n\
+        func (rf *Raft) vote(ok bool) {\n\trf.a = 1\n\tif ok &&\n\t\trf.b {\n\t\trf.c = 1\n\t}\n\trf.d = 1\n\
+        \tif !ok {\n\t\treturn\n\t}\n\trf.e = 1\n}\n";
+
+    fn listing() -> Listing {
+        Listing::of_go(Path::new("/"), [("raft/a.go".to_owned(), TEXT.to_owned(), TEXT.to_owned())].into_iter())
+    }
+
+    #[test]
+    fn lines_know_their_function_and_whether_it_has_decided() {
+        let listing = listing();
+        let line = |number: u32| listing.line(&format!("raft/a.go:{number}")).expect("there is such a line");
+        assert_eq!([3, 6, 9].map(|number| line(number).function), ["Log", "set", "vote"]);
+        assert_eq!([6, 9, 12, 14, 18].map(|number| line(number).is_guarded()), [false, false, true, false, true]);
+        assert_eq!([6, 9].map(|number| line(number).is_in_helper()), [true, false]);
+        assert_eq!(listing.declaration("raft", "vote").as_deref(), Some("raft/a.go:8"));
+    }
+
+    #[test]
+    fn invented_places_have_no_line() {
+        for place in ["raft/a.go:0", "raft/a.go:20", "raft/a.go", "raft/a.go:x", "../raft/a.go:1", "/etc/passwd:1", ""]
+        {
+            assert!(listing().line(place).is_none(), "{place}");
+        }
+    }
+}

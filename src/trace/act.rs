@@ -1,0 +1,97 @@
+//! What the lines of an implementation do. Acts are only recorded if a sink asks for them, and never change a run.
+
+use std::sync::Arc;
+
+use super::{RpcKind, Variable};
+use crate::base::Term;
+
+/// Places in the implementation's source, such as `raft/raft.go:88`: a statement, and then its callers.
+pub type Stack = Arc<[Arc<str>]>;
+
+/// What a statement does.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Act {
+    /// The effect.
+    pub effect: Effect,
+    /// The statement. Empty if it is unknown.
+    pub stack: Stack,
+    /// How its goroutine came there.
+    pub history: History,
+}
+
+impl Act {
+    /// Creates an act of which only the place is known.
+    pub fn at(effect: Effect, place: impl ToString) -> Act {
+        Act { effect, stack: Arc::new([place.to_string().into()]), history: History::default() }
+    }
+}
+
+/// The effect of a statement. An act that sends, answers, saves or applies precedes the event about this.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Effect {
+    /// It changes a variable.
+    Writes {
+        /// The variable.
+        variable: Variable,
+        /// Its value before and after that. Of the log, this is the number of elements.
+        values: [Option<u64>; 2],
+    },
+    /// It sends a request, whose fields these statements have set.
+    Sends(Vec<(Argument, Stack)>),
+    /// It returns from a handler, whose results these statements have set.
+    Answers(Vec<(Argument, Stack)>),
+    /// It saves the state.
+    Saves,
+    /// It gives a message to the service, which takes it with this statement if it is the implementation's own.
+    Applies(Stack),
+    /// It decodes the saved state.
+    Restores,
+}
+
+/// A field of a request or a reply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Argument {
+    /// `term`.
+    Term,
+    /// `lastLogIndex`, `prevLogIndex` or `lastIncludedIndex`.
+    Index,
+    /// The term of that entry.
+    EntryTerm,
+    /// `entries` or `data`.
+    Entries,
+    /// `leaderCommit`.
+    Commit,
+    /// `voteGranted` or `success`.
+    Verdict,
+}
+
+/// What a goroutine has done before an act. Unknown stacks are empty.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct History {
+    /// The `go` statement that has started it, with its callers, and so on.
+    pub started: Stack,
+    /// Where it has last waited by itself, or else the goroutine that has started it.
+    pub woke: Stack,
+    /// The message that it reacts to.
+    pub heard: Option<Heard>,
+    /// Where it has last read the term or the role since then.
+    pub read_turn: Stack,
+    /// Where it has last read the log since then.
+    pub read_log: Stack,
+}
+
+/// A request that a goroutine handles, or whose reply it has got.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Heard {
+    /// Whether this is the reply.
+    pub is_reply: bool,
+    /// The kind of the request.
+    pub kind: RpcKind,
+    /// The term of the request.
+    pub term: Option<Term>,
+}

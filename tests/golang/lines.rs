@@ -1,0 +1,112 @@
+//! Reports point at the student's lines.
+
+use super::Solution;
+
+const ONCE: [&str; 4] = ["-n", "1", "--traces", "none"];
+
+fn winner_clears_vote() -> Solution {
+    Solution::new().with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1")
+}
+
+#[test]
+fn cause_begins_with_the_wrong_statement_in_every_report() {
+    let solution = winner_clears_vote();
+    std::fs::create_dir(solution.0.path(".git")).expect("it can be created");
+    let ended = solution.run(&[
+        "test",
+        "3A",
+        "-n",
+        "20",
+        "--fail-fast",
+        "-j",
+        "1",
+        "--out",
+        "runs",
+        "--message-format",
+        "json",
+    ]);
+    ended.says(
+        1,
+        &[
+            "--> raft/replication.go:",
+            ", in lead, at ",
+            "rf.role, rf.votedFor = Leader, -1",
+            "and the term stayed",
+            "gave the second vote",
+        ],
+    );
+    let block = ended
+        .stderr
+        .split("\n\n")
+        .find(|block| block.starts_with("VIOLATED vote uniqueness"))
+        .expect("there is such a block");
+    assert!(block.lines().count() <= 15 && block.contains("also    role transitions"), "{block}");
+    assert!(!ended.stderr.contains(".rs:"), "{}", ended.stderr);
+
+    let cause = ended.json_of("cause").remove(0);
+    let first = &cause["locations"][0];
+    assert_eq!((&first["path"], &first["function"]), (&"src/raft/replication.go".into(), &"lead".into()), "{cause}");
+    let annotations = solution.run(&["report", "runs", "--github"]).text().to_owned();
+    assert!(annotations.contains(&format!(",file=src/raft/replication.go,line={}::", first["line"])), "{annotations}");
+
+    let [test, seed] = ["test", "seed"].map(|field| cause["shortest"][field].as_str().expect("it is text"));
+    solution.run(&["replay", test, "--seed", seed]).says(1, &["--> raft/replication.go:", "servers at "]);
+}
+
+#[test]
+fn omission_shows_the_write_that_is_not_saved() {
+    let solution = Solution::new().with("raft/election.go", "\trf.persist()\n\targs := ", "\targs := ");
+    let ended = solution.run(&[&["test", "3C/persist1"], &ONCE[..]].concat());
+    ended.says(1, &["durable before visible", "--> raft/election.go:", ", in campaign, at ", "and no save followed"]);
+}
+
+#[test]
+fn mistakes_of_go_have_their_own_findings() {
+    let solution = Solution::new().renamed("Base", "base").with(
+        "raft/raft.go",
+        "func (rf *Raft) killed()",
+        "func show(rf Raft) {}\n\nfunc (rf *Raft) killed()",
+    );
+    let ended = solution.run(&["test", "3D/snapshot-install-crash", "-n", "3", "--fail-fast", "--traces", "none"]);
+    ended.says(1, &["--> raft/log.go:", "gob leaves out Log.base", "WARNING go vet", "show passes lock by value"]);
+}
+
+#[test]
+fn state_is_recognised_under_any_names() {
+    let names = [
+        ("commitIndex", "q1"),
+        ("currentTerm", "q2"),
+        ("votedFor", "q3"),
+        ("matchIndex", "q4"),
+        ("nextIndex", "q5"),
+        ("Success", "Q6"),
+        ("VoteGranted", "Q7"),
+    ];
+    let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
+    let solution = solution
+        .with("raft/replication.go", "rf.q4 = make([]int, len(rf.peers))", "rf.q4 = map[int]int{rf.me: 0}")
+        .with("raft/raft.go", "q4 []int", "q4 map[int]int");
+    let solution = solution.with(
+        "raft/replication.go",
+        "append([]int{}, rf.q4...)",
+        "make([]int, len(rf.peers))\n\tfor peer := range sorted {\n\t\tsorted[peer] = rf.q4[peer]\n\t}",
+    );
+    let doctor = solution.run(&["doctor"]);
+    doctor.says(0, &[]);
+    let rows: Vec<Vec<&str>> = std::str::from_utf8(&doctor.stdout)
+        .expect("it is text")
+        .lines()
+        .map(|line| line.split_whitespace().skip(1).collect())
+        .collect();
+    for row in [
+        ["commitIndex", "q1"],
+        ["currentTerm", "q2"],
+        ["votedFor", "q3"],
+        ["matchIndex", "q4"],
+        ["nextIndex", "q5"],
+        ["success", "Q6"],
+        ["voteGranted", "Q7"],
+    ] {
+        assert!(rows.contains(&row.to_vec()), "{row:?} is not in {}", doctor.text());
+    }
+}
