@@ -190,7 +190,9 @@ mod tests {
             |history| history.shards(0, 100, 1, "K").shards(1, 101, 1, "S").heartbeats(0, 1, 2_400, 13_000, 100),
         ];
         let mut outside: Vec<&str> = rules().filter(|rule| !rule.needs.is_inspection()).map(|rule| rule.name).collect();
-        outside.retain(|name| crate::oracle::OF_GOROUTINES.iter().all(|rule| rule.name != *name));
+        outside.retain(|name| {
+            crate::oracle::OF_GOROUTINES.iter().chain(crate::oracle::OF_GOB).all(|rule| rule.name != *name)
+        });
         for (place, rule) in outside.iter().enumerate() {
             let caught = offences.get(place).map(|offence| offence(&mut led()).violation().rule);
             assert_eq!(caught, Some(*rule), "add a history that breaks `{rule}` to `offences`, at place {}", place + 1);

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use colored::Colorize as _;
 
 use super::ReplayCommand;
-use super::failure::{names, outcome_word};
+use super::failure::{circumstances, names, title};
 use super::finding::rule_line;
 use super::likely::{likely, supported};
 use super::snippet::{locations_text, position};
@@ -27,8 +27,8 @@ const LISTED: usize = 8;
 
 /// A finding, and the others that begin at the same line.
 struct Entry<'a> {
-    /// Such as `VIOLATED`.
-    word: String,
+    /// Such as `VIOLATED 2C/persist1`.
+    title: String,
     finding: &'a Finding,
     /// The run that shows it.
     result: &'a RunResult,
@@ -40,10 +40,10 @@ struct Entry<'a> {
 }
 
 impl<'a> Entry<'a> {
-    fn of_rule(broken: &'a BrokenRule, word: String, summary: &'a Summary) -> Entry<'a> {
+    fn of_rule(broken: &'a BrokenRule, title: String, summary: &'a Summary) -> Entry<'a> {
         let BrokenRule { runs, tests, first, finding, .. } = broken;
         let locations = summary.locations.of(first.seed, finding);
-        Entry { word, finding, result: first, locations, runs: *runs, tests: tests.clone(), folded: vec![] }
+        Entry { title, finding, result: first, locations, runs: *runs, tests: tests.clone(), folded: vec![] }
     }
 
     /// Returns whether one change probably repairs both.
@@ -67,7 +67,8 @@ impl<'a> Entry<'a> {
     }
 
     fn share(&self, summary: &Summary) -> String {
-        format!("{} of {} of {}", self.runs, count(summary.played_of(&self.tests), "run"), names(&self.tests, summary))
+        let (played, tests) = (count(summary.played_of(&self.tests), "run"), names(&self.tests, summary));
+        format!("{} of {played} of {tests}{}", self.runs, circumstances(self.finding.circumstances.as_ref()))
     }
 
     fn line(&self) -> String {
@@ -89,9 +90,11 @@ impl<'a> Entry<'a> {
     }
 
     fn block(&self, summary: &Summary, replay: &ReplayCommand) -> String {
-        let Entry { word, finding, result, locations, .. } = self;
+        let Entry { title, finding, result, locations, .. } = self;
         let head = format!(
-            "{word} {}    {}\n{}",
+            "{title}  iteration {}, seed {}\n  {}    {}\n{}",
+            result.iteration,
+            result.seed,
             rule_line(finding),
             self.share(summary).dimmed(),
             locations_text(&locations[..locations.len().min(3)])
@@ -153,11 +156,12 @@ fn gather<'a>(all: &mut Vec<Entry<'a>>, entries: impl Iterator<Item = Entry<'a>>
 
 /// Describes the failures, then the races, and then the warnings. Returns an empty text if there are none.
 pub(super) fn causes_text(summary: &Summary, replay: &ReplayCommand) -> String {
-    let red = |word: &str| word.to_uppercase().red().bold().to_string();
+    let title_of =
+        |broken: &BrokenRule, word: &str| format!("{} {}", word.to_uppercase(), broken.first.test.path()).bold();
     let failures = summary.groups().into_iter().filter(|group| group.cause.rule != DATA_RACE).filter_map(|group| {
         let (result, finding) = (&group.shortest, group.shortest.run.outcome.finding()?);
-        let (word, locations) = (red(outcome_word(result)), summary.locations.of(result.seed, finding));
-        Some(Entry { word, finding, result, locations, runs: group.count, tests: group.tests.clone(), folded: vec![] })
+        let (title, locations) = (title(result), summary.locations.of(result.seed, finding));
+        Some(Entry { title, finding, result, locations, runs: group.count, tests: group.tests.clone(), folded: vec![] })
     });
     let mut all = vec![];
     gather(&mut all, failures);
@@ -166,12 +170,15 @@ pub(super) fn causes_text(summary: &Summary, replay: &ReplayCommand) -> String {
     gather(
         &mut all,
         warnings.map(|broken| {
-            Entry::of_rule(broken, broken.severity.name().to_uppercase().yellow().bold().to_string(), summary)
+            Entry::of_rule(broken, title_of(broken, broken.severity.name()).yellow().to_string(), summary)
         }),
     );
     // Each pair of lines needs its own lock.
-    let races: Vec<Entry<'_>> =
-        summary.races().into_iter().map(|race| Entry::of_rule(race, red("violated"), summary)).collect();
+    let races: Vec<Entry<'_>> = summary
+        .races()
+        .into_iter()
+        .map(|race| Entry::of_rule(race, title_of(race, "violated").red().to_string(), summary))
+        .collect();
     let mut text = String::new();
     for (entries, described, kind) in
         [(&all[..failed], CAUSES, "cause"), (&races, RACES, "race"), (&all[failed..], WARNINGS, "warning")]

@@ -11,9 +11,10 @@ use super::finding::{beside, contradiction, rule_line};
 use super::likely::likely;
 use super::snippet::locations_text;
 use super::units::{count, percent};
+use crate::cluster::Circumstances;
 use crate::fact::Fact;
 use crate::lab::Mistake;
-use crate::runner::{BrokenRule, Cause, Explanation, Group, Location, RunResult, Summary, failure_rate_upper_95};
+use crate::runner::{BrokenRule, Explanation, Group, Location, RunResult, Summary, failure_rate_upper_95};
 
 /// Maximum number of likely mistakes that are named.
 const MISTAKES: usize = 3;
@@ -100,14 +101,11 @@ pub(super) fn head(result: &RunResult) -> String {
 
 /// Formats outcome and test, such as `VIOLATED 2C/persist1`.
 pub(super) fn title(result: &RunResult) -> String {
-    format!("{} {}", outcome_word(result).to_uppercase(), result.test.path()).red().bold().to_string()
-}
-
-pub(super) fn outcome_word(result: &RunResult) -> &'static str {
-    match result.run.outcome.finding().and_then(|finding| finding.evidence.first()) {
+    let name = match result.run.outcome.finding().and_then(|finding| finding.evidence.first()) {
         Some(Fact::WaitsWithLock { .. } | Fact::EndedWithLock { .. }) => "deadlock",
         _ => result.run.outcome.name(),
-    }
+    };
+    format!("{} {}", name.to_uppercase(), result.test.path()).red().bold().to_string()
 }
 
 /// Describes a rule that was broken but made no run fail: how often that happened, and all details of the first run.
@@ -158,7 +156,7 @@ pub(super) fn usual_mistakes(mistakes: &[&Mistake]) -> String {
 fn share(group: &Group, summary: &Summary) -> String {
     let (played, tests) = (summary.played_of(&group.tests), names(&group.tests, summary));
     let seen = format!("seen in {} of {} of {tests}", group.count, count(played, "run"));
-    format!("{seen}{}{}", rate(group.count, played), circumstances(&group.cause))
+    format!("{seen}{}{}", rate(group.count, played), circumstances(group.cause.circumstances.as_ref()))
 }
 
 /// Formats the failure rate and its upper bound. Returns an empty text if all runs failed.
@@ -180,8 +178,8 @@ pub(super) fn names(tests: &BTreeSet<usize>, summary: &Summary) -> String {
     names.join(", ")
 }
 
-fn circumstances(cause: &Cause) -> String {
-    let Some(circumstances) = &cause.circumstances else { return String::new() };
+pub(super) fn circumstances(circumstances: Option<&Circumstances>) -> String {
+    let Some(circumstances) = circumstances else { return String::new() };
     let mut words = circumstances.roles.clone();
     words.push(circumstances.phase.to_string());
     format!("; {}", words.join(", "))

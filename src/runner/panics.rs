@@ -84,7 +84,7 @@ fn describe(info: &PanicHookInfo<'_>) -> Panic {
     }
     let text = payload.downcast_ref::<&str>().copied().or_else(|| payload.downcast_ref::<String>().map(String::as_str));
     let message = shortened(text.unwrap_or("a panic whose message is no text"));
-    let place = info.location().map_or_else(|| "an unknown place".to_owned(), ToString::to_string);
+    let place = info.location().map_or_else(|| "an unknown place".to_owned(), crate::sim::shown_location);
     Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>() }
 }
 

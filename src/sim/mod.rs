@@ -40,6 +40,7 @@ pub use handover::{HandOver, Taker, handover};
 pub use join::JoinHandle;
 pub use limits::{Limit, Limits};
 pub use notify::Notify;
+pub(crate) use place::shown_location;
 pub use place::{Place, TaskStatus, Wait, forget_wait, waits};
 pub use pulse::{Beat, Pulse};
 pub use sleep::Sleep;

@@ -8,6 +8,19 @@ use std::fmt;
 use std::panic::Location;
 use std::rc::Rc;
 
+/// Returns whether a location is in raftlab's own files.
+fn is_own(location: &Location<'_>) -> bool {
+    // Unit tests have their implementations in these files. In WebAssembly, both crates can have the same paths.
+    let is_apart = cfg!(not(any(test, target_family = "wasm")));
+    let folder = file!().get(..file!().len() - "sim/place.rs".len()).filter(|_| is_apart);
+    folder.and_then(|folder| location.file().strip_prefix(folder)).is_some_and(|rest| !rest.starts_with(".."))
+}
+
+/// Returns how reports call a location.
+pub(crate) fn shown_location(location: &Location<'_>) -> String {
+    if is_own(location) { "a call of raftlab".to_owned() } else { location.to_string() }
+}
+
 /// A source location.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Place {
@@ -26,13 +39,7 @@ impl Place {
 
     /// Returns the place, unless it is in raftlab's own files, which tell a student nothing.
     pub fn of_submission(self) -> Option<Place> {
-        // Unit tests have their implementations in these files. In WebAssembly, both crates can have the same paths.
-        let is_apart = cfg!(not(any(test, target_family = "wasm")));
-        let folder = file!().strip_suffix("place.rs").and_then(|folder| folder.get(..folder.len().checked_sub(4)?));
-        let is_own = |file: &str| {
-            folder.and_then(|folder| file.strip_prefix(folder)).is_some_and(|rest| !rest.starts_with(".."))
-        };
-        (!matches!(self, Place::Own(location) if is_apart && is_own(location.file()))).then_some(self)
+        (!matches!(self, Place::Own(location) if is_own(location))).then_some(self)
     }
 
     /// Returns the name of the source file, without the line.
@@ -47,8 +54,7 @@ impl Place {
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Place::Own(_) if self.of_submission().is_none() => f.write_str("the tester's side"),
-            Place::Own(location) => location.fmt(f),
+            Place::Own(location) => f.write_str(&shown_location(location)),
             Place::Guest(text) => f.write_str(text),
         }
     }

@@ -61,7 +61,7 @@ pub struct Line<'a> {
 
 impl Listing {
     /// Creates the listing of Go files below `folder`. Each has a name, a text, and this text without comments and strings.
-    pub(crate) fn of_go(folder: &Path, files: impl Iterator<Item = (String, String, String)>) -> Listing {
+    pub fn of_go(folder: &Path, files: impl Iterator<Item = (String, String, String)>) -> Listing {
         Listing {
             folder: in_repository(folder),
             files: files.map(|(name, text, code)| (name, Arc::new(File { text, code }))).collect(),

@@ -6,9 +6,6 @@ use serde_json::Value;
 
 use super::Bench;
 
-/// The beginning of the line from which on a run had to fail.
-const INEVITABLE: &[u8] = b" TEST inevitable: ";
-
 /// The expected failure of an impostor in the first run of a test.
 pub(crate) struct Expected {
     pub(crate) impostor: &'static str,
@@ -38,12 +35,12 @@ pub(crate) fn expect(expected: Expected) -> Value {
     assert!(ended.stderr.contains(&format!("repeat  {command}\n")), "{}", ended.stderr);
     let again = bench.shell(command);
     again.says(1, &[]);
-    assert_eq!(finding(&again.stderr), finding(&ended.stderr));
+    let verbose = bench.run(&["test", expected.test, "-n", "1", "--strict", "--traces", "none", "--verbose"]);
+    assert_eq!(finding(&again.stderr), finding(&verbose.stderr));
+    let brief = finding(&ended.stderr);
+    assert!(brief.len() <= 12 && !ended.stderr.contains(" at src/"), "{}", ended.stderr);
     let trace = std::fs::read(bench.path(run["trace"].as_str().expect("it left a trace"))).expect("it is there");
-    // The summary adds a line to the trace of a failure that it explains.
-    let is_added = |line: &[u8]| line.windows(INEVITABLE.len()).any(|text| text == INEVITABLE);
-    let trace: Vec<&[u8]> = trace.split(|byte| *byte == b'\n').filter(|line| !is_added(line)).collect();
-    assert!(again.stdout == trace.join(&b'\n'), "the trace on stdout is not that of the campaign");
+    assert!(again.stdout == trace, "the trace on stdout is not that of the campaign");
     failure.clone()
 }
 
@@ -71,11 +68,13 @@ pub(crate) fn stands_at(failure: &Value, what: &str) {
     assert!(failure["evidence"].to_string().contains(&place), "{place} {failure}");
 }
 
-/// Returns the lines between the first line of a failure and its trace or command. Omits the number of similar
+/// Returns the lines between the first line of the last failure and its trace or command. Omits the number of similar
 /// failures.
 fn finding(stderr: &str) -> Vec<&str> {
     let is_head = |line: &str| line.starts_with(char::is_uppercase) && line.contains("seed 0x") && !line.contains(": ");
     let is_end = |line: &&str| !line.starts_with("  trace ") && !line.starts_with("  repeat ");
-    let block = stderr.lines().skip_while(|line| !is_head(line)).skip(1).take_while(is_end);
+    let is_failure = |line: &str| is_head(line) && !line.starts_with("WARNING") && !line.starts_with("ERROR");
+    let head = stderr.lines().enumerate().filter(|(_, line)| is_failure(line)).last().map_or(0, |(number, _)| number);
+    let block = stderr.lines().skip(head + 1).take_while(is_end);
     block.filter(|line| !line.starts_with("  seen in 1 of 1 run of ")).collect()
 }

@@ -10,7 +10,7 @@ use std::path::Path;
 use raftlab::fact::Fact;
 use raftlab::lab::{Edition, Mistake, TestInfo, handout, mistakes};
 use raftlab::oracle;
-use raftlab::report::likely;
+use raftlab::report::{likely, supported};
 use raftlab::runner::Finding;
 use serde::Deserialize;
 
@@ -38,12 +38,17 @@ fn mistake(bug: &str) -> &str {
     bug.split_once('.').map_or(bug, |(id, _variant)| id)
 }
 
-fn likely_of(Recorded { part, test, rule, facts, .. }: &Recorded) -> Vec<&'static Mistake> {
+fn likely_of(recorded: &Recorded) -> Vec<&'static Mistake> {
+    let (finding, info) = finding_of(recorded);
+    likely(&finding, &info)
+}
+
+fn finding_of(Recorded { part, test, rule, facts, .. }: &Recorded) -> (Finding, TestInfo) {
     let (rule, evidence) = (rule.clone(), facts.clone());
     let finding = Finding { rule, at: None, servers: vec![], evidence, place: None, circumstances: None };
     let (part, name) = (part.clone(), test.clone());
     let info = TestInfo { part, name, course_name: String::new(), title: String::new(), points: 0, seed: None };
-    likely(&finding, &info)
+    (finding, info)
 }
 
 /// Returns the places in the paper that a mistake refers to, without their descriptions.
@@ -117,6 +122,19 @@ fn right_mistake_is_suggested_for_most_findings() {
     let [first, shown, place] = [all.first, all.shown, all.place].map(|part| all.percent(part));
     println!("\nright at once {first:.0} %, among the first three {shown:.0} %, the place in the paper {place:.0} %");
     assert!(shown >= 90.0 && place >= 90.0, "{shown:.0} % and {place:.0} % of {} findings", all.findings);
+}
+
+#[test]
+fn hint_of_the_short_report_is_usually_right() {
+    let all = recorded();
+    let hint = |recorded: &Recorded| {
+        let (finding, info) = finding_of(recorded);
+        supported(&finding, &info).map(|hint| hint.id == mistake(&recorded.bug))
+    };
+    let hints: Vec<bool> = all.iter().filter_map(hint).collect();
+    let right = hints.iter().filter(|is_right| **is_right).count();
+    println!("{right} of {} hints are right, for {} findings", hints.len(), all.len());
+    assert!(right * 100 >= hints.len() * 80 && hints.len() * 4 >= all.len(), "{right} of {}", hints.len());
 }
 
 #[test]

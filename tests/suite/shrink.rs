@@ -42,7 +42,7 @@ fn result_is_small_and_only_catches_the_mistake() {
 #[test]
 fn a_campaign_writes_a_small_test_for_each_cause() {
     let bench = Bench::impostor("forgets-log");
-    let ended = bench.run(&["test", "2C/persist3", "-n", "20", "--shrink", "--out", "runs"]);
+    let ended = bench.run(&["test", "2C/persist3", "-n", "20", "--shrink", "--verbose", "--out", "runs"]);
     ended.says(1, &["shrinking 2C/persist3 --seed 0x", "written to runs/"]);
     let tests = std::fs::read_dir(bench.path("runs")).expect("there are results").flatten();
     let tests = tests.filter(|file| file.path().extension().is_some_and(|ending| ending == "toml"));

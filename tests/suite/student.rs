@@ -97,8 +97,8 @@ fn new_crate_says_what_to_write_first() {
     let ended = student.raftlab("test 2A");
     ended
         .says(1, &["not written yet at 000.000000, S", "2A: draw a random duration", "300 runs: 0 passed, 300 failed"]);
-    let place = ended.stderr.lines().find_map(|line| line.trim().strip_prefix("write this at src/raft/state.rs:"));
-    let line: usize = place.and_then(|place| place.split(':').next()?.parse().ok()).expect("the place is named");
+    let place = ended.stderr.lines().find_map(|line| line.trim().strip_prefix("--> src/raft/state.rs:"));
+    let line: usize = place.and_then(|place| place.split(',').next()?.parse().ok()).expect("the place is named");
     let source = fs::read_to_string(student.bench.path("my-raft/src/raft/state.rs")).expect("it is there");
     assert_eq!(source.lines().nth(line - 1).map(str::trim), Some("todo!("));
     assert_eq!(ended.stderr.matches("not written yet").count(), 1, "it is only reported once:\n{}", ended.stderr);
@@ -129,7 +129,7 @@ fn locks_what_raftlab_locks(student: &Crate) {
 fn shows_what_is_printed(readme: &str, printed: &str) {
     let sample = readme.lines().skip_while(|line| !line.starts_with("    PANICKED 2A/initial-election"));
     let sample: Vec<&str> = sample.map_while(|line| line.strip_prefix("    ")).collect();
-    assert_eq!(sample.len(), 4, "it shows a failure: {sample:?}");
+    assert_eq!(sample.len(), 7, "it shows a failure: {sample:?}");
     let first = printed.lines().position(|line| line == sample[0]).expect("the run and its seed are printed");
     for (shown, line) in sample.iter().zip(printed.lines().skip(first)) {
         let is_so = shown.strip_suffix('…').map_or(line == *shown, |begin| line.starts_with(begin));
@@ -153,7 +153,7 @@ fn each_part_passes_once_it_is_written() {
                 _ => "raft",
             };
             let ended = student.raftlab(&format!("test {next} -n 1 --traces none"));
-            ended.says(1, &["not written yet", &format!("\n    {next}: "), &format!("write this at src/{folder}/")]);
+            ended.says(1, &["not written yet", &format!("seen    {next}: "), &format!("--> src/{folder}/")]);
         }
     }
     student.is_tidy();
