@@ -16,7 +16,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     let subject = super::args::SubjectArgs { go: Some(args.go.unwrap_or_else(|| ".".into())), ..Default::default() };
     let solution = super::solution::solution(&subject)?.ok_or_else(|| Failed::usage("there is no Go solution here"))?;
     let print = |text: &str| output::print(text.as_bytes());
-    print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.edition))?;
+    print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.origin()))?;
     let cache = cache();
     let loader = Loader::new(&solution, &cache, 1)?;
     print(&format!(

@@ -28,7 +28,7 @@ pub(super) fn solution(args: &SubjectArgs) -> Result<Option<Solution>, Failed> {
         Found::Nothing => return Err(Failed::usage(missing)),
         Found::Choice(solutions) => {
             let line = |solution: &Solution| {
-                format!("{} --go {}    # {}", command(), quoted(&solution.place().to_string_lossy()), solution.edition)
+                format!("{} --go {}    # {}", command(), quoted(&solution.place().to_string_lossy()), solution.origin())
             };
             format!("it is not clear which Go solution you mean. Choose one:{}", list(&solutions, line))
         }

@@ -99,7 +99,10 @@ impl Subject {
         let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
         lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
             let SelectError::Unknown { name, .. } = &error;
-            let solution = self.solution.as_ref().filter(|_| args.edition.is_none() && args.labs.is_empty());
+            let solution = self
+                .solution
+                .as_ref()
+                .filter(|solution| args.edition.is_none() && args.labs.is_empty() && !solution.syllabus().is_foreign());
             Failed::usage(
                 solution.and_then(|solution| other_numbering(solution, name)).unwrap_or_else(|| error.to_string()),
             )
@@ -109,6 +112,17 @@ impl Subject {
     /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
     pub(super) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
         let Some(solution) = &self.solution else { return };
+        let syllabus = solution.syllabus();
+        let has_raft =
+            |name: &str| tests.iter().any(|test| test.service().is_none() && test.info.part.eq_ignore_ascii_case(name));
+        if !syllabus.unknown.is_empty()
+            && (names.is_empty() || names.iter().any(|name| name == "all" || has_raft(name)))
+        {
+            super::output::say(&format!(
+                "raftlab does not know these tests of yours, so run them with `go test`: {}",
+                syllabus.unknown.join(" ")
+            ));
+        }
         let is_named = |test: &Test| {
             names
                 .iter()
@@ -120,7 +134,11 @@ impl Subject {
             tests.retain(|test| !is_foreign(test));
             super::output::say(&format!(
                 "not in the {}, so only played by name: {}",
-                solution.edition,
+                if syllabus.is_foreign() {
+                    "tests of this repository".to_owned()
+                } else {
+                    solution.edition.to_string()
+                },
                 foreign.join(" ")
             ));
         }
@@ -167,6 +185,9 @@ pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>) -> Result<Lab,
     let mut lab = texts.lab().map_err(Failed::usage)?;
     if let Some(solution) = solution {
         solution.tester().adapt(&mut lab, &texts);
+        let syllabus = texts.is_course().then(|| solution.syllabus());
+        syllabus.iter().for_each(|syllabus| syllabus.restrict(&mut lab));
+        syllabus.iter().filter(|_| args.edition.is_none()).for_each(|syllabus| syllabus.rename(&mut lab));
     }
     Ok(lab)
 }
@@ -243,7 +264,7 @@ impl Subject {
         };
         for part in parts {
             let name = format!("{} in {}", part.title(), solution.place_of(part).display());
-            super::output::say(&format!("Go {name} ({})", solution.edition));
+            super::output::say(&format!("Go {name} ({})", solution.origin()));
             let Loaded { digest, missing, names: fields, .. } = loader.load(part, &mut tell)?;
             crate::fact::speak_go(&fields);
             unknown_fields(&missing).into_iter().for_each(&mut tell);
@@ -251,7 +272,7 @@ impl Subject {
             names.push(name);
             digests.push(digest);
         }
-        self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.edition);
+        self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
         self.program = Some(digests.join(" "));
         Ok(())
     }

@@ -90,7 +90,8 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
     let asks = sources(&solution.root.join(&solution.package))
         .iter()
         .any(|(file, source)| tester::contains(file, source) && source.code.contains(".CondInstallSnapshot("));
-    solution.edition.guest_traits().into_iter().chain(asks.then_some("asks-before-installing")).collect()
+    let own = [asks.then_some("asks-before-installing"), solution.interface.has_plain_index.then_some("plain-index")];
+    solution.edition.guest_traits().into_iter().chain(own.into_iter().flatten()).collect()
 }
 
 struct Build<'a> {
@@ -168,7 +169,10 @@ impl Build<'_> {
     }
 
     fn program(&self) -> String {
-        format!("./raftlab/cmd/{}", self.part.name())
+        format!(
+            "./raftlab/cmd/{}",
+            if self.part == Part::Raft { self.solution.interface.program } else { self.part.name() }
+        )
     }
 
     fn run(&mut self, out: &Path) -> Result<(), Trouble> {
@@ -197,7 +201,11 @@ impl Build<'_> {
                 "`go build` accepts the solution, but it uses something that raftlab's tester or WebAssembly lacks",
             );
         }
-        Err(Trouble::Compile(in_program.replace_all(&errors, "where the course's tester calls your code").into_owned()))
+        let mut told = in_program.replace_all(&errors, "where the course's tester calls your code").into_owned();
+        if self.part == Part::Raft && in_program.is_match(&errors) {
+            told.extend(["\nthe nearest interface that raftlab knows has ", self.solution.interface.signatures]);
+        }
+        Err(Trouble::Compile(told))
     }
 
     /// Builds the module in `guest` alone, and returns the errors.

@@ -48,6 +48,9 @@ impl<'a> Paths<'a> {
         if let Some(name) = import.rsplit('/').next().filter(|name| REPLACED.contains(name)) {
             return Some(root.join(name));
         }
+        if self.is_renamed_network(import) {
+            return Some(root.join("labrpc"));
+        }
         let folder = if import.starts_with('.') {
             import.split('/').fold(from.to_owned(), |folder, part| match part {
                 "." => folder,
@@ -62,6 +65,15 @@ impl<'a> Paths<'a> {
             root.join(import)
         };
         folder.is_dir().then_some(folder)
+    }
+
+    /// Returns whether an import is the course's `labrpc` under another name.
+    fn is_renamed_network(&self, import: &str) -> bool {
+        let name = self.solution.interface.network;
+        name != "labrpc"
+            && !import.starts_with("guest/")
+            && import.rsplit('/').next() == Some(name)
+            && !self.library.join(import).is_dir()
     }
 
     /// Returns the import path of the package in a folder.
@@ -87,7 +99,9 @@ impl<'a> Paths<'a> {
             Some(match import.strip_prefix("guest/")? {
                 "tester1" => self.persister(),
                 "solution/raftapi" => self.since_2025("raftapi"),
-                "solution/raft" => root.join(package),
+                "solution/raft" | "solution/raft2017" | "solution/nopersister" | "solution/renamed" => {
+                    root.join(package)
+                }
                 "solution/shardctrler" => root.join(self.solution.folder_of(Part::Service(ServiceKind::Controller))?),
                 other => root.join(other.trim_start_matches("solution/")),
             })
@@ -97,7 +111,9 @@ impl<'a> Paths<'a> {
     fn rewritten(&self, source: &Source, target: impl Fn(&str) -> Option<PathBuf>) -> String {
         let edits = source.imports.iter().filter_map(|import| {
             let path = Some(self.import(&target(&import.path)?)).filter(|path| *path != import.path)?;
-            Some((import.range.clone(), format!("{} {path:?}", import.name)))
+            let is_renamed = import.name.is_empty() && self.is_renamed_network(&import.path);
+            let name = if is_renamed { self.solution.interface.network } else { &import.name };
+            Some((import.range.clone(), format!("{name} {path:?}")))
         });
         source.edited(edits.collect()).text
     }
@@ -106,7 +122,8 @@ impl<'a> Paths<'a> {
 /// Returns the module name that the imports of a solution without a module contain, or a default name.
 fn nameless(solution: &Solution) -> String {
     let files = sources(&solution.root.join(&solution.package));
-    let name =
-        files.iter().flat_map(|(_, source)| &source.imports).find_map(|import| import.path.strip_suffix("/labrpc"));
-    name.filter(|name| !name.starts_with('.')).unwrap_or(NAMELESS).to_owned()
+    let network = format!("/{}", solution.interface.network);
+    let mut names =
+        files.iter().flat_map(|(_, source)| &source.imports).filter_map(|import| import.path.strip_suffix(&network));
+    names.find(|name| *name != "net").filter(|name| !name.starts_with('.')).unwrap_or(NAMELESS).to_owned()
 }

@@ -57,6 +57,9 @@ impl Solution {
     /// Turns the course's labs into those of this solution's tester.
     pub fn adapt(&self, lab: &mut Lab) {
         self.tester().adapt(lab, &LabTexts::default());
+        let syllabus = self.syllabus();
+        syllabus.restrict(lab);
+        syllabus.rename(lab);
     }
 
     pub(crate) fn tester(&self) -> Tester {
@@ -115,8 +118,15 @@ mod tests {
                 .unwrap();
             let edition = Edition::Spring2021;
             let mut lab = Lab::course(edition.numbering());
-            Solution { root: root.path().into(), package: "raft".into(), edition, is_started: true, services: vec![] }
-                .adapt(&mut lab);
+            Solution {
+                root: root.path().into(),
+                package: "raft".into(),
+                edition,
+                interface: &super::super::interface::USUAL,
+                is_started: true,
+                services: vec![],
+            }
+            .adapt(&mut lab);
             lab.tests().any(|test| Variant::KeepsLeader.is_in(&test.parameters))
         };
         assert_eq!(["TestChallenge1Concurrent", "TestConcurrent3"].map(keeps_leader), [true, false]);

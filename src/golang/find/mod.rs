@@ -6,6 +6,7 @@
 //! | `solution`, `part` | its packages |
 //! | `edition` | the table of the course's testers |
 //! | `course` | the tests of an edition |
+//! | `interface`, `syllabus` | the signatures and the tests of other courses |
 //! | `assemble` | single files on top of a skeleton |
 //! | `module` | `go.mod` |
 //! | `source` | the imports and declarations of a Go file |
@@ -14,8 +15,10 @@
 pub(crate) mod assemble;
 pub(super) mod course;
 pub(super) mod edition;
+pub(super) mod interface;
 pub(super) mod module;
 pub(super) mod part;
 pub(super) mod search;
 pub(super) mod solution;
 pub(super) mod source;
+mod syllabus;

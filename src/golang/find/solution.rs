@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::edition::Edition;
+use super::interface::Interface;
 use super::part::Part;
 use super::search::{Found, search};
 use super::source::{Source, pattern, sources};
@@ -17,6 +18,7 @@ pub struct Solution {
     pub(in crate::golang) package: String,
     /// The edition of the tester that it was written for.
     pub edition: Edition,
+    pub(in crate::golang) interface: &'static Interface,
     /// Whether the student has started Raft.
     pub is_started: bool,
     /// The services above Raft whose packages it contains.
@@ -90,14 +92,24 @@ impl Solution {
         }
         let files = sources(folder);
         let code = code(&files)?;
-        if !is_usual && !files.iter().any(|(_, source)| source.names().any(|name| name == "Make")) {
+        if !is_usual && !files.iter().any(|(_, source)| source.names().any(|name| ["Make", "NewPeer"].contains(&name)))
+        {
             return None;
         }
-        let edition = Edition::of(&files);
+        let (edition, interface) = (Edition::of(&files), Interface::of(&files));
         let is_started = has_started_raft(&code);
         // The services do not import a copy of the package.
-        let services = if is_usual && !edition.has_tester_package() { Service::all_in(&root) } else { vec![] };
-        Some(Solution { root, package, edition, is_started, services })
+        let services = if is_usual && interface.has_persister && !edition.has_tester_package() {
+            Service::all_in(&root)
+        } else {
+            vec![]
+        };
+        Some(Solution { root, package, edition, interface, is_started, services })
+    }
+
+    /// Says which tester the solution was written for, such as `2024 edition`.
+    pub fn origin(&self) -> String {
+        if self.interface.title.is_empty() { self.edition.to_string() } else { self.interface.title.to_owned() }
     }
 
     /// Returns the service of this kind, if there is one.
@@ -174,7 +186,9 @@ const RAFT_HANDLER: &str = ")RequestVote(args*RequestVoteArgs,reply*RequestVoteR
 
 pub(super) fn has_started_raft(code: &str) -> bool {
     // The skeleton only calls this handler.
-    !has_empty(code, RAFT_HANDLER) || code.matches(".Call(\"").count() > 1
+    // In 2016, it takes its arguments as a value.
+    !has_empty(code, RAFT_HANDLER) && !has_empty(code, &RAFT_HANDLER.replace("args*", "args"))
+        || code.matches(".Call(\"").count() > 1
 }
 
 /// A handler that is empty in the course's skeleton of this service, without spaces.
@@ -193,6 +207,8 @@ fn has_empty(code: &str, handler: &str) -> bool {
 /// Returns all code of a package, or none if it does not belong to the course's labs, which import `labrpc`.
 pub(super) fn code(files: &[(PathBuf, Source)]) -> Option<String> {
     let sources = || files.iter().map(|(_, source)| source);
-    let is_lab = sources().flat_map(|source| &source.imports).any(|import| import.path.ends_with("labrpc"));
+    let network = format!("/{}", Interface::of(files).network);
+    let is_network = |path: &str| path.ends_with("labrpc") || path.ends_with(&network) && path != "net/rpc";
+    let is_lab = sources().flat_map(|source| &source.imports).any(|import| is_network(&import.path));
     is_lab.then(|| sources().map(|source| source.code.as_str()).collect())
 }

@@ -31,6 +31,9 @@ func (ps *Persister) SaveRaftState(state []byte) { ps.raftstate = append([]byte{
 // SaveStateAndSnapshot is the name of Save in 2022 and earlier.
 func (ps *Persister) SaveStateAndSnapshot(state []byte, snapshot []byte) { ps.Save(state, snapshot) }
 
+// SaveSnapshot is the method of 2017 and earlier. It keeps the state.
+func (ps *Persister) SaveSnapshot(snapshot []byte) { ps.snapshot = append([]byte{}, snapshot...) }
+
 // ReadRaftState returns a copy of the state.
 func (ps *Persister) ReadRaftState() []byte { return append([]byte{}, ps.raftstate...) }
 

@@ -20,6 +20,9 @@ func Reader(kind reflect.Type) func(unsafe.Pointer) Message {
 		return found.Index
 	}
 	isCommand, index, command := field("CommandValid"), field("CommandIndex"), field("Command")
+	if hasPlainIndex {
+		return plainReader(kind, field("UseSnapshot"), field("Index"), command)
+	}
 	var isSnapshot []int
 	if hasSnapshots {
 		isSnapshot = field("SnapshotValid")
@@ -34,6 +37,17 @@ func Reader(kind reflect.Type) func(unsafe.Pointer) Message {
 			return Message{IsCommand: true, Index: number(value.FieldByIndex(index)), Command: value.FieldByIndex(command).Interface()}
 		}
 		return Message{}
+	}
+}
+
+// plainReader reads messages that are commands unless they say otherwise, as before 2018.
+func plainReader(kind reflect.Type, isSnapshot, index, command []int) func(unsafe.Pointer) Message {
+	return func(at unsafe.Pointer) Message {
+		value := reflect.NewAt(kind, at).Elem()
+		if isSnapshot != nil && value.FieldByIndex(isSnapshot).Bool() {
+			return Message{}
+		}
+		return Message{IsCommand: true, Index: number(value.FieldByIndex(index)), Command: value.FieldByIndex(command).Interface()}
 	}
 }
 

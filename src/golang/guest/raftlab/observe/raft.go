@@ -10,7 +10,7 @@ import (
 
 // These functions report what passes between the student's service and Raft, and change nothing.
 
-var hasSnapshots = host.Has("snapshots")
+var hasSnapshots, hasPlainIndex = host.Has("snapshots"), host.Has("plain-index")
 
 // Raft is the Raft of this server, once it has been made.
 var Raft any

@@ -48,7 +48,7 @@ func (m *member) begin(boot *Boot, start func(*Boot) any) {
 	if observe.Raft == nil {
 		panic("the service has started without a call of raft.Make")
 	}
-	rpc.Register(m.service)
+	rpc.Register(own(m.service))
 	observe.Made.Pass()
 	host.Ready()
 	for _, frame := range m.early {

@@ -33,7 +33,7 @@ func ServeRaft[M any](first host.Frame, start func(*Boot, chan M) Raft) {
 	host.AppliesTo(reflect.ValueOf(applied).UnsafePointer())
 	m.begin(bootOf(first), func(boot *Boot) any {
 		observe.Raft = start(boot, applied)
-		rpc.RegisterRaft(observe.Raft)
+		rpc.RegisterRaft(own(observe.Raft))
 		return observe.Raft
 	})
 	raft, isKilled := m.service.(Raft), false
@@ -54,7 +54,7 @@ func ServeRaft[M any](first host.Frame, start func(*Boot, chan M) Raft) {
 		case host.Snapshot:
 			go compact(raft, frame)
 		case host.List:
-			inspect.List(raft)
+			inspect.List(own(raft))
 		case host.Applied:
 			if !isKilled {
 				taken <- struct{}{}

@@ -1,0 +1,166 @@
+//! The tests that a repository's own test file has, and what it calls their parts.
+//!
+//! Other courses keep MIT's names of tests, and change the part at their end. Only the names are compared, and not the steps.
+
+use std::sync::Arc;
+
+use super::interface::USUAL;
+use super::solution::Solution;
+use super::source::{is_test, pattern, sources};
+use crate::lab::{Edition, Lab, Part, Test};
+
+/// Tests that a course has renamed, each with MIT's name.
+const RENAMED: [(&str, &str); 1] = [("TestConcurrentPutCommands", "TestConcurrentStarts")];
+
+/// The tests in the files of a Raft package.
+pub(crate) struct Syllabus {
+    known: Vec<Known>,
+    /// The names of those that raftlab does not have.
+    pub(crate) unknown: Vec<String>,
+    /// Whether the tests are not those of one of MIT's editions since 2018.
+    is_foreign: bool,
+    has_persister: bool,
+}
+
+struct Known {
+    /// Raftlab's name, and that in the file.
+    name: String,
+    course_name: String,
+    /// Empty if the name does not end with one.
+    part: String,
+}
+
+impl Solution {
+    pub(crate) fn syllabus(&self) -> Syllabus {
+        let files = sources(&self.root.join(&self.package));
+        let tests = files.iter().filter(|(file, _)| is_test(file)).flat_map(|(_, source)| source.names());
+        let names: Vec<&str> =
+            tests.filter(|name| name.starts_with("Test") && !name.contains('.') && *name != "TestMain").collect();
+        let mut syllabus = Syllabus::of(&names, self.edition.numbering());
+        syllabus.is_foreign |= *self.interface != USUAL;
+        Syllabus { has_persister: self.interface.has_persister, ..syllabus }
+    }
+}
+
+fn is_of_raft(test: &Test) -> bool {
+    test.service().is_none() && test.info.is_of_course()
+}
+
+impl Syllabus {
+    fn of(names: &[&str], numbering: Edition) -> Syllabus {
+        let (lab, mut known, mut unknown, mut moved) = (Lab::course(numbering), vec![], vec![], 0);
+        for name in names {
+            let usual = RENAMED.iter().fold((*name).to_owned(), |name, (own, usual)| name.replace(own, usual));
+            let found = lab.tests().filter(|test| is_of_raft(test)).find_map(|test| {
+                let rest = usual.strip_prefix(test.info.course_name.strip_suffix(&test.info.part)?)?;
+                pattern!(r"^_?(\d[A-W]?)?$").is_match(rest).then(|| (test, rest.trim_start_matches('_').to_owned()))
+            });
+            match found {
+                Some((test, part)) => {
+                    moved += usize::from(part != test.info.part);
+                    known.push(Known { name: test.info.name.clone(), course_name: (*name).to_owned(), part });
+                }
+                None => unknown.push((*name).to_owned()),
+            }
+        }
+        // Students also rename single tests, to skip them.
+        Syllabus { is_foreign: 2 * moved > known.len(), known, unknown, has_persister: true }
+    }
+
+    /// Returns whether the names of the parts can differ from MIT's.
+    pub(crate) fn is_foreign(&self) -> bool {
+        self.is_foreign
+    }
+
+    /// Removes the tests that the interface cannot play.
+    pub(crate) fn restrict(&self, lab: &mut Lab) {
+        if !self.has_persister {
+            // All later parts restart servers.
+            lab.parts.retain(|part| {
+                part.name.ends_with(['A', 'B']) && part.tests.iter().all(|test| test.service().is_none())
+            });
+        }
+    }
+
+    /// Gives MIT's labs the tests and the parts of another course. A test that it lacks is only played by name.
+    pub(crate) fn rename(&self, lab: &mut Lab) {
+        if !self.is_foreign || self.known.is_empty() {
+            return;
+        }
+        let (raft, services): (Vec<Part>, Vec<Part>) = std::mem::take(&mut lab.parts)
+            .into_iter()
+            .partition(|part| part.tests.iter().all(|test| test.service().is_none()));
+        let known = |test: &Test| self.known.iter().find(|known| known.name == test.info.name);
+        let mut last = String::new();
+        for part in &raft {
+            let named = part
+                .tests
+                .iter()
+                .filter_map(|test| known(test))
+                .map(|known| known.part.as_str())
+                .find(|name| !name.is_empty());
+            // A part that the course lacks belongs to the lab before it.
+            let lab_number = last.get(..1).unwrap_or(&part.name[..1]);
+            let usual = named.map_or_else(|| format!("{lab_number}{}", &part.name[1..]), str::to_owned);
+            for test in &part.tests {
+                let mut test = Test::clone(test);
+                let own = known(&test);
+                let info = Arc::make_mut(&mut test.info);
+                info.part =
+                    own.map(|own| own.part.clone()).filter(|name| !name.is_empty()).unwrap_or_else(|| usual.clone());
+                if !part.name.ends_with('X') {
+                    info.course_name = own.map(|own| own.course_name.clone()).unwrap_or_default();
+                }
+                add(lab, part, test);
+            }
+            last = usual;
+        }
+        // The services would need the names that Raft has taken.
+        if lab.parts.iter().all(|own| services.iter().all(|service| service.name[..1] != own.name[..1])) {
+            lab.parts.extend(services);
+        }
+    }
+}
+
+/// Adds a test to its part. A new part is like `model`.
+fn add(lab: &mut Lab, model: &Part, test: Test) {
+    match lab.parts.iter_mut().find(|part| part.name == test.info.part) {
+        Some(part) => part.tests.push(Arc::new(test)),
+        None => lab.parts.push(Part { name: test.info.part.clone(), tests: vec![Arc::new(test)], ..model.clone() }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the paths of the course's tests, and the unknown names.
+    fn tests(names: &str) -> (Vec<String>, Vec<String>) {
+        let (syllabus, mut lab) =
+            (Syllabus::of(&names.split(' ').collect::<Vec<_>>(), Edition::To2023), Lab::course(Edition::To2023));
+        syllabus.rename(&mut lab);
+        (lab.tests().filter(|test| is_of_raft(test)).map(|test| test.path()).collect(), syllabus.unknown)
+    }
+
+    #[test]
+    fn parts_have_the_names_in_the_test_file() {
+        let (paths, unknown) = tests(
+            "TestInitialElection3 TestBasicAgree4A TestPersist14B TestFigure84B TestFigure8Unreliable4B TestOwn4B",
+        );
+        assert_eq!(
+            paths,
+            ["3/initial-election", "4A/basic-agree", "4B/persist1", "4B/figure8", "4B/figure8-unreliable"]
+        );
+        assert_eq!(unknown, ["TestOwn4B"]);
+    }
+
+    #[test]
+    fn tests_without_a_part_stay_in_mits() {
+        assert_eq!(tests("TestReElection TestPersist2 TestFigure8").0, ["2A/re-election", "2C/persist2", "2C/figure8"]);
+    }
+
+    #[test]
+    fn students_of_mit_cannot_remove_tests() {
+        assert_eq!(tests("TestInitialElection2A TestReElection2A TestCount").0.len(), 28);
+    }
+}
