@@ -22,7 +22,6 @@ use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::fact::Fact;
 use crate::lab::{Inspection, Seeds, Test};
-use crate::oracle::Needs;
 use crate::runner::{Finding, Next, Order, Outcome, Run, RunResult, Schedule, Stop, Todo, Worker};
 use crate::sandbox::Gap;
 
@@ -296,7 +295,7 @@ fn unplayable(test: &Test, serving: Serving, part: &Part) -> Option<Run> {
 
 /// Makes a passed run fail if the servers did not show their state. For labs that require it.
 fn inspected(run: Run) -> Run {
-    if !run.outcome.passed() || run.shown.meets(Needs::Inspection) {
+    if !run.outcome.passed() || run.shown.has_whole_state(run.figures.ops > 0) {
         return run;
     }
     Run { outcome: Outcome::Failed(Finding::new("state not shown", vec![Fact::StateNotShown {}])), ..run }

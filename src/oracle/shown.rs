@@ -87,6 +87,12 @@ impl Shown {
             }
     }
 
+    /// Returns whether the servers have shown all variables. Without commands, only those of elections count.
+    pub fn has_whole_state(self, has_commands: bool) -> bool {
+        let lacks = if has_commands { !self.unknown.is_empty() } else { self.unknown.has(Variables::VOTE) };
+        self.meets(Needs::Inspection) && !lacks
+    }
+
     /// Returns what a rule lacks, in words, or none if it could be checked.
     pub fn lack_of(self, rule: &Rule) -> Option<String> {
         let unknown = self.unknown.among(variables_of(rule.name)).names();

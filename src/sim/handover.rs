@@ -46,20 +46,18 @@ impl<T> HandOver<T> {
     }
 
     /// Like [`HandOver::give`], for a statement at `place`.
-    pub(crate) fn give_at(&self, place: Place, item: T) -> impl Future<Output = ()> {
-        async move {
-            let offer = Offer { number: self.offer(place, item), exchange: self };
-            poll_fn(|context| {
-                let mut exchange = self.0.borrow_mut();
-                if exchange.taken >= offer.number {
-                    return Poll::Ready(());
-                }
-                exchange.givers.push(context.waker().clone());
-                waits("`send`", place);
-                Poll::Pending
-            })
-            .await;
-        }
+    pub(crate) async fn give_at(&self, place: Place, item: T) {
+        let offer = Offer { number: self.offer(place, item), exchange: self };
+        poll_fn(|context| {
+            let mut exchange = self.0.borrow_mut();
+            if exchange.taken >= offer.number {
+                return Poll::Ready(());
+            }
+            exchange.givers.push(context.waker().clone());
+            waits("`send`", place);
+            Poll::Pending
+        })
+        .await;
     }
 
     fn offer(&self, place: Place, item: T) -> u64 {

@@ -35,8 +35,9 @@ fn detector_follows_the_memory_model() {
 #[test]
 fn race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict() {
     let solution = with_bug("getstate-without-lock");
-    let (watched, plain) = (solution.test("3A"), solution.test("3A --rules none"));
+    let (watched, plain) = (solution.test("3A --verbose"), solution.test("3A --rules none"));
     watched.says(1, &["data race on Raft.currentTerm", "in GetState, holding no lock", "course tests: 3/3 passed"]);
+    solution.test("3A").says(1, &["--> raft/", "read it, holding no lock", "two goroutines use Raft.currentTerm"]);
     let writes: Vec<&str> = watched.stderr.lines().filter(|line| line.starts_with("  written at")).collect();
     assert!(writes.iter().any(|line| line.ends_with("in campaign, holding rf.mu")), "{writes:?}");
     assert_eq!(writes.len(), BTreeSet::from_iter(&writes).len(), "{writes:?}");

@@ -60,6 +60,7 @@ fn names_of_cmu_work_and_a_wrong_signature_is_named() {
         (") Start(", ") PutCommand("),
         (") Kill(", ") Stop("),
         ("labrpc", "rpc"),
+        ("rf.restore()", "_ = peers[me].String()"),
     ];
     let solution = names.iter().fold(solution, |solution, (from, to)| solution.renamed(from, to));
     let play = [&["test", "2B"], &ONCE[..]].concat();

@@ -85,6 +85,14 @@ fn type_that_is_not_registered_is_named() {
     ended.says(1, &["--> raft/persist.go:", "gob cannot encode a raft.Log in an interface: call labgob.Register"]);
 }
 
+/// In part B, students do not save yet.
+#[test]
+fn entry_that_is_replaced_without_a_save_is_seen() {
+    let solution = Solution::new().with("raft/persist.go", "persist() {", "persist() {\n\treturn");
+    let solution = solution.with("raft/log.go", "Base:index-log.Base]", "Base]");
+    solution.run(&["test", "3B/rejoin", "-n", "3", "--traces", "none"]).says(0, &["3 runs passed"]);
+}
+
 #[test]
 fn state_is_recognised_under_any_names() {
     let names = [

@@ -693,7 +693,9 @@ fn hostile_submissions_do_not_affect_others() {
 #[test]
 fn lab_may_require_servers_to_show_their_state() {
     let school = Bench::new();
-    for (name, solution) in [("shows", Solution::new()), ("hides", Solution::new().renamed("commitIndex", "reached"))] {
+    let hides = Solution::new().renamed("rf.votedFor", "vote").renamed("votedFor", "unused");
+    let hides = hides.with("raft/raft.go", "// Make starts", "var vote = -1\n\n// Make starts");
+    for (name, solution) in [("shows", Solution::new()), ("hides", hides)] {
         std::fs::rename(solution.0.path("src"), school.path(name)).expect("it can be handed in");
     }
     let part = std::fs::read_to_string(reference().join("../2A.toml")).expect("it is there");
@@ -715,7 +717,7 @@ fn continuations_change_the_timeouts_of_servers() {
     let steps = "disconnect all\nsleep 3 s\nconnect all\nsleep 2 s\nstart 1 on S0 at index 1";
     let settings = "servers = 3\nlatency_us = [50, 50]";
     solution.0.write("mine.toml", &format!("[[test]]\nname = \"own\"\n{settings}\nsteps = '''\n{steps}\n'''\n"));
-    let ended = solution.run(&["test", "mine.toml", "-n", "10", "--traces", "none"]);
+    let ended = solution.run(&["test", "mine.toml", "-n", "10", "--traces", "none", "--verbose"]);
     ended.says(1, &["inevitable since "]);
     assert!(!ended.stderr.contains("inevitable since 000."), "{}", ended.stderr);
 }

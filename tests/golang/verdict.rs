@@ -123,8 +123,10 @@ fn a_busy_leader_with_unknown_fields_passes() {
         .with("raft/raft.go", RESTART, &format!("var asked, began = 0, time.Now()\n\n{RESTART}"))
         .beginning("raft/raft.go", "GetState() (int, bool)", count)
         .beginning("raft/replication.go", "lead()", &format!("if len(rf.peers) == 3 {{\n{push}\n}}"))
-        .renamed("role", "hat");
-    solution.test("basic-agree unreliable-churn").says(0, &["not recognised: Raft.state"]);
+        .renamed("rf.role", "hat")
+        .renamed("role", "unused")
+        .with("raft/raft.go", "// Make starts", "var hat Role\n\n// Make starts");
+    solution.test("basic-agree unreliable-churn").says(0, &["2 runs passed"]);
 }
 
 const MISTAKES: &str = "
@@ -245,10 +247,8 @@ func (rf *Raft) later(peer int) {
     assert_eq!(ended.text().matches("sends through 7").count(), 15, "{}", ended.text());
 }
 
-/// raftlab describes a message only if it recognises all its fields. No rule may take a missing description for a missing
-/// message.
 #[test]
-fn unknown_fields_of_messages_cause_no_findings() {
+fn misleading_names_in_messages_cause_no_findings() {
     let names = [
         ("LastLogIndex", "Height"),
         ("LastLogTerm", "Era"),
@@ -259,7 +259,8 @@ fn unknown_fields_of_messages_cause_no_findings() {
     ];
     let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
     let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict");
-    ended.says(0, &["not recognised: ", "8 runs passed", "rules: no findings"]);
+    ended.says(0, &["8 runs passed", "rules: no findings"]);
+    assert!(!ended.stderr.contains("could not check"), "{}", ended.stderr);
 }
 
 #[test]

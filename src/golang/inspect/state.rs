@@ -143,9 +143,8 @@ impl Layout {
         (!self.locks.is_empty()).then(|| root != 0 && self.locks.iter().any(is_held))
     }
 
-    /// Reads the state of a server. `has_saved` tells whether the server has saved something since the last call. A
-    /// server that replaces an entry in place also saves it. So without a save, the log is only read again if its
-    /// address or length has changed.
+    /// Reads the state of a server. `has_saved` tells whether the server has saved something since the last call. Without
+    /// a save, the log is only read again if its address, its length or its last term has changed.
     pub(in crate::golang) fn read(&self, bytes: &[u8], at: &Whereabouts, has_saved: bool, state: &mut State) {
         if at.root != 0 {
             self.read_values(&Memory { bytes, at: at.root }, at, has_saved, state);
@@ -167,7 +166,9 @@ impl Layout {
         if let Some(log) = &self.log {
             let (base, extent) = (log.base(values), values.extent(&log.terms));
             // New entries may overwrite old elements without changing the length.
-            if has_saved || (base, extent) != (state.base, state.extent) || log.end.is_some() {
+            let ends_otherwise =
+                || state.terms.last().is_some_and(|last| Some(*last) != values.last(&log.terms).map(natural));
+            if has_saved || ends_otherwise() || (base, extent) != (state.base, state.extent) || log.end.is_some() {
                 log.read(values, &base, &mut state.terms);
             }
             (state.base, state.extent, dropped) = (base, extent, log.dropped(&base));

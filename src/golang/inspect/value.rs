@@ -48,6 +48,16 @@ pub(super) trait Values {
         self.each(list, |_, value| found = found.or(Some(value)));
         found
     }
+
+    fn last(&self, list: &Field) -> Option<i64> {
+        last_of_each(self, list)
+    }
+}
+
+fn last_of_each(values: &(impl Values + ?Sized), list: &Field) -> Option<i64> {
+    let mut found = None;
+    values.each(list, |_, value| found = Some(value));
+    found
 }
 
 /// A struct in memory.
@@ -160,6 +170,13 @@ impl Values for Memory<'_> {
             return map.and_then(|map| Some((map, pointer(self.bytes, map)? as usize))).unwrap_or_default();
         }
         self.row(list).map_or((0, 0), |(first, _, count)| (first, count as usize))
+    }
+
+    fn last(&self, list: &Field) -> Option<i64> {
+        match self.row(list) {
+            Some((first, stride, count)) => Some(self.in_element(list, first + count.checked_sub(1)? * stride)),
+            None => last_of_each(self, list),
+        }
     }
 
     fn first(&self, list: &Field) -> Option<i64> {

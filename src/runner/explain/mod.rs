@@ -5,7 +5,7 @@
 //! | `locate` | Finds the lines behind a finding |
 //! | `steps` | Records what each statement does during that play |
 //! | `reading` | Looks for steps, and turns them into locations |
-//! | `safety`, `progress` | Which steps explain which rule |
+//! | `safety`, `lost`, `progress` | Which steps explain which rule |
 //! | `location` | The result, and how a campaign keeps it |
 //! | `explanation` | The trace lines and the states around a failure |
 //! | `inevitable` | Finds the event after which a run had to fail |
@@ -15,6 +15,7 @@ mod explanation;
 mod inevitable;
 mod locate;
 mod location;
+mod lost;
 mod progress;
 mod reading;
 mod safety;
