@@ -89,11 +89,6 @@ impl Listing {
         self.files.keys().map(String::as_str)
     }
 
-    /// Returns the text of a file.
-    pub fn text(&self, name: &str) -> Option<&str> {
-        Some(&self.files.get(name)?.text)
-    }
-
     /// Returns the text of a file without comments.
     pub fn code(&self, name: &str) -> Option<&str> {
         Some(&self.files.get(name)?.code)
@@ -160,11 +155,6 @@ impl Line<'_> {
     pub fn is_in_helper(&self) -> bool {
         let counts = |line: &&&str| line.contains(char::is_alphanumeric) && !LOGGING.is_match(line);
         self.body.iter().skip(1).filter(counts).count() <= SMALL && !self.is_guarded()
-    }
-
-    /// Returns the line without comments.
-    pub fn code(&self) -> &str {
-        self.body[self.position]
     }
 }
 
