@@ -39,13 +39,11 @@ impl<'a> Reading<'a> {
                 })
             }
             [Fact::ReportedTerm { server, at, .. }, Fact::ReportedTerm { server: again, at: later, .. }, ..] => {
-                match server == again {
-                    true => self.with_caller(
-                        self.write(server, Variable::Term, later)?,
-                        &self.write(server, Variable::Term, later)?.change(),
-                    ),
-                    false => self.lost_in_crash(server, Variable::Term, at),
+                if server != again {
+                    return self.lost_in_crash(server, Variable::Term, at);
                 }
+                let step = self.write(server, Variable::Term, later)?;
+                self.with_caller(step, &step.change())
             }
             [Fact::GaveVote { at, server, candidate, .. }, ref reason, ..] => {
                 let grant = self.reply_at(server.server, at)?;
@@ -153,11 +151,7 @@ impl<'a> Reading<'a> {
                 ..,
             ] => {
                 if matches!(reason, Fact::ChangedLogInTerm { .. }) {
-                    let step = [Variable::Log, Variable::Commit]
-                        .map(|variable| self.write(server, variable, at))
-                        .into_iter()
-                        .flatten()
-                        .max_by_key(|step| step.number);
+                    let step = self.last_write(server, [Variable::Log, Variable::Commit], at);
                     self.decided(step, |step| format!("{}, for a request of an earlier term", step.change()));
                 }
                 self.statement(self.reply(call), &format!("answered {call}"))
@@ -239,13 +233,13 @@ impl<'a> Reading<'a> {
                 self.wrong_apply(server, at)
             }
             [Fact::HasCommitIndex { at, server, .. }, Fact::HasAppliedUncommitted { .. }, ..] => {
-                self.last_of(server, [Variable::Applied, Variable::Commit], at)
+                self.decided(self.last_write(server, [Variable::Applied, Variable::Commit], at), Step::change)
             }
             [
                 Fact::HasCommitIndex { at, server, .. },
                 Fact::OwnLogEnds { .. } | Fact::EntryIsNotCommitted { .. },
                 ..,
-            ] => self.last_of(server, [Variable::Log, Variable::Commit], at),
+            ] => self.decided(self.last_write(server, [Variable::Log, Variable::Commit], at), Step::change),
             [Fact::LeaderCommitted { at, leader: server, .. } | Fact::HasCommitIndex { at, server, .. }, ..] => {
                 self.decided(self.write(server, Variable::Commit, at), Step::change)
             }
@@ -257,10 +251,9 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Adds whichever of two variables has changed last.
-    fn last_of(&mut self, server: Incarnation, variables: [Variable; 2], at: Instant) -> Option<()> {
-        let writes = variables.map(|variable| self.write(server, variable, at));
-        self.decided(writes.into_iter().flatten().max_by_key(|step| step.number), Step::change)
+    /// Returns the last write to either of two variables.
+    fn last_write(&self, server: Incarnation, variables: [Variable; 2], at: Instant) -> Option<&'a Step> {
+        variables.into_iter().filter_map(|variable| self.write(server, variable, at)).max_by_key(|step| step.number)
     }
 
     /// Adds a write, with the values that it has changed.
