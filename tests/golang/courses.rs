@@ -1,8 +1,6 @@
 //! Solutions of other courses, which have their own interfaces and names of parts.
 
-use super::Solution;
-
-const ONCE: [&str; 4] = ["-n", "1", "--traces", "none"];
+use super::{ONCE, Solution};
 
 /// Returns the reference with a test file that has these tests, and no others.
 fn with_tests(names: &[&str]) -> Solution {

@@ -1,8 +1,6 @@
 //! Reports point at the student's lines.
 
-use super::Solution;
-
-const ONCE: [&str; 4] = ["-n", "1", "--traces", "none"];
+use super::{ONCE, Solution};
 
 fn winner_clears_vote() -> Solution {
     Solution::new().with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1")

@@ -16,6 +16,8 @@ use common::diagram::opens_at_the_failure;
 use common::{Bench, Ended};
 use serde_json::Value;
 
+const ONCE: [&str; 4] = ["-n", "1", "--traces", "none"];
+
 /// Returns the folder of the reference in Go.
 fn reference() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("labs/go")
