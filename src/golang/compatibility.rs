@@ -1,11 +1,11 @@
-//! An earlier way to check how raftlab reads a solution's state. Loading a part now includes this check.
+//! Keeps programs working that check how raftlab reads a solution's state. Loading a part does the check itself.
 
 use super::Part;
 use super::run::programs::Programs;
 use crate::base::Instant;
 use crate::trace::{Event, Sink};
 
-/// A sink for programs that play a run before they call [`conclude`]. The run is no longer necessary.
+/// A sink for programs that play a run before they call [`conclude`]. It ignores the run.
 #[derive(Debug)]
 pub struct Check(());
 

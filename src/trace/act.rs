@@ -12,7 +12,7 @@ pub type Stack = Arc<[Arc<str>]>;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Act {
-    /// The effect.
+    /// What it changes, sends or saves.
     pub effect: Effect,
     /// The statement. Empty if it is unknown.
     pub stack: Stack,

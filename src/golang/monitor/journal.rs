@@ -1,4 +1,4 @@
-//! Records which line writes each variable, sends, answers, saves and applies. Only a run that explains a failure has a journal.
+//! Records which line writes each variable, sends, answers, saves and applies. A run only has a journal if its sink asks for these acts.
 //!
 //! The race detector's hook comes before a write, and only knows its address. So the journal reads the variables again at
 //! the next hooks, and gives any change to the last write. This works wherever a variable is, also in maps and atomics.

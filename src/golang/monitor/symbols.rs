@@ -73,7 +73,8 @@ impl Default for Symbols {
 }
 
 impl Symbols {
-    /// Reads the tables that begin at `header`, and the lists of inlined calls behind `function_data`. Returns none if they do not have the expected form.
+    /// Reads the tables that begin at `header`, and the lists of inlined calls behind `function_data`. Returns none if they
+    /// do not have the expected form.
     pub(super) fn read(memory: &[u8], header: u32, function_data: u32, code: &Code) -> Option<Symbols> {
         let word = |at: u32| word(memory, at).ok();
         let [units, names, values, list] = [40, 48, 56, 64].map(|field| header + word(header + field).unwrap_or(0));
