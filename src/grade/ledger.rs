@@ -157,15 +157,14 @@ impl Ledger {
         if let Some(trace) = trace {
             result.trace = Some(self.store_trace(&result, &trace).map_err(io)?);
         }
-        self.store.append(&result).map_err(io)?;
-        if let Some(finding) =
-            result.run.outcome.finding().filter(|_| grade.summary.tests[place].keeps(result.iteration))
-        {
+        // A stored run is never played again, so its locations must be stored first.
+        if let Some(finding) = result.run.outcome.finding() {
             let mut new = Locations::default();
             new.insert(result.seed, finding, locations);
             self.store.add_locations(&new).map_err(io)?;
             grade.summary.locations.extend(new);
         }
+        self.store.append(&result).map_err(io)?;
         if self.pages[place].add(&result) {
             grade.summary.add(&timeless(result));
         }
@@ -187,6 +186,7 @@ impl Ledger {
         let mark = &mut grade.marks[place];
         (mark.state, mark.score) = (state, score);
         self.tidy_traces(grade, place);
+        self.tidy_locations(grade)?;
         grade.summary.forget_histograms();
         Ok(true)
     }
@@ -223,6 +223,7 @@ impl Ledger {
                 mark.state = State::Cut;
             }
         }
+        self.tidy_locations(grade)?;
         let unplayed = grade.tests().filter(|(test, mark)| mark.state == State::Cut && test.played == 0).count();
         if unplayed > 0 {
             let reason = || {
@@ -268,6 +269,13 @@ impl Ledger {
             // A superfluous trace does no harm.
             let _ = fs::remove_file(path);
         }
+    }
+
+    /// Keeps only the locations of the same failures.
+    fn tidy_locations(&self, grade: &mut Grade) -> Result<(), StoreError> {
+        let Summary { tests, locations, .. } = &mut grade.summary;
+        locations.retain(tests.iter().flat_map(|test| test.failures.iter().take(TRACES)).map(|failure| failure.seed));
+        self.store.set_locations(locations).map_err(|error| StoreError::Io { path: self.folder.clone(), error })
     }
 }
 

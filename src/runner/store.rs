@@ -185,7 +185,16 @@ impl Store {
         }
         let mut all = locations_in(&self.folder);
         all.extend(locations.clone());
-        write_whole(&self.folder.join(LOCATIONS), &serde_json::to_vec(&all).map_err(io::Error::other)?)
+        self.set_locations(&all)
+    }
+
+    /// Replaces the stored source lines.
+    pub(crate) fn set_locations(&self, all: &Locations) -> io::Result<()> {
+        let path = self.folder.join(LOCATIONS);
+        if all.is_empty() {
+            return if path.exists() { std::fs::remove_file(path) } else { Ok(()) };
+        }
+        write_whole(&path, &serde_json::to_vec(all).map_err(io::Error::other)?)
     }
 
     /// Removes the runs for which `keep` returns false.

@@ -264,12 +264,6 @@ impl TestSummary {
         }
     }
 
-    /// Returns whether a failure of this iteration would be among [`TestSummary::failures`].
-    #[cfg(feature = "grade")]
-    pub(crate) fn keeps(&self, iteration: u64) -> bool {
-        self.failures.partition_point(|failure| failure.iteration < iteration) < KEPT
-    }
-
     fn keep_failure(&mut self, result: &RunResult) {
         let place = self.failures.partition_point(|failure| failure.iteration < result.iteration);
         if place < KEPT {

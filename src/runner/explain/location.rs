@@ -1,6 +1,6 @@
 //! Lines of a submission that explain a finding, and how a campaign keeps them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -118,6 +118,12 @@ impl Locations {
     /// Adds those of `other`.
     pub fn extend(&mut self, other: Locations) {
         self.0.extend(other.0);
+    }
+
+    /// Removes the locations of all other runs.
+    pub(crate) fn retain(&mut self, seeds: impl Iterator<Item = Seed>) {
+        let seeds: BTreeSet<String> = seeds.map(|seed| seed.to_string()).collect();
+        self.0.retain(|key, _| seeds.contains(&key.seed));
     }
 
     /// Returns whether there are none.
