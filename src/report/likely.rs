@@ -13,11 +13,12 @@ pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
     weighed(finding, test).into_iter().map(|(_, mistake)| mistake).collect()
 }
 
-/// Returns the most likely mistake if the facts of the evidence indicate it, and not nearly as much another one.
+/// Returns the most likely mistake if it is the only one that causes this finding, or if the facts of the evidence
+/// indicate it clearly more than any other.
 pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
     let found = weighed(finding, test);
     let (weight, first) = *found.first()?;
-    (weight >= SPECIFIC && found.get(1).is_none_or(|(second, _)| weight >= second + MARGIN)).then_some(first)
+    found.get(1).is_none_or(|(second, _)| weight >= SPECIFIC && weight >= second + MARGIN).then_some(first)
 }
 
 fn weighed(finding: &Finding, test: &TestInfo) -> Vec<(u32, &'static Mistake)> {
