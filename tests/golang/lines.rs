@@ -130,3 +130,46 @@ fn state_is_recognised_under_any_names() {
         assert!(rows.contains(&row.to_vec()), "{row:?} is not in {}", doctor.text());
     }
 }
+
+#[test]
+fn entries_behind_the_end_of_a_log_do_not_count() {
+    let solution = Solution::new()
+        .with("raft/log.go", "\tBase    int\n", "\tBase, Free int\n")
+        .with("raft/log.go", "Log{Entries:", "Log{Free: 1, Entries:")
+        .with("raft/log.go", "log.Base + len(log.Entries) - 1", "log.Free - 1")
+        .with("raft/log.go", "log.Entries[len(log.Entries)-1].Term", "log.term(log.Free - 1)")
+        .with("raft/log.go", "log.Entries = append(log.Entries, entry)", "log.put(log.Free, []LogEntry{entry})")
+        .with("raft/log.go", "log.Entries[index-log.Base:]...", "log.Entries[index-log.Base:log.Free-log.Base]...")
+        .with(
+            "raft/log.go",
+            "log.Entries = append(log.Entries[:index-log.Base:index-log.Base], entries[i:]...)",
+            "log.put(index, entries[i:])",
+        )
+        .with("raft/log.go", "log.Entries[index-log.Base+1:]...", "log.from(index+1)...")
+        .with(
+            "raft/log.go",
+            "log.Base, log.Entries = index, kept",
+            "log.Base, log.Entries, log.Free = index, kept, index+len(kept)",
+        )
+        .with(
+            "raft/log.go",
+            "// firstOf",
+            "func (log *Log) put(index int, entries []LogEntry) {
+                log.Entries = append(log.Entries, entries[copy(log.Entries[index-log.Base:], entries):]...)
+                log.Free = index + len(entries)
+            }
+            // firstOf",
+        );
+    solution.test("rejoin backup figure8 snapshot-install-crash").says(0, &["4 runs passed"]);
+}
+
+#[test]
+fn leader_is_known_before_get_state_answers() {
+    // The calibration run has three servers.
+    let late = "if len(rf.peers) == 5 {\ntime.Sleep(80 * time.Millisecond)\n}";
+    let solution = Solution::new()
+        .beginning("raft/raft.go", "GetState() (int, bool)", late)
+        .beginning("raft/replication.go", "beat(term int)", late)
+        .with("raft/raft.go", "rf.replicate(peer)", "_ = peer");
+    solution.test_with(5).says(0, &["1 run passed"]);
+}

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::words::Writer;
-use crate::api::{ApplyMsg, Started};
+use crate::api::{ApplyMsg, ServerState, Started};
 use crate::base::{Command, Index, ServerId, Term};
 use crate::golang::inspect::{Facts, LogBase, State};
 
@@ -125,10 +125,20 @@ pub(super) struct Call {
 }
 
 impl Deed {
-    /// Returns the known facts of a message.
-    pub(super) fn facts(&self) -> Option<&Facts> {
+    /// Returns the term that this action shows, and whether only a leader does it.
+    pub(super) fn claim(&self) -> Option<ServerState> {
         match self {
-            Deed::Called(Call { facts, .. }) | Deed::Answered { facts, .. } => Some(facts),
+            Deed::Called(Call { facts, .. }) | Deed::Answered { facts, .. } => {
+                Some(ServerState { term: facts.term()?, is_leader: facts.is_of_leader() })
+            }
+            _ => self.accepts_in().map(|term| ServerState { term, is_leader: true }),
+        }
+    }
+
+    /// Returns the term in which this action accepts a command, if it does.
+    pub(super) fn accepts_in(&self) -> Option<Term> {
+        match self {
+            Deed::Started { answer: Some(Started { term, .. }), .. } | Deed::Accepted { term, .. } => Some(*term),
             _ => None,
         }
     }

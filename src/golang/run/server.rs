@@ -108,7 +108,7 @@ impl Living for Server {
         reports.into_iter().for_each(|deed| self.happens(deed));
         let cannot_say = self.instance.guest.open().questions.is_open;
         if cannot_say {
-            others.iter().filter_map(Deed::facts).for_each(|facts| self.infer(facts));
+            others.iter().filter_map(Deed::claim).for_each(|claim| self.infer(claim));
             self.read_term();
         }
         // A service can take a snapshot in the step in which Raft commits its last entry. The rules must see the log
@@ -125,6 +125,10 @@ impl Living for Server {
         }
         self.state.set(after);
         self.show();
+        // If callers have queued up at the lock, a leader can accept a command and be deposed within one step. The rules
+        // would then see an entry that no leader has had.
+        let is_unseen = |deed: &Deed| deed.accepts_in().is_some_and(|term| term < after.term);
+        self.shown.borrow_mut().is_torn |= others.iter().any(is_unseen);
         self.all_happen(others);
     }
 }
@@ -316,13 +320,12 @@ impl Server {
         self.instance.program.glass.layout.is_some()
     }
 
-    /// Infers the server's term and role from a message that it sends. This is for servers that cannot answer because
-    /// a goroutine holds their lock.
-    fn infer(&self, facts: &Facts) {
+    /// Infers the server's term and role from what it does. This is for servers that cannot answer because a goroutine
+    /// holds their lock.
+    fn infer(&self, ServerState { term, is_leader }: ServerState) {
         let known = self.state.get();
-        if let Some(term) = facts.term().filter(|term| *term >= known.term) {
-            let is_leader = facts.is_of_leader() || known.is_leader && known.term == term;
-            self.state.set(ServerState { term, is_leader });
+        if term >= known.term {
+            self.state.set(ServerState { term, is_leader: is_leader || known.is_leader && known.term == term });
         }
     }
 

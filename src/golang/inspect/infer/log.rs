@@ -161,7 +161,7 @@ impl<'a> Inference<'a> {
         found
     }
 
-    /// Finds a variable that says where the log ends. Solutions that have one can leave old entries behind it.
+    /// Finds a variable that says where the log ends, or where the next entry goes. Solutions that have one can leave old entries behind it.
     fn end(&self, log: &Log) -> Option<Number> {
         let ends = [self.ends(false), self.ends(true)].concat();
         let is_always_end = |number: &Number| {
@@ -172,7 +172,7 @@ impl<'a> Inference<'a> {
             .fields
             .iter()
             .filter(|field| field.is_number())
-            .flat_map(|field| [0, 1].map(|offset| Number { field: field.clone(), offset, is_relative: false }));
+            .flat_map(|field| [0, 1, -1].map(|offset| Number { field: field.clone(), offset, is_relative: false }));
         let mut numbers =
             numbers.filter(|number| LAST_LOG_INDEX.rank(&number.field).is_some() || is_always_end(number));
         numbers.find(|number| ends.iter().all(|(step, last)| number.read(&step.state, 0) == Some(*last)))
