@@ -44,7 +44,7 @@ pub(super) fn locate(plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -
     for ((result, finding), locations) in wanted.iter().zip(wanted.par_iter().map(of).collect::<Vec<_>>()) {
         all.insert(result.seed, finding, locations);
     }
-    if summary.failed() > 0 {
+    if summary.failed() > 0 && !interrupted.load(Ordering::Relaxed) {
         all.set_vet(plan.subject.vet());
     }
     all

@@ -130,7 +130,7 @@ impl<'a> Entry<'a> {
 /// Formats as much of the evidence as fits into `room` lines. Leaves out what the locations say.
 fn evidence(finding: &Finding, locations: &[Location], room: usize) -> String {
     let is_shown = |fact: &&Fact| matches!(fact, Fact::Accessed { place, encodes: false, .. } if locations.iter().take(3).any(|shown| shown.place() == *place));
-    let is_said = |fact: &&Fact| locations.first().is_some_and(|first| first.says == fact.to_string());
+    let is_said = |fact: &&Fact| locations.iter().take(3).any(|shown| shown.says == fact.to_string());
     let facts: Vec<Fact> = finding.evidence.iter().filter(|fact| !is_shown(fact) && !is_said(fact)).cloned().collect();
     let mut lines: Vec<String> =
         sentences(&facts).iter().flat_map(|sentence| sentence.lines().map(str::to_owned)).collect();

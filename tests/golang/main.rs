@@ -575,14 +575,16 @@ fn diagram_opens_at_the_failure() {
 #[test]
 fn settings_name_fields() {
     let play = ["test", "3B/basic-agree", "-n", "1", "--traces", "none"];
-    let solution = Solution::new().renamed("commitIndex", "reached");
-    let solution = solution.with_settings("\u{feff}[names]\nRaft.reached = \"commitIndex\"\n");
+    // This name speaks against the commit index, so raftlab does not rely on the field.
+    let solution = Solution::new().renamed("commitIndex", "counted");
+    solution.run(&play).says(0, &["not recognised: Raft.commitIndex", "1 run passed"]);
+    let solution = solution.with_settings("\u{feff}[names]\nRaft.counted = \"commitIndex\"\n");
     let ended = solution.run(&play);
     ended.says(0, &["1 run passed"]);
     assert!(!ended.stderr.contains("not recognised"), "{}", ended.stderr);
     let solution = solution.with_settings("[names]\n\"Raft.arrived\" = \"commitIndex\"\n");
     solution.run(&play).says(2, &["raftlab.toml: the solution has no field Raft.arrived"]);
-    let solution = solution.with_settings("[names]\n\"Raft.reached\" = \"commit\"\n");
+    let solution = solution.with_settings("[names]\n\"Raft.counted\" = \"commit\"\n");
     solution.run(&play).says(2, &["raftlab.toml: the paper has no \"commit\"; it has", "commitIndex"]);
 }
 

@@ -105,7 +105,7 @@ fn habits_of_correct_rafts_pass() {
 }
 
 #[test]
-fn a_busy_leader_with_unknown_fields_passes() {
+fn a_busy_leader_without_a_field_for_its_role_passes() {
     // These goroutines never both wait.
     let push = "ball := make(chan int)
 	for range 2 {

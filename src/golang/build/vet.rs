@@ -72,3 +72,26 @@ fn diagnostics(text: &str, name: impl Fn(&str) -> Option<String>) -> Vec<(String
     };
     all.filter_map(place).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn captured_variables_come_first_and_foreign_files_are_left_out() {
+        let text = r#"# 6.5840/raft
+{
+	"6.5840/raft": {
+		"copylocks": [
+			{"posn": "/copy/raft/raft.go:7:2", "message": "copies"},
+			{"posn": "/copy/labgob/labgob.go:1:1", "message": "foreign"}
+		],
+		"loopclosure": [{"posn": "C:\\copy\\raft\\raft.go:9:14", "message": "captures"}]
+	}
+}
+{}"#;
+        let found = diagnostics(text, |file| file.ends_with("/raft/raft.go").then(|| "raft/raft.go".to_owned()));
+        let pair = |place: &str, message: &str| (place.to_owned(), message.to_owned());
+        assert_eq!(found, [pair("raft/raft.go:9", "captures"), pair("raft/raft.go:7", "copies")]);
+    }
+}

@@ -89,7 +89,7 @@ fn named(reading: &mut Reading<'_>, finding: &Finding) {
                 let holding = if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
                 format!("{}, holding {holding}", if *writes { "wrote it" } else { "read it" })
             }
-            _ => fact.to_string().replace(&format!(" at {place}"), " here"),
+            _ => fact.to_string(),
         };
         reading.add_place(&place, finding.at, &says);
     }
