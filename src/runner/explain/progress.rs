@@ -3,7 +3,7 @@
 //! No single step is wrong here. So the locations are those of the last steps that could have helped, and their texts only
 //! say what has happened there.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::reading::{Reading, name};
 use super::steps::{Shown, Step};
@@ -13,6 +13,9 @@ use crate::trace::{Argument, Description, Effect, ReplyDescription, RpcKind, Var
 
 /// Number of last requests among which the most frequent statement is chosen.
 const REQUESTS: usize = 12;
+
+/// Number of elections in a row that a server with a working timer is unlikely to leave to others.
+const REFUSED: usize = 5;
 
 impl<'a> Reading<'a> {
     pub(super) fn progress(&mut self, evidence: &[Fact], servers: &[ServerId]) -> Option<()> {
@@ -220,6 +223,28 @@ impl<'a> Reading<'a> {
             })
     }
 
+    /// Adds where a server takes the terms of candidates that it refuses, if it never becomes a candidate itself. Its log
+    /// is better than theirs, so something there keeps its timer from ending.
+    fn passive_voter(&mut self, last: &Step) -> Option<()> {
+        let is_vote = |step: &&Step| matches!(step.shown, Shown::Reply(call, _) if call.kind == RpcKind::RequestVote);
+        let refused = |voter: ServerId| {
+            let terms = self.of(voter).map_while(|step| match step.shown {
+                Shown::Reply(_, ReplyDescription::RequestVote { vote_granted: false, .. }) => Some(Some(step.term)),
+                Shown::Request(..) | Shown::Reply(..) => None,
+                _ => Some(None),
+            });
+            terms.flatten().collect::<BTreeSet<_>>().len()
+        };
+        let recent = self.steps.iter().rev().filter(is_vote).take(REQUESTS);
+        let (count, voter) = recent.map(|step| (refused(step.server.server), step.server)).max()?;
+        let adoption = self.write(voter, Variable::Term, self.steps.last()?.at).filter(|_| count >= REFUSED)?;
+        self.with_caller(
+            adoption,
+            &format!("{voter} refused its vote in {count} terms in a row, and never campaigned"),
+        )?;
+        self.statement(Some(last), "asked in vain")
+    }
+
     /// Adds the last answer to a request for a vote, or else the last election.
     fn leaderless(&mut self) -> Option<()> {
         let is_request =
@@ -231,6 +256,9 @@ impl<'a> Reading<'a> {
             .steps
             .iter()
             .rfind(|step| matches!(step.shown, Shown::Reply(call, _) if call.kind == RpcKind::RequestVote));
+        if reply.is_some() && self.passive_voter(request).is_some() {
+            return Some(());
+        }
         let is_recent =
             |at: Instant| self.steps.last().is_some_and(|last| last.at.as_micros() - at.as_micros() < 2_000_000);
         match reply.filter(|reply| is_recent(reply.at)).map(|reply| (reply, reply.shown)) {
