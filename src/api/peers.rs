@@ -67,7 +67,7 @@ pub(crate) struct RequestSender {
 }
 
 impl RequestSender {
-    pub(super) fn new(network: &Network, caller: Caller) -> RequestSender {
+    pub(crate) fn new(network: &Network, caller: Caller) -> RequestSender {
         RequestSender { network: network.clone(), caller, buffer: RefCell::default() }
     }
 

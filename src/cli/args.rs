@@ -157,8 +157,23 @@ impl SubjectArgs {
 pub(super) enum Edition {
     #[value(name = "2023", aliases = ["2018", "2020", "2021", "2022"])]
     To2023,
-    #[value(name = "2024", aliases = ["2025", "2026"])]
+    #[value(name = "2024")]
     From2024,
+    #[value(name = "2025")]
+    Of2025,
+    #[value(name = "2026")]
+    Of2026,
+}
+
+impl Edition {
+    /// Returns the labs around Raft that a solution in Go has in this year.
+    pub(super) const fn services(self) -> lab::Services {
+        match self {
+            Edition::To2023 => lab::Services::Of2023,
+            Edition::From2024 => lab::Services::Of2024,
+            Edition::Of2025 | Edition::Of2026 => lab::Services::Since2025,
+        }
+    }
 }
 
 /// Returns how parts are numbered. The default depends on the Go solution in the current folder.
@@ -174,7 +189,7 @@ impl From<Edition> for lab::Edition {
     fn from(edition: Edition) -> lab::Edition {
         match edition {
             Edition::To2023 => lab::Edition::To2023,
-            Edition::From2024 => lab::Edition::From2024,
+            Edition::From2024 | Edition::Of2025 | Edition::Of2026 => lab::Edition::From2024,
         }
     }
 }

@@ -8,7 +8,7 @@ use super::args::DoctorArgs;
 use super::error::{Exit, Failed};
 use super::output;
 use super::subject::{cache, vet};
-use crate::golang::{Loader, Mapping, Part, Solution, go_root};
+use crate::golang::{Loader, Mapping, Part, Solution, Target, go_root};
 use crate::report::vet_text;
 
 /// Fails if a part does not compile, or if rules have to do without a variable.
@@ -26,12 +26,14 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         cache.display()
     ))?;
     print(&parts(&solution))?;
-    if !solution.is_started {
+    let mut targets = solution.targets();
+    targets.retain(|target| solution.is_started || !target.has_raft());
+    if targets.is_empty() {
         return Ok(Exit::Passed);
     }
     loader.prepare(output::setting_up_go)?;
     let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
-    for part in solution.parts() {
+    for part in targets {
         if let Err(trouble) = loader.load(part, &mut |note| notes.push(format!("note: {note}\n"))) {
             is_well = false;
             print(&format!("\n{} does not run: {trouble}\n", part.title()))?;
@@ -41,10 +43,10 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         is_well &= !mappings.iter().any(Mapping::is_missing);
         // A service usually has the same Raft.
         let table = table(&mappings);
-        if shown.replace(table.clone()).as_ref() != Some(&table) {
+        if part.has_raft() && shown.replace(table.clone()).as_ref() != Some(&table) {
             print(&format!(
                 "\nHow raftlab reads the {}:\n{table}\n",
-                if part == Part::Raft { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
+                if part == Target::RAFT { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
             ))?;
         }
         match vet(&loader, &solution, part) {
@@ -64,9 +66,11 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
 }
 
 fn parts(solution: &Solution) -> String {
-    let services = solution.services.iter().map(|service| (Part::Service(service.kind), service.is_started));
+    let services = solution.services.iter().map(|service| (Part::Service(service.kind).into(), service.is_started));
+    let services = services.chain(solution.labs.iter().map(|(lab, is_started)| (Target::Lab(*lab), *is_started)));
     let mut text = String::new();
-    for (place, (part, is_started)) in std::iter::once((Part::Raft, solution.is_started)).chain(services).enumerate() {
+    for (place, (part, is_started)) in std::iter::once((Target::RAFT, solution.is_started)).chain(services).enumerate()
+    {
         let state = if is_started { "started" } else { "still the course's skeleton" };
         let _ = writeln!(
             text,

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::args::ListArgs;
+use super::args::{Edition, ListArgs};
 use super::error::{Exit, Failed};
 use super::output;
 use super::subject::lab_of;
@@ -13,7 +13,9 @@ use crate::oracle::{self, Rule};
 pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
     let mut lab = args.lab.clone();
     lab.labs.extend(args.files.iter().cloned());
-    let text = if args.rules { rules() } else { tests(&lab_of(&lab, Solution::find(".".as_ref()).as_ref())?) };
+    let services = lab.edition.map(Edition::services).unwrap_or_default();
+    let text =
+        if args.rules { rules() } else { tests(&lab_of(&lab, Solution::find(".".as_ref()).as_ref(), services)?) };
     output::print(text.as_bytes())
 }
 

@@ -20,7 +20,6 @@ use super::failed::Last;
 use super::newest::RUNS;
 use super::subject::{Own, Subject};
 use super::{output, partition};
-use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
@@ -178,18 +177,13 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
     let submission = subject.submission;
     let filter = args.filter.as_deref().map(pattern).transpose()?;
     let mut tests = subject.select(&args.lab, &args.names, filter.as_ref())?;
-    let mut not_started: Vec<&str> = Vec::new();
     let all = tests.clone();
-    for service in ServiceKind::ALL.into_iter().filter(|service| !submission.has(*service)) {
-        if subject.has_not_started(service) {
-            not_started.extend(
-                parts(&all)
-                    .into_iter()
-                    .filter(|part| all.iter().any(|test| test.info.part == **part && test.service() == Some(service))),
-            );
-        }
-        leave_out(&mut tests, |test| test.service() == Some(service), |test| subject.without_service(test, service))?;
-    }
+    // Lab 2 comes before Raft.
+    let is_playable = |test: &Test| subject.has_service_of(test) && !subject.has_not_started(test);
+    let goes_on_without_raft = all.iter().any(|test| is_playable(test));
+    leave_out(&mut tests, |test| !subject.has_service_of(test), |test| subject.without_service(test))?;
+    tests.retain(|test| is_playable(test) || !goes_on_without_raft);
+    let not_started = not_started(&all, &tests, subject);
     if !submission.has_snapshots {
         leave_out(&mut tests, Test::needs_snapshots, without_snapshots)?;
     }
@@ -204,6 +198,20 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
         return Err(Failed::nothing(format!("no test matches `{filter}`; `raftlab list` shows all tests")));
     }
     Ok(tests)
+}
+
+/// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.
+fn not_started(all: &[Arc<Test>], left: &[Arc<Test>], subject: &Subject) -> Vec<String> {
+    let is_left = |part: &str| left.iter().any(|test| test.info.part == part);
+    let name = |test: &Arc<Test>| match test.go_lab().filter(|_| is_left(&test.info.part)) {
+        Some(lab) => Some(lab.name().to_owned()),
+        None => (!is_left(&test.info.part)).then(|| test.info.part.clone()),
+    };
+    let mut names: Vec<String> = Vec::new();
+    for name in all.iter().filter(|test| subject.has_not_started(test)).filter_map(name) {
+        names.extend((!names.contains(&name)).then_some(name));
+    }
+    names
 }
 
 /// Removes the tests that need a feature which the implementation lacks. Fails if no other test is left.

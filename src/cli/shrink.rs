@@ -101,7 +101,7 @@ fn found(shrunk: Shrunk) -> Result<(Box<FailedSteps>, Box<Run>), Failed> {
 /// Explains why steps cannot repeat a failure of `rule`.
 fn reason(obstacle: &Obstacle, rule: &str) -> String {
     match obstacle {
-        Obstacle::Sharded => "the result would consist of steps, and steps cannot use the sharded service".to_owned(),
+        Obstacle::Sharded => "the result would consist of steps, and steps cannot use the sharded service, or repeat the tests of lab 2 and of the services since 2025".to_owned(),
         Obstacle::Check => format!(
             "the test's own check `{rule}` failed, and only those of `one` and `expect a leader` can be repeated"
         ),

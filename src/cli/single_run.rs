@@ -90,8 +90,8 @@ fn find_test(lab: &LabArgs, name: &str, subject: &Subject) -> Result<Arc<Test>, 
         let names: Vec<String> = tests.iter().map(|test| test.path()).collect();
         return Err(Failed::usage(format!("`{name}` is not one test; it means {}", names.join(", "))));
     };
-    if let Some(service) = test.service().filter(|service| !subject.submission.has(*service)) {
-        return Err(subject.without_service(test, service));
+    if !subject.has_service_of(test) {
+        return Err(subject.without_service(test));
     }
     if test.needs_snapshots() && !subject.submission.has_snapshots {
         return Err(without_snapshots(test));

@@ -14,8 +14,8 @@ use super::solution::solution;
 use crate::api::{ServiceKind, Submission};
 #[cfg(feature = "go")]
 use crate::golang::{Loaded, Loader, Trouble};
-use crate::golang::{Part, Service, Solution};
-use crate::lab::{Edition, Lab, LabTexts, SelectError, Test};
+use crate::golang::{Service, Solution, Target};
+use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test};
 use crate::runner::Location;
 use crate::sources::{Listing, Package};
 
@@ -38,7 +38,7 @@ pub(super) struct Subject {
     /// The solution in Go, if it is one.
     solution: Option<Solution>,
     /// Its parts that are compiled.
-    parts: Vec<Part>,
+    parts: Vec<Target>,
 }
 
 impl Subject {
@@ -95,7 +95,7 @@ impl Subject {
         names: &[String],
         filter: Option<&Regex>,
     ) -> Result<Vec<Arc<Test>>, Failed> {
-        let lab = lab_of(args, self.solution.as_ref())?;
+        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
         let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
         lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
             let SelectError::Unknown { name, .. } = &error;
@@ -144,16 +144,44 @@ impl Subject {
         }
     }
 
-    /// Returns whether this is a solution whose service of this kind, or the one that it needs, is still the course's
-    /// skeleton.
-    pub(super) fn has_not_started(&self, service: ServiceKind) -> bool {
-        let solution = self.solution.as_ref().filter(|solution| solution.service(service).is_some());
-        solution.is_some_and(|solution| !solution.has_started(service))
+    /// Returns whether the implementation has the service that a test needs, if it needs one.
+    pub(super) fn has_service_of(&self, test: &Test) -> bool {
+        match (&self.solution, test.go_lab(), test.service()) {
+            (_, _, None) => true,
+            (solution, Some(lab), _) => solution.as_ref().is_some_and(|solution| solution.has_started_lab(lab)),
+            (Some(solution), None, Some(service)) => solution.has_started(service),
+            (None, None, Some(service)) => self.submission.has(service),
+        }
+    }
+
+    /// Returns whether this is a solution in which a package that the test needs is still the course's skeleton.
+    pub(super) fn has_not_started(&self, test: &Test) -> bool {
+        let Some(solution) = &self.solution else { return false };
+        match (test.go_lab(), test.service()) {
+            (Some(lab), _) => solution.labs.contains(&(lab, false)),
+            (None, Some(service)) => solution.service(service).is_some() && !solution.has_started(service),
+            (None, None) => !solution.is_started,
+        }
     }
 
     /// Returns the error for a test of a service that the implementation does not have.
-    pub(super) fn without_service(&self, test: &Test, service: ServiceKind) -> Failed {
-        let (path, name) = (test.path(), service.name());
+    pub(super) fn without_service(&self, test: &Test) -> Failed {
+        let path = test.path();
+        if let Some(lab) = test.go_lab() {
+            return Failed::usage(match &self.solution {
+                Some(solution) if self.has_not_started(test) => format!(
+                    "{path} is not started: `{}` is still the course's skeleton",
+                    solution.place_of(Target::Lab(lab)).display()
+                ),
+                _ => format!(
+                    "{path} tests the {} of a solution in Go (`{}`), and there is none",
+                    lab.title(),
+                    lab.name()
+                ),
+            });
+        }
+        let service = test.service().expect("only a test of a service can lack one");
+        let name = service.name();
         let Some(solution) = &self.solution else {
             return Failed::usage(format!(
                 "{path} tests a {name}, but this implementation has none: start it with \
@@ -168,7 +196,9 @@ impl Subject {
                 format!("{} is not started: `{folder}` is still the course's skeleton", test.info.part)
             }
             None if solution.edition.year() > 2024 => {
-                format!("{path} tests a {name}, which raftlab plays up to the 2024 edition")
+                format!(
+                    "{path} tests a {name}, which the course only had until 2024; `raftlab list` shows its tests now"
+                )
             }
             None if has_service => {
                 format!("{path} needs a {}, and there is none beside {}", missing.name(), solution.place().display())
@@ -178,10 +208,12 @@ impl Subject {
     }
 }
 
-/// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has.
-pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>) -> Result<Lab, Failed> {
+/// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has. Without one,
+/// Raft has these `services` around it.
+pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Services) -> Result<Lab, Failed> {
     let numbering = args.edition.map(Edition::from).or(solution.map(|solution| solution.edition.numbering()));
     let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default()).map_err(Failed::usage)?;
+    let texts = texts.with(solution.map_or(services, Solution::surroundings));
     let mut lab = texts.lab().map_err(Failed::usage)?;
     if let Some(solution) = solution {
         solution.tester().adapt(&mut lab, &texts);
@@ -222,7 +254,7 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 fn in_go(solution: Solution) -> Result<Subject, Failed> {
     Ok(Subject {
         name: String::new(),
-        submission: solution.submission(),
+        submission: solution.submission_of_all_labs(),
         program: None,
         solution: Some(solution),
         parts: vec![],
@@ -242,7 +274,9 @@ impl Subject {
     /// Compiles what these tests need, for this many workers. Adds the version of Go to `args`.
     pub(super) fn prepare(&mut self, tests: &[Arc<Test>], args: &mut SubjectArgs, jobs: usize) -> Result<(), Failed> {
         let Some(solution) = &self.solution else { return Ok(()) };
-        if !solution.is_started {
+        let parts: BTreeSet<Target> = tests.iter().flat_map(|test| Target::needed_by(test)).collect();
+        let has_raft = parts.iter().any(|part| part.has_raft());
+        if !solution.is_started && has_raft {
             return Err(Failed::usage(format!(
                 "Raft is not started: the handler `RequestVote` in {} is still empty",
                 solution.place().display()
@@ -254,7 +288,6 @@ impl Subject {
         let go = loader.version();
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
         loader.prepare(super::output::setting_up_go)?;
-        let parts: BTreeSet<Part> = tests.iter().flat_map(|test| Part::needed_by(test)).collect();
         let (mut names, mut digests, mut notes) = (vec![], vec![], BTreeSet::new());
         // Most notes are about the Raft, which every part contains.
         let mut tell = |note: String| {
@@ -266,7 +299,10 @@ impl Subject {
             let name = format!("{} in {}", part.title(), solution.place_of(part).display());
             super::output::say(&format!("Go {name} ({})", solution.origin()));
             let Loaded { digest, missing, names: fields, .. } = loader.load(part, &mut tell)?;
-            crate::fact::speak_go(&fields);
+            // The first names stay, and a program without Raft has none.
+            if part.has_raft() || !has_raft {
+                crate::fact::speak_go(&fields);
+            }
             unknown_fields(&missing).into_iter().for_each(&mut tell);
             self.parts.push(part);
             names.push(name);
@@ -280,7 +316,7 @@ impl Subject {
 
 /// Returns what `go vet` finds in a loaded part.
 #[cfg(feature = "go")]
-pub(super) fn vet(loader: &Loader<'_>, solution: &Solution, part: Part) -> Result<Vec<Location>, Trouble> {
+pub(super) fn vet(loader: &Loader<'_>, solution: &Solution, part: Target) -> Result<Vec<Location>, Trouble> {
     let listing = solution.listing();
     Ok(loader.vet(part)?.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect())
 }

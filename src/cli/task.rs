@@ -7,7 +7,7 @@ use super::error::{Exit, Failed};
 use super::output;
 use crate::api::Submission;
 use crate::fact::speak_go;
-use crate::golang::{Part, Solution, Tester, compile_into, is_compiled, load_compiled};
+use crate::golang::{Part, Solution, Target, Tester, compile_into, is_compiled, load_compiled};
 use crate::grade::{Job, Language, MODULE, Supervised, Task};
 use crate::sources::{Listing, Package};
 use crate::wasm;
@@ -39,10 +39,10 @@ fn out() -> Result<PathBuf, Failed> {
 fn compile() -> Result<ExitCode, Failed> {
     let (solution, out) = (solution()?, out()?);
     let (mut errors, mut has_program) = (Vec::new(), false);
-    for part in solution.parts().into_iter().filter(|part| Job::needs(*part)) {
+    for part in solution.targets().into_iter().filter(|part| Job::needs(*part)) {
         match compile_into(&solution, part, &out) {
             Ok(()) => has_program = true,
-            Err(trouble) if part != Part::Raft && trouble.is_of_solution() => errors.push(trouble.to_string()),
+            Err(trouble) if part != Target::RAFT && trouble.is_of_solution() => errors.push(trouble.to_string()),
             Err(trouble) => return Err(trouble.into()),
         }
     }
@@ -54,7 +54,8 @@ fn compile() -> Result<ExitCode, Failed> {
 /// A submission that is ready to play. It holds all that needs its files, because the process cannot read them later.
 struct Loaded {
     submission: Submission,
-    /// The tester of a solution in Go.
+    /// A solution in Go, and its tester.
+    solution: Option<Solution>,
     tester: Option<Tester>,
     listing: Listing,
 }
@@ -66,24 +67,36 @@ fn load(language: Language) -> Result<Loaded, Failed> {
         return Ok(Loaded {
             listing,
             submission: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?,
+            solution: None,
             tester: None,
         });
     }
     let mut solution = solution()?;
     for service in &mut solution.services {
-        service.is_started &= is_compiled(Part::Service(service.kind), &out);
+        service.is_started &= is_compiled(Part::Service(service.kind).into(), &out);
     }
-    let parts: Vec<Part> = solution.parts().into_iter().filter(|part| is_compiled(*part, &out)).collect();
+    for (lab, is_started) in &mut solution.labs {
+        *is_started &= is_compiled(Target::Lab(*lab), &out);
+    }
+    let parts: Vec<Target> = solution.targets().into_iter().filter(|part| is_compiled(*part, &out)).collect();
     for part in &parts {
-        speak_go(&load_compiled(&solution, *part, &out)?.names);
+        let names = load_compiled(&solution, *part, &out)?.names;
+        if part.has_raft() || parts.iter().all(|part| !part.has_raft()) {
+            speak_go(&names);
+        }
     }
-    Ok(Loaded { submission: solution.submission(), tester: Some(solution.tester()), listing: solution.listing() })
+    Ok(Loaded {
+        submission: solution.submission_of_all_labs(),
+        listing: solution.listing(),
+        tester: Some(solution.tester()),
+        solution: Some(solution),
+    })
 }
 
 fn play(language: Language) -> Result<ExitCode, Failed> {
     let (mut grader, loaded) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
     // The build has loaded it before, so an error is not the submission's.
-    let Loaded { submission, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
-    (grader.tester, grader.listing) = (tester, listing);
+    let Loaded { submission, solution, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
+    (grader.solution, grader.tester, grader.listing) = (solution, tester, listing);
     Ok(grader.serve(submission))
 }

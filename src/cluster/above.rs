@@ -46,7 +46,7 @@ impl Cluster {
 
     /// Describes the unfinished operations of the service's clients in one sentence each. The longest wait comes
     /// first. If there are many, only some are described.
-    pub(super) fn unfinished_operations(&self) -> Vec<Fact> {
+    pub(crate) fn unfinished_operations(&self) -> Vec<Fact> {
         const SHOWN: usize = 3;
         let Some(kv) = &self.kv else { return vec![] };
         let waiting = kv.waiting.borrow();

@@ -277,7 +277,7 @@ impl Cluster {
     }
 
     /// Ends the run because of a failure outside of the scenario's own steps.
-    pub(super) fn abort(&self, failure: Failure) {
+    pub(crate) fn abort(&self, failure: Failure) {
         self.aborted.borrow_mut().get_or_insert(failure);
         self.sim.stop();
     }

@@ -25,6 +25,10 @@ impl Cluster {
         let Some(MakeAnyClerk::KeyValue(make)) = self.setup.kv.map(|kv| kv.clerk) else {
             panic!("this scenario has a key/value service")
         };
+        if let Some(deployment) = self.deployment() {
+            let (life, ()) = ClientLife::begin(self, to, |_, _| ());
+            return Client { clerk: deployment.plain_clerk(life.id), life };
+        }
         let (life, clerk) = ClientLife::begin(self, to, |boot, _| make(boot));
         Client { life, clerk }
     }
@@ -70,7 +74,9 @@ impl Client {
     async fn perform(&self, operation: Operation<'_>) -> String {
         let (trace, client) = (&self.life.cluster.trace, self.id());
         self.life.cluster.record(|| action(client, operation));
-        trace.emit(&Event::OperationBegan { client, operation });
+        // With versions, the trace has the calls that the operation consists of.
+        let trace = Some(trace).filter(|_| self.life.cluster.deployment().is_none());
+        trace.inspect(|trace| trace.emit(&Event::OperationBegan { client, operation }));
         let (clerk, key) = (self.clerk.clone(), operation.key().to_owned());
         let (is_append, value) = (matches!(operation, Operation::Append { .. }), operation.value().map(str::to_owned));
         let done = self.life.perform(operation.name(), key.clone(), async move {
@@ -87,7 +93,7 @@ impl Client {
             }
         });
         let value = done.await;
-        trace.emit(&Event::OperationEnded { client, operation, value: value.as_deref() });
+        trace.inspect(|trace| trace.emit(&Event::OperationEnded { client, operation, value: value.as_deref() }));
         value.unwrap_or_default()
     }
 }

@@ -231,6 +231,11 @@ impl Cluster {
         Some(answer)
     }
 
+    /// Returns whether the network is unreliable like the lab's.
+    pub(crate) fn is_unreliable(&self) -> bool {
+        self.unreliable.borrow().is_some()
+    }
+
     /// Makes the network reliable, or unreliable like the lab's.
     pub fn set_reliable(&self, reliable: bool) {
         let rule = (!reliable).then(|| self.network.install(rules::Unreliable));

@@ -16,6 +16,7 @@
 //! | `kv` | What the tester remembers about that service |
 //! | `sharded` | Several groups of servers, each of them a cluster, and their shard controller |
 //! | `surroundings` | What a group knows of the other parts of a sharded service |
+//! | `go_lab`, `deployment`, `caller` | The labs that only exist in Go, their groups, and their clients |
 //! | `below` | The tester's layer between that service and its Raft |
 //! | `client` | What all clients of services have in common |
 //! | `kv_client`, `controller_client` | Clients of the key/value service and of the shard controller |
@@ -35,6 +36,7 @@ mod above;
 mod actions;
 mod agreement;
 mod below;
+mod caller;
 mod circumstances;
 mod client;
 #[expect(clippy::module_inception, reason = "the cluster is what this layer is about")]
@@ -43,9 +45,12 @@ mod cluster;
 mod concurrency;
 mod controller_client;
 mod deadlock;
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
+mod deployment;
 mod failure;
 mod faults;
 mod glass_box;
+mod go_lab;
 mod gob_snapshots;
 mod kv;
 mod kv_client;
@@ -71,14 +76,17 @@ pub use controller_client::ControllerClient;
 pub use deadlock::Deadlocked;
 pub use failure::{Failure, Step};
 pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
+pub use go_lab::GoLab;
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub use kv_client::Client;
 pub use setup::{KvSetup, MakeAnyClerk, MakeAnyServer, Setup};
 pub use sharded::Sharded;
 pub use stalls::{Stall, Stalling};
+pub(crate) use {caller::Caller, deployment::Deployment};
 #[cfg(feature = "go")]
 pub(crate) use {
     concurrency::Probe,
+    deployment::{Deployed, Remote, Request},
     stalls::{Drawn, StallPlan},
 };

@@ -28,6 +28,7 @@ mod words;
 pub use call::{CallId, Claim};
 pub use field::{Field, References, Value};
 pub use operation::ClientOperation;
+pub(crate) use operation::Completed;
 pub use table::Fact;
 #[cfg(feature = "grade")]
 pub(crate) use terms::about_go;

@@ -4,8 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::Fact;
 use super::field::{Field, Parts, References, Value};
 use crate::base::{ClientId, Instant};
+use crate::trace::{Answer, Invocation};
 
 /// An operation of a client. Long texts are shortened.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -45,13 +47,33 @@ impl ClientOperation {
     }
 }
 
+/// A call of a service that only exists in Go, with its result.
+#[derive(Clone, Debug)]
+pub(crate) struct Completed {
+    pub(crate) client: ClientId,
+    pub(crate) invocation: Invocation,
+    pub(crate) called: Instant,
+    pub(crate) returned: Instant,
+    pub(crate) answer: Answer,
+}
+
+impl Completed {
+    pub(crate) fn fact(&self) -> Fact {
+        let Completed { client, invocation, called, returned, answer } = self;
+        let ([key, value], name) = (invocation.arguments(), invocation.name().to_owned());
+        let call = ClientOperation { client: *client, name, key, value, called: *called, returned: Some(*returned) };
+        Fact::CallReturned { call, result: invocation.result(answer) }
+    }
+}
+
 /// Writes a client and its request, such as `C1's Append(4, "x")`.
 impl fmt::Display for ClientOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let ClientOperation { client, name, key, value, .. } = self;
-        match name.as_str() {
-            "Get" => write!(f, "{client}'s Get({key})"),
-            _ => write!(f, "{client}'s {name}({key}, {value})"),
+        if name == "Get" || value.is_empty() {
+            write!(f, "{client}'s {name}({key})")
+        } else {
+            write!(f, "{client}'s {name}({key}, {value})")
         }
     }
 }

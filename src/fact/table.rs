@@ -572,6 +572,48 @@ facts! {
     ShardLeftGroup { shard: usize, before: u64, gid: u64, number: u64 }
         => "in configuration {number}, shard {shard} is at group {gid}; it was at group {before} before, and neither \
             of them had to give or take any";
+    CallReturned { call: ClientOperation, result: String }
+        => "{call} {} returned{}{result}", call.interval(), if result.is_empty() { "" } else { " " };
+    ResultExpected { expected: String }
+        => "the test expects {expected}";
+    VersionWrittenTwice { key: String, version: u64 }
+        => "two writes have both made version {version} of key {key:?}";
+    VersionWithoutPut { key: String, version: u64 }
+        => "no Put has made version {version} of key {key:?} with this value";
+    RefusedPutTookEffect { key: String }
+        => "a Put of key {key:?} took effect although it was refused: after a second try, ErrVersion must become ErrMaybe";
+    OldVersionAccepted { key: String }
+        => "a Put of key {key:?} succeeded with a version that the key no longer had";
+    LockHeldTwice { lock: String }
+        => "two clients hold the lock {lock:?} at once";
+    ReplyToOtherRequest {}
+        => "Submit returned the reply to another request";
+    StageTooEarly { client: ClientId, stage: String, missing: String, shard: u64, number: u64, at: Instant }
+        => "{client} asked for {stage} of shard {shard} with number {number} at {at}, before any group had answered its {missing}";
+    PutsCounted { version: u64, successes: u64, maybes: u64 }
+        => "the key has version {version}, after {successes} Puts with OK and {maybes} with ErrMaybe";
+    NoLeaderKnown { gid: u64 }
+        => "the test needs the leader of group {gid}: until 2025 from GetState, and since 2026 from the clerk's Leader";
+    ChangeWithoutEffect { gid: u64, joins: bool }
+        => "ChangeConfigTo has returned, but Query says that group {gid} has not {}", if *joins { "joined" } else { "left" };
+    NeverMaybe {}
+        => "no Put has returned ErrMaybe, although replies were lost";
+    NoSubmitSucceeded { time: Duration }
+        => "for {time:?}, Submit did not return OK on any server";
+    CountsDiffer { counts: Vec<u64>, expected: u64, servers: usize }
+        => "the servers have the counts {counts:?}, but {servers} of them should have {expected}";
+    HeapGrew { bytes: u64, allowed: u64 }
+        => "the live heap grew by {bytes} bytes, but {allowed} are the maximum";
+    NotEndedInTime { what: String, time: Duration }
+        => "{what} has not ended within {time:?}";
+    EndedTooEarly { what: String }
+        => "{what} has ended, although no majority could be reached";
+    AllKeysServed { gid: u64 }
+        => "all keys could be read while group {gid} was down";
+    SnapshotsGrew { before: usize, after: usize, allowed: usize }
+        => "the snapshots had {before} bytes before the shards moved, and {after} afterwards, but may only grow by {allowed}";
+    TooFewReads { reads: usize, least: usize }
+        => "only {reads} reads of shards that stay have ended, but {least} are the minimum";
     NoOrderOfRequests {}
         => "no order of the requests explains the configurations";
     RequestToController {
@@ -752,6 +794,8 @@ facts! {
             how_to_add(".with_controller(…).with_shards(…)");
     SnapshotsMissing {}
         => "this test needs snapshots, but the submission is for an edition without them";
+    LabMissing { name: String }
+        => "this is a test of the {name} in Go, and the submission has none, or has not started it";
     StateNotShown {}
         => "the servers do not show their state, which this lab requires: in Rust, implement `Raft::inspect`; for a \
             solution in Go, `raftlab doctor` says which fields raftlab does not recognise, and why";

@@ -13,7 +13,7 @@ use super::run::calibration::calibrate;
 use super::run::engine::Program;
 use super::run::native::Usage;
 use super::run::programs::Programs;
-use super::{Part, Solution, Trouble};
+use super::{Solution, Target, Trouble};
 use crate::sources::Listing;
 
 /// Minimum number of runs at the same time for callers that do not say how many they play.
@@ -69,8 +69,8 @@ impl<'a> Loader<'a> {
     ///
     /// # Errors
     /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
-    pub fn load(&self, part: Part, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
-        let usage = Usage { runs: self.runs, is_confined: false };
+    pub fn load(&self, part: impl Into<Target>, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
+        let (part, usage) = (part.into(), Usage { runs: self.runs, is_confined: false });
         start(self.solution, part, compile(self.solution, part, &self.go, self.cache, tell)?, self.cache, usage)
     }
 
@@ -79,8 +79,8 @@ impl<'a> Loader<'a> {
     ///
     /// # Errors
     /// If `go vet` fails.
-    pub fn vet(&self, part: Part) -> Result<Vec<(String, String)>, Trouble> {
-        vet(self.solution, part, &self.go, &folder_of(self.solution, self.cache))
+    pub fn vet(&self, part: impl Into<Target>) -> Result<Vec<(String, String)>, Trouble> {
+        vet(self.solution, part.into(), &self.go, &folder_of(self.solution, self.cache))
     }
 }
 
@@ -89,7 +89,7 @@ impl Solution {
     ///
     /// # Panics
     /// If this part is not loaded.
-    pub fn mappings(&self, part: Part) -> Vec<Mapping> {
+    pub fn mappings(&self, part: impl Into<Target>) -> Vec<Mapping> {
         Programs::of(self).get(part).glass.mappings.clone()
     }
 
@@ -103,7 +103,7 @@ impl Solution {
 ///
 /// # Errors
 /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
-pub fn load(solution: &Solution, part: Part, cache: &Path) -> Result<Loaded, Trouble> {
+pub fn load(solution: &Solution, part: impl Into<Target>, cache: &Path) -> Result<Loaded, Trouble> {
     Loader::new(solution, cache, runs())?.load(part, &mut drop)
 }
 
@@ -112,7 +112,7 @@ fn runs() -> usize {
 }
 
 /// Returns the file that describes a compiled part to another process.
-fn description(part: Part, out: &Path) -> PathBuf {
+fn description(part: Target, out: &Path) -> PathBuf {
     out.join(part.name()).with_extension("json")
 }
 
@@ -120,7 +120,8 @@ fn description(part: Part, out: &Path) -> PathBuf {
 ///
 /// # Errors
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
-pub fn compile_into(solution: &Solution, part: Part, out: &Path) -> Result<(), Trouble> {
+pub fn compile_into(solution: &Solution, part: impl Into<Target>, out: &Path) -> Result<(), Trouble> {
+    let part = part.into();
     let compiled = compile(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?;
     // Go's own output only speeds up another build in the same place. A class would keep one for each student.
     let _ = std::fs::remove_file(compiled.file.with_extension("go.wasm"));
@@ -131,7 +132,7 @@ pub fn compile_into(solution: &Solution, part: Part, out: &Path) -> Result<(), T
 
 /// Returns whether [`compile_into`] has compiled this part into `out`.
 #[cfg(all(unix, feature = "grade"))]
-pub(crate) fn is_compiled(part: Part, out: &Path) -> bool {
+pub(crate) fn is_compiled(part: Target, out: &Path) -> bool {
     description(part, out).exists()
 }
 
@@ -139,7 +140,8 @@ pub(crate) fn is_compiled(part: Part, out: &Path) -> bool {
 ///
 /// # Errors
 /// If `out` does not contain this part, or if it cannot run.
-pub fn load_compiled(solution: &Solution, part: Part, out: &Path) -> Result<Loaded, Trouble> {
+pub fn load_compiled(solution: &Solution, part: impl Into<Target>, out: &Path) -> Result<Loaded, Trouble> {
+    let part = part.into();
     let file = description(part, out);
     let compiled = std::fs::read(&file).and_then(|text| Ok(serde_json::from_slice(&text)?));
     start(
@@ -151,14 +153,16 @@ pub fn load_compiled(solution: &Solution, part: Part, out: &Path) -> Result<Load
     )
 }
 
-fn start(solution: &Solution, part: Part, compiled: Compiled, cache: &Path, usage: Usage) -> Result<Loaded, Trouble> {
+fn start(solution: &Solution, part: Target, compiled: Compiled, cache: &Path, usage: Usage) -> Result<Loaded, Trouble> {
     let mut program = Program::load(solution, part, &compiled, cache, usage).map_err(Trouble::Engine)?;
-    let record = calibrate(&program, compiled.names);
-    let unused = record.catalogue.unused_names();
-    if !unused.is_empty() {
-        return Err(Settings::unknown(solution, &unused).into());
+    if part.has_raft() {
+        let record = calibrate(&program, compiled.names);
+        let unused = record.catalogue.unused_names();
+        if !unused.is_empty() {
+            return Err(Settings::unknown(solution, &unused).into());
+        }
+        program.glass = Arc::new(infer(&record));
     }
-    program.glass = Arc::new(infer(&record));
     let mappings = &program.glass.mappings;
     let missing = mappings
         .iter()

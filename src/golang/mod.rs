@@ -22,7 +22,7 @@ mod find;
 pub(crate) use find::search::{Found, search};
 pub use find::{
     edition::Edition,
-    part::Part,
+    part::{Part, Target},
     solution::{Service, Solution},
 };
 

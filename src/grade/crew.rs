@@ -278,6 +278,9 @@ const ERROR_LINES: usize = 12;
 /// Returns the result of a test that needs a feature which the submission lacks. None if it has all features.
 fn unplayable(test: &Test, serving: Serving, part: &Part) -> Option<Run> {
     let missing = match test.service() {
+        _ if let Some(lab) = test.go_lab() => {
+            (serving.labs & 1 << lab as u8 == 0).then(|| Fact::LabMissing { name: lab.title().to_owned() })?
+        }
         Some(ServiceKind::KeyValue) if !serving.kv => Fact::ServiceMissing {},
         Some(ServiceKind::Controller) if !serving.controller => Fact::ControllerMissing {},
         Some(ServiceKind::Sharded) if !serving.shards => Fact::ShardedServiceMissing {},

@@ -1,9 +1,10 @@
 //! What the processes of a submission in Go have to compile and load.
 #![cfg(unix)]
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::golang::Part;
+use crate::golang::Target;
 use crate::lab::Test;
 
 /// The variable that lists the parts.
@@ -24,8 +25,8 @@ pub(crate) struct Job {
 impl Job {
     /// Returns the job for these tests, each with its number of iterations.
     pub(super) fn new(tests: &[(Arc<Test>, u64)]) -> Job {
-        let is_needed = |part: &Part| tests.iter().any(|(test, _)| Part::needed_by(test).contains(part));
-        let parts: Vec<&str> = Part::ALL.into_iter().filter(is_needed).map(Part::name).collect();
+        let needed: BTreeSet<Target> = tests.iter().flat_map(|(test, _)| Target::needed_by(test)).collect();
+        let parts: Vec<&str> = needed.into_iter().map(Target::name).collect();
         let work =
             tests.iter().map(|(test, iterations)| iterations.saturating_mul(millis(test))).fold(0, u64::saturating_add);
         let fitting = if work < WORTH_OPTIMISING { "quick" } else { "cranelift" };
@@ -38,7 +39,7 @@ impl Job {
     }
 
     /// Returns whether the grader that has started this process needs a part.
-    pub(crate) fn needs(part: Part) -> bool {
+    pub(crate) fn needs(part: Target) -> bool {
         std::env::var(PARTS).map_or(true, |parts| parts.split(',').any(|name| name == part.name()))
     }
 }

@@ -35,6 +35,7 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 pub struct Supervised {
     frames: Frames,
     hello: Hello,
+    pub(crate) solution: Option<crate::golang::Solution>,
     /// The tester of a solution in Go. It plays the course's tests as `raftlab test` does, so that seeds repeat there.
     pub(crate) tester: Option<Tester>,
     /// The submission's files, for the source lines of failures.
@@ -55,7 +56,7 @@ impl Supervised {
         let prepared = prepare();
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
-        Ok((Supervised { frames, hello, tester: None, listing: Listing::default() }, prepared))
+        Ok((Supervised { frames, hello, solution: None, tester: None, listing: Listing::default() }, prepared))
     }
 
     /// Plays runs on request until the grader closes the connection.
@@ -71,7 +72,17 @@ impl Supervised {
         install_logger();
         let lab = self.hello.labs.lab().map_err(io::Error::other)?;
         self.frames.send(&Serving {
-            kv: submission.has(ServiceKind::KeyValue),
+            kv: self
+                .solution
+                .as_ref()
+                .map_or(submission.kv.is_some(), |solution| solution.has_started(ServiceKind::KeyValue)),
+            labs: self
+                .solution
+                .iter()
+                .flat_map(|solution| &solution.labs)
+                .filter(|lab| lab.1)
+                .map(|lab| 1 << lab.0 as u8)
+                .sum(),
             controller: submission.has(ServiceKind::Controller),
             shards: submission.has(ServiceKind::Sharded),
             snapshots: submission.has_snapshots,

@@ -44,6 +44,9 @@ pub(super) struct Confined {
 pub(super) struct Serving {
     /// Whether the submission has a key/value service.
     pub(super) kv: bool,
+    /// Its labs that only exist in Go, with one bit for each `GoLab`.
+    #[serde(default)]
+    pub(super) labs: u8,
     /// Whether it has a shard controller.
     pub(super) controller: bool,
     /// Whether it has a sharded key/value service.

@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use super::file::{self, Author, LabError, Source};
-use super::{Edition, Lab, Part, Test};
+use super::{Edition, Lab, Part, Services, Test};
 use crate::scenario::Variant;
 
 /// The course's labs and raftlab's additional parts, as they were when this program was built.
@@ -21,22 +21,51 @@ pub(super) const EMBEDDED: [(&str, &str); 11] = [
     ("labs/4X.toml", include_str!("../../labs/4X.toml")),
 ];
 
+macro_rules! embed {
+    ($($name:literal),*) => { &[$(($name, include_str!(concat!("../../", $name)))),*] };
+}
+
+/// The labs that only exist in Go. The first file is lab 2, which comes before Raft.
+const OF_2024: &[(&str, &str)] = embed!["labs/2024/2.toml"];
+const SINCE_2025: &[(&str, &str)] = embed![
+    "labs/2025/2.toml",
+    "labs/2025/4A.toml",
+    "labs/2025/4B.toml",
+    "labs/2025/4C.toml",
+    "labs/2025/4X.toml",
+    "labs/2025/5A.toml",
+    "labs/2025/5B.toml",
+    "labs/2025/5C.toml",
+    "labs/2025/5X.toml"
+];
+
 impl Lab {
     /// Returns the course's labs in the numbering of `edition`, and raftlab's own parts 2X, 3X and 4X.
     ///
     /// # Panics
     /// If an embedded lab file is invalid. A test makes sure that they are valid.
     pub fn course(edition: Edition) -> Lab {
-        Lab::built_in(edition).clone()
+        Lab::built_in(edition, Services::Of2023).clone()
     }
 
-    pub(super) fn built_in(edition: Edition) -> &'static Lab {
-        static LABS: [OnceLock<Lab>; 2] = [const { OnceLock::new() }; 2];
-        LABS[edition as usize].get_or_init(|| Lab::embedded(edition))
+    pub(crate) fn built_in(edition: Edition, services: Services) -> &'static Lab {
+        static LABS: [OnceLock<Lab>; 4] = [const { OnceLock::new() }; 4];
+        let services = services.with(edition);
+        LABS[edition as usize + services as usize].get_or_init(|| {
+            if services == Services::Of2023 {
+                return Lab::embedded(&EMBEDDED, edition);
+            }
+            let mut parts = Lab::course(edition).parts;
+            parts.retain(|part| services == Services::Of2024 || part.tests.iter().all(|test| test.service().is_none()));
+            // These files have their own numbers.
+            let own = Lab::embedded(if services == Services::Of2024 { OF_2024 } else { SINCE_2025 }, Edition::To2023);
+            let (first, later) = own.parts.split_at(1);
+            Lab { parts: [first, &parts, later].concat() }
+        })
     }
 
-    fn embedded(edition: Edition) -> Lab {
-        let sources = EMBEDDED.iter().map(|(name, text)| Source { name: (*name).to_owned(), text: (*text).to_owned() });
+    fn embedded(files: &[(&str, &str)], edition: Edition) -> Lab {
+        let sources = files.iter().map(|(name, text)| Source { name: (*name).to_owned(), text: (*text).to_owned() });
         match Lab::from_sources(sources.collect(), Author::Raftlab, edition) {
             Ok(lab) => lab,
             Err(error) => panic!("an embedded lab is wrong, a bug in raftlab: {error}"),
@@ -58,7 +87,9 @@ impl Test {
         let mut plain = self.clone();
         Variant::RacesCost.remove(Arc::make_mut(&mut plain.parameters));
         let is_same = |test: &Arc<Test>| test.info.name == plain.info.name && test.digest() == plain.digest();
-        [Edition::To2023, Edition::From2024].into_iter().find(|edition| Lab::built_in(*edition).tests().any(is_same))
+        [Edition::To2023, Edition::From2024].into_iter().find(|edition| {
+            Services::ALL.into_iter().any(|services| Lab::built_in(*edition, services).tests().any(is_same))
+        })
     }
 }
 
@@ -75,6 +106,24 @@ mod tests {
         assert_eq!(counts, [("2A", 3), ("2B", 10), ("2C", 8), ("2D", 7), ("3A", 14), ("3B", 9), ("4A", 3), ("4B", 13)]);
         for scenario in crate::scenario::SCENARIOS {
             assert!(lab.tests().any(|test| test.scenario_name() == scenario.name), "{} is not used", scenario.name);
+        }
+    }
+
+    /// The numbers are from `lab-spec/services.md`.
+    #[test]
+    fn later_editions_have_all_their_tests_and_use_every_scenario() {
+        let counts = |services| {
+            let parts = Lab::built_in(Edition::From2024, services).parts.iter();
+            let own =
+                parts.filter(|part| part.tests.iter().all(|test| test.go_lab().is_some() && test.info.is_of_course()));
+            own.map(|part| format!("{}: {}", part.name, part.tests.len())).collect::<Vec<_>>()
+        };
+        assert_eq!(counts(Services::Of2024), ["2: 10"]);
+        assert_eq!(counts(Services::Since2025), ["2: 10", "4A: 7", "4B: 13", "4C: 10", "5A: 14", "5B: 2", "5C: 7"]);
+        let tests =
+            || Services::ALL.into_iter().flat_map(|services| Lab::built_in(Edition::From2024, services).tests());
+        for scenario in crate::scenario::all().filter(|scenario| scenario.go_lab().is_some()) {
+            assert!(tests().any(|test| test.scenario_name() == scenario.name), "{} is not used", scenario.name);
         }
     }
 

@@ -17,6 +17,44 @@ pub enum Edition {
     From2024,
 }
 
+/// Which labs surround Raft. Only solutions in Go have others than those of 2023.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
+pub(crate) enum Services {
+    #[default]
+    Of2023,
+    /// The same, and lab 2.
+    Of2024,
+    /// Lab 2 with a lock, the replicated state machine, and services with versions.
+    Since2025,
+}
+
+impl Services {
+    pub(crate) const ALL: [Services; 3] = [Services::Of2023, Services::Of2024, Services::Since2025];
+
+    pub(crate) const fn of_year(year: u32) -> Services {
+        match year {
+            ..2024 => Services::Of2023,
+            2024 => Services::Of2024,
+            _ => Services::Since2025,
+        }
+    }
+
+    /// Returns how the labs are numbered with these services.
+    pub(crate) fn numbering(self) -> Edition {
+        if self == Services::Of2023 { Edition::To2023 } else { Edition::From2024 }
+    }
+
+    /// Returns the first year that `--edition` takes for them.
+    pub(crate) const fn year(self) -> &'static str {
+        ["2023", "2024", "2025"][self as usize]
+    }
+
+    /// Returns those that can have this numbering.
+    pub(crate) fn with(self, numbering: Edition) -> Services {
+        if numbering == Edition::From2024 { self } else { Services::Of2023 }
+    }
+}
+
 impl Edition {
     /// Returns the year that `--edition` takes for this numbering.
     pub const fn year(self) -> &'static str {

@@ -15,7 +15,7 @@ use toml::Spanned;
 
 use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
-use super::{Edition, Lab, Part, Points, Test, TestInfo, former, utf8};
+use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former, utf8};
 use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::oracle::RuleSet;
@@ -57,6 +57,8 @@ struct TestFile {
     name: Spanned<String>,
     /// The course's name of the test, without the part.
     course: Option<String>,
+    /// The whole name, if it does not end with the part.
+    course_name: Option<String>,
     /// By default, the words of the name.
     title: Option<String>,
     points: Option<Points>,
@@ -107,6 +109,7 @@ const LONGEST: Duration = Duration::from_secs(1_000_000_000);
 fn most(parameter: &str) -> u64 {
     match parameter {
         "clients" => 1_000,
+        "clerks" => 200_000,
         limit if limit.ends_with("_max") || limit.starts_with("max_") => 1 << 40,
         _ => 1_000_000,
     }
@@ -135,13 +138,15 @@ pub(super) fn read(path: &Path) -> Result<Source, LabError> {
 pub(super) enum Author {
     /// The name of its part follows the edition.
     Raftlab,
-    User,
+    /// It can name the built-in tests of these services.
+    User(Services),
 }
 
 /// Parses a file, and adds its part to `parts`. If the file does not name its part, built-in tests keep theirs.
 pub(super) fn parse(source: &Source, author: Author, edition: Edition, parts: &mut Vec<Part>) -> Result<(), LabError> {
     let file: PartFile = source.toml()?;
     let numbering = if author == Author::Raftlab { edition } else { Edition::To2023 };
+    let services = if let Author::User(services) = author { services.with(edition) } else { Services::Of2023 };
     let named = file.part.as_ref().map(|part| numbering.part_name(part.get_ref()));
     source.latency(file.latency_us.as_ref())?;
     let earlier = parts.len();
@@ -163,14 +168,17 @@ pub(super) fn parse(source: &Source, author: Author, edition: Edition, parts: &m
         part_called(parts, &own, &file.title)?;
     }
     for written in &file.tests {
-        let (test, title) = if written.scenario.is_none() && written.steps.is_none() && written.servers.is_none() {
-            let course = Lab::built_in(edition);
+        let (mut test, title) = if written.scenario.is_none() && written.steps.is_none() && written.servers.is_none() {
+            let course = Lab::built_in(edition, services);
             let test = source.built_in(&file, written, course, named.as_deref())?;
             let part = course.parts.iter().find(|part| named.is_none() && part.name == test.info.part);
             (test, part.map_or(&file.title, |part| &part.title))
         } else {
             (source.test(&file, written, &own)?, &file.title)
         };
+        if services == Services::Since2025 && test.needs_kv() && test.go_lab().is_none() {
+            Variant::Versioned.set(Arc::make_mut(&mut test.parameters));
+        }
         let place = part_called(parts, &test.info.part, title)?;
         if parts.iter().flat_map(|part| &part.tests).any(|other| other.info.name == test.info.name) {
             return Err(source.wrong(
@@ -209,9 +217,10 @@ impl Source {
                 "this names several built-in tests; `raftlab grade --write-lab FILE` lists them one by one",
             ));
         };
-        let TestFile { course, seed, network, snapshots, latency_us, parameters, .. } = entry;
+        let TestFile { course, course_name, seed, network, snapshots, latency_us, parameters, .. } = entry;
         let changes = [
             ("course", course.is_some()),
+            ("course_name", course_name.is_some()),
             ("seed", seed.is_some()),
             ("network", network.is_some()),
             ("snapshots", snapshots.is_some()),
@@ -250,11 +259,12 @@ impl Source {
         if matches!(file.grading.races, Races::Fail) {
             Variant::RacesCost.set(&mut parameters);
         }
+        let course_name = test.course_name.clone().or_else(|| Some(format!("{}{part}", test.course.as_ref()?)));
         Ok(Test {
             info: Arc::new(TestInfo {
                 part: part.to_owned(),
                 name: name.clone(),
-                course_name: test.course.as_ref().map_or_else(String::new, |course| format!("{course}{part}")),
+                course_name: course_name.unwrap_or_default(),
                 title: test.title.clone().unwrap_or_else(|| name.replace('-', " ")),
                 points: 0,
                 seed: test.seed,
@@ -331,7 +341,8 @@ impl Source {
             [] => format!("`{}` takes none", name.get_ref()),
             names => format!("`{}` takes exactly: {}", name.get_ref(), names.join(", ")),
         };
-        let is_built_in = scenario::SCENARIOS.iter().any(|scenario| scenario.name == name.get_ref());
+        let is_built_in = scenario::SCENARIOS.iter().any(|scenario| scenario.name == name.get_ref())
+            || matches!(script, Script::Rust(scenario) if scenario.go_lab().is_some());
         let mut parameters = Parameters::new();
         for (name, value) in test.parameters.iter().flat_map(|parameters| parameters.get_ref()) {
             if !declared.contains(&name.get_ref().as_str()) {
@@ -424,7 +435,7 @@ parameters = { commands = 50 }
 
     fn part(source: &Source) -> Result<Part, LabError> {
         let mut parts = Vec::new();
-        parse(source, Author::User, Edition::From2024, &mut parts).map(|()| parts.remove(0))
+        parse(source, Author::User(Services::Of2023), Edition::From2024, &mut parts).map(|()| parts.remove(0))
     }
 
     fn error(from: &str, to: &str) -> String {

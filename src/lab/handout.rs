@@ -4,7 +4,7 @@
 //! `# Outcomes`. It contains one section (`## NAME`) for each test, rule, check or outcome. Alternative names follow in
 //! brackets. A paragraph that begins with `*Go:*` or `*Rust:*` is only for readers of that language.
 
-use super::Edition;
+use super::{Edition, Lab, Part, Services, Test};
 use crate::fact::in_language;
 
 const EMBEDDED: [&str; 14] = [
@@ -23,6 +23,9 @@ const EMBEDDED: [&str; 14] = [
     include_str!("../../labs/handout/checks.md"),
     include_str!("../../labs/handout/outcomes.md"),
 ];
+
+/// One section for each lab that only exists in Go, and one for each of their scenarios. Many tests share a scenario.
+const GO_LABS: &str = include_str!("../../labs/handout/go-labs.md");
 
 /// A chapter of the handout.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -51,6 +54,35 @@ pub struct Section {
 /// Returns all chapters, in the numbering of `edition`.
 pub fn handout(edition: Edition) -> Vec<Chapter> {
     EMBEDDED.iter().map(|text| chapter(&edition.renumber(&for_reader(text.trim_start_matches("# "))))).collect()
+}
+
+/// Returns all chapters for a lab that has these services.
+pub(crate) fn handout_of(edition: Edition, services: Services) -> Vec<Chapter> {
+    let (mut usual, texts) = (handout(edition), chapter(GO_LABS).sections);
+    let last = usual.split_off(Lab::built_in(edition, Services::Of2023).parts.len());
+    let of_part = |part: &Part| match part.tests.iter().any(|test| test.go_lab().is_some()) {
+        true => Some(in_go(part, &texts)),
+        false => usual.iter().find(|chapter| chapter.name == part.name).cloned(),
+    };
+    Lab::built_in(edition, services).parts.iter().filter_map(of_part).chain(last).collect()
+}
+
+fn in_go(part: &Part, texts: &[Section]) -> Chapter {
+    let text_of = |name: &str| texts.iter().find(|section| section.name == name).map_or("", |section| &section.text);
+    let mut introductions: Vec<&str> =
+        part.tests.iter().filter_map(|test| Some(text_of(test.go_lab()?.name()))).collect();
+    introductions.dedup();
+    let section = |test: &Test| {
+        let name =
+            if test.info.course_name.is_empty() { String::new() } else { format!("`{}`: ", test.info.course_name) };
+        let network = if test.unreliable { "unreliable" } else { "reliable" };
+        let parameters = test.parameters.iter().map(|(name, value)| [", ", name, " = ", &value.to_string()].concat());
+        let head = format!("{name}{}; {network} network, servers = {}", test.info.title, test.servers);
+        let text = format!("{head}{}.\n\n{}", parameters.collect::<String>(), text_of(test.scenario_name()));
+        Section { name: test.path(), also: vec![], text }
+    };
+    let sections = part.tests.iter().map(|test| section(test)).collect();
+    Chapter { name: part.name.clone(), title: part.title.clone(), text: introductions.join("\n\n"), sections }
 }
 
 fn for_reader(text: &str) -> String {
@@ -130,6 +162,15 @@ mod tests {
         assert_eq!(others, ["Rules", "Checks", "Outcomes"]);
         let rules: Vec<&str> = oracle::rules().map(|rule| rule.name).collect();
         assert_sections(&chapters[lab.parts.len()], &rules);
+    }
+
+    #[test]
+    fn every_lab_and_scenario_in_go_has_a_section() {
+        let of_lab = |lab: &crate::cluster::GoLab| {
+            let scenarios = crate::scenario::all().filter(|scenario| scenario.go_lab() == Some(*lab));
+            std::iter::once(lab.name()).chain(scenarios.map(|scenario| scenario.name)).collect::<Vec<_>>()
+        };
+        assert_sections(&chapter(GO_LABS), &crate::cluster::GoLab::ALL.iter().flat_map(of_lab).collect::<Vec<_>>());
     }
 
     #[test]

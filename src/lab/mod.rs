@@ -34,10 +34,12 @@ mod test;
 mod texts;
 
 pub use edition::Edition;
+pub(crate) use edition::Services;
 pub(crate) use encoding::{read_text, utf8};
 pub use file::LabError;
 pub(crate) use file::Source;
 pub use grading::{Conditions, Credit, Grading, Inspection, Points, Seeds, UnsafeCode, Visibility};
+pub(crate) use handout::handout_of;
 pub use handout::{Chapter, Section, handout};
 pub use mistakes::{Mistake, mistakes};
 pub use select::SelectError;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use regex::Regex;
 
 use super::{Edition, Lab, Test, TestInfo};
+use crate::cluster::GoLab;
 
 /// Minimum similarity of the names that are suggested for an unknown one.
 const SIMILAR: f64 = 0.65;
@@ -37,7 +38,7 @@ impl Lab {
     /// only the tests whose path or course name matches. Each test appears once, in the course's order.
     ///
     /// A name is a part (`2C`), a test (`2C/figure8-unreliable` or `figure8-unreliable`), the course's name of a
-    /// test in any edition, or `all`. Case does not matter.
+    /// test in any edition, a target of the course's `Makefile` (`kvraft1`), or `all`. Case does not matter.
     ///
     /// # Errors
     /// If a name is unknown.
@@ -82,7 +83,15 @@ impl Lab {
 }
 
 /// The ways in which a name can mean a test. The first one that fits any test counts.
-const WAYS: [fn(&str, &Test) -> bool; 3] = [means, is_renumbered, is_in_any_part];
+const WAYS: [fn(&str, &Test) -> bool; 4] = [means, is_renumbered, is_in_any_part, is_of_target];
+
+/// Since 2026, students run the tests of a package with `make`.
+fn is_of_target(name: &str, test: &Test) -> bool {
+    let target = test.go_lab().map(GoLab::name).or(test.service().is_none().then_some("raft1"));
+    // The target of lab 5 is `shardkv`.
+    let is_named = |target: &str| target.eq_ignore_ascii_case(name) || target == "shardkv1" && name == "shardkv";
+    test.info.is_of_course() && target.is_some_and(is_named)
+}
 
 fn is_renumbered(name: &str, test: &Test) -> bool {
     let (part, own) = (split(name).1.to_uppercase(), &test.info.part);

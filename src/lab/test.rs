@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::{Conditions, Grading, Points};
 use crate::api::ServiceKind;
 use crate::base::Seed;
-use crate::scenario::{Parameters, Script};
+use crate::cluster::GoLab;
+use crate::scenario::{Parameters, Script, Variant};
 use crate::trace::Digest;
 
 /// All parts and their tests.
@@ -120,6 +121,12 @@ impl Test {
     /// Returns the service that the test needs, or none if it tests only Raft.
     pub fn service(&self) -> Option<ServiceKind> {
         self.script.service()
+    }
+
+    /// Returns the lab that the test needs, if that only exists in Go. [`Test::service`] is then the most similar one.
+    pub fn go_lab(&self) -> Option<GoLab> {
+        let own = if let Script::Rust(scenario) = self.script { scenario.go_lab() } else { None };
+        own.or_else(|| Variant::Versioned.is_in(&self.parameters).then_some(GoLab::Replicated))
     }
 
     /// Returns whether the test needs a key/value service without shards.

@@ -5,13 +5,15 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::file::{self, Author, LabError, Source};
-use super::{Edition, Lab};
+use super::{Edition, Lab, Services};
 use crate::oracle::RuleSet;
 
 /// The texts of lab files.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct LabTexts {
     edition: Edition,
+    #[serde(default)]
+    services: Services,
     /// Names and texts of the files. Empty for the course's labs.
     files: Vec<(String, String)>,
 }
@@ -24,7 +26,12 @@ impl LabTexts {
     pub fn read(paths: &[impl AsRef<Path>], edition: Edition) -> Result<LabTexts, LabError> {
         let read = |path: &_| file::read(AsRef::as_ref(path)).map(|Source { name, text }| (name, text));
         let files = paths.iter().map(read).collect::<Result<_, _>>()?;
-        Ok(LabTexts { edition, files })
+        Ok(LabTexts { edition, services: Services::default(), files })
+    }
+
+    /// Chooses the labs around Raft.
+    pub(crate) fn with(self, services: Services) -> LabTexts {
+        LabTexts { services, ..self }
     }
 
     /// Returns whether these are the course's labs.
@@ -38,9 +45,9 @@ impl LabTexts {
     /// If a text is invalid. The error contains the place, and what is allowed there.
     pub fn lab(&self) -> Result<Lab, LabError> {
         if self.is_course() {
-            return Ok(Lab::course(self.edition));
+            return Ok(Lab::built_in(self.edition, self.services).clone());
         }
-        Lab::from_sources(self.sources().collect(), Author::User, self.edition)
+        Lab::from_sources(self.sources().collect(), Author::User(self.services), self.edition)
     }
 
     /// Returns the rules that the files let cost points, each with the name of its file.

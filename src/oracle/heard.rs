@@ -69,10 +69,12 @@ impl Heard {
         SHARDS = 25;
         /// A client sent a request, or got a reply.
         CLIENT = 26;
+        /// A call of a service that only exists in Go began or returned, or a controller moves a shard.
+        INVOKED = 27;
     }
 
     /// Number of kinds.
-    pub(super) const KINDS: usize = 27;
+    pub(super) const KINDS: usize = 28;
 
     pub(super) const NOTHING: Heard = Heard(0);
 
@@ -124,6 +126,7 @@ impl Heard {
             Event::SavedInspected { .. } => Heard::DISK,
             Event::OwnService { .. } => Heard::SERVICE,
             Event::OperationBegan { .. } | Event::OperationEnded { .. } => Heard::OPERATION,
+            Event::Invoked { .. } | Event::Transferred { .. } => Heard::INVOKED,
             Event::ShardsShown { .. } => Heard::SHARDS,
             Event::ControllerCalled { .. } | Event::ControllerReturned { .. } => Heard::CONTROLLER,
             Event::Inspected { server, .. } => {

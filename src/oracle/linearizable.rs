@@ -1,10 +1,11 @@
 //! Linearizability of a key/value service: every operation takes effect at one instant between its call and its
 //! return.
 //!
-//! Each violation breaks one of three rules:
+//! Each violation breaks one of four rules:
 //!
 //! - `exactly once`: a write took effect twice or never.
 //! - `stale read`: a read does not show what was written before it.
+//! - `version order`: the version of a key has not risen by one with each write.
 //! - `linearizability`: any other violation.
 //!
 //! Source: labs 3A and 3B, `lab-spec/kv.md` §1.3, §1.4 and §3.10. The course only checks some of its tests. It spends
@@ -14,6 +15,7 @@
 //! returned count: they may or may not have happened. An undecided run has no violation, but it does not pass either.
 
 use super::linearizability::{Budget, Contradiction, ContradictionKind, KvInput, Recorder, Verdict, check_kv};
+use super::versions::Versions;
 use super::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::base::Instant;
 use crate::fact::Fact;
@@ -22,11 +24,13 @@ use crate::trace::{Event, Operation};
 pub(super) const RULE: &str = "linearizability";
 pub(super) const EXACTLY_ONCE: &str = "exactly once";
 pub(super) const STALE_READ: &str = "stale read";
+pub(super) const VERSION: &str = "version order";
 
 /// Checks what clients request and what they receive.
 #[derive(Debug, Default)]
 pub(super) struct Linearizable {
     operations: Recorder<KvInput, String>,
+    versions: Versions,
     budget: Budget,
     undecided: Vec<Fact>,
 }
@@ -84,6 +88,14 @@ impl Oracle for Linearizable {
             of_course: true,
         },
         Rule {
+            name: VERSION,
+            says: "Each successful Put raises the version of its key by one, and no other call does.",
+            source: "labs 2, 4 and 5 since 2025",
+            needs: Needs::Nothing,
+            severity: Severity::Safety,
+            of_course: true,
+        },
+        Rule {
             name: RULE,
             says: "Each operation takes effect at one instant between its call and its return.",
             source: "lab 3A; Herlihy and Wing 1990",
@@ -92,7 +104,7 @@ impl Oracle for Linearizable {
             of_course: true,
         },
     ];
-    const HEARS: Heard = Heard::OPERATION;
+    const HEARS: Heard = Heard::OPERATION.and(Heard::INVOKED);
 
     fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
@@ -100,12 +112,17 @@ impl Oracle for Linearizable {
             Event::OperationEnded { client, value, .. } => {
                 self.operations.returned(at, client, value.unwrap_or_default().to_owned());
             }
+            Event::Invoked { client, invocation, answer: None } => self.versions.called(at, client, invocation),
+            Event::Invoked { client, invocation, answer: Some(answer) } => {
+                return self.versions.returned(at, client, invocation, answer, &self.budget);
+            }
             _ => {}
         }
         Ok(())
     }
 
-    fn finish(&mut self, _: &World, _: Instant) -> Result<(), Violation> {
+    fn finish(&mut self, _: &World, at: Instant) -> Result<(), Violation> {
+        self.undecided = self.versions.finish(at, &self.budget)?;
         let history = self.operations.history();
         if history.operations().is_empty() {
             return Ok(());

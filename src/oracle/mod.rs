@@ -15,7 +15,7 @@
 //! its rule, and contains its description for help texts.
 //!
 //! [`linearizability`] judges what clients see of a service. It takes a history of calls instead of events.
-//! `linearizable` collects this history from a run's events.
+//! `linearizable` collects this history from a run's events. `versions` does so for keys with versions.
 //!
 //! Several rules share these files:
 //!
@@ -51,9 +51,11 @@ mod idle;
 mod idle_traffic;
 pub mod linearizability;
 mod linearizable;
+mod lock_owner;
 mod members;
 mod message_roles;
 mod minimal_moves;
+mod own_reply;
 mod quorum;
 mod reelection;
 mod repeated_request;
@@ -75,8 +77,10 @@ mod table;
 mod term_monotonic;
 mod term_rule;
 mod term_runs;
+mod transfer_order;
 mod unanswered;
 mod unconfirmed_result;
+mod versions;
 mod violation;
 mod vote_uniqueness;
 mod watch;
@@ -90,6 +94,16 @@ pub const ACROSS_GROUPS: [&str; 4] =
 
 /// Names of the rules for linearizability, which the course's tests of the services check, too.
 pub const LINEARIZABILITY: [&str; 3] = [linearizable::RULE, linearizable::EXACTLY_ONCE, linearizable::STALE_READ];
+
+/// Names of the rules about the clients of services that only exist in Go.
+pub(crate) const OF_INVOCATIONS: [&str; 6] = [
+    linearizable::RULE,
+    linearizable::STALE_READ,
+    linearizable::VERSION,
+    lock_owner::RULE,
+    own_reply::RULE,
+    transfer_order::RULE,
+];
 
 /// Names of the liveness rules, which demand that the cluster makes progress.
 pub const LIVENESS: [&str; 2] = [reelection::RULE, catch_up::RULE];

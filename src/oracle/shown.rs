@@ -20,6 +20,9 @@ pub struct Shown {
     /// Whether there were groups that could have shown their shards.
     #[serde(default)]
     groups: bool,
+    /// Whether no run has had a Raft, so that there was nothing to show.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    lacks_raft: bool,
     /// The variables that the inspections did not contain.
     #[serde(default, skip_serializing_if = "Variables::is_empty")]
     unknown: Variables,
@@ -29,6 +32,11 @@ impl Shown {
     /// The initial value for a run with rules: the implementation has shown nothing yet.
     pub(super) fn watched() -> Shown {
         Shown { watched: true, ..Shown::default() }
+    }
+
+    /// The value for a run with rules and without a Raft.
+    pub(crate) fn without_raft() -> Shown {
+        Shown { lacks_raft: true, ..Shown::watched() }
     }
 
     pub(super) fn observe(&mut self, event: &Event<'_>) {
@@ -62,6 +70,8 @@ impl Shown {
             saves: self.saves | other.saves,
             shards: self.shards | other.shards,
             groups: self.groups | other.groups,
+            lacks_raft: (self.lacks_raft || other.lacks_raft)
+                && [self, other].iter().all(|one| one.lacks_raft || !one.watched),
             unknown: match (self.inspection, other.inspection) {
                 (true, true) => self.unknown.among(other.unknown),
                 _ => self.unknown.and(other.unknown),
@@ -79,6 +89,7 @@ impl Shown {
         let described = self.requests && self.replies;
         self.watched
             && match needs {
+                _ if self.lacks_raft => true,
                 Needs::Nothing => true,
                 Needs::Descriptions => described,
                 Needs::Inspection => described && self.inspection,
@@ -130,6 +141,8 @@ mod tests {
         assert!(given.or(Shown { saved: true, ..Shown::watched() }).meets(Needs::SavedState));
         assert!(!Shown { replies: false, ..given }.meets(Needs::Inspection), "inspection alone shows no messages");
         assert!(!Shown::default().meets(Needs::Nothing), "nobody watched");
+        assert!(Shown::default().or(Shown::without_raft()).meets(Needs::SavedState), "there was nothing to show");
+        assert!(!Shown::watched().or(Shown::without_raft()).meets(Needs::Inspection), "another run has had a Raft");
         assert!(given.meets(Needs::Shards), "there was no sharded service");
         assert_eq!(given.or(given.in_groups(true)).lacks(Needs::Shards), Needs::Shards.in_words());
     }

@@ -110,6 +110,9 @@ rules! {
     shard_owner: shard_owner::ShardOwner,
     shard_progress: shard_progress::ShardProgress,
     shard_deletion: shard_deletion::ShardDeletion,
+    lock_owner: lock_owner::LockOwner,
+    own_reply: own_reply::OwnReply,
+    transfer_order: transfer_order::TransferOrder,
 
     // These rules look inside servers.
     state_truth: glass::state_truth::StateTruth,

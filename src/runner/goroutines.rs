@@ -16,7 +16,7 @@ fn stalling(test: &Test) -> Stalling {
     if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
 }
 
-pub(super) fn begin(run: &Concurrency, test: &Test, rules: Rules, members: &[Member], random: Random) {
+pub(super) fn begin(run: &Concurrency, test: &Test, rules: Rules, members: &[Rc<Member>], random: Random) {
     run.stalls.begin(stalling(test), random);
     let level = |rule: &Rule| if rule.severity.is_error() { log::Level::Error } else { log::Level::Warn };
     run.rules.replace(

@@ -11,6 +11,7 @@ use super::ending::Ending;
 use super::slice::Slice;
 use crate::base::Seed;
 use crate::lab::TestInfo;
+use crate::lab::{Edition, Services};
 use crate::trace::Digest;
 
 /// The part of `campaign.json` that never changes. Files without it have format 1.
@@ -117,9 +118,14 @@ impl Manifest {
 
     /// Returns how the parts are numbered, as far as the options say.
     #[cfg(feature = "grade")]
-    pub(crate) fn numbering(&self) -> crate::lab::Edition {
-        use crate::lab::Edition::{From2024, To2023};
-        if self.options.windows(2).any(|pair| pair == ["--edition", From2024.year()]) { From2024 } else { To2023 }
+    pub(crate) fn numbering(&self) -> Edition {
+        self.services().numbering()
+    }
+
+    /// Returns the labs around Raft of the year that the options name.
+    pub(crate) fn services(&self) -> Services {
+        let year = self.options.windows(2).find(|pair| pair[0] == "--edition").and_then(|pair| pair[1].parse().ok());
+        year.map(Services::of_year).unwrap_or_default()
     }
 
     /// Returns the differences between two campaigns, one clause each, with the value of `self` first. Ignores the

@@ -12,6 +12,9 @@ use crate::oracle::Watch;
 use crate::sim::Sim;
 use crate::trace::{Sink, Trace, Wants, server_in_run};
 
+/// All members of a run so far.
+pub(super) type Members = Rc<RefCell<Vec<Rc<Member>>>>;
+
 /// A cluster, and the rules that watch it.
 pub(super) struct Member {
     pub(super) cluster: Rc<Cluster>,

@@ -47,6 +47,7 @@ mod broken;
 mod campaign;
 mod cause;
 mod child;
+mod deployed;
 mod determinism;
 mod ending;
 mod engine;

@@ -7,8 +7,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::deployed::Groups;
 use super::finding_line::finding_line;
-use super::member::Member;
+use super::member::{Member, Members};
 use super::outcome::{Finding, NOT_WRITTEN, Outcome, server_of_group};
 use super::panics::{self, Panic};
 use super::referee::{Referee, Rules};
@@ -16,12 +17,12 @@ use super::{blocked, goroutines};
 use crate::api::{MakeController, MakeKv, MakeRaft, MakeShardKv, ServiceKind, Submission};
 use crate::base::{Clock, Incarnation, Instant, Seed, ServerId, Streams, Turn};
 use crate::cluster::{
-    Actions, Circumstances, Concurrency, Deadlocked, Failure, Figures, KvSetup, MakeAnyClerk, MakeAnyServer, Setup,
-    Sharded, Step,
+    Actions, Circumstances, Concurrency, Deadlocked, Deployment, Failure, Figures, KvSetup, MakeAnyClerk,
+    MakeAnyServer, Setup, Sharded, Step,
 };
 use crate::fact::{Fact, sentences};
 use crate::lab::Test;
-use crate::oracle::{ACROSS_GROUPS, LIVENESS, Severity, Shown, Watch};
+use crate::oracle::{ACROSS_GROUPS, LIVENESS, OF_INVOCATIONS, Severity, Shown, Watch};
 use crate::scenario::{Tester, Variant};
 use crate::sim::{Beat, End, Limit, Limits, Place, Pulse, Sim, Simulation, TaskStatus};
 use crate::trace::{Digest, Disturbed, Event, Forward, Sink, Trace, Wants};
@@ -179,12 +180,12 @@ fn perform(
     let limits = Limits { virtual_time: test.time_limit, ..Limits::default() };
     let simulation = Simulation::new(clock.clone(), streams.stream("scheduler"), limits, pulse.clone());
     let parts = RunParts::set(simulation.handle(), clock, listener, test, player, streams.clone());
-    goroutines::begin(&parts.sim.shared(), test, player.rules, &parts.members, streams.stream("stalls"));
+    goroutines::begin(&parts.sim.shared(), test, player.rules, &parts.members(), streams.stream("stalls"));
     let ended = panics::catch(|| simulation.run(parts.sim.group("scenario"), parts.perform(test, variation.records)));
     let run = parts.conclude(test, ended, pulse.as_deref());
     let stalls = if variation.records { goroutines::recorded(&parts.sim.shared(), test) } else { vec![] };
     let (actions, instructions) =
-        ([stalls, parts.members[0].cluster.recorded_actions()].concat(), parts.sim.instructions());
+        ([stalls, parts.members()[0].cluster.recorded_actions()].concat(), parts.sim.instructions());
     // The implementation's destructors run here, and can panic, too.
     let _ = panics::catch(|| drop(simulation));
     let _ = panics::catch(|| drop(parts));
@@ -222,7 +223,8 @@ struct RunParts {
     sim: Sim,
     trace: Rc<Trace>,
     /// The cluster, or the shard controller and the groups.
-    members: Vec<Member>,
+    members: Members,
+    deployment: Option<Rc<Deployment>>,
     sharded: Option<Rc<Sharded>>,
     /// The rules about several groups. They see the events of all groups.
     across: Option<Rc<RefCell<Watch>>>,
@@ -252,19 +254,21 @@ impl RunParts {
             kv: kv_setup(test, service, player.submission),
             first: number * test.servers,
         };
-        if test.service() != Some(ServiceKind::Sharded) {
+        if test.service() != Some(ServiceKind::Sharded) && test.go_lab().is_none() {
             let member = Member::new(&sim, clock, rules, listener, wants, setup(test.service(), 0));
             return RunParts {
                 sim,
                 trace: member.trace.clone(),
-                members: vec![member],
+                members: Rc::new(RefCell::new(vec![Rc::new(member)])),
+                deployment: None,
                 sharded: None,
                 across: None,
                 verdict,
                 rules,
             };
         }
-        let across = Rc::new(RefCell::new(Watch::new(rules.watching.only(&ACROSS_GROUPS))));
+        let shared: &[&str] = if test.go_lab().is_some() { &OF_INVOCATIONS } else { &ACROSS_GROUPS };
+        let across = Rc::new(RefCell::new(Watch::new(rules.watching.only(shared))));
         let referee = Referee::new(rules, across.clone(), sim.clone(), Rc::default());
         let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![across.clone(), Rc::new(RefCell::new(referee))];
         sinks.extend(listener);
@@ -272,6 +276,13 @@ impl RunParts {
         let disturbed = Rc::<Disturbed>::default();
         // A group does not know whether the others are up.
         let own_rules = Rules { watching: rules.watching.without(&ACROSS_GROUPS), ..rules };
+        if let Some(lab) = test.go_lab() {
+            // The functions of the key/value service make the servers of all these labs.
+            let (setup, members) = (setup(Some(ServiceKind::KeyValue), 0), Members::default());
+            let groups = Groups { sim: sim.clone(), clock, trace: trace.clone(), wants, rules: own_rules, setup };
+            let deployment = Some(groups.deploy(lab, &members));
+            return RunParts { sim, trace, members, deployment, sharded: None, across: Some(across), verdict, rules };
+        }
         let member = |number: usize| {
             let service = if (1..=GROUPS).contains(&number) { ServiceKind::Sharded } else { ServiceKind::Controller };
             let setup = setup(Some(service), number);
@@ -279,25 +290,38 @@ impl RunParts {
             Member::new(&sim, clock.clone(), own_rules, Some(forward), wants, setup)
         };
         let last = GROUPS + usize::from(Variant::SecondController.is_in(&test.parameters));
-        let members: Vec<Member> = (0..=last).map(member).collect();
+        let members: Vec<Rc<Member>> = (0..=last).map(member).map(Rc::new).collect();
         let groups = members[1..=GROUPS].iter().map(|member| member.cluster.clone()).collect();
         let second = members.get(GROUPS + 1).map(|member| member.cluster.clone());
         let sharded = Rc::new(Sharded::new(trace.clone(), members[0].cluster.clone(), groups).with_second(second));
-        RunParts { sim, trace, members, sharded: Some(sharded), across: Some(across), verdict, rules }
+        let members = Rc::new(RefCell::new(members));
+        RunParts { sim, trace, members, deployment: None, sharded: Some(sharded), across: Some(across), verdict, rules }
+    }
+
+    fn members(&self) -> Vec<Rc<Member>> {
+        self.members.borrow().clone()
+    }
+
+    /// Returns the rules that have something to do at the end of the run.
+    fn watches(&self) -> Vec<Rc<RefCell<Watch>>> {
+        let of_clients = self.across.clone().filter(|_| self.deployment.is_some());
+        self.members().iter().map(|member| member.watch.clone()).chain(of_clients).collect()
     }
 
     /// Creates the servers, runs the test's function, and stores its verdict. Records what it does if `records` is set.
     fn perform(&self, test: &Test, records: bool) -> impl Future<Output = ()> + 'static {
-        let (cluster, sharded, verdict) = (self.members[0].cluster.clone(), self.sharded.clone(), self.verdict.clone());
+        let (cluster, sharded, verdict) =
+            (self.members()[0].cluster.clone(), self.sharded.clone(), self.verdict.clone());
         let tester = Tester::new(cluster.clone(), sharded.clone(), test.parameters.clone());
-        let script = test.script.clone();
+        let (script, deployment) = (test.script.clone(), self.deployment.clone());
         if Variant::FreshRecord.is_in(&test.parameters) {
             cluster.forget_applied_at_restarts();
         }
         async move {
-            let constructed = match &sharded {
-                Some(sharded) => sharded.construct(),
-                None => cluster.construct(),
+            let constructed = match (&sharded, deployment) {
+                (Some(sharded), _) => sharded.construct(),
+                (_, Some(deployment)) => deployment.construct(),
+                _ => cluster.construct(),
             };
             let played = match constructed {
                 Ok(()) => {
@@ -322,7 +346,7 @@ impl RunParts {
             // Switch off the watch for stuck runs only while the rules finish. The implementation's destructors run
             // later, and might never end.
             pulse.inspect(|pulse| pulse.set_judged(true));
-            self.members.iter().for_each(|member| member.watch.borrow_mut().finish(now));
+            self.watches().iter().for_each(|watch| watch.borrow_mut().finish(now));
             pulse.inspect(|pulse| pulse.set_judged(false));
         }
         let own = self.own_outcome(test, ended);
@@ -332,7 +356,7 @@ impl RunParts {
         let checks_met = own.as_ref().filter(|own| !is_open(own)).map(Outcome::passed);
         let (mut outcome, mut also) = self.judge(own);
         let undecided: Vec<Fact> =
-            self.members.iter().flat_map(|member| member.watch.borrow().undecided().to_vec()).collect();
+            self.watches().iter().flat_map(|watch| watch.borrow().undecided().to_vec()).collect();
         if !undecided.is_empty() {
             outcome = unless_undecided(outcome, self.undecided(undecided));
         }
@@ -348,7 +372,10 @@ impl RunParts {
             let text = format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; "));
             tell(&self.trace, &Event::RunFailed { text: &text, finding: &finding_line(finding) });
         }
-        let watches = || self.members.iter().map(|member| member.watch.borrow());
+        let is_deployed = self.deployment.is_some() && !self.rules.watching.is_empty();
+        let (members, of_clients) =
+            (self.members(), if is_deployed { Shown::without_raft() } else { Shown::default() });
+        let watches = || members.iter().map(|member| member.watch.borrow());
         Run {
             outcome,
             checks_met,
@@ -357,9 +384,7 @@ impl RunParts {
             events: self.trace.events(),
             figures: self.figures(),
             reelections: watches().flat_map(|watch| watch.reelections().to_vec()).collect(),
-            shown: watches()
-                .fold(Shown::default(), |shown, watch| shown.or(watch.shown()))
-                .in_groups(self.sharded.is_some()),
+            shown: watches().fold(of_clients, |shown, watch| shown.or(watch.shown())).in_groups(self.sharded.is_some()),
         }
     }
 
@@ -374,7 +399,7 @@ impl RunParts {
     /// Returns the outcome and all other findings. The outcome is the most serious violation that fails the run. If
     /// there is none, it is `own`.
     fn judge(&self, own: Option<Outcome>) -> (Outcome, Vec<Finding>) {
-        let mut findings: Vec<Finding> = self.members.iter().flat_map(Member::findings).collect();
+        let mut findings: Vec<Finding> = self.members().iter().flat_map(|member| member.findings()).collect();
         let across = self.across.iter().flat_map(|watch| watch.borrow().violations());
         findings.extend(across.map(|violation| Finding::from(&violation)));
         findings.sort_by_key(|finding| (finding.severity(), finding.at));
@@ -396,16 +421,17 @@ impl RunParts {
 
     /// Returns the situation of these servers.
     fn circumstances(&self, servers: &[ServerId]) -> Circumstances {
-        let concerned = |member: &&Member| servers.iter().any(|server| member.own(*server).is_some());
-        let member = self.members.iter().find(concerned).unwrap_or(&self.members[0]);
+        let concerned = |member: &&Rc<Member>| servers.iter().any(|server| member.own(*server).is_some());
+        let members = self.members();
+        let member = members.iter().find(concerned).unwrap_or(&members[0]);
         let own: Vec<ServerId> = servers.iter().filter_map(|server| member.own(*server)).collect();
         member.cluster.circumstances(&own)
     }
 
     /// Returns what all clusters have used together.
     fn figures(&self) -> Figures {
-        let mut all = self.members[0].cluster.figures();
-        for member in &self.members[1..] {
+        let mut all = self.members()[0].cluster.figures();
+        for member in &self.members()[1..] {
             let Figures { rpcs, bytes, .. } = member.cluster.figures();
             (all.rpcs, all.bytes) = (all.rpcs + rpcs, all.bytes + bytes);
         }
@@ -413,19 +439,19 @@ impl RunParts {
     }
 
     fn waiting_for_each_other(&self) -> Vec<Deadlocked> {
-        self.members.iter().flat_map(Member::deadlocked).collect()
+        self.members().iter().flat_map(|member| member.deadlocked()).collect()
     }
 
     fn calls_by_place(&self) -> BTreeMap<Place, usize> {
         let mut places = BTreeMap::new();
-        for (place, calls) in self.members.iter().flat_map(|member| member.cluster.calls_by_place()) {
+        for (place, calls) in self.members().iter().flat_map(|member| member.cluster.calls_by_place()) {
             *places.entry(place).or_default() += calls;
         }
         places
     }
 
     fn look(&self, server: ServerId) {
-        for member in &self.members {
+        for member in &self.members() {
             member.own(server).inspect(|server| member.cluster.look(*server));
         }
     }
@@ -436,8 +462,8 @@ impl RunParts {
 
     /// Returns none if the run was stopped before the test's function returned.
     fn ended(&self, test: &Test, end: End) -> Option<Outcome> {
-        let aborted = |member: &Member| member.cluster.aborted().map(|failure| member.in_run((&*failure).into()));
-        if let Some(failure) = self.members.iter().find_map(aborted) {
+        let aborted = |member: &Rc<Member>| member.cluster.aborted().map(|failure| member.in_run((&*failure).into()));
+        if let Some(failure) = self.members().iter().find_map(aborted) {
             return Some(Outcome::Failed(failure));
         }
         Some(match end {
@@ -446,7 +472,7 @@ impl RunParts {
                 Err(failure) => self.or_deadlock(Outcome::Failed, failure.into()),
             },
             End::OverLimit(Limit::VirtualTime, _) => {
-                let failure = self.members[0].cluster.out_of_time(test.time_limit);
+                let failure = self.members()[0].cluster.out_of_time(test.time_limit);
                 self.or_deadlock(Outcome::Failed, (&failure).into())
             }
             End::Deadlocked => {

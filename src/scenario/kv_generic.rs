@@ -43,7 +43,7 @@ async fn iteration(t: &Tester, everybody: &[ServerId], checker: &Client) -> Step
     let running: Vec<_> = (0..clients).map(|number| t.spawn(client(work.clone(), number))).collect();
     let partitioner = if partitions {
         t.sleep(SECOND).await;
-        Some(t.spawn(partition_at_random(work.clone())))
+        Some(t.spawn(partition_at_random(t.clone(), work.done.clone())))
     } else {
         None
     };
@@ -114,10 +114,9 @@ async fn client(work: Work, number: usize) -> Step<usize> {
 }
 
 /// Divides the servers into two random sides, again and again. Finally removes the partition.
-async fn partition_at_random(work: Work) {
-    let t = &work.t;
+pub(super) async fn partition_at_random(t: Tester, done: Rc<Cell<bool>>) {
     let mut partition = None;
-    while !work.done.get() {
+    while !done.get() {
         let sides = t.random(|random| sides(random, t.servers().collect()));
         // Remove the old partition first, so that two partitions never overlap.
         drop(partition.take());
@@ -134,7 +133,7 @@ fn sides(random: &mut Random, servers: Vec<ServerId>) -> [Vec<ServerId>; 2] {
 }
 
 /// Checks the size of Raft's saved state, or that there are no snapshots.
-fn check_sizes(t: &Tester) -> Step {
+pub(super) fn check_sizes(t: &Tester) -> Step {
     match t.count("max_raft_state") {
         0 => {
             let size = t.snapshot_size();

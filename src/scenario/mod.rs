@@ -42,6 +42,7 @@
 //! | `shard_moves` | 4B: shards move while one client reads and writes |
 //! | `shard_clients` | 4B: many clients write while shards move |
 //! | `shard_challenges` | 4B: the two challenge exercises |
+//! | `go_labs` | Lab 2, and the services since 2025 |
 //! | `steps` | Scenarios as text |
 //! | `script` | A scenario in Rust, or steps |
 //! | `table` | All scenarios in Rust, by name |
@@ -60,6 +61,7 @@ mod deposed;
 mod divergent_tails;
 mod election;
 mod figure8_steps;
+mod go_labs;
 mod hard_networks;
 mod kv_calls;
 mod kv_checks;

@@ -146,7 +146,10 @@ pub fn add(scenarios: &'static [Scenario]) {
 
 /// Returns all scenarios. Those that the program adds come last.
 pub fn all() -> impl Iterator<Item = &'static Scenario> {
-    SCENARIOS.iter().chain(ADDED.get().copied().unwrap_or_default())
+    SCENARIOS
+        .iter()
+        .chain(super::go_labs::SCENARIOS.iter().map(|(_, scenario)| scenario))
+        .chain(ADDED.get().copied().unwrap_or_default())
 }
 
 /// Returns the scenario called `name`.

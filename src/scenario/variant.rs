@@ -21,6 +21,10 @@ pub(crate) enum Variant {
     KeepsLeader,
     /// A sharded service has another shard controller, which the groups do not know.
     SecondController,
+    /// Servers, clerks and the tester share one process, as in 2025. So the tester asks Raft who leads.
+    OneProcess,
+    /// Clients of the key/value service use the one with versions.
+    Versioned,
     /// The lab file says that data races and changed commands cost points.
     RacesCost,
     /// They do not fail this run, because it is graded without that.

@@ -4,7 +4,8 @@ use std::fmt;
 use std::time::Duration;
 
 use super::{
-    Act, Description, Digest, Inspection, LogChange, Progress, ReplyDescription, RpcKind, SavedState, Variables,
+    Act, Answer, Description, Digest, Inspection, Invocation, LogChange, Progress, ReplyDescription, RpcKind,
+    SavedState, Transfer, Variables,
 };
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Gid, Groups, Incarnation, Index, Instant, SHARDS, ServerId,
@@ -483,6 +484,24 @@ pub enum Event<'a> {
         /// The statement, and what it does.
         act: &'a Act,
     },
+    /// A client calls a function of a service that only exists in Go, or this call returns.
+    Invoked {
+        /// The client.
+        client: ClientId,
+        /// The call.
+        invocation: &'a Invocation,
+        /// What it returns. None when it begins.
+        answer: Option<&'a Answer>,
+    },
+    /// A controller sends a request to a group, or gets the leader's reply.
+    Transferred {
+        /// The controller.
+        client: ClientId,
+        /// The request. None if it is not one of the course's.
+        transfer: Option<Transfer>,
+        /// Whether this is the reply.
+        is_answered: bool,
+    },
 }
 
 impl Event<'_> {
@@ -567,6 +586,14 @@ impl Event<'_> {
                     fold(digest, *number, shards);
                     fold_groups(digest, groups);
                 }
+            }
+            Event::Invoked { client, invocation, answer } => {
+                fold(digest, 32, &[u64::from(client.number())]);
+                digest.sample(invocation.key().as_bytes());
+                answer.inspect(|answer| answer.fold(digest));
+            }
+            Event::Transferred { client, is_answered, .. } => {
+                fold(digest, 33, &[u64::from(client.number()), u64::from(is_answered)]);
             }
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
             Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}

@@ -118,6 +118,8 @@ impl Scene {
     }
 
     fn start(&mut self, server: Incarnation) {
+        // Since 2025, lab 5 adds groups during a run.
+        self.servers.extend((self.servers.len()..=server.server.number()).map(ServerId::new).map(ServerState::down));
         if let Some(state) = self.of(server.server) {
             *state = ServerState { server, condition: Condition::Up, ..ServerState::down(server.server) };
         }

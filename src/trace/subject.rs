@@ -60,6 +60,8 @@ impl Event<'_> {
             | Event::StepBegan { .. }
             | Event::RuleBroken { .. }
             | Event::RunFailed { .. }
+            | Event::Invoked { .. }
+            | Event::Transferred { .. }
             | Event::OperationBegan { .. }
             | Event::OperationEnded { .. }
             | Event::ControllerCalled { .. }

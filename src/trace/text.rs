@@ -7,7 +7,7 @@ use std::fmt::{self, Write as _};
 use std::io;
 
 use super::event::{Call, ClientCall, ClientMessage, Event, Loss, Operation};
-use super::{Description, ReplyDescription, Sink, Topic};
+use super::{Answer, Description, Invocation, ReplyDescription, Sink, Topic, Transfer};
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Incarnation, Instant, PerServer, ServerId, Term,
 };
@@ -215,6 +215,19 @@ impl<D: Destination> TextSink<D> {
         }
     }
 
+    fn invocation(&mut self, at: Instant, client: ClientId, invocation: &Invocation, answer: Option<&Answer>) {
+        self.step(at, "", client);
+        self.line.text(if answer.is_some() { " done " } else { " calls " });
+        self.line.text(invocation.name());
+        let ([first, others], result) = (invocation.arguments(), answer.map(|answer| invocation.result(answer)));
+        for (before, text) in [(" ", first), (" ", others), (" = ", result.unwrap_or_default())] {
+            if !text.is_empty() {
+                self.line.text(before);
+                self.line.text(&text);
+            }
+        }
+    }
+
     /// Writes a line about a client's request to the shard controller.
     fn change(
         &mut self,
@@ -391,6 +404,13 @@ impl<D: Destination> Sink for TextSink<D> {
             | Event::SnapshotRestored { .. }
             | Event::Saved { .. } => self.service(at, event),
             Event::Client { call, message } => self.client_message(at, call, message),
+            Event::Invoked { client, invocation, answer } => self.invocation(at, client, invocation, answer),
+            Event::Transferred { transfer: None, .. } => return,
+            Event::Transferred { client, transfer: Some(Transfer { shard, stage, number }), is_answered } => {
+                self.step(at, "", client);
+                let verb = if is_answered { "has the reply to" } else { "asks for" };
+                self.line.display(format_args!(" {verb} {stage:?} of shard {shard}, number {number}"));
+            }
             Event::OperationBegan { client, operation } => self.operation(at, client, "calls ", operation, None),
             Event::OperationEnded { client, operation, value } => {
                 self.operation(at, client, "done ", operation, value);

@@ -6,11 +6,12 @@ mod topic;
 
 use std::io::{self, IsTerminal as _};
 
-use super::args::{ColorChoice, ExplainArgs, SubjectArgs, numbering};
+use super::args::{ColorChoice, Edition, ExplainArgs, SubjectArgs, numbering};
 use super::error::{Exit, Failed};
 use super::output;
 use super::solution::solution;
 use crate::fact::speak_go;
+use crate::golang::Solution;
 use terminal::Page;
 use topic::Topics;
 
@@ -25,15 +26,17 @@ pub(super) fn run(args: &ExplainArgs, color: ColorChoice) -> Result<Exit, Failed
         speak_go(&[]);
     }
     let page = Page { width: width(), styled: output::colours_stdout(color) };
+    let services =
+        solution.as_ref().map(Solution::surroundings).or(args.edition.map(Edition::services)).unwrap_or_default();
     let own = solution.filter(|_| args.edition.is_none()).map(|solution| solution.edition.numbering());
-    let topics = Topics::of(own.unwrap_or(numbering(args.edition)));
+    let topics = Topics::of(own.unwrap_or(numbering(args.edition)), services);
     let markdown = match &args.name[..] {
         [] => index::markdown(&topics),
         words => {
             let name = words.join(" ");
             topics
                 .named(&name)
-                .or_else(|unknown| Topics::of(numbering(args.edition)).named(&name).or(Err(unknown)))
+                .or_else(|unknown| Topics::of(numbering(args.edition), services).named(&name).or(Err(unknown)))
                 .map_err(Failed::usage)?
         }
     };

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::lab::{Chapter, Edition, Lab, Mistake, Section, handout, mistakes};
+use crate::lab::{Chapter, Edition, Lab, Mistake, Section, Services, handout_of, mistakes};
 use crate::scenario::{Script, guide};
 
 /// Minimum similarity of a known name that is suggested for an unknown one.
@@ -26,8 +26,8 @@ enum Topic<'a> {
 
 impl Topics {
     /// Returns the handout and the mistakes. Parts are numbered as in `edition`.
-    pub(super) fn of(edition: Edition) -> Topics {
-        Topics { edition, chapters: handout(edition), lab: Lab::course(edition) }
+    pub(super) fn of(edition: Edition, services: Services) -> Topics {
+        Topics { edition, chapters: handout_of(edition, services), lab: Lab::built_in(edition, services).clone() }
     }
 
     /// Returns the texts of all topics with this name, in Markdown. There can be several, such as a rule and a test.
@@ -175,7 +175,7 @@ mod tests {
     use super::*;
 
     fn explained(name: &str) -> String {
-        Topics::of(Edition::To2023).named(name).expect("it can be explained")
+        Topics::of(Edition::To2023, Services::Of2023).named(name).expect("it can be explained")
     }
 
     #[test]
@@ -209,7 +209,7 @@ mod tests {
 
     #[test]
     fn every_rule_of_a_known_mistake_can_be_explained() {
-        let topics = Topics::of(Edition::To2023);
+        let topics = Topics::of(Edition::To2023, Services::Of2023);
         for rule in mistakes().iter().flat_map(|mistake| &mistake.signs).map(|sign| &sign.rule) {
             assert!(topics.named(rule).is_ok(), "{rule}");
         }
@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn edition_determines_the_lab_numbers() {
-        let topics = Topics::of(Edition::From2024);
+        let topics = Topics::of(Edition::From2024, Services::Of2023);
         for name in ["3C/persist1", "persist1", "TestPersist13C"] {
             assert!(topics.named(name).expect("it is there").starts_with("### 3C/persist1\n"), "{name}");
         }
@@ -227,7 +227,8 @@ mod tests {
 
     #[test]
     fn an_unknown_name_suggests_the_nearest() {
-        let error = |name| Topics::of(Edition::To2023).named(name).expect_err("there is no such thing");
+        let error =
+            |name| Topics::of(Edition::To2023, Services::Of2023).named(name).expect_err("there is no such thing");
         assert!(
             error("vote-not-persistd").contains("did you mean `vote-not-persisted`"),
             "{}",

@@ -9,7 +9,7 @@ use super::files::Files;
 use super::intake::Intake;
 use super::labs::{self, Labs};
 use crate::grade::{Class, ClassFolder, Details, Grade, read_roster};
-use crate::lab::{Edition, Test};
+use crate::lab::{Services, Test};
 use crate::report::count;
 use crate::runner::Manifest;
 
@@ -19,7 +19,7 @@ pub(super) struct Earlier {
     pub(super) grades: Vec<(Grade, Details)>,
     /// Whether their points have changed, so that their files have to be written again.
     pub(super) is_rescored: bool,
-    pub(super) numbering: Option<Edition>,
+    pub(super) services: Option<Services>,
 }
 
 impl Earlier {
@@ -33,8 +33,8 @@ impl Earlier {
             .map(|name| Grade::open(&folder.path.join(name)))
             .collect::<Result<Vec<_>, _>>()
             .map_err(wrong)?;
-        let numbering = grades.first().map(|(grade, _)| grade.manifest.numbering());
-        Ok(Earlier { grades, is_rescored: false, numbering })
+        let services = grades.first().map(|(grade, _)| grade.manifest.services());
+        Ok(Earlier { grades, is_rescored: false, services })
     }
 
     /// Reads the grades of the other submissions than those of this command.
@@ -123,7 +123,7 @@ pub(super) fn recompute(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut folder = super::open(&args.out)?;
     describe_class(args, &mut folder)?;
     let mut earlier = Earlier::all(&folder)?;
-    let labs = (!args.lab.labs.is_empty()).then(|| labs::select(args, &[], earlier.numbering)).transpose()?;
+    let labs = (!args.lab.labs.is_empty()).then(|| labs::select(args, &[], earlier.services)).transpose()?;
     let rules = args
         .rules
         .or(labs.as_ref().filter(|labs| labs.texts.rules().is_ok_and(|all| !all.is_empty())).map(|labs| labs.rules));

@@ -11,7 +11,7 @@ use super::super::error::Failed;
 use super::super::{output, partition};
 use super::place;
 use crate::grade::{Content, HandIn, IntakeError, Setup, Unpacker, Upload, uploads};
-use crate::lab::Edition;
+use crate::lab::Services;
 use crate::oracle::RuleSet;
 use crate::runner::Slice;
 
@@ -22,8 +22,8 @@ pub(super) struct Intake {
     pub(super) slice: Slice,
     /// Those of the slice.
     pub(super) hand_ins: Vec<(Upload, HandIn)>,
-    /// How each recognised hand-in numbers the labs.
-    pub(super) numberings: Vec<Edition>,
+    /// The labs that each recognised hand-in was written for.
+    pub(super) editions: Vec<Services>,
     _work: WorkFolder,
 }
 
@@ -84,22 +84,22 @@ impl Intake {
         let target =
             if args.no_progress || args.quiet { ProgressDrawTarget::hidden() } else { ProgressDrawTarget::stderr() };
         let bar = ProgressBar::with_draw_target(Some(all.len() as u64), target);
-        let (mut hand_ins, mut numberings) = (Vec::new(), Vec::new());
+        let (mut hand_ins, mut editions) = (Vec::new(), Vec::new());
         // All slices must number the labs alike.
         let needed = (1..)
             .zip(bar.wrap_iter(all.into_iter()))
             .filter(|(number, _)| slice.has(*number) || args.lab.edition.is_none());
         for (number, upload) in needed {
             let hand_in = unpacker.hand_in(&upload)?;
-            numberings.extend(match hand_in.content {
-                Content::Rust => Some(Edition::To2023),
-                Content::Go { numbering, .. } => numbering,
+            editions.extend(match hand_in.content {
+                Content::Rust => Some(Services::Of2023),
+                Content::Go { services, .. } => services,
                 Content::Nothing | Content::Unusable(_) => None,
             });
             hand_ins.extend(slice.has(number).then_some((upload, hand_in)));
         }
         bar.finish_and_clear();
-        Ok(Intake { names, slice, hand_ins, numberings, _work: work })
+        Ok(Intake { names, slice, hand_ins, editions, _work: work })
     }
 
     pub(super) fn setup(&self, rules: RuleSet) -> Setup {

@@ -3,13 +3,17 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::super::args::{GradeArgs, numbering};
+use super::super::args::{self, GradeArgs};
 use super::super::error::Failed;
-use crate::lab::{Conditions, Edition, Inspection, Lab, LabTexts, Part, Seeds, Test, UnsafeCode, Visibility};
+use crate::golang::Solution;
+use crate::lab::{Conditions, Edition, Inspection, Lab, LabTexts, Part, Seeds, Services, Test, UnsafeCode, Visibility};
 use crate::oracle::{LINEARIZABILITY, RuleSet};
 
 /// Parts that are graded by default: the course's Raft.
 const PARTS: [&str; 4] = ["2A", "2B", "2C", "2D"];
+
+/// The years of each of [`Services::ALL`].
+const WHEN: [&str; 3] = ["until 2023", "in 2024", "since 2025"];
 
 /// The folder beside a student's feedback with the lab files that its commands need.
 pub(super) const PUBLISHED: &str = "labs";
@@ -17,6 +21,7 @@ pub(super) const PUBLISHED: &str = "labs";
 /// The tests to grade, and the requirements of their labs.
 pub(super) struct Labs {
     pub(super) numbering: Edition,
+    services: Services,
     pub(super) texts: LabTexts,
     /// Only with the tests that are graded.
     pub(super) lab: Lab,
@@ -25,37 +30,41 @@ pub(super) struct Labs {
     pub(super) rules: RuleSet,
 }
 
-/// Returns the tests that the user selects. `of_hand_ins` are the numberings of the hand-ins, and `stored` is that of the
+/// Returns the tests that the user selects. `of_hand_ins` are the editions of the hand-ins, and `stored` is that of the
 /// grades that are already there.
-pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Edition], stored: Option<Edition>) -> Result<Labs, Failed> {
-    if let Some(edition) = args.lab.edition.map(Edition::from).or(stored) {
-        return Labs::of(args, edition);
+pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: Option<Services>) -> Result<Labs, Failed> {
+    if let Some(services) = args.lab.edition.map(args::Edition::services).or(stored) {
+        return Labs::of(args, services);
     }
-    let later = of_hand_ins.iter().filter(|edition| **edition == Edition::From2024).count();
-    let earlier = of_hand_ins.len() - later;
-    let is_later = if of_hand_ins.is_empty() { numbering(None) == Edition::From2024 } else { later > earlier };
-    let [usual, other] =
-        if is_later { [Edition::From2024, Edition::To2023] } else { [Edition::To2023, Edition::From2024] };
-    match (Labs::of(args, usual), Labs::of(args, other)) {
-        (Ok(usual), Ok(other)) if earlier.min(later) > 0 && !usual.names().eq(other.names()) => {
-            Err(Failed::usage(format!(
-                "--test {} is ambiguous: {earlier} of the hand-ins number the labs as until 2023, and {later} as since 2024. Add\n  \
+    let count = |services: Services| of_hand_ins.iter().filter(|own| **own == services).count();
+    let here = of_hand_ins.is_empty().then(|| Solution::find(Path::new("."))).flatten();
+    let here = here.map(|solution| Services::of_year(solution.edition.year()));
+    let mut editions = Services::ALL;
+    editions.sort_by_key(|services| (Some(*services) != here, std::cmp::Reverse(count(*services))));
+    let mut fitting = editions.into_iter().filter_map(|services| Labs::of(args, services).ok());
+    let Some(usual) = fitting.next() else { return Labs::of(args, editions[0]) };
+    match fitting.find(|other| count(other.services) > 0 && !usual.names().eq(other.names())) {
+        Some(other) => Err(Failed::usage(format!(
+            "--test {} is ambiguous: {} of the hand-ins number the labs as {}, and {} as {}. Add\n  \
              --edition {} for {}, or\n  --edition {} for {}",
-                args.tests.join(","),
-                usual.numbering.year(),
-                usual.titles(),
-                other.numbering.year(),
-                other.titles()
-            )))
-        }
-        (Err(_), Ok(other)) => Ok(other),
-        (usual, _) => usual,
+            args.tests.join(","),
+            count(usual.services.min(other.services)),
+            WHEN[usual.services.min(other.services) as usize],
+            count(usual.services.max(other.services)),
+            WHEN[usual.services.max(other.services) as usize],
+            usual.services.year(),
+            usual.titles(),
+            other.services.year(),
+            other.titles()
+        ))),
+        None => Ok(usual),
     }
 }
 
 impl Labs {
-    fn of(args: &GradeArgs, numbering: Edition) -> Result<Labs, Failed> {
-        let texts = LabTexts::read(&args.lab.labs, numbering).map_err(Failed::usage)?;
+    fn of(args: &GradeArgs, services: Services) -> Result<Labs, Failed> {
+        let numbering = services.numbering();
+        let texts = LabTexts::read(&args.lab.labs, numbering).map_err(Failed::usage)?.with(services);
         let mut lab = texts.lab().map_err(Failed::usage)?;
         let names: Vec<String> = match (args.tests.is_empty(), texts.is_course()) {
             (true, true) => PARTS.iter().map(|part| numbering.part_name(part)).collect(),
@@ -74,7 +83,7 @@ impl Labs {
         if rules.is_empty() && tests.iter().any(|test| test.service().is_some()) {
             rules = RuleSet::ALL.only(&LINEARIZABILITY);
         }
-        Ok(Labs { numbering, texts, conditions: conditions(&lab.parts), lab, rules })
+        Ok(Labs { numbering, services, texts, conditions: conditions(&lab.parts), lab, rules })
     }
 
     fn names(&self) -> impl Iterator<Item = &str> {
@@ -115,8 +124,8 @@ impl Labs {
 
     /// A solution in Go has a numbering of its own, so its commands always state one.
     fn options_with(&self, numbering: Edition, is_stated: bool, files: impl Iterator<Item = String>) -> Vec<String> {
-        let edition = (is_stated || numbering != Edition::default())
-            .then(|| ["--edition".to_owned(), numbering.year().to_owned()]);
+        let year = if numbering == self.numbering { self.services.year() } else { numbering.year() };
+        let edition = (is_stated || numbering != Edition::default()).then(|| ["--edition".to_owned(), year.to_owned()]);
         let rules = (self.rules != RuleSet::ALL).then(|| format!("--rules={}", self.rules));
         edition.into_iter().chain(files.map(|file| ["--lab".to_owned(), file])).flatten().chain(rules).collect()
     }

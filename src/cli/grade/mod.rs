@@ -54,7 +54,7 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     earlier::describe_class(args, &mut folder)?;
     let mut intake = Intake::read(args, &folder.path)?;
     let mut earlier = Earlier::read(&folder, &intake, args)?;
-    let labs = labs::select(args, &intake.numberings, earlier.numbering)?;
+    let labs = labs::select(args, &intake.editions, earlier.services)?;
     let mut class = plan::class(args, &labs, &intake, &folder.path)?;
     earlier.join(&class, &labs, args.resume)?;
     let mut files = Files::of_class(args, folder, &labs, &intake, earlier)?;

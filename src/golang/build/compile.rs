@@ -15,7 +15,7 @@ use super::toolchain::{OLDEST, Toolchain, advice};
 use super::trouble::Trouble;
 use super::{compiler, guest, runtime, tester};
 use crate::golang::find::source::{pattern, sources};
-use crate::golang::{Part, Solution};
+use crate::golang::{Solution, Target};
 
 /// A compiled solution.
 #[derive(Serialize, Deserialize)]
@@ -48,7 +48,7 @@ pub(in crate::golang) struct Compiled {
 /// If Go reports an error, or if the files cannot be written.
 pub(in crate::golang) fn compile(
     solution: &Solution,
-    part: Part,
+    part: Target,
     go: &Toolchain,
     cache: &Path,
     tell: &mut dyn FnMut(String),
@@ -96,7 +96,7 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
 
 struct Build<'a> {
     solution: &'a Solution,
-    part: Part,
+    part: Target,
     go: &'a Toolchain,
     /// Where it can write.
     folder: &'a Path,
@@ -171,7 +171,7 @@ impl Build<'_> {
     fn program(&self) -> String {
         format!(
             "./raftlab/cmd/{}",
-            if self.part == Part::Raft { self.solution.interface.program } else { self.part.name() }
+            if self.part == Target::RAFT { self.solution.interface.program } else { self.part.name() }
         )
     }
 
@@ -202,7 +202,7 @@ impl Build<'_> {
             );
         }
         let mut told = in_program.replace_all(&errors, "where the course's tester calls your code").into_owned();
-        if self.part == Part::Raft && in_program.is_match(&errors) {
+        if self.part == Target::RAFT && in_program.is_match(&errors) {
             told.extend(["\nthe nearest interface that raftlab knows has ", self.solution.interface.signatures]);
         }
         Err(Trouble::Compile(told))

@@ -81,9 +81,9 @@ impl Hooks<'_> {
                 format!("defer {OBSERVE}.Asked(&{installs});")
             }
             // Services do not always call `Make`.
-            _ if function.code[function.results.clone()].contains("*Raft") => {
+            _ if pattern!(r"(\*|\braftapi\.)Raft\b").is_match(&function.code[function.results.clone()]) => {
                 let parameters = &function.code[function.parameters.clone()];
-                let channel = pattern!(r"(\w+)\s+chan\s*(<-)?\s*ApplyMsg\b").captures(parameters)?;
+                let channel = pattern!(r"(\w+)\s+chan\s*(<-)?\s*(raftapi\.)?ApplyMsg\b").captures(parameters)?;
                 let [made] = function.results()?;
                 format!("defer {OBSERVE}.Make({}, &{made})();", &channel[1])
             }

@@ -10,7 +10,7 @@ use crate::golang::{Part, Solution};
 const NAMELESS: &str = "6.824";
 
 /// The course's packages that raftlab replaces, wherever a solution imports them from.
-pub(super) const REPLACED: [&str; 3] = ["labgob", "labrpc", "tester1"];
+pub(super) const REPLACED: [&str; 4] = ["kvtest1", "labgob", "labrpc", "tester1"];
 
 /// The import paths of a solution.
 pub(super) struct Paths<'a> {

@@ -12,8 +12,9 @@ use super::tester::{self, Package};
 use super::toolchain::OLDEST;
 use super::{guest, persister};
 use crate::api::ServiceKind;
-use crate::golang::Part;
+use crate::cluster::GoLab;
 use crate::golang::find::source::{Source, go_files, is_test, sources};
+use crate::golang::{Part, Target};
 
 /// The files of a build.
 #[derive(Default)]
@@ -28,7 +29,7 @@ pub(super) struct Sources {
 
 impl Sources {
     /// Collects the files for a part of a solution. `tell` receives notes for the user.
-    pub(super) fn of(paths: &Paths<'_>, part: Part, tell: &mut dyn FnMut(String)) -> Sources {
+    pub(super) fn of(paths: &Paths<'_>, part: Target, tell: &mut dyn FnMut(String)) -> Sources {
         let (solution, mut all) = (paths.solution, Sources::default());
         let mut packages = packages(paths, part);
         let saved = persister::provide(packages.entry(paths.persister()).or_default(), &paths.persister(), tell);
@@ -40,7 +41,7 @@ impl Sources {
             let hooks = Hooks {
                 import: paths.import(&solution.root.join("raftlab/observe")),
                 saved: (*folder == paths.persister()).then_some(&saved),
-                is_below_service: part != Part::Raft && *folder == solution.root.join(&solution.package),
+                is_below_service: part != Target::RAFT && *folder == solution.root.join(&solution.package),
                 has_snapshots: solution.edition.has_snapshots(),
                 counts_clerks: controller.is_some_and(|name| folder.ends_with(name))
                     && takes_ids_from_package(&package.own),
@@ -51,7 +52,11 @@ impl Sources {
                 let is_low = folder.ends_with("labgob") || folder.ends_with("labrpc");
                 let hooked = if is_low { source } else { &hooks.added_to(source) };
                 all.overlay.put(file.clone(), paths.of_student(hooked, folder));
-                if !is_low && !folder.ends_with("tester1") && !file.ends_with(format!("raftlab_{}", persister::FILE)) {
+                if !is_low
+                    && !folder.ends_with("tester1")
+                    && !folder.ends_with("kvtest1")
+                    && !file.ends_with(format!("raftlab_{}", persister::FILE))
+                {
                     all.packages.insert(paths.import(folder));
                     all.files.insert(paths.import(file)[paths.module.len() + 1..].to_owned(), source.text.clone());
                 }
@@ -71,20 +76,32 @@ impl Sources {
     }
 
     fn add_guest(&mut self, paths: &Paths<'_>, file: PathBuf, source: &Source) {
+        let mut text = paths.of_guest(source);
+        if paths.solution.edition.has_processes() && file.ends_with("main.go") {
+            text = text.replace("kvraft.StartKVServer, boot", "kvraft.NewServer, boot");
+            text = text.replace("shardgrp.StartServerShardGrp", "shardgrp.NewServer");
+        }
         // The student's module may use an older version of the language.
-        self.overlay.put(file, format!("//go:build go1.{OLDEST}\n\n{}", paths.of_guest(source)));
+        self.overlay.put(file, format!("//go:build go1.{OLDEST}\n\n{text}"));
     }
 }
 
 /// Reads all packages of the solution that a part needs.
-fn packages(paths: &Paths<'_>, part: Part) -> BTreeMap<PathBuf, Package> {
+fn packages(paths: &Paths<'_>, part: Target) -> BTreeMap<PathBuf, Package> {
     let (root, mut packages) = (&paths.solution.root, BTreeMap::new());
     let mut open = paths.solution.packages(part);
     let tested = open[0].clone();
     open.extend([root.join("labgob"), root.join("labrpc"), paths.persister()]);
+    if matches!(part, Target::Lab(_)) && paths.solution.edition.has_tester_package() {
+        open.extend([root.join("kvtest1"), root.join("kvsrv1/rpc")]);
+    }
     while let Some(folder) = open.pop() {
         if let Entry::Vacant(unread) = packages.entry(folder.clone()) {
-            let package = package(&folder, folder == tested);
+            let mut package = package(&folder, folder == tested);
+            if part == Target::Lab(GoLab::Machine) && folder == tested {
+                let counter = guest::files("solution/kvraft1/rsm/counter.go").map(|(_, text)| text).collect();
+                package.added.push((folder.join("raftlab_counter.go"), Source::new(counter)));
+            }
             let imports = package.own.iter().flat_map(|(_, source)| &source.imports);
             open.extend(imports.filter_map(|import| paths.target(&import.path, &folder)));
             unread.insert(package);

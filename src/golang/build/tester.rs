@@ -19,17 +19,21 @@ pub(super) struct Package {
     pub(super) added: Vec<(PathBuf, Source)>,
 }
 
+/// Names that only the course's files declare.
+const OF_TESTER: [&str; 9] =
+    ["make_config", "makeConfig", "makeTest", "MakeTest", "MakeTestKV", "rfsrv", "newRfproxy", "rsmSrv", "newRSMproxy"];
+
 /// Returns whether a file in one of the student's packages belongs to the tester.
 pub(super) fn contains(file: &Path, source: &Source) -> bool {
     // Students rename these files, and use their names for others.
-    let is_of_tester = |name: &str| ["make_config", "makeConfig", "makeTest", "rfsrv", "newRfproxy"].contains(&name);
+    let is_of_tester = |name: &str| OF_TESTER.contains(&name);
     let uses_its_types = pattern!(r"\(\s*\w+ \*(config|Test)\)").is_match(&source.code) && needs_tester(&source.code);
     is_test(file) || source.names().any(is_of_tester) || source.code.contains("labrpc.MakeNetwork(") || uses_its_types
 }
 
 fn needs_tester(code: &str) -> bool {
     pattern!(
-        r"\b(testing|porcupine|models|linearizability|sockrpc|demux)\.[A-Z]|\blabrpc\.(Make|Network|Serv)|\btester\.(Config|Daemon|Tester|ServerGrp)"
+        r"\b(testing|porcupine|models|linearizability|sockrpc|demux)\.[A-Z]|\blabrpc\.(Make|Network|Serv)|\btester\.(Config|Daemon|Tester|ServerGrp)|\bclnt\.(mu|net|ends|srvs)\b"
     )
     .is_match(code)
 }

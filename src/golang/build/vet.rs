@@ -11,7 +11,7 @@ use super::sources::Sources;
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
-use crate::golang::{Part, Solution};
+use crate::golang::{Solution, Target};
 
 #[derive(Deserialize)]
 struct Diagnostic {
@@ -22,7 +22,7 @@ struct Diagnostic {
 /// Returns the places and messages for a part that has been compiled into `folder`.
 pub(in crate::golang) fn vet(
     solution: &Solution,
-    part: Part,
+    part: Target,
     go: &Toolchain,
     folder: &Path,
 ) -> Result<Vec<(String, String)>, Trouble> {

@@ -12,7 +12,19 @@ use crate::lab;
 pub(crate) type Files = BTreeMap<PathBuf, Vec<u8>>;
 
 /// The packages that students write. Since 2025, the folder of Raft has another name than its package.
-const PACKAGES: [&str; 5] = ["raft", "kvraft", "shardctrler", "shardmaster", "shardkv"];
+const PACKAGES: [&str; 9] =
+    ["raft", "kvraft", "shardctrler", "shardmaster", "shardkv", "kvsrv", "lock", "rsm", "shardgrp"];
+
+/// The folders of the other packages since 2025.
+const SINCE_2025: [(&str, &str); 7] = [
+    ("kvsrv", "kvsrv1"),
+    ("lock", "kvsrv1/lock"),
+    ("rsm", "kvraft1/rsm"),
+    ("kvraft", "kvraft1"),
+    ("shardkv", "shardkv1"),
+    ("shardgrp", "shardkv1/shardgrp"),
+    ("shardctrler", "shardkv1/shardctrler"),
+];
 
 fn source(bytes: &[u8]) -> Source {
     Source::new(String::from_utf8_lossy(bytes).into_owned())
@@ -30,7 +42,7 @@ pub(crate) fn is_of_lab(bytes: &[u8]) -> bool {
 
 /// What a grader has to know of a Raft before it builds it.
 pub(crate) struct Raft {
-    pub(crate) numbering: lab::Edition,
+    pub(crate) services: lab::Services,
     pub(crate) is_started: bool,
 }
 
@@ -40,7 +52,7 @@ pub(crate) fn raft_in(files: &Files) -> Option<Raft> {
         let own = files.iter().filter(|(path, _)| is_go(path) && path.parent() == Some(Path::new(package)));
         let sources: Vec<(PathBuf, Source)> = own.map(|(path, bytes)| (path.clone(), source(bytes))).collect();
         let is_started = has_started_raft(&code(&sources)?);
-        Some(Raft { numbering: Edition::of(&sources).numbering(), is_started })
+        Some(Raft { services: lab::Services::of_year(Edition::of(&sources).year()), is_started })
     };
     ["raft", "raft1"].into_iter().filter_map(raft).max_by_key(|raft| raft.is_started)
 }
@@ -56,7 +68,9 @@ pub(crate) fn into_packages(files: Files, skeleton: &Files) -> Files {
         let source = source(&bytes);
         let folder = match &source.text[source.package()] {
             "raft" if is_raft1 => "raft1",
-            package => package,
+            package => {
+                SINCE_2025.iter().find(|(name, _)| is_raft1 && *name == package).map_or(package, |(_, folder)| folder)
+            }
         };
         (Path::new(folder).join(path), bytes)
     };

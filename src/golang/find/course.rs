@@ -125,6 +125,7 @@ mod tests {
                 interface: &super::super::interface::USUAL,
                 is_started: true,
                 services: vec![],
+                labs: vec![],
             }
             .adapt(&mut lab);
             lab.tests().any(|test| Variant::KeepsLeader.is_in(&test.parameters))

@@ -8,7 +8,7 @@ use super::source::{Source, is_test};
 use crate::api::SnapshotFormat;
 use crate::lab;
 use crate::scenario::Variant::{
-    AnyTerm, CrashesAtOnce, FixedBursts, FreshRecord, KeepsLeader, OnlyCourseChecks, RestartConnectsAll,
+    AnyTerm, CrashesAtOnce, FixedBursts, FreshRecord, KeepsLeader, OneProcess, OnlyCourseChecks, RestartConnectsAll,
 };
 
 /// The tester of one year. `lab-spec/go.md`, §3, lists the differences.
@@ -90,6 +90,15 @@ const TRAITS: &[(u32, u32, Trait)] = &[
     (2018, 2020, Trait::Test("controller-multi", Variant(KeepsLeader))),
     (2018, 2023, Trait::Test("controller-minimal", Missing)),
     (2024, 2024, Trait::Test("shards-static", PrecedesRejection)),
+    (2025, 2025, Trait::Test("server-memory", Variant(OneProcess))),
+    (2025, 2025, Trait::Test("lock-", Variant(OneProcess))),
+    (2025, 2025, Trait::Test("lock-basic", Missing)),
+    (2025, 2025, Trait::Test("lock-nested", Missing)),
+    (2025, 2025, Trait::Test("rsm-leader-partition", Variant(OneProcess))),
+    (2025, 2025, Trait::Test("kv-one-partition", Variant(OneProcess))),
+    (2025, 2025, Trait::Test("kv-speed", Variant(OneProcess))),
+    (2025, 2025, Trait::Test("kv-snapshot-speed", Variant(OneProcess))),
+    (2025, 2025, Trait::Test("shards-one-group", Variant(OneProcess))),
 ];
 
 impl Edition {

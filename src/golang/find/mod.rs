@@ -16,6 +16,7 @@ pub(crate) mod assemble;
 pub(super) mod course;
 pub(super) mod edition;
 pub(super) mod interface;
+mod labs;
 pub(super) mod module;
 pub(super) mod part;
 pub(super) mod search;

@@ -3,6 +3,7 @@
 //! A student can test Raft while the service above it does not compile yet.
 
 use crate::api::ServiceKind;
+use crate::cluster::GoLab;
 use crate::lab::Test;
 
 /// What a program contains.
@@ -45,6 +46,56 @@ impl Part {
             Part::Service(ServiceKind::KeyValue) => "kvraft",
             Part::Service(ServiceKind::Controller) => "shardctrler",
             Part::Service(ServiceKind::Sharded) => "shardkv",
+        }
+    }
+}
+
+/// Anything that raftlab compiles to a program.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[non_exhaustive]
+pub enum Target {
+    /// A part that also exists in Rust.
+    Part(Part),
+    /// A lab that only exists in Go, with all that it needs.
+    Lab(GoLab),
+}
+
+impl From<Part> for Target {
+    fn from(part: Part) -> Target {
+        Target::Part(part)
+    }
+}
+
+impl Target {
+    /// The Raft alone.
+    pub const RAFT: Target = Target::Part(Part::Raft);
+
+    /// Returns the programs that a test needs.
+    pub fn needed_by(test: &Test) -> Vec<Target> {
+        match test.go_lab() {
+            Some(lab) => vec![Target::Lab(lab)],
+            None => Part::needed_by(test).into_iter().map(Target::Part).collect(),
+        }
+    }
+
+    /// What it is.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Target::Part(part) => part.title(),
+            Target::Lab(lab) => lab.title(),
+        }
+    }
+
+    /// Returns whether it contains the student's Raft.
+    pub const fn has_raft(self) -> bool {
+        !matches!(self, Target::Lab(lab) if !lab.has_raft())
+    }
+
+    /// The name of the folder with the program, and of the compiled file.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Target::Part(part) => part.name(),
+            Target::Lab(lab) => lab.name(),
         }
     }
 }

@@ -4,10 +4,13 @@ use std::path::{Path, PathBuf};
 
 use super::edition::Edition;
 use super::interface::Interface;
-use super::part::Part;
+use super::labs::{folders, labs_in, revised};
+use super::part::{Part, Target};
 use super::search::{Found, search};
 use super::source::{Source, pattern, sources};
 use crate::api::ServiceKind;
+use crate::cluster::GoLab;
+use crate::lab::Services;
 
 /// A solution of the course's labs in Go.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,6 +26,8 @@ pub struct Solution {
     pub is_started: bool,
     /// The services above Raft whose packages it contains.
     pub services: Vec<Service>,
+    /// Its labs that only exist in Go, each with whether the student has started it.
+    pub(crate) labs: Vec<(GoLab, bool)>,
 }
 
 /// A package with a service above Raft.
@@ -96,7 +101,7 @@ impl Solution {
         {
             return None;
         }
-        let (edition, interface) = (Edition::of(&files), Interface::of(&files));
+        let (edition, interface) = (revised(Edition::of(&files), &root), Interface::of(&files));
         let is_started = has_started_raft(&code);
         // The services do not import a copy of the package.
         let services = if is_usual && interface.has_persister && !edition.has_tester_package() {
@@ -104,7 +109,8 @@ impl Solution {
         } else {
             vec![]
         };
-        Some(Solution { root, package, edition, interface, is_started, services })
+        let labs = if is_usual { labs_in(&root, edition) } else { vec![] };
+        Some(Solution { root, package, edition, interface, is_started, services, labs })
     }
 
     /// Says which tester the solution was written for, such as `2024 edition`.
@@ -129,6 +135,27 @@ impl Solution {
         std::iter::once(Part::Raft).chain(services.map(Part::Service)).collect()
     }
 
+    /// Returns whether the student has started a lab that only exists in Go.
+    pub fn has_started_lab(&self, lab: GoLab) -> bool {
+        self.labs.contains(&(lab, true))
+    }
+
+    /// Returns all programs that the student has started, in the order of the labs.
+    pub fn targets(&self) -> Vec<Target> {
+        let labs = self.labs.iter().filter(|(_, is_started)| *is_started).map(|(lab, _)| Target::Lab(*lab));
+        let (later, first): (Vec<Target>, Vec<Target>) = labs.partition(|lab| lab.has_raft());
+        first.into_iter().chain(self.parts().into_iter().map(Target::Part)).chain(later).collect()
+    }
+
+    /// Returns which labs surround its Raft.
+    pub(crate) fn surroundings(&self) -> Services {
+        // Other courses use the tester of 2024 without its lab 2.
+        if self.labs.is_empty() && !self.edition.has_tester_package() {
+            return Services::Of2023;
+        }
+        Services::of_year(self.edition.year())
+    }
+
     /// Returns the name of the folder with the service of this part, if the part has one.
     pub(in crate::golang) fn folder_of(&self, part: Part) -> Option<&'static str> {
         let Part::Service(kind) = part else { return None };
@@ -136,8 +163,12 @@ impl Solution {
     }
 
     /// Returns the folders of the student's packages in this part.
-    pub(in crate::golang) fn packages(&self, part: Part) -> Vec<PathBuf> {
-        let folders = self.service_folders(part).into_iter().chain([self.package.as_str()]);
+    pub(in crate::golang) fn packages(&self, target: Target) -> Vec<PathBuf> {
+        let own = match target {
+            Target::Part(part) => self.service_folders(part),
+            Target::Lab(lab) => folders(lab).to_vec(),
+        };
+        let folders = own.into_iter().chain(target.has_raft().then_some(self.package.as_str()));
         folders.map(|folder| self.root.join(folder)).collect()
     }
 
@@ -155,8 +186,11 @@ impl Solution {
     }
 
     /// Returns the folder of the package that this part is about, like [`place`](Solution::place).
-    pub fn place_of(&self, part: Part) -> PathBuf {
-        self.shown(self.folder_of(part).unwrap_or(&self.package))
+    pub fn place_of(&self, part: impl Into<Target>) -> PathBuf {
+        self.shown(match part.into() {
+            Target::Part(part) => self.folder_of(part).unwrap_or(&self.package),
+            Target::Lab(lab) => folders(lab)[0],
+        })
     }
 
     fn shown(&self, package: &str) -> PathBuf {

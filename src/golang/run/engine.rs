@@ -8,11 +8,12 @@ use wasmtime::{InstancePre, ResourceLimiter, Store};
 use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
+use crate::cluster::GoLab;
 use crate::golang::build::compile::Compiled;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
-use crate::golang::{Edition, Part, Solution};
+use crate::golang::{Edition, Solution, Target};
 use crate::sources::Listing;
 
 /// Memory from which Go collects garbage all the time, in bytes.
@@ -23,7 +24,7 @@ const SLICE: u64 = 10_000_000;
 
 /// A module that is ready to run.
 pub(in crate::golang) struct Program {
-    pub(in crate::golang) part: Part,
+    pub(in crate::golang) part: Target,
     pub(super) edition: Edition,
     /// The import path of the solution's packages, and their folders.
     pub(super) name: String,
@@ -43,7 +44,7 @@ impl Program {
     /// If raftlab cannot run the module.
     pub(in crate::golang) fn load(
         solution: &Solution,
-        part: Part,
+        part: Target,
         compiled: &Compiled,
         cache: &Path,
         usage: Usage,
@@ -54,6 +55,8 @@ impl Program {
         let collector = ["GOGC=off", &format!("GOMEMLIMIT={SCARCE}"), "GODEBUG=gcstoptheworld=1,adaptivestackstart=0"];
         let file = |(name, text): (&String, &String)| (name.clone(), text.clone(), Source::new(text.clone()).code);
         let listing = Arc::new(Listing::of_go(&compiled.folder, compiled.files.iter().map(file)));
+        // Competing controllers leave many groups running.
+        let usage = Usage { runs: usage.runs * if part == Target::Lab(GoLab::Sharded) { 3 } else { 1 }, ..usage };
         Ok(Program {
             part,
             edition: solution.edition,

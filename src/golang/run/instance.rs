@@ -19,6 +19,7 @@ use super::engine::Program;
 use super::frame::{Deed, Frame};
 use super::guest::{Guest, Mailbox, Wait};
 use super::output::topic;
+use super::remote::Calls;
 use super::reporter::Reporter;
 use super::shared::Shared;
 use crate::api::{Environment, OutOfMemory};
@@ -43,6 +44,9 @@ const PATIENCE: usize = 100;
 
 /// How long a killed server goes on running, in virtual time and in steps.
 const AFTER_KILL: (Duration, usize) = (Duration::from_secs(2), 300);
+
+/// The same, if the tester waits for calls of `Submit`. The course allows them this long.
+const WITH_CALLS: (Duration, usize) = (Duration::from_secs(11), 5_000);
 
 /// An instance of a program.
 pub(super) struct Instance {
@@ -174,14 +178,16 @@ impl Instance {
         self.environment.sleep_until(instant).await;
     }
 
-    /// Lets a killed server run for a while. Nothing reaches it or leaves it, so it needs none of the run's time.
-    pub(super) fn run_out(&self) {
+    /// Lets a killed server run for a while. Nothing reaches it or leaves it, so it needs none of the run's time. Only the
+    /// tester's `calls` can still return.
+    pub(super) fn run_out(&self, calls: &Calls) {
         let mut now = self.environment.now();
-        let end = now + AFTER_KILL.0;
-        for _ in 0..AFTER_KILL.1 {
+        let (time, steps) = if calls.are_open() { WITH_CALLS } else { AFTER_KILL };
+        let end = now + time;
+        for _ in 0..steps {
             let mut mailbox = self.guest.open();
-            mailbox.frames.clear();
-            mailbox.deeds.clear();
+            std::mem::take(&mut mailbox.frames).iter().for_each(|frame| calls.withdraw(frame));
+            calls.hear(&std::mem::take(&mut mailbox.deeds));
             let Some(Wait { until, .. }) = mailbox.wait else { break };
             now = until.unwrap_or(end).clamp(now, end);
             if now == end {

@@ -5,9 +5,10 @@ use std::rc::Rc;
 use super::clerk::Clerk;
 use super::messages::Outside;
 use super::programs::Programs;
-use super::service;
 use super::words::Writer;
+use super::{deployed, service};
 use crate::api::{self, ClerkBoot, KvBoot, KvServer, Pending, ServiceKind};
+use crate::cluster::Deployed;
 use crate::golang::Part;
 
 const PART: Part = Part::Service(ServiceKind::KeyValue);
@@ -20,7 +21,10 @@ enum Operation {
 }
 
 pub(super) fn make_server(programs: Programs, boot: KvBoot) -> Rc<dyn KvServer> {
-    service::make(programs, PART, boot, Outside::default())
+    match boot.ctx.environment().shared::<Deployed>().get() {
+        Some(deployment) => deployed::make_server(programs, &deployment, boot),
+        None => service::make(programs, PART, boot, Outside::default()),
+    }
 }
 
 pub(super) fn make_clerk(programs: Programs, boot: ClerkBoot) -> Rc<dyn api::Clerk> {

@@ -10,12 +10,14 @@
 //! | What raftlab reads from its memory, and the run that shows how | `observed`; `calibration` |
 //! | One life of a server; all clerks | `server`; `clerk` |
 //! | The interfaces of `api` | `raft`, `service`, `kv`, `controller`, `shards` |
+//! | The labs that only exist in Go, and the calls of their tester | `deployed`, `remote` |
 
 pub(super) mod calibration;
 mod clerk;
 mod clock;
 mod controller;
 mod death;
+mod deployed;
 mod door;
 pub(super) mod engine;
 pub(super) mod frame;
@@ -31,6 +33,7 @@ mod output;
 pub(super) mod programs;
 mod questions;
 mod raft;
+mod remote;
 mod reporter;
 mod server;
 mod service;

@@ -10,14 +10,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::engine::Program;
 use super::{controller, kv, raft, shards};
 use crate::api::{ServiceKind, Submission};
-use crate::golang::{Part, Solution};
+use crate::golang::{Part, Solution, Target};
 
 struct Loaded {
     /// The folders of the solutions' Raft packages, by number.
     solutions: Vec<PathBuf>,
-    programs: BTreeMap<(usize, Part), Arc<Program>>,
+    programs: BTreeMap<(usize, Target), Arc<Program>>,
     /// For each part, the solution that has loaded it last.
-    newest: BTreeMap<Part, usize>,
+    newest: BTreeMap<Target, usize>,
 }
 
 fn loaded() -> MutexGuard<'static, Loaded> {
@@ -41,7 +41,7 @@ impl Programs {
 
     /// Returns the program of this part that was loaded last.
     pub(in crate::golang) fn newest(part: Part) -> Arc<Program> {
-        let number = loaded().newest.get(&part).copied();
+        let number = loaded().newest.get(&part.into()).copied();
         Programs(number.expect("this part is loaded")).get(part)
     }
 
@@ -61,8 +61,8 @@ impl Programs {
             .collect()
     }
 
-    pub(in crate::golang) fn get(self, part: Part) -> Arc<Program> {
-        loaded().programs.get(&(self.0, part)).expect("servers are made after the program was loaded").clone()
+    pub(in crate::golang) fn get(self, part: impl Into<Target>) -> Arc<Program> {
+        loaded().programs.get(&(self.0, part.into())).expect("servers are made after the program was loaded").clone()
     }
 }
 
@@ -86,8 +86,7 @@ impl Solution {
     /// # Panics
     /// If this process has already used 16 other solutions.
     pub fn submission(&self) -> Submission {
-        const ALL: [Submission; 16] = functions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15);
-        let all = ALL.get(Programs::of(self).0).expect("a process runs at most 16 solutions");
+        let all = self.functions();
         Submission {
             raft: all.raft,
             kv: all.kv.filter(|_| self.has_started(ServiceKind::KeyValue)),
@@ -95,5 +94,19 @@ impl Solution {
             shards: all.shards.filter(|_| self.has_started(ServiceKind::Sharded)),
             has_snapshots: self.edition.has_snapshots(),
         }
+    }
+
+    /// Like [`Solution::submission`], but it can also play the tests of the labs that only exist in Go. These use the
+    /// functions of the key/value service, so ask the solution, and not the result, whether it has that service.
+    ///
+    /// # Panics
+    /// If this process has already used 16 other solutions.
+    pub fn submission_of_all_labs(&self) -> Submission {
+        Submission { kv: self.functions().kv, ..self.submission() }
+    }
+
+    fn functions(&self) -> Submission {
+        const ALL: [Submission; 16] = functions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15);
+        *ALL.get(Programs::of(self).0).expect("a process runs at most 16 solutions")
     }
 }

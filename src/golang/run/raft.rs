@@ -9,11 +9,11 @@ use super::programs::Programs;
 use super::server::Server;
 use crate::api::{Blocked, Boot, Command, Inspect, Raft, ServerState, SnapshotFormat, Started, Submitted};
 use crate::base::{Index, Instant};
-use crate::golang::Part;
+use crate::golang::Target;
 
 /// Starts one life of a server.
 pub(super) fn make(programs: Programs, boot: Boot) -> Rc<dyn Raft> {
-    let server = Server::new(programs, Part::Raft, boot, vec![]);
+    let server = Server::new(programs, Target::RAFT, boot, vec![]);
     server.begin(None, &[]);
     Rc::new(Door(server))
 }

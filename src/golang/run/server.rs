@@ -16,9 +16,10 @@ use super::instance::{Instance, Living, ask, live, log};
 use super::messages::{Callee, encoded, send, send_to};
 use super::names::name;
 use super::programs::Programs;
+use super::remote::Calls;
 use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started};
 use crate::base::{Index, Instant, ServerId, Term};
-use crate::golang::Part;
+use crate::golang::Target;
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
@@ -61,6 +62,8 @@ pub(super) struct Server {
     is_ready: Cell<bool>,
     /// Receives what passes between the student's service and Raft. Empty if there is no such service.
     above: OnceCell<Weak<dyn Above>>,
+    /// What the tester has asked of its service.
+    pub(super) calls: Calls,
 }
 
 /// Receives what passes between a student's service and Raft, which are in the same instance.
@@ -95,6 +98,8 @@ impl Living for Server {
     /// Lets all actions of the last step take effect. Its messages are sent with the state at the end of the step.
     fn perform(self: &Rc<Server>) {
         let deeds = std::mem::take(&mut self.instance.guest.open().deeds);
+        // The tester hears these even from a server that it has killed.
+        self.calls.hear(&deeds);
         if !self.outside.is_empty() && !self.has_raft() {
             // The service waits for an answer of another server before it starts its Raft, which has kept its term.
             self.state.set(ServerState { term: self.saved_term(), is_leader: false });
@@ -135,7 +140,7 @@ impl Living for Server {
 
 impl Server {
     /// Creates a server that has not begun to work.
-    pub(super) fn new(programs: Programs, part: Part, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
+    pub(super) fn new(programs: Programs, part: Target, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
         let whereabouts = Whereabouts { root: 0, me: boot.me, servers: boot.peers.len() };
         Rc::new(Server {
             instance: Instance::new(programs.get(part), boot.ctx.environment(), whereabouts),
@@ -153,6 +158,7 @@ impl Server {
             is_taken: Cell::new(false),
             is_ready: Cell::new(outside.is_empty()),
             above: OnceCell::new(),
+            calls: Calls::of(boot.peers.len()),
             outside,
             boot,
         })
@@ -243,7 +249,9 @@ impl Server {
         ask(self, Frame::new(Kind::Kill));
         // A server that is still starting has not heard of it.
         if !self.instance.program.edition.has_processes() && self.is_ready() {
-            self.instance.run_out();
+            self.instance.run_out(&self.calls);
+        } else {
+            self.calls.end_all();
         }
     }
 
@@ -398,7 +406,7 @@ impl Server {
                 self.is_ready.set(true);
                 self.instance.guest.open().monitor.stalls.is_ready = true;
             }
-            // Only clerks perform operations.
+            // `perform` has passed these on.
             Deed::Returned { .. } => {}
         }
     }

@@ -18,10 +18,11 @@ use crate::api::{
     SnapshotFormat, Started,
 };
 use crate::base::Index;
-use crate::golang::Part;
+use crate::golang::Target;
 
 /// Starts one life of a server of a service. `outside` are the servers that it knows in addition to its own cluster.
-pub(super) fn make(programs: Programs, part: Part, boot: KvBoot, outside: Outside) -> Rc<dyn KvServer> {
+pub(super) fn make(programs: Programs, part: impl Into<Target>, boot: KvBoot, outside: Outside) -> Rc<Service> {
+    let part = part.into();
     let KvBoot { raft, max_raft_state, .. } = boot;
     let made = Rc::new(RefCell::new(None));
     let slot = made.clone();
@@ -39,8 +40,8 @@ pub(super) fn make(programs: Programs, part: Part, boot: KvBoot, outside: Outsid
     service
 }
 
-struct Service {
-    server: Rc<Server>,
+pub(super) struct Service {
+    pub(super) server: Rc<Server>,
     /// The Raft, as the tester lets a service see it.
     below: Rc<dyn Raft>,
     /// Both ends of the apply channel.

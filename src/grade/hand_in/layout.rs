@@ -278,7 +278,7 @@ fn raft_in(root: &Path) -> Option<assemble::Raft> {
 }
 
 fn in_go(root: &Path, lacks_skeleton: bool) -> Content {
-    Content::Go { numbering: raft_in(root).map(|raft| raft.numbering), lacks_skeleton }
+    Content::Go { services: raft_in(root).map(|raft| raft.services), lacks_skeleton }
 }
 
 /// Returns the only folder, or none if there is none. Grading another copy than the student means would be worse than asking.

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 
 use super::student::Student;
 use super::task::Language;
-use crate::lab::Edition;
+use crate::lab::Services;
 pub(crate) use layout::Unpacker;
 pub(crate) use upload::{Upload, uploads};
 
@@ -38,8 +38,8 @@ pub(crate) struct HandIn {
 pub(crate) enum Content {
     Rust,
     Go {
-        /// How its edition numbers the labs, if it can be recognised.
-        numbering: Option<Edition>,
+        /// The labs of its edition, if it can be recognised.
+        services: Option<Services>,
         /// Whether it consists of single files, and no skeleton has completed them.
         lacks_skeleton: bool,
     },

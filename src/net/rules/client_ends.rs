@@ -20,6 +20,11 @@ impl ClientEnds {
         self.0.borrow_mut().insert((client, server));
     }
 
+    /// Returns whether a client is connected to a server.
+    pub fn reaches(&self, client: ClientId, server: ServerId) -> bool {
+        self.0.borrow().contains(&(client, server))
+    }
+
     /// Disconnects a client from all servers.
     pub fn disconnect(&self, client: ClientId) {
         self.0.borrow_mut().retain(|(connected, _)| *connected != client);
@@ -32,7 +37,7 @@ impl NetworkRule for ClientEnds {
             Party::Server(_) => false,
             // A server of another group. Its own crash ends its calls.
             Party::Client(client) if client.is_server() => false,
-            Party::Client(client) => !self.0.borrow().contains(&(client, link.to)),
+            Party::Client(client) => !self.reaches(client, link.to),
         }
     }
 }

@@ -12,7 +12,7 @@
 //! | `search`, `entries`, `configurations`, `budget` | The search, its list, its memory, and its limits |
 //! | `window` | The smallest part of a history that cannot be ordered |
 //! | `verdict` | The result of a check |
-//! | `kv`, `controller`, `register` | The models |
+//! | `kv`, `controller`, `register`, `versioned` | The models |
 
 #[cfg(test)]
 mod brute;
@@ -29,6 +29,7 @@ mod search;
 #[cfg(test)]
 mod tests;
 mod verdict;
+pub(super) mod versioned;
 mod window;
 
 pub use budget::{Budget, Limit};

@@ -25,7 +25,9 @@ impl<'a> Reading<'a> {
                 self.of_traffic(fact).or_else(|| self.of_standstill(fact, evidence)).or_else(|| self.of_services(fact))
             })
             .or_else(|| {
-                let is_of_service = self.steps.iter().any(|step| matches!(step.shown, Shown::Result(_)));
+                let is_undecided = matches!(evidence.first(), Some(Fact::LinearizabilityUndecided { .. }));
+                let is_of_service =
+                    !is_undecided && self.steps.iter().any(|step| matches!(step.shown, Shown::Result(_)));
                 is_of_service.then(|| self.taker(servers.first().copied())).flatten()
             })
     }
@@ -118,6 +120,28 @@ impl<'a> Reading<'a> {
                 };
                 let result = self.steps.iter().rfind(is_result)?;
                 self.statement(Some(result), "returned the value of this read")?;
+                self.taker(Some(result.server.server));
+                Some(())
+            }
+            Fact::LockHeldTwice { .. } => {
+                self.declared("lock", "Acquire", "returned while another client held the lock")
+            }
+            Fact::ReplyToOtherRequest {} => self.declared("rsm", "Submit", "returned this reply"),
+            Fact::RefusedPutTookEffect { .. } => self.declared("client.go", "Put", "returned ErrVersion"),
+            Fact::StageTooEarly { .. } | Fact::ChangeWithoutEffect { .. } => {
+                self.declared("shardctrler", "ChangeConfigTo", "moves the shards")
+            }
+            Fact::CallReturned { call, .. } if call.name == "Submit" => self.declared("rsm", "Submit", "returned this"),
+            Fact::CallReturned { call, .. } if call.name == "Query" => {
+                self.declared("shardctrler", "Query", "returned this")
+            }
+            Fact::CallReturned { call, .. } => {
+                let is_result = |step: &&Step| {
+                    Some(step.at) <= call.returned
+                        && matches!(step.shown, Shown::Result(client) if client == call.client)
+                };
+                let result = self.steps.iter().rfind(is_result)?;
+                self.statement(Some(result), &format!("answered this {}", call.name))?;
                 self.taker(Some(result.server.server));
                 Some(())
             }

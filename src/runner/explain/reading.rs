@@ -160,6 +160,11 @@ impl<'a> Reading<'a> {
 
     /// Adds the declaration of one of Raft's functions.
     pub(super) fn declaration(&mut self, function: &str, says: &str) -> Option<()> {
-        self.add_place(&self.listing.declaration("raft", function)?, None, says)
+        self.declared("raft", function, says)
+    }
+
+    /// Adds the declaration of a function in a folder or a file whose name begins with `within`.
+    pub(super) fn declared(&mut self, within: &str, function: &str, says: &str) -> Option<()> {
+        self.add_place(&self.listing.declaration(within, function)?, None, says)
     }
 }

@@ -54,7 +54,7 @@ pub enum Shrunk {
 /// Why steps cannot repeat a failure.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Obstacle {
-    /// The test needs the sharded service, which steps cannot use.
+    /// The test needs the sharded service or a lab that only exists in Go, whose calls steps cannot repeat.
     Sharded,
     /// The test's own check failed, and no step does the same check.
     Check,
@@ -136,7 +136,7 @@ fn repeated(
     run: &Run,
     actions: &[(base::Instant, Action)],
 ) -> Result<FailedSteps, Obstacle> {
-    if test.service() == Some(ServiceKind::Sharded) {
+    if test.service() == Some(ServiceKind::Sharded) || test.go_lab().is_some() {
         return Err(Obstacle::Sharded);
     }
     let failed = if let Outcome::Failed(finding) = &run.outcome { Some(finding) } else { None };

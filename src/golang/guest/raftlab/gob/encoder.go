@@ -35,6 +35,9 @@ func NewEncoder(w io.Writer) *Encoder {
 // spare is the buffer of the last call. It is nil during a call, because types that encode themselves can begin another.
 var spare []byte
 
+// Release frees that buffer, so that it does not count as the solution's memory.
+func Release() { spare = nil }
+
 // EncodeValue writes one value.
 func (enc *Encoder) EncodeValue(value reflect.Value) error {
 	if !value.IsValid() {

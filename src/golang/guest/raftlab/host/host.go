@@ -195,6 +195,18 @@ func collect() {
 	alive = heapSize()
 }
 
+// LiveHeap returns the number of bytes that are still in use.
+func LiveHeap() int {
+	var statistics runtime.MemStats
+	Aside(func() {
+		// The second collection empties the pools.
+		runtime.GC()
+		runtime.GC()
+		runtime.ReadMemStats(&statistics)
+	})
+	return int(statistics.HeapAlloc)
+}
+
 // Handles reports that the server handles requests with this name.
 func Handles(name string) {
 	text := []byte(name)

@@ -48,6 +48,9 @@ func Restore[Persister any](boot *Boot) *Persister {
 type connections uint32
 
 func (next *connections) list(servers int, isForeign bool) []*labrpc.ClientEnd {
+	if servers == 0 {
+		return nil
+	}
 	ends := make([]*labrpc.ClientEnd, servers)
 	for i := range ends {
 		ends[i] = labrpc.RaftlabEnd(rpc.End{Number: uint32(*next), IsForeign: isForeign})

@@ -34,8 +34,9 @@ func RunService(alone func(host.Frame), constructor any, start func(*Boot) any, 
 // member is one server. That of a sharded service may wait for the shard controller while it starts. Until then, it only
 // receives replies, as in the course. Its Raft may already run, and has a term.
 type member struct {
-	service any
-	early   []host.Frame
+	service  any
+	services Services
+	early    []host.Frame
 	// Whether the race detector knows that the service has started before its handlers.
 	isOrdered bool
 }
@@ -44,11 +45,19 @@ func (m *member) begin(boot *Boot, start func(*Boot) any) {
 	if boot.Controllers == nil {
 		defer host.AtOnce()()
 	}
-	m.service = start(boot)
-	if observe.Raft == nil {
+	service := start(boot)
+	if services, ok := service.(Services); ok {
+		m.services = services
+	} else {
+		m.services = Services{Objects: []any{service}, HasRaft: true}
+	}
+	m.service = service
+	if m.services.HasRaft && observe.Raft == nil {
 		panic("the service has started without a call of raft.Make")
 	}
-	rpc.Register(own(m.service))
+	for _, object := range m.services.Objects {
+		rpc.Register(own(object))
+	}
 	observe.Made.Pass()
 	host.Ready()
 	for _, frame := range m.early {
@@ -77,15 +86,34 @@ func (m *member) start(frame host.Frame) {
 		}()
 	case m.service == nil:
 		m.early = append(m.early, frame)
+	case frame.Kind == host.State:
+		host.Reports(0, false)
+	case frame.Kind == host.Operate:
+		go perform(frame, m.services.Perform)
 	case frame.Kind == host.Request:
 		go rpc.Handle(frame.ID, frame.Data[:frame.A], frame.Data[frame.A:])
-	case frame.Kind == host.Kill:
-		// A process ends without notice.
-		if mortal, ok := m.service.(interface{ Kill() }); ok && !host.Has("processes") {
-			go mortal.Kill()
-			rpc.CutOff()
+	// A process ends without notice.
+	case frame.Kind == host.Kill && !host.Has("processes"):
+		m.kill()
+	}
+}
+
+func (m *member) kill() {
+	var mortals []interface{ Kill() }
+	for _, object := range m.services.Objects {
+		if mortal, ok := object.(interface{ Kill() }); ok {
+			mortals = append(mortals, mortal)
 		}
 	}
+	if mortals == nil {
+		return
+	}
+	go func() {
+		for _, mortal := range mortals {
+			mortal.Kill()
+		}
+	}()
+	rpc.CutOff()
 }
 
 // handleCommon processes the frames that servers and clerks have in common. It returns false for others.
