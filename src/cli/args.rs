@@ -155,7 +155,7 @@ impl SubjectArgs {
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum Edition {
-    #[value(name = "2023", aliases = ["2018", "2020", "2021", "2022"])]
+    #[value(name = "2023", aliases = ["2016", "2017", "2018", "2020", "2021", "2022"])]
     To2023,
     #[value(name = "2024")]
     From2024,

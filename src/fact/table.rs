@@ -502,7 +502,8 @@ facts! {
     // The tester's checks of the service
 
     CallNotReturned { client: ClientId, operation: String, key: String, called: Instant }
-        => "{client}'s {operation}({key:?}), called at {called}, has not returned";
+        => "{client}'s {operation}({}), called at {called}, has not returned",
+            if key.is_empty() { String::new() } else { format!("{key:?}") };
     NorOtherCalls { count: usize }
         => "nor have those of {count} other clients";
     MadeWithoutRaft { server: Incarnation }
@@ -586,6 +587,8 @@ facts! {
         => "a Put of key {key:?} succeeded with a version that the key no longer had";
     LockHeldTwice { lock: String }
         => "two clients hold the lock {lock:?} at once";
+    CountRepeated {}
+        => "a later increment did not return a higher count: a server has lost state, or returned an old reply";
     ReplyToOtherRequest {}
         => "Submit returned the reply to another request";
     StageTooEarly { client: ClientId, stage: String, missing: String, shard: u64, number: u64, at: Instant }

@@ -14,7 +14,9 @@ use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Gid, Incarnation, Index, Instant, SHARDS, ServerId,
     ShardState, Term,
 };
-use crate::trace::{Call, ClientCall, ClientMessage, Computed, Description, Event, Operation, ReplyDescription};
+use crate::trace::{
+    Answer, Call, ClientCall, ClientMessage, Computed, Description, Event, Invocation, Operation, ReplyDescription,
+};
 
 /// The key that all clients use.
 const KEY: &str = "k";
@@ -252,6 +254,14 @@ impl<O: Oracle> History<O> {
     pub(super) fn client_gets_reply(&mut self) -> &mut Self {
         let call = ClientCall { number: 1, name: "Request", from: ClientId::new(0), to: server(0) };
         self.event(&Event::Client { call, message: ClientMessage::ReplyDelivered })
+    }
+
+    /// A call of the labs that only exist in Go, which takes a microsecond and returns `OK` without other results.
+    pub(super) fn client_invokes(&mut self, client: u32, invocation: &Invocation) -> &mut Self {
+        let (client, answer) = (ClientId::new(client), Answer { error: Answer::OK.into(), ..Answer::default() });
+        self.event(&Event::Invoked { client, invocation, answer: None });
+        self.now += Duration::from_micros(1);
+        self.event(&Event::Invoked { client, invocation, answer: Some(&answer) })
     }
 
     /// Operations happen one after the other. Each takes a microsecond.

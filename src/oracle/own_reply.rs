@@ -50,7 +50,9 @@ impl Oracle for OwnReply {
             _ => None,
         };
         if !is_of_type || other.is_some() || matches!(request, Submitted::Echo(number) if *number != answer.number) {
-            let evidence = [Fact::ReplyToOtherRequest {}, call.fact()].into_iter().chain(other.map(Completed::fact));
+            let is_later = other.is_some_and(|other| other.returned <= called);
+            let wrong = if is_later { Fact::CountRepeated {} } else { Fact::ReplyToOtherRequest {} };
+            let evidence = [wrong, call.fact()].into_iter().chain(other.map(Completed::fact));
             return Err(Violation { rule: RULE, at, servers: vec![], evidence: evidence.collect() });
         }
         if *request == Submitted::Inc {

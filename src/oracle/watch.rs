@@ -90,6 +90,7 @@ mod tests {
     use crate::oracle::history::History;
     use crate::oracle::{Heard, Oracle, Rule, rules, severity};
     use crate::trace::Description;
+    use crate::trace::{Invocation, Stage, Submitted, Transfer};
 
     fn rules_of(watch: &Watch) -> Vec<&'static str> {
         watch.violations().iter().map(|violation| violation.rule).collect()
@@ -179,6 +180,10 @@ mod tests {
             |history| history.client_reads_nothing(),
             |history| history.client_appends("x").client_reads("xx"),
             |history| history.client_puts("x").client_reads("x").client_reads(""),
+            |history| {
+                let put = Invocation::Put { key: "k".into(), value: "x".into(), version: 0 };
+                history.client_invokes(0, &put).client_invokes(1, &put)
+            },
             |history| history.client_reads("x"),
             |history| history.event(&Event::OwnService { max_raft_state: None }).take_snapshot(0, 1, b"one"),
             |history| history.client_sees(&[(1, "1111111111", &[1]), (1, "1111111111", &[2])]),
@@ -188,6 +193,16 @@ mod tests {
             |history| history.shards(0, 100, 1, "S").shards(1, 101, 1, "S"),
             |history| history.shards(0, 100, 1, "W").heartbeats(0, 1, 2_400, 13_000, 100),
             |history| history.shards(0, 100, 1, "K").shards(1, 101, 1, "S").heartbeats(0, 1, 2_400, 13_000, 100),
+            |history| (0..2).fold(history, |all, client| all.client_invokes(client, &Invocation::Acquire("l".into()))),
+            |history| history.client_invokes(0, &Invocation::Submit(crate::base::ServerId::new(0), Submitted::Inc)),
+            |history| {
+                let transfer = Some(Transfer { shard: 0, stage: Stage::Delete, number: 2 });
+                history.event(&Event::Transferred {
+                    client: crate::base::ClientId::new(0),
+                    transfer,
+                    is_answered: false,
+                })
+            },
         ];
         let mut outside: Vec<&str> = rules().filter(|rule| !rule.needs.is_inspection()).map(|rule| rule.name).collect();
         outside.retain(|name| {

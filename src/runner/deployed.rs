@@ -41,14 +41,17 @@ impl Groups {
 
     fn member(&self, lab: GoLab, earlier: usize, disturbed: Rc<Disturbed>) -> Member {
         let (mut setup, mut rules) = (self.setup.clone(), self.rules);
+        let has_raft = earlier > 0 || lab.has_raft() && lab != GoLab::Sharded;
         if earlier > 0 {
             // All groups take equally many numbers, so that the number of a server tells its position.
             (setup.first, setup.streams) = (earlier * setup.servers, setup.streams.of_part("group", earlier as u64));
-        } else if !lab.has_raft() || lab == GoLab::Sharded {
+        } else if !has_raft {
             (setup.servers, rules.watching) = (1, RuleSet::NONE);
             setup.kv.iter_mut().for_each(|kv| kv.max_raft_state = None);
         }
         let forward = Rc::new(RefCell::new(Forward::new(self.trace.clone(), setup.first, disturbed)));
-        Member::new(&self.sim, self.clock.clone(), rules, Some(forward), self.wants, setup)
+        let mut member = Member::new(&self.sim, self.clock.clone(), rules, Some(forward), self.wants, setup);
+        member.has_raft = has_raft;
+        member
     }
 }

@@ -22,6 +22,8 @@ pub(super) struct Member {
     notes: Rc<Notes>,
     /// The number of the cluster's first server in the run.
     first: usize,
+    /// Whether its servers have election timers. A single server without Raft has nothing to do between requests.
+    pub(super) has_raft: bool,
     pub(super) trace: Rc<Trace>,
 }
 
@@ -45,7 +47,7 @@ impl Member {
         let (trace, first) = (Trace::new(clock, sinks, wants), setup.first);
         let cluster = Cluster::new(sim.clone(), sim.group("harness"), trace.clone(), setup);
         notes.watch_over(&cluster, &trace);
-        Member { cluster, watch, notes, first, trace }
+        Member { cluster, watch, notes, first, has_raft: true, trace }
     }
 
     /// Returns the violations of the rules, with the servers' numbers in the run.
@@ -71,7 +73,7 @@ impl Member {
 
     /// Returns the servers that cannot continue, with their numbers in the run.
     pub(super) fn deadlocked(&self) -> Vec<Deadlocked> {
-        let mut dead = self.cluster.deadlocked();
+        let mut dead = if self.has_raft { self.cluster.deadlocked() } else { vec![] };
         dead.iter_mut().for_each(|dead| dead.server.server = server_in_run(dead.server.server, self.first));
         dead
     }

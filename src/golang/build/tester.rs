@@ -33,7 +33,7 @@ pub(super) fn contains(file: &Path, source: &Source) -> bool {
 
 fn needs_tester(code: &str) -> bool {
     pattern!(
-        r"\b(testing|porcupine|models|linearizability|sockrpc|demux)\.[A-Z]|\blabrpc\.(Make|Network|Serv)|\btester\.(Config|Daemon|Tester|ServerGrp)|\bclnt\.(mu|net|ends|srvs)\b"
+        r"\b(testing|porcupine|models|linearizability|sockrpc|demux)\.[A-Z]|\blabrpc\.(Make|Network|Serv)|\btester\.(Config|Daemon|Tester|ServerGrp)|\bclnt\.(mu|net|ends|srvs)\b|\.RPCMarshall\("
     )
     .is_match(code)
 }

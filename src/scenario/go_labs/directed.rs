@@ -11,6 +11,7 @@ use super::clients::{Clients, Tally, keys, writers};
 use super::groups::Controller;
 use super::machine::Counter;
 use crate::cluster::Step;
+use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::kv_generic::partition_at_random;
 use crate::trace::{Invocation, Submitted};
@@ -26,8 +27,9 @@ pub(super) async fn own_replies(t: Tester) -> Step {
         t.sleep(t.random(|random| random.duration(Duration::ZERO..=Duration::from_millis(30)))).await;
         // The tester's calls do not use the network, so they still reach the old leader.
         let leader = counter.leader.get();
-        let [majority, minority] = t.sides_against(leader);
-        let partition = t.cluster().partition(&[&majority, &minority]);
+        let minority = [leader];
+        let [outgoing, incoming] =
+            [Messages::REQUESTS.from(leader), Messages::REQUESTS.to(leader)].map(|held| t.cluster().hold(held));
         // Equal requests get the same indices on both sides.
         for _ in 0..3 {
             let caller = t.deployed().caller();
@@ -39,7 +41,12 @@ pub(super) async fn own_replies(t: Tester) -> Step {
         }
         echo(20);
         t.sleep(Duration::from_millis(200)).await;
-        drop(partition);
+        // The old leader gets the new entries and the commit index at once, before `Submit` may have looked at the term.
+        drop(incoming);
+        for _ in 0..3 {
+            counter.increment(&minority).await?;
+        }
+        drop(outgoing);
         t.sleep(SECOND).await;
     }
     counter.agree(counter.increment(&[]).await?.answer.number).await
