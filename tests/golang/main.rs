@@ -7,6 +7,7 @@ mod concurrency;
 mod courses;
 mod lines;
 mod search;
+mod services;
 mod toolchains;
 mod verdict;
 
@@ -206,7 +207,11 @@ fn own_tests_can_be_played_and_replayed() {
 
 #[test]
 fn planted_bugs_are_caught() {
-    let folder = reference().join("bugs");
+    catches_bugs(&reference().join("bugs"), || Solution::new().with_services());
+}
+
+/// Adds each patch in a folder to a correct solution, and plays the tests that it names.
+fn catches_bugs(folder: &Path, correct: fn() -> Solution) {
     let mut missed = Vec::new();
     for entry in std::fs::read_dir(folder).expect("there are bugs").flatten() {
         let patch = std::fs::read_to_string(entry.path()).expect("it is text");
@@ -215,7 +220,7 @@ fn planted_bugs_are_caught() {
         let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
         let play =
             ["-n", iterations, "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
-        let ended = Solution::new().with_services().with_bug(&patch).run(&[&["test"], &places[..], &play].concat());
+        let ended = correct().with_bug(&patch).run(&[&["test"], &places[..], &play].concat());
         let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
         let found: Vec<Value> =
             ended.json_of("run").iter().map(|run| run["failure"]["rule"].clone()).filter(Value::is_string).collect();

@@ -1,0 +1,127 @@
+//! Lab 2, and the services of 2025 and 2026.
+
+use std::path::PathBuf;
+
+use super::common::diagram::opens_at_the_failure;
+use super::common::{self, Bench};
+use super::{ONCE, Solution, catches_bugs, reference};
+
+fn folder() -> PathBuf {
+    reference().with_file_name("go2026")
+}
+
+fn of_2026() -> Solution {
+    let solution = Solution(Bench::new());
+    common::copy_all(&folder().join("src"), &solution.0.path("src"));
+    solution
+}
+
+fn with_bug(name: &str) -> Solution {
+    of_2026().with_bug(&std::fs::read_to_string(folder().join(format!("bugs/{name}.patch"))).expect("it is there"))
+}
+
+/// Returns the reference with the signatures of 2025, in which Raft closes its channel when it is killed.
+fn of_2025() -> Solution {
+    let mut solution = of_2026().with("kvsrv1/server.go", "_ *tester.TesterClnt, ", "");
+    for file in ["kvsrv1/server.go", "kvraft1/server.go", "shardkv1/shardgrp/server.go"] {
+        solution = solution
+            .with(file, ") []any {", ") []tester.IService {")
+            .with(file, "return []any{", "return []tester.IService{")
+            .with(file, "// Get handles", "func (kv *KVServer) Kill() {}\n\n// Get handles");
+    }
+    solution.with("raftapi/raftapi.go", "\tPersistBytes() int\n", "\tPersistBytes() int\n\tKill()\n")
+}
+
+fn passes(solution: &Solution, tests: &[&str], says: &[&str]) {
+    solution.run(&[&["test"], tests, &ONCE[..]].concat()).says(0, says);
+}
+
+/// Of the tests whose clients work without a pause for long, these have the most kinds of faults.
+#[test]
+fn reference_passes() {
+    let lab_2 = ["server-put", "server-concurrent", "server-unreliable", "lock1"];
+    let lab_4 = ["rsm1", "kv-one-partition", "kv-restarts-partitions-unreliable", "kv-snapshot-rpc", "4X"];
+    let lab_5 = ["shards-init-query", "shards-one-group", "shards-delete", "shards-join-leave", "5B"];
+    let more = ["shards-competition-unreliable", "shards-cut-off-join", "shards-busy-restarts"];
+    passes(&of_2026(), &[&lab_2[..], &lab_4, &lab_5, &more].concat(), &["(2026 edition", "33 runs passed"]);
+}
+
+#[test]
+fn signatures_and_tests_of_2025_work() {
+    let tests = ["TestReliablePut", "TestRestartSubmit4A", "TestOnePartition4B", "TestStaticOneShardGroup5A"];
+    passes(&of_2025(), &tests, &["(2025 edition", "4 runs passed"]);
+}
+
+#[test]
+fn single_server_of_2024_passes_and_may_keep_no_reads() {
+    let solution = Solution::new();
+    common::copy_all(&reference().join("src/kvsrv"), &solution.0.path("src/kvsrv"));
+    passes(&solution, &["TestUnreliable2", "TestUnreliableOneKey2", "TestMemGet2"], &["3 runs passed"]);
+    let (reads, keeps) =
+        ("\treply.Value = kv.values[args.Key]\n", "\tkv.last[args.Client] = answered{0, reply.Value}\n");
+    let solution = solution.with("kvsrv/server.go", reads, &format!("{reads}{keeps}"));
+    solution.run(&[&["test", "TestMemGet2"], &ONCE[..]].concat()).says(1, &["memory", "the live heap grew by"]);
+}
+
+#[test]
+fn planted_bugs_are_caught() {
+    catches_bugs(&folder().join("bugs"), of_2026);
+}
+
+#[test]
+fn labs_that_are_not_started_are_listed() {
+    let solution = of_2026();
+    std::fs::remove_dir_all(solution.0.path("src/shardkv1/shardgrp")).expect("it is there");
+    let skeleton = "package shardctrler\n\nfunc (sck *ShardCtrler) InitConfig(cfg *shardcfg.ShardConfig) {\n}\n";
+    solution.0.write("src/shardkv1/shardctrler/shardctrler.go", skeleton);
+    passes(&solution, &["server-put", "5B"], &["not started: 5B", "1 run passed"]);
+    solution.run(&["test", "5A"]).says(2, &["5A is not started"]);
+}
+
+#[test]
+fn same_seed_gives_the_same_run() {
+    let digest = |jobs: &str| {
+        let ended = of_2026().run(&["test", "shards-join", "lock1", "-n", "2", "-j", jobs, "--traces", "none"]);
+        ended.says(0, &["14 runs passed"]);
+        ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
+    };
+    assert_eq!(digest("1"), digest("2"));
+}
+
+#[test]
+fn steps_use_the_service_with_versions() {
+    let solution = of_2026();
+    let steps = r#"put "k" "a"
+        crash leader
+        append "k" "b"
+        get "k" expecting "ab""#;
+    solution.0.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
+    solution.run(&["test", "mine.toml", "-n", "1", "--out", "out"]).says(0, &["1 run passed"]);
+    solution.run(&["grep", r#"done Get "k" = "ab" at version 2"#, "out"]).says(0, &[]);
+}
+
+#[test]
+fn diagram_opens_at_the_failure() {
+    let solution = with_bug("deletes-before-install");
+    let drawn = solution.run(&["view", "5A/shards-join", "--iteration", "1", "--out", "page.html"]);
+    opens_at_the_failure(&solution.0, &drawn, "transfer order", "before any group had answered its Install");
+}
+
+#[test]
+fn race_in_the_single_server_has_its_line() {
+    let solution = of_2026().with("kvsrv1/server.go", "\tkv.mu.Lock()\n\tdefer kv.mu.Unlock()\n", "");
+    let ended = solution.run(&[&["test", "server-concurrent"], &ONCE[..]].concat());
+    ended.says(1, &["data race", "--> kvsrv1/store/store.go:"]);
+}
+
+#[cfg(feature = "grade")]
+#[test]
+fn class_is_graded() {
+    let school = Bench::new();
+    for (name, solution) in [("right", of_2026()), ("wrong", with_bug("put-ignores-version"))] {
+        std::fs::rename(solution.0.path("src"), school.path(name)).expect("it can be handed in");
+    }
+    let mut grade = super::process(&school, &["grade", "right", "wrong", "--test", "server-put,lock-basic,rsm-basic"]);
+    grade.args(["-n", "1", "--no-progress", "--no-self-check", "--cache"]).arg(common::cache());
+    common::run(grade).says(0, &["right  15 of 15", "wrong  10 of 15"]);
+}
