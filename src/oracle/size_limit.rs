@@ -129,8 +129,9 @@ impl Oracle for SizeLimit {
             Event::OwnService { max_raft_state } => {
                 self.limit = Some(max_raft_state.map_or(Limit::NoSnapshots, Limit::Bytes));
             }
-            Event::SnapshotTaken { server, index, .. } => match self.limit {
-                Some(Limit::NoSnapshots) => return Err(unasked(at, server, index)),
+            Event::SnapshotTaken { server, index, snapshot } => match self.limit {
+                // The course looks at the size, and some services use an empty snapshot as a signal to their Raft.
+                Some(Limit::NoSnapshots) if !snapshot.is_empty() => return Err(unasked(at, server, index)),
                 _ => self.cut(server, index),
             },
             // This snapshot came from Raft, and replaces all commands that it covers.
@@ -225,5 +226,10 @@ mod tests {
         let mut history = History::new(SizeLimit::default(), 3);
         apply_all(&mut history, 1..=100);
         history.save(0).take_snapshot(0, 9, b"nine").legal();
+    }
+
+    #[test]
+    fn empty_snapshot_is_none() {
+        own_service(None).take_snapshot(0, 0, b"").legal();
     }
 }

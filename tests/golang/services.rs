@@ -75,7 +75,7 @@ fn labs_that_are_not_started_are_listed() {
     let skeleton = "package shardctrler\n\nfunc (sck *ShardCtrler) InitConfig(cfg *shardcfg.ShardConfig) {\n}\n";
     solution.0.write("src/shardkv1/shardctrler/shardctrler.go", skeleton);
     passes(&solution, &["server-put", "5B"], &["not started: 5B", "1 run passed"]);
-    solution.run(&["test", "5A"]).says(2, &["5A is not started"]);
+    solution.run(&["test", "5A"]).says(2, &["is not started: `src/shardkv1` is still the course's skeleton"]);
 }
 
 #[test]
