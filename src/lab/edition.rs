@@ -40,11 +40,13 @@ impl Services {
     }
 
     /// Returns how the labs are numbered with these services.
+    #[cfg(feature = "grade")]
     pub(crate) fn numbering(self) -> Edition {
         if self == Services::Of2023 { Edition::To2023 } else { Edition::From2024 }
     }
 
     /// Returns the first year that `--edition` takes for them.
+    #[cfg(feature = "grade")]
     pub(crate) const fn year(self) -> &'static str {
         ["2023", "2024", "2025"][self as usize]
     }

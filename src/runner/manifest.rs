@@ -11,6 +11,7 @@ use super::ending::Ending;
 use super::slice::Slice;
 use crate::base::Seed;
 use crate::lab::TestInfo;
+#[cfg(feature = "grade")]
 use crate::lab::{Edition, Services};
 use crate::trace::Digest;
 
@@ -123,6 +124,7 @@ impl Manifest {
     }
 
     /// Returns the labs around Raft of the year that the options name.
+    #[cfg(feature = "grade")]
     pub(crate) fn services(&self) -> Services {
         let year = self.options.windows(2).find(|pair| pair[0] == "--edition").and_then(|pair| pair[1].parse().ok());
         year.map(Services::of_year).unwrap_or_default()

@@ -1,6 +1,6 @@
 //! Lines of a submission that explain a finding, and how a campaign keeps them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
@@ -121,8 +121,9 @@ impl Locations {
     }
 
     /// Removes the locations of all other runs.
+    #[cfg(feature = "grade")]
     pub(crate) fn retain(&mut self, seeds: impl Iterator<Item = Seed>) {
-        let seeds: BTreeSet<String> = seeds.map(|seed| seed.to_string()).collect();
+        let seeds: std::collections::BTreeSet<String> = seeds.map(|seed| seed.to_string()).collect();
         self.0.retain(|key, _| seeds.contains(&key.seed));
     }
 
