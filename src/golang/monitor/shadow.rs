@@ -1,13 +1,14 @@
 //! The last accesses to each byte of memory.
 
-use rustc_hash::FxHashMap;
-
 use super::clocks::{Knowledge, Time};
 use super::goroutine::Id;
 use super::symbols::LineId;
 
 /// Number of bytes that share a list of accesses.
 const BLOCK: u32 = 32;
+
+/// Number of blocks in a page of the table that leads to the lists.
+const PAGE: usize = 128;
 
 /// Maximum length of such a list. Many goroutines can read the same field without any order.
 const ACCESSES: usize = 12;
@@ -60,10 +61,16 @@ pub(super) struct Race {
     pub(super) accesses: [Access; 2],
 }
 
+/// Go allocates objects side by side, so a table by address misses the processor's cache less often than a hash map.
 #[derive(Default)]
 pub(super) struct Shadow {
+    /// For each page of memory and each of its blocks, a position in `pages` and in `lists`, plus one. 0 is none.
+    directory: Vec<u32>,
+    pages: Vec<[u32; PAGE]>,
     /// The accesses to each block, with one bit for each of their bytes.
-    blocks: FxHashMap<u32, Vec<(u32, Access)>>,
+    lists: Vec<Vec<(u32, Access)>>,
+    /// Number of lists in use. The others only keep their memory.
+    used: usize,
 }
 
 impl Shadow {
@@ -91,7 +98,7 @@ impl Shadow {
 
     #[inline]
     fn in_block(&mut self, block: u32, bytes: u32, new: Access, known: &Knowledge<'_>, races: &mut Vec<Race>) {
-        let list = self.blocks.entry(block).or_default();
+        let list = self.list_of(block as usize);
         let (mut free, mut is_covered) = (None, false);
         for (place, (mask, old)) in list.iter_mut().enumerate() {
             if *mask & bytes != 0 {
@@ -127,12 +134,37 @@ impl Shadow {
         }
     }
 
+    #[inline]
+    fn list_of(&mut self, block: usize) -> &mut Vec<(u32, Access)> {
+        if self.directory.len() <= block / PAGE {
+            self.directory.resize(block / PAGE + 1, 0);
+        }
+        let page = &mut self.directory[block / PAGE];
+        if *page == 0 {
+            self.pages.push([0; PAGE]);
+            *page = self.pages.len() as u32;
+        }
+        let place = &mut self.pages[*page as usize - 1][block % PAGE];
+        if *place == 0 {
+            match self.lists.get_mut(self.used) {
+                Some(list) => list.clear(),
+                None => self.lists.push(Vec::new()),
+            }
+            self.used += 1;
+            *place = self.used as u32;
+        }
+        &mut self.lists[*place as usize - 1]
+    }
+
+    /// Returns its size in blocks. A page takes about the memory of two.
     pub(super) fn blocks(&self) -> usize {
-        self.blocks.len()
+        self.used + 2 * self.pages.len()
     }
 
     pub(super) fn clear(&mut self) {
-        self.blocks.clear();
+        self.directory.clear();
+        self.pages.clear();
+        self.used = 0;
     }
 }
 

@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use wasmtime::{
-    Cache, CacheConfig, Config, Engine, InstanceAllocationStrategy, InstancePre, Linker, Module, OperatorCost,
-    PoolingAllocationConfig, Result, Strategy,
+    Cache, CacheConfig, Config, Enabled, Engine, InstanceAllocationStrategy, InstancePre, Linker, Module, OperatorCost,
+    PoolingAllocationConfig, ProfilingStrategy, Result, Strategy,
 };
 
 use super::guest::Guest;
@@ -30,6 +30,9 @@ const WORTH_OPTIMISING: u64 = 20_000_000_000;
 /// Chooses `winch` or `cranelift` for all runs. A short grading sets `quick`: Winch, if it supports the processor.
 const VARIABLE: &str = "RAFTLAB_COMPILER";
 
+/// Lets `perf` show the names of Go's functions.
+const PERF_MAP: &str = "RAFTLAB_PERF_MAP";
+
 /// How a process uses a program.
 #[derive(Clone, Copy)]
 pub(in crate::golang) struct Usage {
@@ -49,7 +52,7 @@ pub(super) struct Native {
 
 impl Native {
     pub(super) fn new(module: Vec<u8>, cache: &Path, usage: Usage) -> Result<Arc<Native>> {
-        let source = Source { module, cache: cache.to_owned(), runs: usage.runs };
+        let source = Source { module, cache: cache.to_owned(), usage };
         let (code, postponed) = match std::env::var(VARIABLE).unwrap_or_default().as_str() {
             "winch" => (source.compile(Strategy::Winch)?, None),
             "cranelift" => (source.compile(Strategy::Cranelift)?, None),
@@ -90,7 +93,7 @@ impl Native {
 struct Source {
     module: Vec<u8>,
     cache: PathBuf,
-    runs: usize,
+    usage: Usage,
 }
 
 impl Source {
@@ -103,7 +106,7 @@ impl Source {
 
     fn compile(&self, compiler: Strategy) -> Result<InstancePre<Guest>> {
         let config = config(&self.cache, compiler);
-        let engine = Engine::new(&pooled(config.clone(), self.runs)).or_else(|_| Engine::new(&compact(config)))?;
+        let engine = Engine::new(&pooled(config.clone(), self.usage)).or_else(|_| Engine::new(&compact(config)))?;
         let module = Module::new(&engine, &self.module)?;
         let mut linker = Linker::new(&engine);
         // Later definitions replace earlier ones.
@@ -125,6 +128,9 @@ fn config(cache: &Path, compiler: Strategy) -> Config {
     config.strategy(compiler).consume_fuel(true).operator_cost(cost);
     // Go prints its own stacks, so raftlab only needs the names of functions.
     config.generate_address_map(false);
+    if std::env::var_os(PERF_MAP).is_some() {
+        config.profiler(ProfilingStrategy::PerfMap);
+    }
     config.max_wasm_stack(3 << 20).async_stack_size(4 << 20);
     let mut kept = CacheConfig::new();
     kept.with_directory(cache.join("native")).with_baseline_compression_level(1);
@@ -134,13 +140,15 @@ fn config(cache: &Path, compiler: Strategy) -> Config {
 }
 
 /// The fastest configuration. It reserves 4 GiB of address space for each instance, so that no access needs a check.
-fn pooled(mut config: Config, runs: usize) -> Config {
+fn pooled(mut config: Config, Usage { runs, is_confined }: Usage) -> Config {
     // One more run explains a failure.
     let instances = u32::try_from(runs + 1).unwrap_or(u32::MAX).saturating_mul(INSTANCES_PER_RUN);
     let mut pool = PoolingAllocationConfig::default();
     pool.total_core_instances(instances).total_memories(instances).total_tables(instances).total_stacks(instances);
     // Clearing memory is cheaper than requesting it from the operating system for each server.
     pool.linear_memory_keep_resident(24 << 20).table_keep_resident(1 << 20);
+    // Newer versions of Linux tell which pages need it. A confined process may not ask.
+    pool.pagemap_scan(if is_confined { Enabled::No } else { Enabled::Auto });
     pool.max_memory_size(MEMORY).table_elements(50_000).max_core_instance_size(1 << 20);
     config.allocation_strategy(InstanceAllocationStrategy::Pooling(pool));
     config

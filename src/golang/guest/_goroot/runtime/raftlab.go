@@ -99,3 +99,18 @@ func rand_raftlabSalt() int64 {
 //
 //go:linkname raftlabHeap
 func raftlabHeap() uint64 { return gcController.heapLive.Load() }
+
+// raftlabEntries is a cache of the functions with which the program's own goroutines have begun.
+var raftlabEntries [64]uintptr
+
+// The upper half of an address is the number of its function.
+func raftlabEntry(gp *g) *uintptr {
+	return &raftlabEntries[gp.startpc>>16%uintptr(len(raftlabEntries))]
+}
+
+func raftlabIsSystem(gp *g, isSystem bool) bool {
+	if !isSystem {
+		*raftlabEntry(gp) = gp.startpc
+	}
+	return isSystem
+}
