@@ -434,9 +434,21 @@ struct Line {
     buffer: Vec<u8>,
     digits: itoa::Buffer,
     scratch: String,
+    /// The last instant and its text. Most lines have the instant of the one before.
+    last: Option<(Instant, [u8; 10])>,
+}
+
+/// Returns the last `N` digits of a number.
+fn digits<const N: usize>(mut number: u64) -> [u8; N] {
+    let mut text = [0; N];
+    for digit in text.iter_mut().rev() {
+        (*digit, number) = (b'0' + (number % 10) as u8, number / 10);
+    }
+    text
 }
 
 impl Line {
+    #[inline]
     fn begin(&mut self, at: Instant, topic: Topic) {
         self.instant(at);
         self.buffer.push(b' ');
@@ -448,6 +460,7 @@ impl Line {
         self.buffer.push(b'\n');
     }
 
+    #[inline(always)]
     fn text(&mut self, text: &str) {
         self.buffer.extend_from_slice(text.as_bytes());
     }
@@ -456,10 +469,15 @@ impl Line {
         // Most numbers of servers, lives and terms have one digit.
         match number {
             0..=9 => self.buffer.push(b'0' + number as u8),
+            // Copying a fixed number of bytes needs no call.
+            10..=99 => self.buffer.extend_from_slice(&digits::<2>(number)),
+            100..=999 => self.buffer.extend_from_slice(&digits::<3>(number)),
+            1_000..=9_999 => self.buffer.extend_from_slice(&digits::<4>(number)),
             _ => self.buffer.extend_from_slice(self.digits.format(number).as_bytes()),
         }
     }
 
+    #[inline(always)]
     fn field(&mut self, name: &str, number: u64) {
         self.text(name);
         self.number(number);
@@ -472,11 +490,17 @@ impl Line {
             // No lab takes 1000 seconds, but the result must still be correct.
             return self.display(at);
         }
-        // The leading 1 preserves the zeros.
-        let digits = self.digits.format(1_000_000_000 + micros).as_bytes();
-        self.buffer.extend_from_slice(&digits[1..4]);
-        self.buffer.push(b'.');
-        self.buffer.extend_from_slice(&digits[4..]);
+        let text = self.last.filter(|(last, _)| *last == at).map_or_else(
+            || {
+                let mut text = [b'.'; 10];
+                text[..3].copy_from_slice(&digits::<3>(micros / 1_000_000));
+                text[4..].copy_from_slice(&digits::<6>(micros % 1_000_000));
+                text
+            },
+            |(_, text)| text,
+        );
+        self.last = Some((at, text));
+        self.buffer.extend_from_slice(&text);
     }
 
     fn server(&mut self, server: ServerId) {
