@@ -49,6 +49,8 @@ pub(super) enum Command {
     New(NewArgs),
     /// Run tests many times.
     Test(Box<TestArgs>),
+    /// Test a Go solution whenever a file is saved, and show the first failure.
+    Watch(Box<WatchArgs>),
     /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
     Doctor(DoctorArgs),
     /// Repeat one run and print its trace.
@@ -80,6 +82,31 @@ pub(super) enum Command {
         /// The shell.
         shell: clap_complete::Shell,
     },
+}
+
+#[derive(clap::Args)]
+pub(super) struct WatchArgs {
+    /// Parts, tests or files of your own, as for `raftlab test`. The default is `all`.
+    #[arg(value_name = "PART|TEST|FILE")]
+    pub(super) names: Vec<String>,
+
+    /// Run only tests whose name matches this regular expression.
+    #[arg(short = 'k', long = "filter", value_name = "REGEX")]
+    pub(super) filter: Option<String>,
+
+    /// Number of threads. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(super) jobs: Option<u16>,
+
+    /// Watch the Go solution in this folder. The default is the solution in, below or around the current folder.
+    #[arg(long, value_name = "DIR")]
+    pub(super) go: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub(super) rules: RulesArgs,
+
+    #[command(flatten)]
+    pub(super) lab: LabArgs,
 }
 
 #[derive(clap::Args)]
@@ -282,11 +309,11 @@ pub(super) struct TestArgs {
     #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume")]
     pub(super) failed: Option<Option<PathBuf>>,
 
-    /// Run all tests in turn until one fails, or until --max-fail is reached.
+    /// Run tests until one fails, or until --max-fail is reached. Earlier failures and cheap, productive tests come first.
     #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"])]
     pub(super) until_failure: bool,
 
-    /// Start no new runs after this time, for example 10m.
+    /// Start no new runs after this time, for example 10m. The order is that of --until-failure.
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(super) time_budget: Option<std::time::Duration>,
 

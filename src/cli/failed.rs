@@ -124,6 +124,22 @@ impl Last {
         Ok(first)
     }
 
+    /// Returns the earlier failures of these tests, whether or not they can be repeated exactly.
+    pub(super) fn suspected(&self, tests: &[Planned]) -> Vec<(usize, u64)> {
+        let place_of = |before: usize| {
+            let name = &self.campaign.manifest.tests[before].info.name;
+            tests.iter().position(|planned| planned.test.info.name == *name)
+        };
+        // A test that has failed all the time must not keep the others waiting.
+        let is_early =
+            |&&(test, iteration): &&(usize, u64)| self.failures.range((test, 0)..(test, iteration)).nth(2).is_none();
+        self.failures
+            .iter()
+            .filter(is_early)
+            .filter_map(|(before, iteration)| Some((place_of(*before)?, *iteration)))
+            .collect()
+    }
+
     /// Checks that seed and rules are the same. A run depends on the seed, and its outcome also on the rules.
     fn compare(&self, seed: Seed, rules: Rules) -> Result<(), Failed> {
         let manifest = &self.campaign.manifest;

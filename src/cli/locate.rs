@@ -6,6 +6,7 @@ use rayon::prelude::*;
 
 use super::plan::Plan;
 use crate::oracle::goroutines::DATA_RACE;
+use crate::report::cause_text;
 use crate::runner::{Finding, Locations, Locator, Player, RunResult, Summary};
 
 /// Maximum numbers of causes and of races. Each cause takes one more play of its shortest run.
@@ -22,6 +23,20 @@ pub(super) fn locate(plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -
     let warnings = summary.broken_rules().filter(|broken| broken.failed == 0);
     wanted
         .extend(warnings.chain(summary.races().into_iter().take(RACES)).map(|broken| (&broken.first, &broken.finding)));
+    let mut all = lines_of(plan, &wanted);
+    if summary.failed() > 0 && !wanted.is_empty() && !interrupted.load(Ordering::Relaxed) {
+        all.set_vet(plan.subject.vet());
+    }
+    all
+}
+
+/// Describes the first failed run of a campaign, with its source lines.
+pub(super) fn first_cause(plan: &Plan, summary: &Summary, result: &RunResult) -> String {
+    let Some(finding) = result.run.outcome.finding() else { return String::new() };
+    cause_text(result, lines_of(plan, &[(result, finding)]).of(result.seed, finding), summary, &plan.replay)
+}
+
+fn lines_of(plan: &Plan, wanted: &[(&RunResult, &Finding)]) -> Locations {
     let mut all = Locations::default();
     if wanted.is_empty() {
         return all;
@@ -43,9 +58,6 @@ pub(super) fn locate(plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -
     };
     for ((result, finding), locations) in wanted.iter().zip(wanted.par_iter().map(of).collect::<Vec<_>>()) {
         all.insert(result.seed, finding, locations);
-    }
-    if summary.failed() > 0 && !interrupted.load(Ordering::Relaxed) {
-        all.set_vet(plan.subject.vet());
     }
     all
 }

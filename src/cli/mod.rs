@@ -13,6 +13,7 @@
 //! | `subject`, `solution` | the implementation under test |
 //! | `partition` | `--partition auto` |
 //! | `failed` | `--failed` |
+//! | `estimate` | how long a campaign will take |
 //! | `locate` | the source lines of a campaign's findings |
 //! | `gate` | baselines |
 //! | `single_run` | the run that `raftlab replay` and `raftlab view` play |
@@ -32,6 +33,7 @@ mod diagram;
 mod doctor;
 mod drawings;
 mod error;
+mod estimate;
 mod explain;
 mod failed;
 mod gate;
@@ -60,6 +62,8 @@ mod task;
 mod test;
 mod version;
 mod view;
+#[cfg(feature = "go")]
+mod watch;
 
 use std::process::ExitCode;
 
@@ -133,7 +137,9 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
         #[cfg(feature = "go")]
         Command::Doctor(args) => doctor::run(args),
         #[cfg(not(feature = "go"))]
-        Command::Doctor(_) => Err(Failed::not_built_in("go")),
+        Command::Doctor(_) | Command::Watch(_) => Err(Failed::not_built_in("go")),
+        #[cfg(feature = "go")]
+        Command::Watch(args) => watch::run(*args, own),
         Command::Replay(mut args) => replay::run(&mut args, own, color),
         Command::Shrink(mut args) => shrink::run(&mut args, own),
         Command::Show(args) => show::run(&args, color),

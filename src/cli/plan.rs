@@ -23,7 +23,7 @@ use super::{output, partition};
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
-use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
+use crate::runner::{Campaign, Keep, Planned, Player, Rules, Slice, Store, TraceOptions};
 
 /// Default number of iterations of each test.
 const ITERATIONS: u64 = 100;
@@ -39,7 +39,9 @@ pub(super) struct Plan {
     pub(super) tests: Vec<Planned>,
     /// Runs that are played before all others. Each is a test's index in `tests`, and an iteration.
     pub(super) first: Vec<(usize, u64)>,
-    /// A note for the user about `first`.
+    /// Runs with which a search begins, in the same form.
+    pub(super) suspected: Vec<(usize, u64)>,
+    /// A note for the user about these runs.
     pub(super) note: Option<String>,
     pub(super) seed: Seed,
     pub(super) slice: Slice,
@@ -67,6 +69,20 @@ pub(super) struct Plan {
 }
 
 impl Plan {
+    pub(super) fn campaign(&self) -> Campaign {
+        Campaign {
+            tests: self.tests.clone(),
+            player: Player { submission: self.subject.submission, rules: self.rules },
+            seed: self.seed,
+            slice: self.slice,
+            jobs: self.jobs,
+            check_determinism: self.check_determinism,
+            max_failures: self.max_failures,
+            time_budget: self.time_budget,
+            patience: self.patience,
+        }
+    }
+
     /// Returns the number of runs, or none if the campaign continues until a run fails.
     pub(super) fn runs(&self) -> Option<u64> {
         self.tests.iter().map(|planned| self.slice.count(planned.iterations)).sum()
@@ -118,7 +134,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let options = [args.subject.options(), args.lab.options(), args.rules.options()].concat();
     let folder = args.out.clone().unwrap_or_else(|| new_folder(&tests));
     let tests: Vec<Planned> = tests.into_iter().map(|test| Planned { test, iterations }).collect();
-    let (first, note) = match &last {
+    let (first, mut note) = match &last {
         None => (vec![], None),
         Some(None) => (vec![], Some(format!("there is no campaign in {RUNS} yet"))),
         Some(Some(last)) => {
@@ -127,10 +143,20 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
             (first, Some(note))
         }
     };
+    let mut suspected = vec![];
+    // The order is only a help, so a damaged campaign is no error.
+    if last.is_none()
+        && (args.until_failure || args.time_budget.is_some())
+        && let Ok(Some(last)) = Last::find(None)
+    {
+        suspected = last.suspected(&tests);
+        note = (!suspected.is_empty()).then(|| "what has failed in the last campaign comes first".to_owned());
+    }
     Ok(Plan {
         subject,
         title,
         first,
+        suspected,
         note,
         seed,
         slice,

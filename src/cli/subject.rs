@@ -62,6 +62,10 @@ impl Subject {
         }
     }
 
+    pub(super) fn is_in_go(&self) -> bool {
+        self.solution.is_some()
+    }
+
     /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is prepared.
     pub(super) fn listing(&self) -> Listing {
         #[cfg(feature = "go")]
@@ -368,12 +372,19 @@ fn load_module(module: &Path) -> Result<Subject, Failed> {
     Ok(Subject { name, submission, program: Some(digest.to_string()), solution: None, parts: vec![] })
 }
 
+/// The variable that names another folder for compiled solutions.
+#[cfg(feature = "go")]
+pub(super) const CACHE: &str = "RAFTLAB_CACHE";
+
 /// Returns the folder that keeps compiled solutions between invocations.
 #[cfg(feature = "go")]
 pub(super) fn cache() -> std::path::PathBuf {
     use std::path::PathBuf;
 
     let folder = |variable: &str| std::env::var_os(variable).map(PathBuf::from).filter(|folder| folder.is_absolute());
+    if let Some(own) = folder(CACHE) {
+        return own;
+    }
     let user = folder("XDG_CACHE_HOME").or_else(|| folder("HOME").map(|home| home.join(".cache")));
     user.unwrap_or_else(std::env::temp_dir).join("raftlab")
 }

@@ -10,33 +10,25 @@ use std::time::{Duration, Instant};
 use super::error::{Exit, Failed};
 use super::gate::Gate;
 use super::interrupt::stop_on_ctrl_c;
-use super::locate::locate;
+use super::locate::{first_cause, locate};
 use super::plan::Plan;
 use super::shrink::{Destination, FailedRun, shrink_to};
-use super::{output, report};
+use super::{estimate, output, report};
 use crate::gate::{Comparison, Verdict};
 use crate::report::{Account, Human, Json, comparison_text, count};
 use crate::runner::{
-    self, Campaign, Controls, Effort, Explanation, Group, Listener, Manifest, Player, Progress, RunResult, Store,
-    StoreError, Summary, TraceFolder, explain,
+    self, Controls, Effort, Explanation, Group, Listener, Manifest, Player, Progress, RunResult, Store, StoreError,
+    Summary, TraceFolder, explain,
 };
 
 /// Real time that `--shrink` takes at most for each cause.
 const SHRINK_TIME: Duration = Duration::from_secs(60);
 
+/// Number of seconds that a user can wait for the explanation of a failure.
+const SOON: f64 = 3.0;
+
 pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
-    let submission = plan.subject.submission;
-    let campaign = Campaign {
-        tests: plan.tests.clone(),
-        player: Player { submission, rules: plan.rules },
-        seed: plan.seed,
-        slice: plan.slice,
-        jobs: plan.jobs,
-        check_determinism: plan.check_determinism,
-        max_failures: plan.max_failures,
-        time_budget: plan.time_budget,
-        patience: plan.patience,
-    };
+    let campaign = plan.campaign();
     let mut manifest = Manifest::of(&campaign, &plan.subject.name, &plan.options);
     manifest.program.extend(plan.subject.program.as_deref());
     let mut gate = Gate::open(&plan.gate, &manifest)?;
@@ -44,16 +36,20 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let traces = Arc::new(traces);
     let mut progress = Progress::none(&campaign);
     plan.first.iter().for_each(|(test, iteration)| progress.put_first(*test, *iteration));
+    plan.suspected.iter().for_each(|(test, iteration)| progress.suspect(*test, *iteration));
     let store = if plan.keeps_results { Some(store(plan, &manifest, &mut progress, &mut gate)?) } else { None };
     let interrupted = stop_on_ctrl_c()?;
     let before = progress.played();
     let mut reporter = Reporter::new(plan, store, gate, before);
+    // Whoever reads a log afterwards finds the same at its end.
+    reporter.explains_early = (campaign.is_search() || plan.progress) && !plan.quiet && !plan.verbose;
     reporter.human.begin(&plan.title);
     plan.note.iter().for_each(|note| reporter.human.begin(note));
     if before > 0 {
         let of = plan.runs().map_or_else(String::new, |runs| format!(" of {runs}"));
         reporter.human.begin(&format!("{before}{of} runs were played before"));
     }
+    estimate::note(plan, before).iter().for_each(|note| reporter.human.begin(note));
     let began = Instant::now();
     let controls = Controls { interrupted: interrupted.clone(), traces: traces.clone() };
     let mut summary = runner::run(campaign, progress, controls, &mut reporter).map_err(Failed::trouble)?;
@@ -144,7 +140,10 @@ fn cannot_trace(plan: &Plan, error: &io::Error) -> Failed {
 }
 
 /// Reports events to people and to programs.
-struct Reporter {
+struct Reporter<'a> {
+    plan: &'a Plan,
+    /// Whether the next failure is explained at once, if the campaign goes on.
+    explains_early: bool,
     human: Human,
     json: Option<Json<io::Stdout>>,
     /// None if results are not stored, or if storing one has failed.
@@ -155,13 +154,13 @@ struct Reporter {
     lost_something: bool,
 }
 
-impl Reporter {
-    fn new(plan: &Plan, store: Option<Store>, gate: Option<Gate>, before: u64) -> Reporter {
+impl<'a> Reporter<'a> {
+    fn new(plan: &'a Plan, store: Option<Store>, gate: Option<Gate>, before: u64) -> Reporter<'a> {
         let runs = plan.runs().map(|runs| runs - before);
         let human =
             Human::new(runs, plan.progress, plan.quiet, plan.verbose, plan.replay.clone()).testing(&plan.subject.name);
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
-        Reporter { human, json, store, gate, lost_something: false }
+        Reporter { plan, explains_early: false, human, json, store, gate, lost_something: false }
     }
 
     /// A verdict on the submission takes precedence over problems of the environment.
@@ -184,7 +183,7 @@ impl Reporter {
     }
 }
 
-impl Reporter {
+impl Reporter<'_> {
     /// Reports the comparison with the baseline, if there is one.
     fn compared(&mut self, comparison: Option<&Comparison>, plan: &Plan) {
         let Some(comparison) = comparison else { return };
@@ -193,6 +192,14 @@ impl Reporter {
         // Scripts read the verdict of the comparison from the last line.
         let text = comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay);
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.name));
+    }
+
+    /// Returns whether the summary is still some seconds away.
+    fn goes_on(&self, summary: &Summary) -> bool {
+        let left = self.plan.runs().map(|runs| runs.saturating_sub(summary.played()) as f64);
+        let cpu: f64 = summary.tests.iter().map(|test| test.cpu.as_secs_f64()).sum();
+        let is_long = left.is_none_or(|left| left * cpu / summary.played() as f64 > SOON * self.plan.jobs as f64);
+        is_long && self.plan.max_failures != Some(1)
     }
 
     /// Stores a result. Stops after the first error, because the file may now end with an incomplete line.
@@ -230,13 +237,16 @@ impl Reporter {
     }
 }
 
-impl Listener for Reporter {
+impl Listener for Reporter<'_> {
     fn run_finished(&mut self, result: &RunResult, summary: &Summary) {
         self.human.run(result, summary);
         self.keep(result);
         self.gate.iter_mut().for_each(|gate| gate.add(result));
         if let Some(json) = &mut self.json {
             json.run(result);
+        }
+        if !result.run.outcome.passed() && std::mem::take(&mut self.explains_early) && self.goes_on(summary) {
+            self.human.line(&first_cause(self.plan, summary, result));
         }
     }
 

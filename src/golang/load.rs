@@ -93,6 +93,11 @@ impl Solution {
         Programs::of(self).get(part).glass.mappings.clone()
     }
 
+    /// Returns the folder that contains all its packages.
+    pub(crate) fn root(&self) -> &Path {
+        &self.root
+    }
+
     /// Returns the student's files of all loaded parts, as they were compiled.
     pub fn listing(&self) -> Listing {
         Programs::of(self).all().iter().fold(Listing::default(), |all, program| all.and(&program.listing))

@@ -39,6 +39,8 @@ mod monitor;
 #[cfg(feature = "go")]
 mod run;
 
+#[cfg(feature = "go")]
+pub(crate) use build::leftovers::Leftovers;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use {
     build::{compiler::prepare_compiler, guest::private_names, toolchain::version_at},

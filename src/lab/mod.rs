@@ -11,6 +11,7 @@
 //! | `texts` | Labs as text, for other processes |
 //! | `edition` | The numbering of the course's labs |
 //! | `grading` | How tests are graded |
+//! | `prospect` | What each test costs, and how often it finds a bug |
 //! | `select` | Finds the tests that a user names |
 //! | `handout` | The handout, split into its sections |
 //! | `mistakes`, `sign` | Common mistakes, and the findings that they cause |
@@ -28,6 +29,7 @@ mod grading;
 mod handout;
 mod literal;
 mod mistakes;
+mod prospect;
 mod select;
 mod sign;
 mod test;
@@ -42,6 +44,7 @@ pub use grading::{Conditions, Credit, Grading, Inspection, Points, Seeds, Unsafe
 pub(crate) use handout::handout_of;
 pub use handout::{Chapter, Section, handout};
 pub use mistakes::{Mistake, mistakes};
+pub(crate) use prospect::Prospect;
 pub use select::SelectError;
 pub use sign::Sign;
 pub use test::{Lab, Part, Test, TestInfo};

@@ -154,6 +154,18 @@ fn gather<'a>(all: &mut Vec<Entry<'a>>, entries: impl Iterator<Item = Entry<'a>>
     }
 }
 
+/// Describes one failed run of a campaign.
+pub(crate) fn cause_text(
+    result: &RunResult,
+    locations: &[Location],
+    summary: &Summary,
+    replay: &ReplayCommand,
+) -> String {
+    let Some(finding) = result.run.outcome.finding() else { return String::new() };
+    let tests = BTreeSet::from([summary.place_of(result)]);
+    Entry { title: title(result), finding, result, locations, runs: 1, tests, folded: vec![] }.block(summary, replay)
+}
+
 /// Describes the failures, then the races, and then the warnings. Returns an empty text if there are none.
 pub(super) fn causes_text(summary: &Summary, replay: &ReplayCommand) -> String {
     let title_of =

@@ -5,6 +5,7 @@
 //! | file | content |
 //! |---|---|
 //! | `human` | a campaign on the terminal |
+//! | `watch` | the screen of `raftlab watch` |
 //! | `json` | a campaign as JSON lines |
 //! | `junit`, `markdown`, `html`, `github` | reports of a finished campaign |
 //! | `grades` | reports about grades |
@@ -47,8 +48,11 @@ mod snippet;
 mod units;
 mod verdict;
 mod view;
+#[cfg(feature = "go")]
+pub(crate) mod watch;
 
 pub use account::Account;
+pub(crate) use brief::cause_text;
 pub use brief::vet_text;
 pub use comparison::comparison_text;
 pub use diagram::{Diagram, Recording};

@@ -31,6 +31,13 @@ pub struct Campaign {
     pub patience: Duration,
 }
 
+impl Campaign {
+    /// Returns whether it may end before all runs are played, so that it should play the most promising ones first.
+    pub fn is_search(&self) -> bool {
+        self.time_budget.is_some() || self.tests.iter().any(|planned| planned.iterations.is_none())
+    }
+}
+
 /// One test of a campaign.
 #[derive(Clone)]
 pub struct Planned {

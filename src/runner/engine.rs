@@ -60,7 +60,7 @@ impl<R: Send + 'static> Workers<R> {
         let board = Arc::new(Board::new(jobs));
         let (shared, stop) = (board.clone(), stop.clone());
         pool.spawn_broadcast(move |context| {
-            let worker = Worker { number: context.index(), board: &shared, reports: &sender };
+            let worker = Worker { number: context.index(), board: &shared, reports: &sender, schedule: &schedule };
             let mut kept = K::default();
             while stop.reason().is_none()
                 && let Some(next) = schedule.next()
@@ -112,12 +112,18 @@ pub struct Worker<'a, R> {
     number: usize,
     board: &'a Board,
     reports: &'a Sender<R>,
+    schedule: &'a Schedule,
 }
 
 impl<R> Worker<'_, R> {
     /// Sends a report. Returns false if nobody needs it any more.
     pub fn report(&self, report: R) -> bool {
         self.reports.send(report).is_ok()
+    }
+
+    /// Tells the schedule how many events the run of an item has had.
+    pub(super) fn counted(&self, next: Next, events: u64) {
+        self.schedule.counted(next, events);
     }
 
     /// Returns the pulse that runs in this process advance.

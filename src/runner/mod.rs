@@ -12,7 +12,7 @@
 //! | `campaign` | what a campaign plays, and the results of its runs |
 //! | `session` | plays the runs of a campaign in this process |
 //! | `engine` | plays items on all cores, also for `raftlab grade` and `raftlab bugs` |
-//! | `schedule` | chooses the next item |
+//! | `schedule`, `search` | choose the next item |
 //! | `stop` | ends a campaign early |
 //! | `board`, `watch` | detect runs that are stuck |
 //! | `stopwatch` | measures real time while raftlab can run |
@@ -68,6 +68,7 @@ mod rate;
 mod record;
 mod referee;
 mod schedule;
+mod search;
 mod session;
 mod shrink;
 mod slice;
@@ -97,7 +98,7 @@ pub use merge::{Contradiction, Merged};
 pub use outcome::{Finding, NOT_WRITTEN, Outcome};
 pub use play::{Patience, Player, Run, play};
 pub use progress::Progress;
-pub use rate::failure_rate_upper_95;
+pub use rate::{failure_rate_upper_95, runs_to_confirm};
 pub use record::{FindingRecord, Record};
 pub use referee::Rules;
 pub use schedule::{Next, Order, Schedule, Todo};

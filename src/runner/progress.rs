@@ -15,6 +15,8 @@ pub struct Progress {
     done: Vec<BTreeSet<u64>>,
     /// For each test, the iterations that are played before all others.
     first: Vec<BTreeSet<u64>>,
+    /// For each test, the iterations with which a search begins.
+    suspected: Vec<BTreeSet<u64>>,
 }
 
 impl Progress {
@@ -39,7 +41,7 @@ impl Progress {
     /// An empty progress that adds runs to `summary`.
     pub(super) fn of(summary: Summary) -> Progress {
         let none = vec![BTreeSet::new(); summary.tests.len()];
-        Progress { summary, done: none.clone(), first: none }
+        Progress { summary, done: none.clone(), first: none.clone(), suspected: none }
     }
 
     /// Adds a run. Returns false if the run was added before.
@@ -56,6 +58,16 @@ impl Progress {
     /// other runs are not played.
     pub fn put_first(&mut self, test: usize, iteration: u64) {
         self.first[test].insert(iteration);
+    }
+
+    /// Lets a search begin with this iteration of the campaign's `test`-th test, and prefer that test. Unlike
+    /// [`Progress::put_first`], this only changes the order.
+    pub fn suspect(&mut self, test: usize, iteration: u64) {
+        self.suspected[test].insert(iteration);
+    }
+
+    pub(super) fn take_suspected(&mut self) -> Vec<BTreeSet<u64>> {
+        std::mem::take(&mut self.suspected)
     }
 
     /// Takes the iterations that come first, for each test.

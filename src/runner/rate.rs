@@ -21,6 +21,20 @@ pub fn failure_rate_upper_95(failed: u64, played: u64) -> Option<f64> {
     Some(high)
 }
 
+/// Returns how many runs in a row must pass, so that a failure counts as fixed that `failed` of `played` runs have shown.
+///
+/// With the bug still there, they all pass with a probability of at most 5 %. The rate itself is uncertain, so this
+/// averages over all rates that fit the observation, by Laplace's rule of succession.
+pub fn runs_to_confirm(failed: u64, played: u64) -> u64 {
+    let (passed, failed) = (played.saturating_sub(failed) as f64, failed.max(1) as f64);
+    let (mut runs, mut all_pass) = (0, 1.0);
+    while all_pass > 0.05 {
+        all_pass *= (passed + runs as f64 + 1.0) / (passed + failed + runs as f64 + 2.0);
+        runs += 1;
+    }
+    runs
+}
+
 /// Returns the probability of at most `failed` failures in `played` runs at this failure rate. It uses logarithms,
 /// because the factors of long campaigns are too small for floats.
 fn at_most(failed: u64, played: u64, rate: f64) -> f64 {
@@ -76,5 +90,13 @@ mod tests {
         let bound = failure_rate_upper_95(50_000, 100_000).expect("runs were played");
         // The normal approximation is good here: one half plus 1.645 standard deviations.
         assert!((bound - (0.5 + 1.645 * 0.5 / 100_000f64.sqrt())).abs() < 1e-4, "{bound}");
+    }
+
+    /// After one failure in one run, n passes have the probability 2 / ((n + 1) (n + 2)). A rate of exactly 1 % needs 299.
+    #[test]
+    fn rare_and_uncertain_failures_need_more_runs() {
+        assert_eq!([(1, 1), (50, 50)].map(|(failed, played)| runs_to_confirm(failed, played)), [5, 1]);
+        assert!((299..305).contains(&runs_to_confirm(10_000, 1_000_000)));
+        assert!(runs_to_confirm(1, 100) > 340);
     }
 }

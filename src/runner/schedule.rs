@@ -6,6 +6,8 @@ use std::ops::Range;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use super::search::Claim;
+
 /// An item that has not been played yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Next {
@@ -48,13 +50,22 @@ struct Plan {
     first: Option<u64>,
     /// How long that item took, or none if it has not ended.
     cost: Option<Duration>,
+    /// What decides the order in a search.
+    claim: Option<Claim>,
 }
 
 impl Schedule {
     /// Creates a schedule from the items of each list.
     pub fn new(order: Order, lists: impl Iterator<Item = Todo>) -> Schedule {
-        let plans = lists.map(|todo| Plan { todo: todo.peekable(), first: None, cost: None });
+        let plans = lists.map(|todo| Plan { todo: todo.peekable(), first: None, cost: None, claim: None });
         Schedule { order, plans: Mutex::new(plans.collect()) }
+    }
+
+    /// Creates a schedule that hands out the item with the best chance of a failure first.
+    pub(super) fn searching(lists: impl Iterator<Item = Todo>, claims: impl Iterator<Item = Claim>) -> Schedule {
+        let schedule = Schedule::new(Order::InTurn, lists);
+        schedule.plans().iter_mut().zip(claims).for_each(|(plan, claim)| plan.claim = Some(claim));
+        schedule
     }
 
     /// Creates a schedule with a single list.
@@ -71,11 +82,13 @@ impl Schedule {
         });
         // `None` is less than any cost. `max_by_key` returns the last of several equal items, so `rev` makes it
         // return the first list.
-        let (list, _, plan) = open.rev().max_by_key(|(_, next, plan)| match self.order {
-            Order::LongestFirst => (plan.first.is_none(), plan.cost, Reverse(0)),
-            Order::InTurn => (plan.first.is_none(), plan.cost.map(|_| Duration::ZERO), Reverse(*next)),
-            Order::OneByOne => (false, None, Reverse(0)),
+        let (list, _, plan) = open.rev().max_by_key(|(_, next, plan)| match (plan.claim, self.order) {
+            (Some(claim), _) => (plan.first.is_none() || plan.cost.is_some(), None, Reverse(claim.price())),
+            (_, Order::LongestFirst) => (plan.first.is_none(), plan.cost, Reverse(0)),
+            (_, Order::InTurn) => (plan.first.is_none(), plan.cost.map(|_| Duration::ZERO), Reverse((*next).into())),
+            (_, Order::OneByOne) => (false, None, Reverse(0)),
         })?;
+        plan.claim.iter_mut().for_each(Claim::start);
         let item = plan.todo.next()?;
         plan.first.get_or_insert(item);
         Some(Next { list, item })
@@ -86,6 +99,14 @@ impl Schedule {
         let plan = &mut self.plans()[next.list];
         if plan.first == Some(next.item) {
             plan.cost = Some(time);
+        }
+    }
+
+    /// Notes the number of events of a run, if it was the first one of its list.
+    pub(super) fn counted(&self, next: Next, events: u64) {
+        let plan = &mut self.plans()[next.list];
+        if plan.first == Some(next.item) {
+            plan.claim.iter_mut().for_each(|claim| claim.measured(events));
         }
     }
 
@@ -155,5 +176,31 @@ mod tests {
         schedule.took(firsts[2], Duration::from_millis(1));
         let order: Vec<usize> = std::iter::from_fn(|| schedule.next()).map(|next| next.list).collect();
         assert_eq!(order, [0, 2, 1, 1]);
+    }
+
+    /// Returns the lists of a search's first items. Each test has its expected and real events, weight and earlier failures.
+    fn searched(tests: &[[u64; 4]], items: usize) -> Vec<usize> {
+        let claim =
+            |&[events, _, weight, earlier]: &[u64; 4]| Claim::new(crate::lab::Prospect { events, weight }, earlier);
+        let schedule = Schedule::searching(tests.iter().map(|_| Box::new(1u64..) as Todo), tests.iter().map(claim));
+        let next = |place: usize| {
+            let next = schedule.next().expect("there is no end");
+            schedule.counted(next, tests[next.list][1]);
+            schedule.took(next, Duration::from_millis(place as u64 * 7 % 11));
+            next.list
+        };
+        (0..items).map(next).collect()
+    }
+
+    #[test]
+    fn search_begins_with_earlier_failures_and_then_cheap_and_productive_tests() {
+        let tests = [[3_000, 3_000, 1, 0], [2_000, 2_000, 1, 0], [3_000, 3_000, 2, 0], [900_000, 900_000, 1, 2]];
+        assert_eq!(searched(&tests, 5), [3, 3, 2, 1, 0]);
+    }
+
+    #[test]
+    fn search_plays_a_test_less_often_if_it_turns_out_to_be_expensive() {
+        let order = searched(&[[0, 99_000, 1, 0], [0, 0, 1, 0]], 110);
+        assert_eq!(order.iter().filter(|list| **list == 0).count(), 10);
     }
 }

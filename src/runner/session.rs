@@ -14,6 +14,7 @@ use super::engine::{Event, Worker, Workers};
 use super::play::Run;
 use super::progress::Progress;
 use super::schedule::{Next, Order, Schedule, Todo};
+use super::search::Claim;
 use super::stop::Stop;
 use super::summary::Summary;
 use super::suspects::Suspects;
@@ -59,7 +60,7 @@ pub fn run(
     listener: &mut dyn Listener,
 ) -> io::Result<Summary> {
     install_logger();
-    let (first, mut done) = (progress.take_first(), progress.take_done());
+    let (first, mut done, suspected) = (progress.take_first(), progress.take_done(), progress.take_suspected());
     let mut summary = progress.summary;
     let deadline = campaign.time_budget.and_then(|budget| Instant::now().checked_add(budget));
     let stop = Stop::new(&controls.interrupted, deadline).after_failures(campaign.max_failures, summary.failed());
@@ -68,7 +69,7 @@ pub fn run(
     if runs > 0 {
         let before = summary.played();
         let todo = first.iter().cloned().map(|iterations| Box::new(iterations.into_iter()) as Todo);
-        session.perform(todo, &mut summary, listener)?;
+        session.perform(Schedule::new(Order::InTurn, todo), &mut summary, listener)?;
         let (played, failed) = (summary.played() - before, summary.failed());
         if played == runs {
             listener.first_finished(played, failed);
@@ -83,9 +84,7 @@ pub fn run(
         }
         done.iter_mut().zip(first).for_each(|(done, mut first)| done.append(&mut first));
     }
-    let tests = session.campaign.tests.iter();
-    let rest: Vec<Todo> = tests.zip(done).map(|(planned, done)| session.rest(planned, done)).collect();
-    session.perform(rest.into_iter(), &mut summary, listener)?;
+    session.perform(session.rest(done, suspected), &mut summary, listener)?;
     Ok(summary)
 }
 
@@ -98,21 +97,33 @@ struct Session {
 }
 
 impl Session {
-    /// Returns the planned iterations of a test that are not done.
-    fn rest(&self, planned: &Planned, done: BTreeSet<u64>) -> Todo {
-        let all = self.campaign.slice.iterations(planned.iterations);
-        Box::new(all.filter(move |iteration| !done.contains(iteration)))
+    /// Returns the planned iterations that are not done. A search begins with the `suspected` ones among them.
+    fn rest(&self, done: Vec<BTreeSet<u64>>, suspected: Vec<BTreeSet<u64>>) -> Schedule {
+        let (campaign, mut claims) = (&self.campaign, vec![]);
+        let todo = |((planned, mut done), mut suspected): ((&Planned, BTreeSet<u64>), BTreeSet<u64>)| {
+            let planned_range = 1..=planned.iterations.unwrap_or(u64::MAX);
+            suspected.retain(|one| planned_range.contains(one) && campaign.slice.has(*one) && done.insert(*one));
+            claims.push(Claim::new(planned.test.prospect(), suspected.len() as u64));
+            let others = campaign.slice.iterations(planned.iterations).filter(move |other| !done.contains(other));
+            Box::new(suspected.into_iter().chain(others)) as Todo
+        };
+        let lists: Vec<Todo> = campaign.tests.iter().zip(done).zip(suspected).map(todo).collect();
+        if campaign.is_search() {
+            Schedule::searching(lists.into_iter(), claims.into_iter())
+        } else {
+            Schedule::new(Order::LongestFirst, lists.into_iter())
+        }
     }
 
-    /// Plays these iterations of each test. Returns when every worker has left or is stuck.
+    /// Plays the runs of a schedule. Returns when every worker has left or is stuck.
     fn perform(
         self: &Arc<Session>,
-        todo: impl Iterator<Item = Todo>,
+        schedule: Schedule,
         summary: &mut Summary,
         listener: &mut dyn Listener,
     ) -> io::Result<()> {
         let Campaign { jobs, patience, .. } = self.campaign;
-        let (schedule, session) = (Schedule::new(order(&self.campaign), todo), self.clone());
+        let session = self.clone();
         let play = move |next, (): &mut (), worker: &Worker<'_, Report>| session.play(next, worker);
         let mut finish = |result: &RunResult, listener: &mut dyn Listener| {
             summary.add(result);
@@ -146,6 +157,7 @@ impl Session {
         // Most code that depends on more than the seed shows this in its first run.
         let twice = self.campaign.check_determinism || next.item == 1;
         let Played { run, cpu, trace: recorded, mut error } = attempt.play(self.traces.recording(), twice);
+        worker.counted(next, run.events);
         let (mut trace, passed) = (None, run.outcome.passed());
         match recorded.map(|recorded| self.traces.store(&test.info, next.item, seed, passed, recorded)) {
             Some(Ok(path)) => trace = Some(path),
@@ -168,10 +180,4 @@ impl Session {
     fn seed_of(&self, next: Next) -> Seed {
         self.campaign.tests[next.list].test.info.seed_of_run(self.campaign.seed, next.item)
     }
-}
-
-/// Chooses the order of runs. If it is unknown which run will be the last one, the tests take turns.
-fn order(campaign: &Campaign) -> Order {
-    let ends_by_itself = campaign.tests.iter().all(|planned| planned.iterations.is_some());
-    if ends_by_itself && campaign.time_budget.is_none() { Order::LongestFirst } else { Order::InTurn }
 }

@@ -10,6 +10,7 @@ mod search;
 mod services;
 mod toolchains;
 mod verdict;
+mod watch;
 
 use std::path::{Path, PathBuf};
 

@@ -347,6 +347,15 @@ mod without_end {
         bench.run(&["test", "--until-failure", "--fail-fast"]).says(2, &["cannot be used with"]);
     }
 
+    #[test]
+    fn long_campaign_says_how_long_it_takes() {
+        // The first failure ends these campaigns.
+        let bench = Bench::impostor("wrong-command");
+        let said = |iterations| play_on(&bench, &["-n", iterations, "-j", "1", "--fail-fast"]).stderr;
+        assert!(said("1000000000").contains(" hours at the pace of raftlab's own solution. To shorten it"));
+        assert!(!said("100").contains("this takes about"));
+    }
+
     /// Plays two tests without traces.
     fn play_on(bench: &Bench, more: &[&str]) -> Ended {
         bench.run(&[&["test"], &TESTS[..], &["--traces", "none", "--message-format", "json"], more].concat())
@@ -358,7 +367,7 @@ mod without_end {
         let ended = play_on(&bench, &["--until-failure", "--time-budget", "300ms", "--out", "out"]);
         ended.says(0, &["300ms at most", "(ended by its time budget)"]);
         let played: Vec<u64> = ended.json_of("test").iter().filter_map(|test| test["played"].as_u64()).collect();
-        assert!(played[0].abs_diff(played[1]) < 10, "in turn: {played:?}");
+        assert!(played.iter().all(|played| *played > 0), "no test is left out: {played:?}");
         assert_eq!(ended.json_of("summary")[0]["ending"], "time-budget");
         let again = play_on(&bench, &["--until-failure", "--time-budget", "100ms", "--out", "out", "--resume"]);
         again.says(0, &["runs were played before", "(ended by its time budget)"]);

@@ -13,6 +13,7 @@
 //! | `jumps` | makes the result faster |
 //! | `settings` | `raftlab.toml` |
 //! | `vet` | runs `go vet` |
+//! | `leftovers` | keeps Go's cache small over many edits |
 //! | `trouble` | errors |
 
 pub(super) mod compile;
@@ -20,6 +21,7 @@ pub(super) mod compiler;
 pub(super) mod guest;
 mod hooks;
 mod jumps;
+pub(super) mod leftovers;
 mod overlay;
 mod paths;
 mod persister;

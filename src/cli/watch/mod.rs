@@ -1,0 +1,108 @@
+//! `raftlab watch`: tests a solution in Go after each save.
+//!
+//! Each save begins a round in a new process. The next save kills it, so a slow or stuck run delays nothing, and its memory
+//! and files go with it.
+//!
+//! | file | content |
+//! |---|---|
+//! | `saves` | file events |
+//! | `process` | the process of a round, and what it reports |
+//! | `round` | what that process does |
+#![expect(clippy::disallowed_types, reason = "files have real times, which no run sees")]
+
+mod process;
+mod round;
+mod saves;
+
+use std::sync::atomic::Ordering;
+use std::time::{Duration, SystemTime};
+
+use clap::Parser as _;
+use crossbeam::channel::select;
+
+use super::args::{TestArgs, WatchArgs};
+use super::error::{Exit, Failed};
+use super::interrupt::stop_on_ctrl_c;
+use super::solution::solution;
+use super::subject::{Own, Subject};
+use super::{plan, spelling};
+use crate::golang::Leftovers;
+use crate::report::watch::{Activity, Screen, Status};
+use process::{Message, Process, Task};
+use saves::Saves;
+
+/// Time without file events after which a save is complete. Editors and formatters write several times.
+const QUIET: Duration = Duration::from_millis(50);
+
+/// Time between two looks for Ctrl-C.
+const INTERVAL: Duration = Duration::from_millis(100);
+
+/// Maximum number of lines that are kept of what a build prints.
+const NOTES: usize = 200;
+
+pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
+    let title = format!("raftlab watch {}", args.names.join(" "));
+    let args = search(args);
+    if let Some(task) = Task::of_this_process() {
+        return round::play(args, own, task);
+    }
+    let Some(solution) = solution(&args.subject)?.filter(|_| own.is_raftlab) else {
+        return Err(Failed::usage(
+            "`raftlab watch` needs a solution in Go: run it in one, or name its folder with --go. For Rust, use `test \
+             --until-failure` after each change",
+        ));
+    };
+    // No save repairs a wrong command line.
+    let filter = args.filter.as_deref().map(plan::pattern).transpose()?;
+    Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
+    let (saves, mut leftovers) = (Saves::in_folder(solution.root(), &args.lab.labs)?, Leftovers::of(&solution)?);
+    let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
+    let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
+    let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;
+    let mut task = Task::first(folder.path());
+    while !interrupted.load(Ordering::Relaxed) {
+        let (began, mut status, mut notes) = (SystemTime::now(), Status::default(), vec![]);
+        let mut process = Process::start(&task).map_err(cannot)?;
+        screen.begin();
+        screen.show(&status, &notes);
+        while !interrupted.load(Ordering::Relaxed) {
+            select! {
+                recv(saves.events) -> _ => break,
+                recv(process.messages) -> message => {
+                    match message {
+                        Ok(Message::News(news)) => (status, task.failures) = *news,
+                        Ok(Message::Note(note)) => notes.extend((notes.len() < NOTES).then_some(note)),
+                        Err(_) => {
+                            if let Some(note) = process.ended() {
+                                notes.extend(note);
+                                status.activity = Activity::Broken;
+                            }
+                        }
+                    }
+                    screen.show(&status, &notes);
+                }
+                default(INTERVAL) => {}
+            }
+        }
+        drop(process);
+        leftovers.add_build(began);
+        while saves.events.recv_timeout(QUIET).is_ok() && !interrupted.load(Ordering::Relaxed) {}
+        task.number += 1;
+    }
+    Ok(Exit::Interrupted)
+}
+
+/// Returns the arguments of the `raftlab test` that each round resembles.
+fn search(WatchArgs { names, filter, jobs, go, rules, lab }: WatchArgs) -> TestArgs {
+    #[derive(clap::Parser)]
+    struct Defaults {
+        #[command(flatten)]
+        test: TestArgs,
+    }
+    let defaults = Defaults::parse_from(["raftlab", "--until-failure", "--traces", "none"]).test;
+    let mut args = TestArgs { names, filter, jobs, rules, lab, ..defaults };
+    args.subject.go = go;
+    args.lab.take_files(&mut args.names);
+    args.names = spelling::split_lists(&args.names);
+    args
+}

@@ -1,0 +1,145 @@
+//! The screen of `raftlab watch`.
+
+use std::io::{self, IsTerminal as _, Write as _};
+
+use colored::Colorize as _;
+use serde::{Deserialize, Serialize};
+
+use super::plain::plain;
+use super::units::{count, percent};
+use crate::runner::failure_rate_upper_95;
+
+/// What is known since the last save.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Status {
+    pub(crate) activity: Activity,
+    /// Earlier failures that count as fixed, each with the number of fresh runs that have passed.
+    pub(crate) fixed: Vec<(Symptom, u64)>,
+    /// The report of the first failure.
+    pub(crate) cause: Option<String>,
+}
+
+/// A rule that a test has broken.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Symptom {
+    pub(crate) test: String,
+    pub(crate) rule: String,
+}
+
+/// What raftlab is doing.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) enum Activity {
+    #[default]
+    Building,
+    /// Nothing can be played. The notes say why.
+    Broken,
+    Repeating(Symptom),
+    Confirming {
+        symptom: Symptom,
+        passed: u64,
+        needed: u64,
+    },
+    /// `fewest` is the number of runs of the test that has had the fewest.
+    Searching {
+        passed: u64,
+        fewest: u64,
+    },
+    /// Finds out how often the failure happens, and shrinks it.
+    Studying,
+    /// Waits for the next save.
+    Waiting {
+        failed: u64,
+        played: u64,
+        needed: u64,
+        is_shrunk: bool,
+    },
+}
+
+impl Activity {
+    fn line(&self) -> String {
+        match self {
+            Activity::Building => "building".to_owned(),
+            Activity::Broken => "waiting for the next save".red().to_string(),
+            Activity::Repeating(Symptom { test, rule }) => format!("repeating {rule} in {test}"),
+            Activity::Confirming { symptom: Symptom { test, rule }, passed, needed } => {
+                format!("{rule} in {test} may be fixed: {passed} of {needed} fresh runs have passed")
+            }
+            Activity::Searching { passed, fewest } => {
+                let bound = failure_rate_upper_95(0, *fewest).map_or_else(
+                    || "some tests have had no run yet".to_owned(),
+                    |rate| format!("no test fails more often than {} (95 % confidence)", percent(rate)),
+                );
+                format!("{}; {bound}", format!("{} passed", count(*passed, "run")).green().bold())
+            }
+            Activity::Studying => "measuring how often this happens, and shrinking it".to_owned(),
+            Activity::Waiting { failed, played, needed, is_shrunk } => format!(
+                "seen in {failed} of {}; a fix must pass {}{}. Waiting for the next save",
+                count(*played, "run"),
+                count(*needed, "fresh run"),
+                if *is_shrunk { " and the shrunk test" } else { "" }
+            ),
+        }
+    }
+}
+
+/// Shows one status after the other on stderr. A terminal only shows the last one.
+pub(crate) struct Screen {
+    title: String,
+    /// The lines that a log has got since the last save.
+    logged: Vec<String>,
+    /// The kind of the last activity in the log, and the magnitude of its count.
+    phase: Option<(std::mem::Discriminant<Activity>, Option<u32>)>,
+}
+
+impl Screen {
+    pub(crate) fn new(title: &str) -> Screen {
+        Screen { title: plain(title), logged: vec![], phase: None }
+    }
+
+    /// Forgets what has been shown before a save.
+    pub(crate) fn begin(&mut self) {
+        (self.logged, self.phase) = (vec![], None);
+    }
+
+    /// Shows a status. `notes` are the lines that the build has printed.
+    pub(crate) fn show(&mut self, status: &Status, notes: &[String]) {
+        let is_building = matches!(status.activity, Activity::Building | Activity::Broken);
+        let mut lines: Vec<String> = notes.iter().filter(|_| is_building).map(|note| plain(note)).collect();
+        lines.extend(status.fixed.iter().map(|(Symptom { test, rule }, runs)| {
+            format!("{} {rule} in {test}: {} passed", "FIXED".green().bold(), count(*runs, "fresh run"))
+        }));
+        lines.extend(status.cause.iter().flat_map(|cause| cause.lines()).map(str::to_owned));
+        let text = if io::stderr().is_terminal() { self.page(&lines, status) } else { self.log(lines, status) };
+        // If stderr is closed, nobody is looking.
+        let _ = io::stderr().write_all(text.as_bytes());
+    }
+
+    /// Returns what replaces the terminal's content. It overwrites each line, because clearing all would flicker.
+    fn page(&self, lines: &[String], status: &Status) -> String {
+        let size = terminal_size::terminal_size_of(io::stderr());
+        let (width, height) = size.map_or((80, 24), |(width, height)| (usize::from(width.0), usize::from(height.0)));
+        let head =
+            [format!("{}  {}", self.title.bold(), "Ctrl-C ends".dimmed()), status.activity.line(), String::new()];
+        let mut rows = 0;
+        let fitting = head.iter().chain(lines).take_while(|line| {
+            rows += textwrap::core::display_width(line).div_ceil(width.max(1)).max(1);
+            rows < height.max(4)
+        });
+        format!("\x1b[H{}\x1b[J", fitting.flat_map(|line| [line, "\x1b[K\n"]).collect::<String>())
+    }
+
+    /// Returns what is new. A log only gets a count when it has grown tenfold.
+    fn log(&mut self, lines: Vec<String>, status: &Status) -> String {
+        let mut new: Vec<String> = lines.into_iter().filter(|line| !self.logged.contains(line)).collect();
+        self.logged.extend(new.clone());
+        let digits = match status.activity {
+            Activity::Searching { fewest, .. } => fewest.checked_ilog10(),
+            _ => None,
+        };
+        let phase = (std::mem::discriminant(&status.activity), digits);
+        if self.phase.replace(phase) != Some(phase) {
+            new.push(status.activity.line());
+        }
+        new.iter().flat_map(|line| [line, "\n"]).collect()
+    }
+}

@@ -1,0 +1,118 @@
+//! `raftlab watch`, and the order of a search.
+
+use super::Solution;
+
+const WINS: &str = "rf.role = Leader";
+const FORGETS_VOTE: &str = "rf.role, rf.votedFor = Leader, -1";
+
+#[test]
+fn search_begins_with_the_last_failure_and_explains_at_once() {
+    let solution = Solution::new().with("raft/replication.go", WINS, FORGETS_VOTE);
+    let search = ["test", "3A", "--strict", "--until-failure", "-j", "1", "--message-format", "json"];
+    let order = |ended: &super::Ended| -> Vec<String> {
+        ended.json_of("run").iter().map(|run| format!("{} {}", run["test"], run["iteration"])).collect()
+    };
+    let first = solution.run(&[&search[..], &["--max-fail", "2"]].concat());
+    first.says(1, &[]);
+    assert_eq!(first.stderr.matches("--> raft/replication.go:").count(), 2, "{}", first.stderr);
+    let second = solution.run(&search);
+    second.says(1, &["what has failed in the last campaign comes first"]);
+    assert!(order(&second).len() == 1 && order(&first).contains(&order(&second)[0]), "{}", second.stderr);
+}
+
+#[test]
+fn watch_refuses_what_no_save_repairs() {
+    Solution::new().run(&["watch", "3Z"]).says(2, &["there is no part or test `3Z`"]);
+    super::Bench::new().run(&["watch"]).says(2, &["needs a solution in Go"]);
+}
+
+#[cfg(target_os = "linux")]
+mod terminal {
+    use std::io::{Read as _, Write as _};
+    use std::process::{Child, Stdio};
+    use std::time::Duration;
+
+    use crossbeam::channel::{self, Receiver};
+
+    use super::super::common;
+    use super::{FORGETS_VOTE, Solution, WINS};
+
+    /// A program in the terminal of `script`.
+    struct Terminal {
+        script: Child,
+        output: Receiver<u8>,
+    }
+
+    impl Terminal {
+        fn start(solution: &Solution, arguments: &str) -> Terminal {
+            let raftlab = super::super::process(&solution.0, &[]);
+            let line = format!("stty rows 50 cols 200; exec '{}' {arguments}", raftlab.get_program().display());
+            let mut script = std::process::Command::new("script");
+            script.args(["-qec", &line, "/dev/null"]).current_dir(solution.0.path("src"));
+            script
+                .envs([("TERM", "xterm"), ("SHELL", "/bin/sh"), ("NO_COLOR", "1")])
+                .env("TMPDIR", solution.0.path("tmp"));
+            let mut script = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it is installed");
+            let (stdout, (sender, output)) = (script.stdout.take().expect("it is a pipe"), channel::unbounded());
+            let mut bytes = std::io::BufReader::new(stdout).bytes().map_while(Result::ok);
+            std::thread::spawn(move || bytes.try_for_each(|byte| sender.send(byte)));
+            Terminal { script, output }
+        }
+
+        /// Waits for a screen that shows all these texts.
+        #[track_caller]
+        fn shows(&self, texts: &[&str]) {
+            let mut screen = Vec::new();
+            let deadline = channel::after(Duration::from_secs(600));
+            while let Ok(byte) = self.output.recv_timeout(Duration::from_secs(600)) {
+                if screen.ends_with(b"\x1b[H") {
+                    screen.clear();
+                }
+                screen.push(byte);
+                let is_shown = |text: &&str| String::from_utf8_lossy(&screen).contains(text);
+                if screen.ends_with(b"\x1b[J") && texts.iter().all(is_shown) {
+                    return;
+                }
+                if !deadline.is_empty() {
+                    break;
+                }
+            }
+            panic!("{texts:?} have not appeared; the last screen is:\n{}", String::from_utf8_lossy(&screen));
+        }
+    }
+
+    impl Drop for Terminal {
+        fn drop(&mut self) {
+            let _ = self.script.kill().and_then(|()| self.script.wait());
+        }
+    }
+
+    #[test]
+    fn bug_is_shown_and_its_repair_confirmed() {
+        if !common::installed("script", "util-linux") {
+            return;
+        }
+        let solution = Solution::new();
+        let (file, temporary) = (solution.0.path("src/raft/replication.go"), solution.0.path("tmp"));
+        std::fs::create_dir(&temporary).expect("it is new");
+        let correct = std::fs::read_to_string(&file).expect("it is text");
+        let save = |text: &str| {
+            std::fs::write(file.with_extension("new"), text).expect("it can be written");
+            std::fs::rename(file.with_extension("new"), &file).expect("it can be renamed");
+        };
+        let mut terminal = Terminal::start(&solution, "watch 3A/many-elections");
+        terminal.shows(&["runs passed", "no test fails more often than"]);
+        save(&correct.replace(WINS, FORGETS_VOTE));
+        terminal.shows(&["vote uniqueness", "--> raft/replication.go:", FORGETS_VOTE, "a fix must pass"]);
+        save(&correct.replace(WINS, "rf.role = Boss"));
+        terminal.shows(&["does not compile", "raft/replication.go:", "Boss", "waiting for the next save"]);
+        // This changes the timing, and repairs nothing.
+        save(&correct.replace(WINS, &format!("{FORGETS_VOTE}; for range 9000 {{\n}}")));
+        terminal.shows(&["--> raft/replication.go:", "a fix must pass"]);
+        std::fs::write(&file, &correct).expect("it can be written");
+        terminal.shows(&["FIXED vote uniqueness in 3A/many-elections", "runs passed"]);
+        terminal.script.stdin.as_mut().expect("it is a pipe").write_all(b"\x03").expect("it reads");
+        assert_eq!(terminal.script.wait().expect("it ends").code(), Some(130));
+        assert_eq!(std::fs::read_dir(temporary).expect("it is there").count(), 0, "files are left");
+    }
+}
