@@ -101,14 +101,14 @@ impl Screen {
         (self.logged, self.phase) = (vec![], None);
     }
 
-    /// Shows a status. `notes` are the lines that the build has printed.
+    /// Shows a status. `notes` are the lines that the build has printed, such as errors and unrecognised fields.
     pub(crate) fn show(&mut self, status: &Status, notes: &[String]) {
-        let is_building = matches!(status.activity, Activity::Building | Activity::Broken);
-        let mut lines: Vec<String> = notes.iter().filter(|_| is_building).map(|note| plain(note)).collect();
+        let mut lines: Vec<String> = vec![];
         lines.extend(status.fixed.iter().map(|(Symptom { test, rule }, runs)| {
             format!("{} {rule} in {test}: {} passed", "FIXED".green().bold(), count(*runs, "fresh run"))
         }));
         lines.extend(status.cause.iter().flat_map(|cause| cause.lines()).map(str::to_owned));
+        lines.extend(notes.iter().map(|note| plain(note)));
         let text = if io::stderr().is_terminal() { self.page(&lines, status) } else { self.log(lines, status) };
         // If stderr is closed, nobody is looking.
         let _ = io::stderr().write_all(text.as_bytes());

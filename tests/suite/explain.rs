@@ -88,7 +88,7 @@ fn lines_are_wrapped_and_styles_are_optional() {
 fn checks() -> BTreeSet<String> {
     let named = Regex::new(r#"(?:fail\(|expect\([^";]+, |check: )"([A-Za-z ]+)""#).expect("it is sound");
     let mut checks = BTreeSet::new();
-    for folder in ["src/scenario", "src/cluster"] {
+    for folder in ["src/scenario", "src/scenario/go_labs", "src/cluster"] {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
         for entry in fs::read_dir(folder).expect("the sources are there").flatten() {
             let text = fs::read_to_string(entry.path()).unwrap_or_default();

@@ -24,6 +24,7 @@ macro_rules! broken {
 fn every_rule_has_an_implementation_that_breaks_it() {
     // tests/golang breaks the rules that only Go can break.
     let in_go = raftlab::oracle::OF_GOROUTINES.iter().chain(raftlab::oracle::OF_GOB).map(|rule| rule.name);
+    let in_go = in_go.chain(["version order", "lock owner", "own reply", "transfer order"]);
     let broken: BTreeSet<&str> = BROKEN.iter().map(|expected| expected.rule).chain(in_go).collect();
     let rules: BTreeSet<&str> = raftlab::oracle::rules().map(|rule| rule.name).collect();
     let missing: Vec<&&str> = rules.difference(&broken).collect();

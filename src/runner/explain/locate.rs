@@ -85,6 +85,7 @@ fn named(reading: &mut Reading<'_>, finding: &Finding) {
         let Some(Value::Text(place)) = fact.value("place") else { continue };
         let says = match fact {
             Fact::Panicked { message, .. } => message.lines().next().unwrap_or_default().to_owned(),
+            Fact::WriteThis { .. } => "write this here".to_owned(),
             Fact::Accessed { writes, locks, .. } => {
                 let holding = if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
                 format!("{}, holding {holding}", if *writes { "wrote it" } else { "read it" })
