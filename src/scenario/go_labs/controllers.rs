@@ -47,7 +47,7 @@ async fn takeover(t: &Tester, main: &Controller, keys: &Filled) -> Step {
     let (gid, joins) = change.get();
     let expected =
         format!("a number above {before}, and that group {gid} has {}", if joins { "joined" } else { "left" });
-    new.expect(|now| now.number > before && now.has_member(gid) == joins, expected).await?;
+    new.query_expecting(|now| now.number > before && now.has_member(gid) == joins, expected).await?;
     if joins {
         new.try_leave(gid).await?;
     }

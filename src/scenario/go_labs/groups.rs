@@ -47,7 +47,7 @@ impl Controller {
     }
 
     /// Returns the configuration, which must be as `expected` says.
-    pub(super) async fn expect(
+    pub(super) async fn query_expecting(
         &self,
         is_right: impl FnOnce(&Assignment) -> bool,
         expected: impl ToString,
@@ -58,19 +58,19 @@ impl Controller {
     }
 
     pub(super) async fn query(&self) -> Step<Assignment> {
-        self.expect(|_| true, "a configuration").await
+        self.query_expecting(|_| true, "a configuration").await
     }
 
     pub(super) async fn expect_member(&self, gid: Gid, is_member: bool) -> Step {
         let expected =
             format!("a configuration in which group {gid} has {}", if is_member { "shards" } else { "no shard" });
-        self.expect(|now| now.has_member(gid) == is_member, expected).await.map(drop)
+        self.query_expecting(|now| now.has_member(gid) == is_member, expected).await.map(drop)
     }
 
     /// Asks for the next configuration, with or without a group.
     pub(super) async fn change(&self, gid: Gid, joins: bool) -> Step {
         let expected = format!("a configuration {} group {gid}", if joins { "without" } else { "with" });
-        let old = self.expect(|now| now.groups.contains(&gid) != joins, expected).await?;
+        let old = self.query_expecting(|now| now.groups.contains(&gid) != joins, expected).await?;
         self.caller.invoke(Invocation::ChangeConfigTo(toggled(&old, gid))).await;
         Ok(())
     }

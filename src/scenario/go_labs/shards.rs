@@ -29,7 +29,7 @@ async fn join_all(controller: &Controller, gids: impl IntoIterator<Item = Gid>) 
 pub(super) async fn init_query(t: Tester) -> Step {
     let (controller, first) = (Controller::new(&t).await, toggled(&Assignment::default(), 1));
     controller.caller.invoke(Invocation::InitConfig(first.clone())).await;
-    controller.expect(|stored| *stored == first, &first).await.map(drop)
+    controller.query_expecting(|stored| *stored == first, &first).await.map(drop)
 }
 
 /// `TestStaticOneShardGroup5A`.
@@ -45,7 +45,7 @@ pub(super) async fn join(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     let next = toggled(&controller.query().await?, 2);
     controller.join(2).await?;
-    controller.expect(|now| now.number == next.number && now.has_member(2), &next).await?;
+    controller.query_expecting(|now| now.number == next.number && now.has_member(2), &next).await?;
     for gid in [1, 2] {
         keys.check_without(gid).await?;
         keys.check().await?;
@@ -175,7 +175,7 @@ pub(super) async fn group_down(t: Tester) -> Step {
     t.deployed().shut_down(1);
     t.deployed().restart(1)?;
     t.in_time(2 * SECOND, "the join of group 2", controller.join(2)).await??;
-    controller.expect(|now| now.number == next.number, &next).await?;
+    controller.query_expecting(|now| now.number == next.number, &next).await?;
     t.deployed().shut_down(2);
     let leave = t.beside(async move |_| controller.leave(1).await);
     t.sleep(2 * SECOND).await;
