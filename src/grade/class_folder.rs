@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::shown::is_harmful;
 use super::stored::{FORMAT, read_json, write_json};
 use super::student::Student;
-use crate::runner::StoreError;
+use crate::runner::{StoreError, remove_unfinished};
 
 const FILE: &str = "class.json";
 
@@ -88,6 +88,7 @@ impl ClassFolder {
         if let Err(TryLockError::WouldBlock) = lock.try_lock() {
             return Err(at(io::Error::new(io::ErrorKind::ResourceBusy, "another raftlab process is using it")));
         }
+        remove_unfinished(path);
         let class = read_json(&path.join(FILE))?.unwrap_or_else(|| of_earlier_release(path));
         let mut folder = ClassFolder { path: std::path::absolute(path).map_err(at)?, class, _lock: lock };
         folder.class.add(folder.graded());

@@ -90,6 +90,8 @@ pub use determinism::{Pulse, confirm};
 pub use ending::Ending;
 pub use engine::{Event, Worker, Workers};
 pub use explain::{Explanation, Inevitable, LastLines, Later, Location, Locations, Locator, explain, finding_behind};
+#[cfg(feature = "grade")]
+pub(crate) use files::remove_unfinished;
 pub use files::write_whole;
 pub use finding_line::{failure_in, is_finding_line};
 pub use histogram::Histogram;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::campaign::RunResult;
 use super::ending::Ending;
 use super::explain::Locations;
-use super::files::write_whole;
+use super::files::{remove_unfinished, write_whole};
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
@@ -339,7 +339,10 @@ fn open_results(folder: &Path) -> Result<File, StoreError> {
     match file.try_lock() {
         // Some file systems do not support locks. There, the user must make sure that only one raftlab uses the
         // folder.
-        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+        Ok(()) | Err(TryLockError::Error(_)) => {
+            remove_unfinished(folder);
+            Ok(file)
+        }
         Err(TryLockError::WouldBlock) => {
             let error = io::Error::new(io::ErrorKind::ResourceBusy, "another raftlab process is using it");
             Err(at(&path)(error))

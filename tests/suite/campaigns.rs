@@ -72,6 +72,18 @@ mod resume {
         assert_eq!((sums(&again), again.json_of("run").len()), (sums(&whole), 0));
     }
 
+    #[test]
+    fn file_that_a_killed_process_was_writing_is_removed() {
+        let bench = Bench::new();
+        play(&bench, "out", &[]);
+        let names = ["out/.raftlab-CBMYcZ", "out/.raftlab-notes.txt"];
+        for name in names {
+            bench.write(name, "");
+        }
+        play(&bench, "out", &["--resume"]).says(0, &[]);
+        assert_eq!(names.map(|name| bench.path(name).exists()), [false, true]);
+    }
+
     /// Some people only read the last line, so it must say which runs its time covers.
     #[test]
     fn last_line_counts_runs_played_before() {
