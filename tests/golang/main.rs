@@ -392,12 +392,13 @@ fn panic_is_reported_with_message_and_location() {
 }
 
 #[test]
-fn exit_is_reported_with_the_last_output() {
+fn exit_is_reported_with_the_last_output_and_its_location() {
     let exits = format!("{RESTART}\n\tif rf.currentTerm > 0 {{\n\t\tlog.Fatal(\"no more\")\n\t}}");
     let solution = Solution::new().with("raft/raft.go", RESTART, &exits);
     let solution = solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"log\"\n\t\"math/rand\"");
     let failure = failure(&solution, "3A/initial-election");
-    assert!(failure["evidence"].to_string().contains("no more"), "{failure}");
+    let evidence = failure["evidence"].to_string();
+    assert!(evidence.contains("no more") && evidence.contains("at raft/raft.go:"), "{failure}");
 }
 
 #[test]

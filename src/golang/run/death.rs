@@ -11,21 +11,23 @@ const FRAMES: usize = 6;
 /// The beginnings of the messages that Go prints when a program crashes.
 const REASONS: [&str; 2] = ["panic: ", "fatal error: "];
 
+/// What the patched `os.Exit` prints before its stack.
+const EXIT: &str = "\nos.Exit: ";
+
 /// Describes the end of a server whose output ended with `last_words`. `exit` is its exit code, or none if the
 /// WebAssembly engine stopped it for `reason`. `module` is the import path of the student's packages.
 pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str) -> Died {
-    if let Some((message, stack)) = go_reason(last_words) {
-        let frames = students(stack, module);
-        let place = frames.first().map_or_else(|| "an unknown place".to_owned(), |frame| frame.place.to_owned());
-        let called =
-            frames.iter().skip(1).take(FRAMES - 1).map(|Frame { function, place }| format!("\n{place} {function}"));
-        return Died { message: message.trim().to_owned() + &called.collect::<String>(), place };
-    }
-    let last = last_words.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("it printed nothing");
-    match exit {
-        Some(code) => Died { message: last.to_owned(), place: format!("exit with code {code}") },
-        None => Died { message: reason.to_owned(), place: "an unknown place".to_owned() },
-    }
+    let (printed, exiting) = last_words.rsplit_once(EXIT).unwrap_or((last_words, ""));
+    let last = printed.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("it printed nothing");
+    let (message, stack) = match (go_reason(printed), exit) {
+        (Some((message, stack)), _) => (message.trim().to_owned(), stack),
+        (None, Some(code)) => (format!("exit with code {code}: {last}"), exiting),
+        (None, None) => (reason.to_owned(), ""),
+    };
+    let frames = students(stack, module);
+    let place = frames.first().map_or("an unknown place", |frame| frame.place).to_owned();
+    let called = frames.iter().take(FRAMES).skip(1).map(|Frame { function, place }| format!("\n{place} {function}"));
+    Died { message: message + &called.collect::<String>(), place }
 }
 
 /// Describes a server in an endless loop. `functions` is its call stack, the innermost function first, with the names
@@ -202,8 +204,9 @@ created by 6.5840/raft1.Make in goroutine 1
 
     #[test]
     fn last_line_of_output_explains_an_exit() {
-        let died = died("one\nno such peer\n\n", Some(1), "", "6.5840");
-        assert_eq!((died.message.as_str(), died.place.as_str()), ("no such peer", "exit with code 1"));
+        let stack = "goroutine 7 [running]:\nos.Exit(0x1)\n\tos/proc.go:78\n6.5840/raft.send()\n\t6.5840/raft/a.go:9\n";
+        let died = died(&format!("one\nno such peer\n{EXIT}{stack}"), Some(1), "", "6.5840");
+        assert_eq!((died.message.as_str(), died.place.as_str()), ("exit with code 1: no such peer", "raft/a.go:9"));
     }
 
     #[test]

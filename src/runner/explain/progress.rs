@@ -25,9 +25,10 @@ impl<'a> Reading<'a> {
                 self.of_traffic(fact).or_else(|| self.of_standstill(fact, evidence)).or_else(|| self.of_services(fact))
             })
             .or_else(|| {
-                let is_undecided = matches!(evidence.first(), Some(Fact::LinearizabilityUndecided { .. }));
+                let is_unrelated =
+                    matches!(evidence.first(), Some(Fact::LinearizabilityUndecided { .. } | Fact::Panicked { .. }));
                 let is_of_service =
-                    !is_undecided && self.steps.iter().any(|step| matches!(step.shown, Shown::Result(_)));
+                    !is_unrelated && self.steps.iter().any(|step| matches!(step.shown, Shown::Result(_)));
                 is_of_service.then(|| self.taker(servers.first().copied())).flatten()
             })
     }
