@@ -6,7 +6,9 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use super::{Call, ClientCall, ClientMessage, Description, Event, Inspection, SavedState, Sink, Trace};
+use super::{
+    Act, Call, ClientCall, ClientMessage, Description, Effect, Event, Inspection, SavedState, Sink, Trace, Variable,
+};
 use crate::base::{Incarnation, Instant, ServerId};
 
 /// The disturbed networks of all clusters in a run.
@@ -146,7 +148,10 @@ impl Event<'_> {
             }
             Event::StallEnded { server } => tell(&Event::StallEnded { server: life(server) }),
             Event::Unread { server, variables } => tell(&Event::Unread { server: life(server), variables }),
-            Event::Executed { server, act } => tell(&Event::Executed { server: life(server), act }),
+            Event::Executed { server, act } => {
+                let act = &Act { effect: effect_in_run(&act.effect, first), ..act.clone() };
+                tell(&Event::Executed { server: life(server), act });
+            }
             Event::Obscured { server } => tell(&Event::Obscured { server: life(server) }),
             Event::SavedInspected { server, saved, terms, snapshot } => {
                 let saved = &SavedState { voted_for: saved.voted_for.map(id), ..*saved };
@@ -182,4 +187,15 @@ fn in_run(description: &Description, first: usize) -> Description {
         }
         description => description,
     }
+}
+
+fn effect_in_run(effect: &Effect, first: usize) -> Effect {
+    let Effect::Writes { variable, values } = *effect else { return effect.clone() };
+    let (variable, values) = match variable {
+        Variable::Vote => (variable, values.map(|vote| vote.map(|server| server + first as u64))),
+        Variable::Next(follower) => (Variable::Next(server_in_run(follower, first)), values),
+        Variable::Match(follower) => (Variable::Match(server_in_run(follower, first)), values),
+        _ => (variable, values),
+    };
+    Effect::Writes { variable, values }
 }

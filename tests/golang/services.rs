@@ -114,6 +114,14 @@ fn race_in_the_single_server_has_its_line() {
     ended.says(1, &["data race", "--> kvsrv1/store/store.go:"]);
 }
 
+/// The servers of this group are S3 to S5, but each of them counts from 0.
+#[test]
+fn mistake_in_the_raft_of_a_group_has_its_line() {
+    let solution = of_2026().with("raft1/replication.go", "peer, prev+len(entries)", "peer, rf.log.lastIndex()");
+    let ended = solution.run(&["test", "shards-writers", "-n", "5", "--fail-fast", "--traces", "none"]);
+    ended.says(1, &["match truth", "--> raft1/replication.go:", "matchIndex[S", "] of S"]);
+}
+
 #[cfg(feature = "grade")]
 #[test]
 fn class_is_graded() {

@@ -66,8 +66,8 @@ pub(super) fn name(variable: Variable) -> String {
         Variable::Base => marked("{last_included_index}"),
         Variable::Commit => marked("{commit_index}"),
         Variable::Applied => marked("{last_applied}"),
-        Variable::Next(server) => format!("{}[{}]", marked("{next_index}"), server.number()),
-        Variable::Match(server) => format!("{}[{}]", marked("{match_index}"), server.number()),
+        Variable::Next(server) => format!("{}[{server}]", marked("{next_index}")),
+        Variable::Match(server) => format!("{}[{server}]", marked("{match_index}")),
     }
 }
 
