@@ -2,19 +2,27 @@
 
 Usage: python3 benches/search.py OLD_RAFTLAB NEW_RAFTLAB PATCH...
 
-The patches apply to `labs/go`. A search ends after a minute. The time is that of the runs, without the compilers.
+The patches apply to `labs/go`. A search ends after a minute. Unix only.
 """
 
 import json
+import math
+import os
 import shutil
 import statistics
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from typing import NamedTuple
 
 
-def seconds(raftlab: str, folder: Path) -> float:
+class Seconds(NamedTuple):
+    runs: float
+    with_compilers: float
+
+
+def seconds(raftlab: str, folder: Path) -> Seconds:
     """Returns infinity if no run fails."""
     options = "--until-failure --time-budget 1m -j 1 --traces none --quiet --message-format json".split()
     total = 0.0
@@ -23,8 +31,13 @@ def seconds(raftlab: str, folder: Path) -> float:
             total += float(run["cpu_us"]) / 1e6
             if run["outcome"] != "passed":
                 search.kill()
-                return total
-    return float("inf")
+                usage = os.wait4(search.pid, 0)[2]
+                return Seconds(total, usage.ru_utime + usage.ru_stime)
+    return Seconds(math.inf, math.inf)
+
+
+def compared(old: Seconds, new: Seconds) -> str:
+    return ", ".join(f"{name} {before:.2f} s -> {now:.2f} s" for name, before, now in zip(Seconds._fields, old, new, strict=True))
 
 
 def main() -> None:
@@ -36,9 +49,9 @@ def main() -> None:
             shutil.copytree(Path(__file__).parent.parent / "labs/go/src", Path(scratch) / "src")
             subprocess.run(["patch", "--silent", "-p1"], input=patch.read_bytes(), cwd=scratch, check=True)
             rows.append([seconds(raftlab, Path(scratch)) for raftlab in sys.argv[1:3]])
-        print(f"{patch.stem}: {rows[-1][0]:.2f} s before, {rows[-1][1]:.2f} s now", flush=True)
-    old, new = (statistics.median(column) for column in zip(*rows, strict=True))
-    print(f"medians: {old:.2f} s before, {new:.2f} s now, ratio {new / old:.2f}")
+        print(f"{patch.stem}: {compared(*rows[-1])}", flush=True)
+    medians = (Seconds(*map(statistics.median, zip(*column, strict=True))) for column in zip(*rows, strict=True))
+    print(f"medians: {compared(*medians)}")
 
 
 if __name__ == "__main__":
