@@ -6,9 +6,9 @@ use std::path::Path;
 
 use tempfile::Builder;
 
-/// The name of a temporary file is this, and so many random letters and digits.
+/// The name of a temporary file consists of this prefix and a suffix of random letters and digits.
 const PREFIX: &str = ".raftlab-";
-const RANDOM: usize = 6;
+const SUFFIX_LENGTH: usize = 6;
 
 /// Replaces a file atomically. It writes a temporary file in the same folder and renames it, so the old content
 /// survives any error. If `path` is not a regular file, for example a pipe, the function writes to it directly.
@@ -23,7 +23,7 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
     }
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let mut builder = Builder::new();
-    builder.prefix(PREFIX).rand_bytes(RANDOM);
+    builder.prefix(PREFIX).rand_bytes(SUFFIX_LENGTH);
     readable(&mut builder);
     let mut file = builder.tempfile_in(folder)?;
     file.write_all(bytes)?;
@@ -33,7 +33,7 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
 
 /// Removes the temporary files that a killed process has left in a folder. The caller must hold the folder's lock.
 pub(crate) fn remove_unfinished(folder: &Path) {
-    let is_random = |text: &str| text.len() == RANDOM && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    let is_random = |text: &str| text.len() == SUFFIX_LENGTH && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         if entry.file_name().to_str().and_then(|name| name.strip_prefix(PREFIX)).is_some_and(is_random) {
             // If it stays, it only takes space.

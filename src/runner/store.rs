@@ -109,6 +109,7 @@ impl Store {
         Store::check_free(folder)?;
         fs::create_dir_all(folder).map_err(at(folder))?;
         let results = open_results(folder)?;
+        remove_unfinished(folder);
         cut_off(&results, folder, 0)?;
         // Lines of an earlier implementation must not appear with the new results. Usually there are none.
         let _ = fs::remove_file(folder.join(LOCATIONS));
@@ -126,6 +127,7 @@ impl Store {
             return Store::create(folder, manifest);
         }
         let results = open_results(folder)?;
+        remove_unfinished(folder);
         let stored = StoredCampaign::open(folder)?;
         if !manifest.is_of_same_release(&stored.manifest) {
             let reason = format!(
@@ -339,10 +341,7 @@ fn open_results(folder: &Path) -> Result<File, StoreError> {
     match file.try_lock() {
         // Some file systems do not support locks. There, the user must make sure that only one raftlab uses the
         // folder.
-        Ok(()) | Err(TryLockError::Error(_)) => {
-            remove_unfinished(folder);
-            Ok(file)
-        }
+        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
         Err(TryLockError::WouldBlock) => {
             let error = io::Error::new(io::ErrorKind::ResourceBusy, "another raftlab process is using it");
             Err(at(&path)(error))
