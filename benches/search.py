@@ -9,6 +9,7 @@ import json
 import math
 import os
 import shutil
+import signal
 import statistics
 import subprocess
 import sys
@@ -18,6 +19,8 @@ from typing import NamedTuple
 
 
 class Seconds(NamedTuple):
+    """CPU time until the first failure."""
+
     runs: float
     with_compilers: float
 
@@ -30,14 +33,16 @@ def seconds(raftlab: str, folder: Path) -> Seconds:
         for run in (line for line in map(json.loads, search.stdout or []) if line["type"] == "run"):
             total += float(run["cpu_us"]) / 1e6
             if run["outcome"] != "passed":
-                search.kill()
+                # Popen.kill would reap a process that has just ended, and its times would be lost.
+                os.kill(search.pid, signal.SIGKILL)
                 usage = os.wait4(search.pid, 0)[2]
                 return Seconds(total, usage.ru_utime + usage.ru_stime)
     return Seconds(math.inf, math.inf)
 
 
 def compared(old: Seconds, new: Seconds) -> str:
-    return ", ".join(f"{name} {before:.2f} s -> {now:.2f} s" for name, before, now in zip(Seconds._fields, old, new, strict=True))
+    pairs = zip(Seconds._fields, old, new, strict=True)
+    return ", ".join(f"{name} {before:.2f} s -> {now:.2f} s (ratio {now / before:.2f})" for name, before, now in pairs)
 
 
 def main() -> None:
