@@ -5,7 +5,8 @@
 //! leader whenever its commit index rises.
 //!
 //! What a correct Raft may do: it may commit an entry of an earlier term once every server has it. Then every later
-//! leader has it, too (§5.4.2).
+//! leader has it, too (§5.4.2). It may also count its commit index up, through entries of earlier terms, to an entry of
+//! its own term that a majority has.
 
 use crate::base::{Incarnation, Instant, Term};
 use crate::fact::Fact;
@@ -22,6 +23,14 @@ pub(in crate::oracle) struct CommitCertificate {
 }
 
 impl CommitCertificate {
+    /// Returns whether a majority has the leader's first entry of its own term. That commits all earlier ones.
+    fn has_replicated_own_entry(&self, world: &World, leader: &Seen, term: Term) -> bool {
+        let mut uncommitted = leader.now.commit_index..=leader.log.last_index();
+        let first = uncommitted.find(|index| leader.log.term(*index) == Some(term));
+        first
+            .is_some_and(|index| world.all().filter(|(_, seen)| seen.log.holds(index, term)).count() > self.servers / 2)
+    }
+
     fn judge(
         &self,
         world: &World,
@@ -40,7 +49,7 @@ impl CommitCertificate {
         };
         let holds = |seen: &Seen| seen.log.holds(index, entry);
         let copies = world.all().filter(|(_, seen)| holds(seen)).count();
-        if entry != term && copies < self.servers {
+        if entry != term && copies < self.servers && !self.has_replicated_own_entry(world, leader, term) {
             return violation(Fact::CountedEarlierTerm { term: entry });
         }
         if copies > self.servers / 2 {
@@ -130,7 +139,13 @@ mod tests {
     fn entry_of_the_current_term_commits_earlier_ones() {
         let mut history = inherited(&[0, 2]);
         history.at(501).shows(2, leader(2).log(&[1, 2])).shows(0, follower(2).vote(2).log(&[1, 2]));
-        history.at(502).shows(2, leader(2).log(&[1, 2]).commit(2)).legal();
+        history.at(502).shows(2, leader(2).log(&[1, 2]).commit(1));
+        history.at(503).shows(2, leader(2).log(&[1, 2]).commit(2)).legal();
+    }
+
+    #[test]
+    fn entry_of_the_current_term_on_the_leader_alone_commits_nothing() {
+        inherited(&[0, 2]).at(501).shows(2, leader(2).log(&[1, 2]).commit(1)).illegal(501, &[2]);
     }
 
     #[test]

@@ -9,9 +9,10 @@
 //! that index.
 //!
 //! Deliberately not judged: a commit index that is below the snapshot, whose entries are all committed, and a commit
-//! index that falls, which `falling_commit` checks.
+//! index that falls, which `falling_commit` checks. It can rise and fall between two inspections, so a server may apply
+//! a committed entry beyond every commit index that it has shown.
 
-use crate::base::{Incarnation, Instant};
+use crate::base::{Incarnation, Index, Instant};
 use crate::fact::Fact;
 use crate::oracle::world::{Request, Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
@@ -41,7 +42,7 @@ impl Oracle for CommitRule {
                 None => Ok(()),
             },
             Event::Applied { server, index, .. } => match world.life(server) {
-                Some(seen) if index > seen.highest_commit => {
+                Some(seen) if index > seen.highest_commit && !has_committed_entry(world, seen, index) => {
                     Err(broken(at, server, seen, Fact::AppliedUncommitted { index }))
                 }
                 _ => Ok(()),
@@ -56,6 +57,7 @@ fn judge(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result
     let before = seen.before.map_or(0, |before| before.commit_index);
     if seen.now.last_applied > seen.highest_commit.max(seen.now.base_index)
         && seen.before.is_some_and(|before| before.last_applied <= before.commit_index.max(before.base_index))
+        && !has_committed_entry(world, seen, seen.now.last_applied)
     {
         return Err(broken(at, server, seen, Fact::HasAppliedUncommitted { index: seen.now.last_applied }));
     }
@@ -67,6 +69,11 @@ fn judge(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result
         violation.evidence.extend(world.in_hand(server.server).find_map(of_append));
         violation
     })
+}
+
+/// Returns whether a leader has committed the server's entry at this index.
+fn has_committed_entry(world: &World, seen: &Seen, index: Index) -> bool {
+    seen.log.term(index).is_some_and(|term| world.committed().term(index) == Some(term))
 }
 
 /// Describes a pending append from which the server may have learned its commit index.
@@ -143,11 +150,13 @@ mod tests {
 
     #[test]
     fn server_must_not_apply_uncommitted_entries() {
-        let violation = committed::<CommitRule>().at(500).apply(1, 1, 7).illegal(500, &[1]);
-        assert_says(&violation, "it applied index 1");
+        let violation = committed::<CommitRule>().at(500).apply(1, 2, 7).illegal(500, &[1]);
+        assert_says(&violation, "it applied index 2");
         let mut history = committed::<CommitRule>();
-        history.at(500).shows(1, follower(1).vote(0).log(&[1]).applied(1));
-        assert_says(&history.illegal(500, &[1]), "it has applied through index 1");
+        history.at(500).shows(1, follower(1).vote(0).log(&[1, 1]).applied(2));
+        assert_says(&history.illegal(500, &[1]), "it has applied through index 2");
+        // The commit index may have been 1 between two inspections.
+        committed::<CommitRule>().at(500).shows(1, follower(1).vote(0).log(&[1]).applied(1)).apply(1, 1, 7).legal();
         // After the commit index has fallen, entries up to its highest value may still be applied.
         let mut history = committed::<CommitRule>();
         history.at(500).shows(1, follower(1).vote(0).log(&[1]).commit(1)).shows(1, follower(1).vote(0).log(&[1]));
