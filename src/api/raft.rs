@@ -39,6 +39,13 @@ pub trait Raft {
     /// The tester calls this after every step of the server, so it must be cheap.
     fn state(&self) -> ServerState;
 
+    /// Returns the term and the role in which the server acts, if raftlab can see that [`Raft::state`] lags behind them. The
+    /// rules judge these, and the tester's checks what the server says.
+    #[doc(hidden)]
+    fn acting_state(&self) -> ServerState {
+        self.state()
+    }
+
     /// Tells Raft that `snapshot` contains everything through `index`. Raft may discard the log up to this index.
     ///
     /// The service calls this while it receives messages from the apply channel. Anything that has to wait for that

@@ -272,111 +272,115 @@ pub(super) struct TestArgs {
     pub(super) names: Vec<String>,
 
     /// Run only tests whose name matches this regular expression.
-    #[arg(short = 'k', long = "filter", value_name = "REGEX")]
+    #[arg(short = 'k', long = "filter", value_name = "REGEX", help_heading = "Tests and runs")]
     pub(super) filter: Option<String>,
 
     /// Number of runs per test. The default is 100, or no limit with --until-failure.
-    #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>)]
+    #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>, help_heading = "Tests and runs")]
     pub(super) iterations: Option<u64>,
 
     /// The seed of the campaign: a number, or `random`. The default is 0x5eed.
-    #[arg(long, value_name = "SEED", value_parser = parse_seed)]
+    #[arg(long, value_name = "SEED", value_parser = parse_seed, help_heading = "Tests and runs")]
     pub(super) seed: Option<SeedChoice>,
 
     /// Number of threads. The default is one per core.
-    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs, help_heading = "Tests and runs")]
     pub(super) jobs: Option<u16>,
-
-    /// Stop after the first failure.
-    #[arg(long, conflicts_with_all = ["max_fail", "no_fail_fast"])]
-    pub(super) fail_fast: bool,
-
-    /// At the end, search the smallest test that fails like the shortest failure of each cause, for up to a minute per
-    /// cause. Write these tests to the folder with the results.
-    #[arg(long)]
-    pub(super) shrink: bool,
-
-    /// Continue after failures. This is the default.
-    #[arg(long)]
-    pub(super) no_fail_fast: bool,
-
-    /// Stop after N failures.
-    #[arg(long, value_name = "N", conflicts_with = "no_fail_fast", value_parser = parse_positive::<u64>)]
-    pub(super) max_fail: Option<u64>,
 
     /// Repeat the failures of the last campaign, or of the one in DIR, and continue if all of them pass. Tests, iterations
     /// and other options are the same as there unless you change them.
-    #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume")]
+    #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume", help_heading = "Tests and runs")]
     pub(super) failed: Option<Option<PathBuf>>,
-
-    /// Run tests until one fails, or until --max-fail is reached. Earlier failures and cheap, productive tests come first.
-    #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"])]
-    pub(super) until_failure: bool,
-
-    /// Start no new runs after this time, for example 10m. The order is that of --until-failure.
-    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(super) time_budget: Option<std::time::Duration>,
 
     /// Play every run twice to check that it only depends on the seed. Without this option, raftlab checks the first run of
     /// each test.
-    #[arg(long)]
+    #[arg(long, help_heading = "Tests and runs")]
     pub(super) check_determinism: bool,
 
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(super) subject: SubjectArgs,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(super) lab: LabArgs,
+
+    #[command(flatten, next_help_heading = "Rules")]
+    pub(super) rules: RulesArgs,
+
+    /// Stop after the first failure.
+    #[arg(long, conflicts_with_all = ["max_fail", "no_fail_fast"], help_heading = "When to stop")]
+    pub(super) fail_fast: bool,
+
+    /// Continue after failures. This is the default.
+    #[arg(long, help_heading = "When to stop")]
+    pub(super) no_fail_fast: bool,
+
+    /// Stop after N failures.
+    #[arg(long, value_name = "N", conflicts_with = "no_fail_fast", value_parser = parse_positive::<u64>, help_heading = "When to stop")]
+    pub(super) max_fail: Option<u64>,
+
+    /// Run tests until one fails, or until --max-fail is reached. Earlier failures and cheap, productive tests come first.
+    #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"], help_heading = "When to stop")]
+    pub(super) until_failure: bool,
+
+    /// Start no new runs after this time, for example 10m. The order is that of --until-failure.
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
+    pub(super) time_budget: Option<std::time::Duration>,
+
+    /// Abort a run if one of its steps takes longer than this in real time.
+    #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
+    pub(super) stuck_after: std::time::Duration,
+
+    /// At the end, search the smallest test that fails like the shortest failure of each cause, for up to a minute per
+    /// cause. Write these tests to the folder with the results.
+    #[arg(long, help_heading = "Traces and results")]
+    pub(super) shrink: bool,
+
     /// Which runs write a trace.
-    #[arg(long, value_enum, default_value_t, value_name = "WHICH")]
+    #[arg(long, value_enum, default_value_t, value_name = "WHICH", help_heading = "Traces and results")]
     pub(super) traces: Traces,
 
+    /// Do not compress the traces of runs that pass, so that any program can search them. They need ten times the space.
+    #[arg(long, help_heading = "Traces and results")]
+    pub(super) plain_traces: bool,
+
     /// Disk space for traces. When it is used up, passing runs write no traces. Failing runs can use another 1 GiB.
-    #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_size)]
+    #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_size, help_heading = "Traces and results")]
     pub(super) trace_budget: u64,
 
     /// Write results to this folder instead of a new one in raftlab-runs.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", help_heading = "Traces and results")]
     pub(super) out: Option<PathBuf>,
 
     /// Continue the campaign in --out, or start it if there is none.
-    #[arg(long, requires = "out")]
+    #[arg(long, requires = "out", help_heading = "Traces and results")]
     pub(super) resume: bool,
 
     /// Play only this part of the runs, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the part from
     /// the variables of Slurm, Kubernetes or the CI system.
-    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition)]
+    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
     pub(super) partition: Option<Partition>,
 
-    #[command(flatten)]
-    pub(super) rules: RulesArgs,
+    #[command(flatten, next_help_heading = "Baseline")]
+    pub(super) gate: GateArgs,
 
-    /// Abort a run if one of its steps takes longer than this in real time.
-    #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration)]
-    pub(super) stuck_after: std::time::Duration,
-
-    /// `json` prints one JSON object per event to stdout.
-    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
-    pub(super) message_format: MessageFormat,
-
-    #[command(flatten)]
+    #[command(flatten, next_help_heading = "Reports")]
     pub(super) reports: Reports,
 
+    /// `json` prints one JSON object per event to stdout.
+    #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Output")]
+    pub(super) message_format: MessageFormat,
+
     /// Show only failures and the last line.
-    #[arg(short, long, conflicts_with = "verbose")]
+    #[arg(short, long, conflicts_with = "verbose", help_heading = "Output")]
     pub(super) quiet: bool,
 
     /// Show every run, and all details of each cause.
-    #[arg(short, long)]
+    #[arg(short, long, help_heading = "Output")]
     pub(super) verbose: bool,
 
-    /// Show no progress bar.
-    #[arg(long)]
+    /// Show no progress bar, and no lines about the progress without a terminal.
+    #[arg(long, help_heading = "Output")]
     pub(super) no_progress: bool,
-
-    #[command(flatten)]
-    pub(super) gate: GateArgs,
-
-    #[command(flatten)]
-    pub(super) subject: SubjectArgs,
-
-    #[command(flatten)]
-    pub(super) lab: LabArgs,
 }
 
 /// What a campaign is compared with.
@@ -386,7 +390,7 @@ pub(super) struct GateArgs {
     #[arg(long, value_name = "FILE")]
     pub(super) baseline: Option<PathBuf>,
 
-    /// Save this campaign as a baseline. The file is compressed if its name ends in .zst.
+    /// Save this campaign as a baseline, and create its folder. The file is compressed if its name ends in .zst.
     #[arg(long, value_name = "FILE")]
     pub(super) save_baseline: Option<PathBuf>,
 
@@ -434,8 +438,12 @@ pub(super) struct RulesArgs {
     #[arg(long)]
     strict: bool,
 
-    /// Continue a run after an error, and report every rule that it breaks.
-    #[arg(long)]
+    /// End a run at its first error. This is faster, but leaves it unknown whether the run passes its test.
+    #[arg(long, overrides_with = "keep_going")]
+    stop_at_error: bool,
+
+    /// Continue a run after an error. This is the default.
+    #[arg(long, overrides_with = "stop_at_error")]
     keep_going: bool,
 }
 
@@ -450,13 +458,17 @@ impl RulesArgs {
         let watching = self.watching.filter(|watching| *watching != RuleSet::ALL);
         let watching = watching.map(|watching| format!("--rules={watching}"));
         let flag = |is_set: bool, name: &str| is_set.then(|| name.to_owned());
-        watching.into_iter().chain(flag(self.strict, "--strict")).chain(flag(self.keep_going, "--keep-going")).collect()
+        watching
+            .into_iter()
+            .chain(flag(self.strict, "--strict"))
+            .chain(flag(self.stop_at_error, "--stop-at-error"))
+            .collect()
     }
 }
 
 impl From<RulesArgs> for Rules {
-    fn from(RulesArgs { watching, strict, keep_going }: RulesArgs) -> Rules {
-        Rules { watching: watching.unwrap_or(RuleSet::ALL), strict, keep_going }
+    fn from(RulesArgs { watching, strict, stop_at_error, .. }: RulesArgs) -> Rules {
+        Rules { watching: watching.unwrap_or(RuleSet::ALL), strict, keep_going: !stop_at_error }
     }
 }
 
@@ -650,7 +662,7 @@ pub(super) struct DiagramArgs {
 
 #[derive(clap::Args)]
 pub(super) struct ShowArgs {
-    /// The trace file. It can be compressed.
+    /// The trace file, which can be compressed, or a name that `raftlab grep` has printed.
     #[arg(value_name = "FILE")]
     pub(super) trace: PathBuf,
 
@@ -903,9 +915,29 @@ pub(super) struct GrepArgs {
     #[arg(value_name = "REGEX")]
     pub(super) pattern: String,
 
-    /// A campaign's folder, a folder in it, or a trace. The default is the newest campaign in raftlab-runs.
+    /// Campaigns' folders, folders in them, or traces. The default is the newest campaign in raftlab-runs.
     #[arg(value_name = "DIR")]
-    pub(super) path: Option<PathBuf>,
+    pub(super) paths: Vec<PathBuf>,
+
+    /// Take the pattern as plain text.
+    #[arg(short = 'F', long)]
+    pub(super) fixed_strings: bool,
+
+    /// Select the lines that do not match.
+    #[arg(short = 'v', long)]
+    pub(super) invert_match: bool,
+
+    /// Also print N lines after each match.
+    #[arg(short = 'A', long, value_name = "N")]
+    pub(super) after_context: Option<usize>,
+
+    /// Also print N lines before each match.
+    #[arg(short = 'B', long, value_name = "N")]
+    pub(super) before_context: Option<usize>,
+
+    /// Also print N lines before and after each match.
+    #[arg(short = 'C', long, value_name = "N")]
+    pub(super) context: Option<usize>,
 
     /// Ignore case.
     #[arg(short, long)]

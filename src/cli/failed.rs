@@ -146,8 +146,9 @@ impl Last {
         if seed != manifest.seed() {
             return Err(self.refused(&format!("its seed is {}, not {seed}; omit --seed", manifest.seed())));
         }
-        if manifest.rules != rules.to_string() {
-            return Err(self.refused(&format!("it used --rules {}; omit all options for rules", manifest.rules)));
+        let before = manifest.failing_rules();
+        if before != (Rules { keep_going: false, ..rules }).to_string() {
+            return Err(self.refused(&format!("it used --rules {before}; omit all options for rules")));
         }
         Ok(())
     }

@@ -37,11 +37,13 @@ impl Gate {
             baseline = Some((read, name));
         }
         if let Some(path) = &args.save_baseline {
-            let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-            if folder.is_some_and(|folder| !folder.is_dir()) || path.is_dir() {
-                let text = format!("--save-baseline needs a file in an existing folder, not {}", path.display());
-                return Err(Failed::usage(text));
+            if path.is_dir() {
+                return Err(Failed::usage(format!("--save-baseline needs a file, but {} is a folder", path.display())));
             }
+            let folder = path.parent().unwrap_or(Path::new(""));
+            std::fs::create_dir_all(folder).map_err(|error| {
+                Failed::usage(format!("--save-baseline cannot create the folder {}: {error}", folder.display()))
+            })?;
         }
         Ok(Some(Gate {
             baseline,

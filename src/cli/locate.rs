@@ -1,63 +1,87 @@
 //! Finds the source lines of those findings of a campaign that its reports describe.
+#![expect(clippy::disallowed_types, reason = "a user who interrupts waits in real time, which no run sees")]
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
 
 use rayon::prelude::*;
 
 use super::plan::Plan;
-use crate::oracle::goroutines::DATA_RACE;
-use crate::report::cause_text;
+use crate::lab::Test;
+use crate::report::first_text;
 use crate::runner::{Finding, Locations, Locator, Player, RunResult, Summary};
 
-/// Maximum numbers of causes and of races. Each cause takes one more play of its shortest run.
-const CAUSES: usize = 12;
-const RACES: usize = 20;
+/// Maximum number of findings whose lines need another play of their run.
+const REPLAYED: usize = 16;
 
-/// Another Ctrl-C ends the process, so an interrupted campaign only locates its most serious causes.
+/// How long the search goes on after Ctrl-C.
+const GRACE: Duration = Duration::from_secs(1);
+
+/// Returns the lines of the symptoms that are no consequence of others, and the remarks of `go vet` after a failure.
 pub(super) fn locate(plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -> Locations {
-    let (main, others) = summary.main_groups();
-    let most = if interrupted.load(Ordering::Relaxed) { main.len() } else { CAUSES };
-    let causes = main.into_iter().chain(others).filter(|group| group.cause.rule != DATA_RACE).take(most);
-    let mut wanted: Vec<(&RunResult, &Finding)> =
-        causes.filter_map(|group| Some((&group.shortest, group.shortest.run.outcome.finding()?))).collect();
-    let warnings = summary.broken_rules().filter(|broken| broken.failed == 0);
-    wanted
-        .extend(warnings.chain(summary.races().into_iter().take(RACES)).map(|broken| (&broken.first, &broken.finding)));
-    let mut all = lines_of(plan, &wanted);
-    if summary.failed() > 0 && !wanted.is_empty() && !interrupted.load(Ordering::Relaxed) {
+    let noticed = OnceLock::new();
+    let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
+    let mut all = lines_in_plan(plan, summary, REPLAYED, &gives_up);
+    if summary.failed() > 0 && !interrupted.load(Ordering::Relaxed) {
         all.set_vet(plan.subject.vet());
     }
     all
 }
 
-/// Describes the first failed run of a campaign, with its source lines.
-pub(super) fn first_cause(plan: &Plan, summary: &Summary, result: &RunResult) -> String {
-    let Some(finding) = result.run.outcome.finding() else { return String::new() };
-    cause_text(result, lines_of(plan, &[(result, finding)]).of(result.seed, finding), summary, &plan.replay)
+/// Describes the most urgent mistake of a failed run, with its source lines.
+pub(super) fn first_cause(plan: &Plan, result: &RunResult) -> String {
+    let mut summary = summary_of(result);
+    summary.locations = lines_in_plan(plan, &summary, 1, &|| false);
+    first_text(&summary, &plan.replay)
 }
 
-fn lines_of(plan: &Plan, wanted: &[(&RunResult, &Finding)]) -> Locations {
-    let mut all = Locations::default();
-    if wanted.is_empty() {
-        return all;
+/// Returns the summary of a single run.
+pub(super) fn summary_of(result: &RunResult) -> Summary {
+    let mut summary = Summary::new(result.seed, std::iter::once((result.test.clone(), Some(1))));
+    summary.add(result);
+    summary
+}
+
+fn lines_in_plan(plan: &Plan, summary: &Summary, most: usize, gives_up: &(dyn Fn() -> bool + Sync)) -> Locations {
+    // Reading the sources of a package in Rust takes a moment.
+    if summary.origins().is_empty() {
+        return Locations::default();
     }
-    let listing = plan.subject.listing();
-    let locator = Locator {
-        player: Player { submission: plan.subject.submission, rules: plan.rules },
-        listing: &listing,
-        patience: plan.patience,
-        pulse: None,
-    };
-    let tests = &plan.tests;
-    let of = |(RunResult { test, seed, run, .. }, finding): &(&RunResult, &Finding)| {
-        let Some(planned) = tests.iter().find(|planned| planned.test.info == *test) else { return vec![] };
-        match run.outcome.finding() == Some(finding) {
-            true => locator.failure(&planned.test, *seed, run),
-            false => locator.finding(&planned.test, *seed, run, finding),
+    let player = Player { submission: plan.subject.submission, rules: plan.rules };
+    let locator = Locator { player, listing: &plan.subject.listing(), patience: plan.patience, pulse: None };
+    let tests: Vec<Arc<Test>> = plan.tests.iter().map(|planned| planned.test.clone()).collect();
+    lines_of(locator, &tests, summary, most, gives_up)
+}
+
+/// Plays each run once that shows one of the `most` urgent symptoms. Those that name their own lines need no replay.
+pub(super) fn lines_of(
+    locator: Locator<'_>,
+    tests: &[Arc<Test>],
+    summary: &Summary,
+    most: usize,
+    gives_up: &(dyn Fn() -> bool + Sync),
+) -> Locations {
+    let origins = summary.origins();
+    let (named, unnamed): (Vec<_>, Vec<_>) =
+        origins.iter().map(|origin| origin.lead()).partition(|symptom| symptom.finding.place.is_some());
+    let mut runs: Vec<(&RunResult, Vec<&Finding>)> = Vec::new();
+    for symptom in unnamed.into_iter().take(most).chain(named) {
+        let result = &symptom.result;
+        match runs.iter_mut().find(|(known, _)| known.seed == result.seed && known.test == result.test) {
+            Some((_, findings)) => findings.push(&symptom.finding),
+            None => runs.push((result, vec![&symptom.finding])),
         }
+    }
+    let search = |(result, findings): &(&RunResult, Vec<&Finding>)| {
+        let Some(test) = tests.iter().find(|test| test.info == result.test) else { return vec![] };
+        locator.findings(test, result.seed, &result.run, findings, gives_up)
     };
-    for ((result, finding), locations) in wanted.iter().zip(wanted.par_iter().map(of).collect::<Vec<_>>()) {
-        all.insert(result.seed, finding, locations);
+    let mut all = Locations::default();
+    for ((result, findings), found) in runs.iter().zip(runs.par_iter().map(search).collect::<Vec<_>>()) {
+        for (finding, found) in findings.iter().zip(found) {
+            all.insert_found(result.seed, finding, found);
+        }
     }
     all
 }

@@ -3,6 +3,7 @@
 use super::args::{MergeArgs, MessageFormat};
 use super::error::{Exit, Failed};
 use super::output;
+use crate::oracle::RuleSet;
 use crate::report::{Human, Json, ReplayCommand};
 use crate::runner::{Merged, StoreError};
 
@@ -19,7 +20,8 @@ pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
     if args.message_format == MessageFormat::Json {
         Json::new(std::io::stdout(), replay.clone()).summary(&merged.summary);
     }
-    let human = Human::new(None, false, args.quiet, false, replay);
+    let human =
+        Human::new(None, false, args.quiet, false, replay).checking(merged.manifest.rule_set().unwrap_or(RuleSet::ALL));
     human.merged(&merged.summary);
     Ok(say_what_is_wrong(&merged))
 }

@@ -19,8 +19,9 @@
 //! | `single_run` | the run that `raftlab replay` and `raftlab view` play |
 //! | `view` | options for viewing traces as text |
 //! | `diagram` | `raftlab view` |
-//! | `interrupt` | Ctrl-C |
-//! | `newest` | the newest campaign |
+//! | `interrupt` | Ctrl-C and SIGTERM |
+//! | `newest` | the newest campaign, and the previous one |
+//! | `trace_files` | stored traces and their names |
 //! | `task` | processes of `raftlab grade` |
 //!
 //! Each of the other files and folders contains the subcommand of the same name.
@@ -60,6 +61,7 @@ mod subject;
 #[cfg(all(unix, feature = "grade"))]
 mod task;
 mod test;
+mod trace_files;
 mod version;
 mod view;
 #[cfg(feature = "go")]

@@ -52,6 +52,8 @@ pub(super) struct Plan {
     pub(super) patience: Duration,
     pub(super) rules: Rules,
     pub(super) traces: TraceOptions,
+    /// Whether the traces of runs that pass stay uncompressed.
+    pub(super) plain_traces: bool,
     /// Whether results are stored in the campaign's folder, beside the traces.
     pub(super) keeps_results: bool,
     pub(super) resume: bool,
@@ -61,7 +63,9 @@ pub(super) struct Plan {
     pub(super) json: bool,
     pub(super) quiet: bool,
     pub(super) verbose: bool,
+    /// Whether the progress is shown as a bar, or else as a line now and then.
     pub(super) progress: bool,
+    pub(super) progress_lines: bool,
     pub(super) reports: Reports,
     /// Options that select the same implementation, labs and rules in another command.
     pub(super) options: Vec<String>,
@@ -169,6 +173,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         traces: TraceOptions { keep, folder, budget: args.trace_budget },
         // `--traces none` without `--out` writes nothing to disk.
         keeps_results: keep != Keep::Nothing || args.out.is_some(),
+        plain_traces: args.plain_traces,
         resume: args.resume,
         shrinks: args.shrink,
         reports: args.reports.clone(),
@@ -177,6 +182,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         quiet: args.quiet,
         verbose: args.verbose,
         progress: !args.no_progress && std::io::stderr().is_terminal(),
+        progress_lines: !args.no_progress && !std::io::stderr().is_terminal(),
         replay: ReplayCommand::of_this_program(&options),
         options,
         tests,

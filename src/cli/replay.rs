@@ -7,13 +7,14 @@ use std::rc::Rc;
 
 use super::args::{ColorChoice, ReplayArgs};
 use super::error::{Exit, Failed};
+use super::locate::summary_of;
 use super::single_run::SingleRun;
 use super::subject::Own;
 use super::{output, view};
 use crate::api::install_logger;
 use crate::cluster::Figures;
-use crate::report::{ReplayCommand, View, beside, located_block};
-use crate::runner::{Explanation, Location, RunResult};
+use crate::report::{ReplayCommand, View, run_text};
+use crate::runner::{Explanation, RunResult, Summary};
 use crate::trace::{Destination, Scene, TextSink, WithStates};
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
@@ -26,7 +27,8 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     let play = |sink| {
         let given_up = single.clone();
         single.play(sink, move |run| {
-            tell(&given_up.result(run), None, &[], &given_up.replay);
+            let result = given_up.result(run);
+            tell(&result, &summary_of(&result), None, &given_up.replay);
             std::process::exit(Exit::Failed as i32);
         })
     };
@@ -59,7 +61,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
-    tell(&result, explanation.as_ref(), &single.locate(&result.run), &single.replay);
+    tell(&result, &single.diagnose(&result), explanation.as_ref(), &single.replay);
     Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
 }
 
@@ -72,17 +74,18 @@ fn scene_text(scene: &Scene) -> String {
 }
 
 /// Prints the run's outcome to stderr.
-fn tell(result: &RunResult, explanation: Option<&Explanation>, locations: &[Location], replay: &ReplayCommand) {
+fn tell(result: &RunResult, summary: &Summary, explanation: Option<&Explanation>, replay: &ReplayCommand) {
     let Figures { virtual_time, rpcs, bytes, ops } = result.run.figures;
+    let problems = run_text(summary, explanation, replay);
     let text = if result.run.outcome.passed() {
         let (test, seed, digest) = (result.test.path(), result.seed, result.run.digest);
         let seconds = virtual_time.as_secs_f64();
         let passed = format!(
             "passed {test}, seed {seed}: {seconds:.1} s, {rpcs} RPCs, {bytes} bytes, {ops} ops, digest {digest}\n"
         );
-        passed + &result.run.also.iter().map(beside).collect::<String>()
+        passed + &problems
     } else {
-        located_block(result, explanation, locations, replay)
+        problems
     };
     let _ = writeln!(io::stderr(), "{}", text.trim_end());
 }

@@ -6,16 +6,17 @@ use std::path::Path;
 
 use super::args::{ColorChoice, ShowArgs};
 use super::error::{Exit, Failed};
-use super::{output, view};
+use super::{output, trace_files, view};
 use crate::runner::lines_of;
 
 pub(super) fn run(args: &ShowArgs, color: ColorChoice) -> Result<Exit, Failed> {
-    let path = args.trace.display();
+    let trace = trace_files::find(&args.trace);
+    let path = trace.display();
     let mut view = view::resolve(&args.view, output::colours_stdout(color))?;
-    check_file(&args.trace)?;
+    check_file(&trace)?;
     let mut stdout = BufWriter::new(io::stdout().lock());
     let (mut lines, mut shown, mut text, mut written) = (0_u64, 0_u64, Vec::new(), Ok(()));
-    lines_of(&args.trace, |line| {
+    lines_of(&trace, |line| {
         lines += 1;
         if view.keeps(line) {
             shown += 1;

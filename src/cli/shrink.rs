@@ -136,7 +136,10 @@ fn check(path: &Path, player: Player, found: &FailedSteps) -> Result<(), Failed>
     let lab = LabTexts::read(&[path], Edition::To2023).and_then(|texts| texts.lab()).map_err(Failed::trouble)?;
     let fails = lab.tests().all(|test| {
         let seed = test.info.seed_of_run(found.seed, 1);
-        fails_alike(&play(test, player, seed, None, None), &found.run)
+        let run = play(test, player, seed, None, None);
+        // A run that continues can end with a more serious finding.
+        let is_wanted = |other: &Finding| found.run.outcome.finding().is_some_and(|own| own.rule == other.rule);
+        fails_alike(&run, &found.run) || run.also.iter().any(is_wanted)
     });
     let wrong = || Failed::trouble(format!("{} does not fail in the same way, a bug in raftlab", path.display()));
     if fails { Ok(()) } else { Err(wrong()) }

@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use super::args::{LabArgs, RunArgs};
 use super::error::Failed;
+use super::locate::{lines_of, summary_of};
 use super::plan::without_snapshots;
 use super::subject::{Own, Subject};
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::{
-    Explanation, Location, Locator, Player, Pulse, Run, RunResult, Suspects, confirm, explain, play_watched,
+    Explanation, Location, Locator, Player, Pulse, Run, RunResult, Summary, Suspects, confirm, explain, play_watched,
 };
 use crate::sources::Listing;
 use crate::trace::Sink;
@@ -74,6 +75,14 @@ impl SingleRun {
     pub(super) fn locate(&self, run: &Run) -> Vec<Location> {
         Locator { player: self.player, listing: &self.listing, patience: self.patience, pulse: None }
             .failure(&self.test, self.seed, run)
+    }
+
+    /// Returns the summary of this one run, with the source lines of all its mistakes.
+    pub(super) fn diagnose(&self, result: &RunResult) -> Summary {
+        let locator = Locator { player: self.player, listing: &self.listing, patience: self.patience, pulse: None };
+        let mut summary = summary_of(result);
+        summary.locations = lines_of(locator, std::slice::from_ref(&self.test), &summary, usize::MAX, &|| false);
+        summary
     }
 
     /// Adds to a result which run it belongs to.

@@ -9,20 +9,24 @@ use std::time::{Duration, Instant};
 
 use super::error::{Exit, Failed};
 use super::gate::Gate;
-use super::interrupt::stop_on_ctrl_c;
+use super::interrupt::stop_on_signals;
 use super::locate::{first_cause, locate};
+use super::newest::previous_campaign;
 use super::plan::Plan;
 use super::shrink::{Destination, FailedRun, shrink_to};
 use super::{estimate, output, report};
 use crate::gate::{Comparison, Verdict};
-use crate::report::{Account, Human, Json, comparison_text, count};
+use crate::report::{Account, Human, Json, comparison_text, count, fixes_text};
 use crate::runner::{
-    self, Controls, Effort, Explanation, Group, Listener, Manifest, Player, Progress, RunResult, Store, StoreError,
-    Summary, TraceFolder, explain,
+    self, Controls, Effort, Explanation, Listener, Manifest, Player, Progress, RunResult, Store, StoreError,
+    StoredCampaign, Summary, Symptom, TraceFolder, explain,
 };
 
 /// Real time that `--shrink` takes at most for each cause.
 const SHRINK_TIME: Duration = Duration::from_secs(60);
+
+/// Maximum number of mistakes that `--shrink` writes a test for.
+const SHRUNK: usize = 5;
 
 /// Number of seconds that a user can wait for the explanation of a failure.
 const SOON: f64 = 3.0;
@@ -31,14 +35,15 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let campaign = plan.campaign();
     let mut manifest = Manifest::of(&campaign, &plan.subject.name, &plan.options);
     manifest.program.extend(plan.subject.program.as_deref());
+    let previous = previous_campaign(&plan.traces.folder, &manifest).filter(|_| !plan.quiet && !plan.resume);
     let mut gate = Gate::open(&plan.gate, &manifest)?;
     let traces = TraceFolder::create(plan.traces.clone()).map_err(|error| cannot_trace(plan, &error))?;
-    let traces = Arc::new(traces);
+    let traces = Arc::new(traces.compressing(!plan.plain_traces));
     let mut progress = Progress::none(&campaign);
     plan.first.iter().for_each(|(test, iteration)| progress.put_first(*test, *iteration));
     plan.suspected.iter().for_each(|(test, iteration)| progress.suspect(*test, *iteration));
     let store = if plan.keeps_results { Some(store(plan, &manifest, &mut progress, &mut gate)?) } else { None };
-    let interrupted = stop_on_ctrl_c()?;
+    let interrupted = stop_on_signals()?;
     let before = progress.played();
     let mut reporter = Reporter::new(plan, store, gate, before);
     // Whoever reads a log afterwards finds the same at its end.
@@ -60,10 +65,14 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     summary.locations = locate(plan, &summary, &interrupted);
     reporter.keep_locations(&summary);
     reporter.json.iter_mut().for_each(|json| json.summary(&summary));
-    reporter.human.failures(&summary, |group| explain_group(plan, group));
+    let is_wanted = || !interrupted.load(Ordering::Relaxed);
+    reporter.human.problems(&summary, |symptom| is_wanted().then(|| explain_symptom(plan, symptom))?);
     reporter.human.summary(&summary, before, elapsed, &traces);
     if let Some(store) = reporter.store.as_ref().filter(|_| traces.path().is_none() && !plan.quiet) {
         reporter.human.line(&format!("results in {}", store.folder().display()));
+    }
+    if let Some(previous) = previous.filter(|_| is_wanted()) {
+        reporter.show_fixes(&previous, &summary);
     }
     if plan.shrinks {
         shrink_groups(plan, &summary, &interrupted);
@@ -79,18 +88,19 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     Ok(reporter.exit(&summary, comparison, interrupted.load(Ordering::Relaxed)))
 }
 
-/// Returns the shortest failure of a cause.
-fn shortest(plan: &Plan, group: &Group) -> Option<FailedRun> {
-    let RunResult { test, seed, .. } = &group.shortest;
+/// Returns the run that shows a symptom, unless its outcome is another finding.
+fn failed_run(plan: &Plan, symptom: &Symptom) -> Option<FailedRun> {
+    let RunResult { test, seed, run, .. } = &symptom.result;
     let planned = plan.tests.iter().find(|planned| planned.test.info == *test)?;
     let player = Player { submission: plan.subject.submission, rules: plan.rules };
-    Some(FailedRun { test: planned.test.clone(), player, seed: *seed })
+    let is_outcome = run.outcome.finding() == Some(&symptom.finding);
+    is_outcome.then(|| FailedRun { test: planned.test.clone(), player, seed: *seed })
 }
 
-/// Returns the explanation of the shortest failure of a cause. Notes in its trace when it became inevitable.
-fn explain_group(plan: &Plan, group: &Group) -> Option<Explanation> {
-    let FailedRun { test, player, seed } = shortest(plan, group)?;
-    let RunResult { run, trace, .. } = &group.shortest;
+/// Returns the explanation of the run that shows a symptom. Notes in its trace when the failure became inevitable.
+fn explain_symptom(plan: &Plan, symptom: &Symptom) -> Option<Explanation> {
+    let FailedRun { test, player, seed } = failed_run(plan, symptom)?;
+    let RunResult { run, trace, .. } = &symptom.result;
     let explanation = explain(&test, player, seed, run, plan.patience)?;
     if let (Some(inevitable), Some(trace)) = (&explanation.inevitable, trace) {
         // The note is an addition. A trace that is no longer there does not matter.
@@ -103,7 +113,7 @@ fn explain_group(plan: &Plan, group: &Group) -> Option<Explanation> {
 fn shrink_groups(plan: &Plan, summary: &Summary, interrupted: &Arc<AtomicBool>) {
     let folder = if plan.keeps_results { &plan.traces.folder } else { Path::new("") };
     let effort = Effort { jobs: plan.jobs, time_budget: SHRINK_TIME, interrupted: interrupted.clone() };
-    let causes = summary.main_groups().0.into_iter().filter_map(|group| shortest(plan, group));
+    let causes = summary.problems().into_iter().filter_map(|problem| failed_run(plan, problem.lead())).take(SHRUNK);
     for failed in causes.take_while(|_| !interrupted.load(Ordering::Relaxed)) {
         let (test, seed) = (failed.test.path(), failed.seed);
         output::say(&format!("\nshrinking {test} --seed {seed}"));
@@ -157,8 +167,12 @@ struct Reporter<'a> {
 impl<'a> Reporter<'a> {
     fn new(plan: &'a Plan, store: Option<Store>, gate: Option<Gate>, before: u64) -> Reporter<'a> {
         let runs = plan.runs().map(|runs| runs - before);
-        let human =
-            Human::new(runs, plan.progress, plan.quiet, plan.verbose, plan.replay.clone()).testing(&plan.subject.name);
+        let mut human = Human::new(runs, plan.progress, plan.quiet, plan.verbose, plan.replay.clone())
+            .testing(&plan.subject.name)
+            .checking(plan.rules.watching);
+        if plan.progress_lines {
+            human = human.with_progress_lines();
+        }
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
         Reporter { plan, explains_early: false, human, json, store, gate, lost_something: false }
     }
@@ -192,6 +206,13 @@ impl Reporter<'_> {
         // Scripts read the verdict of the comparison from the last line.
         let text = comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay);
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.name));
+    }
+
+    /// Shows what has become of the mistakes of the previous campaign. This is only a help, so a damaged one is no error.
+    fn show_fixes(&self, previous: &StoredCampaign, summary: &Summary) {
+        let Ok(before) = previous.progress() else { return };
+        let text = fixes_text(&previous.folder, &before.summary, summary, self.plan.rules.watching);
+        text.lines().for_each(|line| self.human.line(line));
     }
 
     /// Returns whether the summary is still some seconds away.
@@ -246,7 +267,7 @@ impl Listener for Reporter<'_> {
             json.run(result);
         }
         if !result.run.outcome.passed() && std::mem::take(&mut self.explains_early) && self.goes_on(summary) {
-            self.human.line(&first_cause(self.plan, summary, result));
+            self.human.line(&first_cause(self.plan, result));
         }
     }
 

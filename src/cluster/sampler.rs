@@ -125,7 +125,7 @@ impl Sampler {
         if !self.alive.get() {
             return;
         }
-        let state = self.raft.state();
+        let state = self.raft.acting_state();
         if self.last.replace(Some(state)) != Some(state) {
             let ServerState { term, is_leader } = state;
             self.has_led.set(self.has_led.get() || is_leader);

@@ -70,9 +70,9 @@ pub fn check(baseline: &Manifest, campaign: &Manifest, names: [&str; 2]) -> Resu
         let remedy = format!("runs with other seeds are different runs: play with --seed {}", baseline.seed);
         return differ("the seed", &baseline.seed, &campaign.seed, &remedy);
     }
-    if baseline.rules != campaign.rules {
-        let remedy = format!("play with --rules {}", baseline.rules);
-        return differ("--rules", &baseline.rules, &campaign.rules, &remedy);
+    let (before, now) = (baseline.failing_rules(), campaign.failing_rules());
+    if before != now {
+        return differ("--rules", before, now, &format!("play with --rules {before}"));
     }
     let common = common(baseline, campaign);
     if common.is_empty() {

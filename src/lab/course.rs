@@ -3,7 +3,8 @@
 use std::sync::{Arc, OnceLock};
 
 use super::file::{self, Author, LabError, Source};
-use super::{Edition, Lab, Part, Services, Test};
+use super::{Edition, Lab, Part, Services, Test, TestInfo};
+use crate::oracle::Stage;
 use crate::scenario::Variant;
 
 /// The course's labs and raftlab's additional parts, as they were when this program was built.
@@ -81,7 +82,38 @@ impl Lab {
     }
 }
 
+impl TestInfo {
+    /// Returns the part of the Raft lab to which the test belongs. Other courses have other names for the parts, so this goes
+    /// by the name of the test. All other tests need the whole of Raft.
+    pub(crate) fn stage(&self) -> Stage {
+        if !self.is_of_course() {
+            return Stage::default();
+        }
+        let parts = &Lab::built_in(Edition::To2023, Services::Of2023).parts;
+        let mut stages = parts.iter().zip([Stage::Elections, Stage::Log, Stage::Persistence]);
+        let found = stages.find(|(part, _)| part.tests.iter().any(|test| test.info.name == self.name));
+        found.map(|(_, stage)| stage).unwrap_or_default()
+    }
+}
+
 impl Test {
+    /// Returns whether the course's tester checks that the clients' history is linearizable (`lab-spec/kv.md` §3.10,
+    /// `shardkv.md` §6, and `LIN` in `services.md`).
+    pub(crate) fn checks_history(&self) -> bool {
+        let has_parameter = |name: &str| self.parameters.get(name).is_some_and(|value| *value > 0);
+        match self.scenario_name() {
+            "kv-generic" => !Variant::FewHistories.is_in(&self.parameters) || has_parameter("random_keys"),
+            "shardkv1-takeover" => has_parameter("clients"),
+            "shards-unreliable-mix"
+            | "kvsrv-generic"
+            | "kvsrv1-concurrent"
+            | "kvsrv1-unreliable"
+            | "kvraft1-generic"
+            | "shardkv1-writers" => true,
+            _ => false,
+        }
+    }
+
     /// Returns the numbering in which a built-in test has the same path and plays the same runs, if there is one.
     pub(crate) fn built_in_numbering(&self) -> Option<Edition> {
         let mut plain = self.clone();

@@ -7,8 +7,8 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use super::Sign;
-use crate::fact::Text;
+use super::{Edition, Lab, Services, Sign, TestInfo};
+use crate::fact::{Text, in_language};
 
 /// A common mistake, and how to recognise it.
 #[derive(Debug, Deserialize)]
@@ -24,7 +24,7 @@ pub struct Mistake {
     pub paper: String,
     /// What to check in the code.
     pub look: Text,
-    /// The findings that the mistake usually causes.
+    /// The findings that indicate the mistake. Empty if its findings look like those of others.
     pub signs: Vec<Sign>,
 }
 
@@ -33,11 +33,18 @@ pub struct Mistake {
 /// # Panics
 /// If the embedded file is invalid. A test makes sure that it is valid.
 pub fn mistakes() -> &'static [Mistake] {
-    &MISTAKES
+    &MISTAKES.0
 }
 
-static MISTAKES: LazyLock<Vec<Mistake>> = LazyLock::new(|| match toml::from_str(EMBEDDED) {
-    Ok(File { mistakes }) => mistakes,
+/// Returns the mistakes that a student can make in the lab and the edition of a test.
+pub(crate) fn mistakes_in(test: &TestInfo) -> impl Iterator<Item = &'static Mistake> {
+    let subject = subject_of(test);
+    let (all, scopes) = &*MISTAKES;
+    all.iter().zip(scopes).filter(move |(_, scope)| scope.includes(subject)).map(|(mistake, _)| mistake)
+}
+
+static MISTAKES: LazyLock<(Vec<Mistake>, Vec<Scope>)> = LazyLock::new(|| match toml::from_str(EMBEDDED) {
+    Ok(File { mistakes }) => mistakes.into_iter().map(Written::split).unzip(),
     Err(error) => panic!("labs/mistakes.toml is wrong, a bug in raftlab: {error}"),
 });
 
@@ -47,7 +54,89 @@ const EMBEDDED: &str = include_str!("../../labs/mistakes.toml");
 #[serde(deny_unknown_fields)]
 struct File {
     #[serde(rename = "mistake")]
-    mistakes: Vec<Mistake>,
+    mistakes: Vec<Written>,
+}
+
+/// A mistake as it is written in the file.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Written {
+    id: String,
+    title: Text,
+    wrong: Text,
+    paper: String,
+    look: Text,
+    labs: Option<Vec<LabKind>>,
+    editions: Option<Editions>,
+    language: Option<String>,
+    signs: Vec<Sign>,
+}
+
+impl Written {
+    fn split(self) -> (Mistake, Scope) {
+        let Written { id, title, wrong, paper, look, labs, editions, language, signs } = self;
+        (Mistake { id, title, wrong, paper, look, signs }, Scope { labs, editions, language })
+    }
+}
+
+/// Where a mistake can be made. None means everywhere.
+struct Scope {
+    labs: Option<Vec<LabKind>>,
+    editions: Option<Editions>,
+    language: Option<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum LabKind {
+    Raft,
+    Server,
+    Lock,
+    Rsm,
+    Kv,
+    Controller,
+    Shards,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+enum Editions {
+    #[serde(rename = "until-2024")]
+    Until2024,
+    #[serde(rename = "since-2025")]
+    Since2025,
+}
+
+impl Scope {
+    fn includes(&self, subject: Option<(LabKind, Editions)>) -> bool {
+        if self.language.as_ref().is_some_and(|language| language != in_language("rust", "go")) {
+            return false;
+        }
+        let Some((lab, editions)) = subject else { return true };
+        let has_raft = !matches!(lab, LabKind::Server | LabKind::Lock);
+        let is_in = |labs: &Vec<LabKind>| labs.contains(&lab) || has_raft && labs.contains(&LabKind::Raft);
+        self.labs.as_ref().is_none_or(is_in) && self.editions.is_none_or(|own| own == editions)
+    }
+}
+
+/// Returns the lab and the editions of a built-in test. Returns none for the tests of users, which can use any service.
+fn subject_of(info: &TestInfo) -> Option<(LabKind, Editions)> {
+    let tests = |services| Lab::built_in(Edition::From2024, services).tests().map(|test| &*test.info);
+    // Many tests of 2025 have the name of an older one, but none has its part and its name in the course, too.
+    let is_same =
+        |test: &TestInfo| (&test.part, &test.name, &test.course_name) == (&info.part, &info.name, &info.course_name);
+    let is_old = tests(Services::Of2024).any(|test| test.name == info.name);
+    let is_new = tests(Services::Since2025).any(|test| is_same(test) || !is_old && test.name == info.name);
+    let lab = match info.name.split('-').next()? {
+        _ if !is_old && !is_new => return None,
+        "server" => LabKind::Server,
+        "lock" => LabKind::Lock,
+        "rsm" => LabKind::Rsm,
+        "kv" => LabKind::Kv,
+        "controller" => LabKind::Controller,
+        "shards" => LabKind::Shards,
+        _ => LabKind::Raft,
+    };
+    Some((lab, if is_new { Editions::Since2025 } else { Editions::Until2024 }))
 }
 
 #[cfg(test)]
@@ -57,11 +146,39 @@ mod tests {
     use super::*;
 
     #[test]
+    fn mistakes_belong_to_the_lab_and_the_edition() {
+        let has = |services, name: &str, id: &str| {
+            let test = Lab::built_in(Edition::From2024, services).tests().find(|test| test.info.name == name);
+            mistakes_in(&test.expect("the edition has this test").info).any(|mistake| mistake.id == id)
+        };
+        assert!(has(Services::Of2024, "kv-basic", "no-duplicate-detection"));
+        assert!(!has(Services::Since2025, "kv-basic", "no-duplicate-detection"));
+        assert!(has(Services::Since2025, "shards-join-leave", "frozen-shard-still-written"));
+        assert!(!has(Services::Of2024, "shards-join-leave", "frozen-shard-still-written"));
+        assert!(!has(Services::Of2024, "figure8", "waits-for-ever-after-losing-leadership"));
+        assert!(has(Services::Of2024, "kv-basic", "vote-not-persisted"));
+        assert!(!has(Services::Since2025, "lock-many-clients", "vote-not-persisted"));
+    }
+
+    #[test]
+    fn no_test_of_2025_is_taken_for_an_older_one() {
+        for (services, editions) in
+            [(Services::Of2024, Editions::Until2024), (Services::Since2025, Editions::Since2025)]
+        {
+            for test in Lab::built_in(Edition::From2024, services).tests().filter(|test| test.service().is_some()) {
+                assert!(
+                    subject_of(&test.info).is_some_and(|(lab, own)| lab != LabKind::Raft && own == editions),
+                    "{test:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
     fn mistakes_are_unique_and_complete() {
         let mut ids = BTreeSet::new();
-        for Mistake { id, title, wrong, paper, look, signs } in mistakes() {
+        for Mistake { id, title, wrong, paper, look, .. } in mistakes() {
             assert!(ids.insert(id), "{id} appears twice");
-            assert!(!signs.is_empty(), "{id} has no sign");
             for text in [&title.to_string(), &wrong.to_string(), paper, &look.to_string()] {
                 assert!(!text.is_empty() && text.trim() == text, "{id}: {text:?}");
             }

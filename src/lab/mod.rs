@@ -43,6 +43,7 @@ pub(crate) use file::Source;
 pub use grading::{Conditions, Credit, Grading, Inspection, Points, Seeds, UnsafeCode, Visibility};
 pub(crate) use handout::handout_of;
 pub use handout::{Chapter, Section, handout};
+pub(crate) use mistakes::mistakes_in;
 pub use mistakes::{Mistake, mistakes};
 pub(crate) use prospect::Prospect;
 pub use select::SelectError;

@@ -150,8 +150,9 @@ impl Test {
     /// Returns a digest of everything that decides how the test is played, except the seed.
     pub fn digest(&self) -> Digest {
         // Grading does not affect how the test is played.
-        let Test { info, script, parameters, servers, unreliable, snapshots, latency, time_limit, grading: _ } =
+        let Test { info, script, mut parameters, servers, unreliable, snapshots, latency, time_limit, grading: _ } =
             self.clone().with_points(Points::default());
+        Variant::FewHistories.remove(Arc::make_mut(&mut parameters));
         let mut digest = Digest::EMPTY;
         let what = (script, parameters, servers, unreliable, snapshots, latency, time_limit);
         digest.bytes(format!("{} {what:?}", info.path()).as_bytes());

@@ -2,31 +2,62 @@
 
 use super::glass::reads::variables_of;
 use super::rule::Rule;
-use super::{Oracle, Severity, Violation, World};
+use super::{Oracle, RuleSet, Severity, Stage, Violation, World, heartbeats, properties};
 use crate::base::Instant;
-use crate::trace::{Event, Variables};
+use crate::fact::Fact;
+use crate::trace::{Event, RpcKind, Variables};
 
 /// The first violation of every broken rule, and the severity of the rule.
-#[derive(Debug, Default)]
-pub(super) struct Findings(Vec<(Severity, Violation)>);
+#[derive(Debug)]
+pub(super) struct Findings {
+    reported: Vec<(Severity, Violation)>,
+    stage: Stage,
+    /// Rules that the user has turned off. They are still checked, so that no other rule reports the same mistake.
+    turned_off: RuleSet,
+    silenced: Vec<Violation>,
+}
 
 impl Findings {
+    pub(super) fn new(stage: Stage, turned_off: RuleSet) -> Findings {
+        Findings { reported: vec![], stage, turned_off, silenced: vec![] }
+    }
+
+    fn add(&mut self, rule: &Rule, violation: Violation) {
+        if self.turned_off.has(rule.name) || self.silenced.iter().any(|known| restates(&violation, known)) {
+            self.silenced.push(violation);
+        } else {
+            self.reported.push((rule.severity_in(self.stage), violation));
+        }
+    }
+
     /// Returns all violations, the most serious first. Equally serious ones are in the order of time.
     pub(super) fn sorted(&self) -> Vec<Violation> {
-        let mut all = self.0.clone();
+        let mut all = self.reported.clone();
         all.sort_by_key(|(severity, violation)| (*severity, violation.at));
         all.into_iter().map(|(_, violation)| violation).collect()
     }
 
     /// Number of broken rules.
     pub(super) fn count(&self) -> usize {
-        self.0.len()
+        self.reported.len()
     }
 
     /// Whether any broken rule is at least this serious.
     pub(super) fn has(&self, least: Severity) -> bool {
-        self.0.iter().any(|(severity, _)| *severity <= least)
+        self.reported.iter().any(|(severity, _)| *severity <= least)
     }
+}
+
+/// Returns whether a violation only describes an earlier one in other words. What follows from it, such as two leaders
+/// after a second vote, is no restatement.
+fn restates(later: &Violation, earlier: &Violation) -> bool {
+    if let [Fact::TooManyIdleRequests { call, .. }, ..] = &later.evidence[..] {
+        return earlier.rule == heartbeats::RULE && call.request == RpcKind::AppendEntries;
+    }
+    let (Some(own), Some(other)) = (properties(later.rule), properties(earlier.rule)) else { return false };
+    let is_same_step = later.at == earlier.at && later.servers.first() == earlier.servers.first();
+    let shares_subject = own.subjects.iter().any(|subject| other.is_about(*subject));
+    own.is_at_once && is_same_step && shares_subject
 }
 
 /// An oracle that stops after its first finding. It never starts if its rule was not chosen.
@@ -90,7 +121,7 @@ impl<O: Oracle> Watched<O> {
             self.is_on = false;
             let rule = O::RULES.iter().find(|rule| rule.name == violation.rule);
             let rule = rule.expect("oracles only report violations of their own rules");
-            findings.0.push((rule.severity, violation));
+            findings.add(rule, violation);
         }
     }
 }

@@ -115,7 +115,7 @@ impl Heard {
             Event::RequestDelivered { call, .. } => Heard::DELIVERED.and(Heard::votes(call.kind)),
             Event::ReplySent { call, .. } => Heard::ANSWERED.and(Heard::votes(call.kind)),
             Event::ReplyDelivered { .. } => Heard::RETURNED,
-            Event::ReplyHeld { .. } | Event::CallFailed { .. } => Heard::HELD,
+            Event::ReplyHeld { .. } | Event::CallFailed { .. } | Event::Lost { .. } => Heard::HELD,
             Event::CommandAccepted { .. } => Heard::ACCEPTED,
             Event::Applied { .. } => Heard::APPLIED,
             Event::SnapshotTaken { .. } => Heard::SNAPSHOT.and(Heard::TAKEN),
@@ -148,7 +148,7 @@ impl Heard {
             Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {
                 Heard::NOTHING
             }
-            Event::Obscured { .. } | Event::Lost { .. } | Event::Log { .. } => Heard::NOTHING,
+            Event::Obscured { .. } | Event::Log { .. } => Heard::NOTHING,
             Event::Step { .. } | Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::RunFailed { .. } => {
                 Heard::NOTHING
             }

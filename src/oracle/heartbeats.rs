@@ -25,9 +25,9 @@ use super::window::{LIMIT, Window};
 use super::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
-use crate::trace::{Call, Computed, Description, Event, RpcKind};
+use crate::trace::{Call, Computed, Description, Event, Loss, RpcKind};
 
-pub(super) const RULE: &str = "heartbeat rate";
+pub(crate) const RULE: &str = "heartbeat rate";
 
 /// Time after a failed call in which a request can be its repetition.
 const RETRY: Duration = Duration::from_secs(1);
@@ -39,6 +39,8 @@ pub(super) struct HeartbeatRate {
     tenures: PerServer<Tenure>,
     /// When a server last resumed after a pause.
     resumed: Option<Instant>,
+    /// The most heartbeats to one peer in a second.
+    most: Option<usize>,
 }
 
 /// One life of a server as the leader of one term.
@@ -56,7 +58,7 @@ struct Tenure {
 }
 
 /// What the leader has sent to one peer in this tenure.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Peer {
     /// The heartbeats since the last cause.
     heartbeats: Window,
@@ -122,7 +124,7 @@ impl Peer {
             (self.last_work, self.is_behind) = (call, true);
         }
         if has_cause {
-            self.heartbeats = Window::default();
+            self.heartbeats.clear();
         }
         // New entries are the response to all causes so far.
         self.causes = if is_work { 0 } else { self.causes.saturating_sub(1) };
@@ -133,7 +135,8 @@ impl Peer {
 
     fn sent_snapshot(&mut self, call: u64) {
         (self.last_work, self.is_behind, self.spoken_to, self.replied) = (call, true, true, false);
-        (self.heartbeats, self.causes) = (Window::default(), 0);
+        self.heartbeats.clear();
+        self.causes = 0;
     }
 
     fn heard(&mut self, call: u64) {
@@ -146,7 +149,7 @@ impl Peer {
 
     /// Records a cause to send something.
     fn begin_anew(&mut self) {
-        self.heartbeats = Window::default();
+        self.heartbeats.clear();
         self.causes += 1;
     }
 }
@@ -155,6 +158,11 @@ impl Peer {
 type Sent = (Instant, Computed);
 
 impl HeartbeatRate {
+    /// Returns the most heartbeats that a leader has sent to one peer in a second.
+    pub(super) fn most(&self) -> Option<usize> {
+        self.most
+    }
+
     fn tenure(&mut self, server: ServerId) -> &mut Tenure {
         self.tenures.of(server)
     }
@@ -196,10 +204,17 @@ impl HeartbeatRate {
         if !is_heartbeat || self.resumed == Some(at) {
             return Ok(());
         }
-        let tenure = self.tenure(call.from.server);
-        match tenure.peer(call.to).heartbeats.record(at, computed) {
-            Some(first) if tenure.reported => Err(too_many(at, call, (term, first), (prev_log_index, tenure.accepted))),
-            _ => Ok(()),
+        let tenure = self.tenures.of(call.from.server);
+        let window = &mut tenure.peers.of(call.to).heartbeats;
+        let first = window.record(at, computed);
+        if !tenure.reported {
+            return Ok(());
+        }
+        let count = if first.is_some() { window.count() } else { window.count().min(LIMIT) };
+        self.most = self.most.max(Some(count));
+        match first {
+            Some(first) => Err(too_many(at, call, (term, first), (prev_log_index, tenure.accepted))),
+            None => Ok(()),
         }
     }
 
@@ -276,13 +291,17 @@ impl Oracle for HeartbeatRate {
         .and(Heard::STATE)
         .and(Heard::RESUMED);
 
+    const MEASURES: bool = true;
+
     fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::RequestSent { call, computed, description, .. } => {
                 return self.sent((at, computed), call, description);
             }
             Event::ReplyDelivered { call, .. } => self.replied(call),
-            Event::CallFailed { call } => self.failed(at, call),
+            // A call to an unreachable server only fails later.
+            Event::Lost { loss: Loss::Unreachable { .. }, .. } => {}
+            Event::CallFailed { call } | Event::Lost { call, .. } => self.failed(at, call),
             Event::CommandAccepted { server, index, term, .. } => self.accepted(server, term, index),
             Event::StateChanged { server, term, is_leader } => self.reported(at, server, term, is_leader),
             Event::Crashed { server } => self.tenure(server.server).end(),
@@ -330,16 +349,22 @@ mod tests {
 
     #[test]
     fn each_failed_call_excuses_one_request() {
-        let repeated = |times| {
+        let repeated = |times, loss: Option<Loss>| {
             let mut history = led();
             for beat in 0..20 {
-                history.at(300 + 110 * beat).heartbeat(0, 1, 1).failed();
+                history.at(300 + 110 * beat).heartbeat(0, 1, 1);
+                match loss {
+                    Some(loss) => history.lost(loss),
+                    None => history.failed(),
+                };
                 (0..times).for_each(|_| _ = history.heartbeat(0, 1, 1));
             }
             history
         };
-        repeated(1).legal();
-        assert_eq!(repeated(2).violation().rule, RULE);
+        for loss in [None, Some(Loss::RequestLost), Some(Loss::ReplyLost), Some(Loss::TargetGone)] {
+            repeated(1, loss).legal();
+            assert_eq!(repeated(2, loss).violation().rule, RULE);
+        }
     }
 
     #[test]

@@ -15,7 +15,8 @@ use crate::base::{
     ShardState, Term,
 };
 use crate::trace::{
-    Answer, Call, ClientCall, ClientMessage, Computed, Description, Event, Invocation, Operation, ReplyDescription,
+    Answer, Call, ClientCall, ClientMessage, Computed, Description, Event, Invocation, Loss, Operation,
+    ReplyDescription,
 };
 
 /// The key that all clients use.
@@ -347,6 +348,12 @@ impl<O: Oracle> History<O> {
     pub(super) fn failed(&mut self) -> &mut Self {
         let (call, _) = self.calls[self.call];
         self.event(&Event::CallFailed { call })
+    }
+
+    /// The network loses the request or the reply of the current call.
+    pub(super) fn lost(&mut self, loss: Loss) -> &mut Self {
+        let (call, _) = self.calls[self.call];
+        self.event(&Event::Lost { call, loss })
     }
 
     /// Returns the number of the current call.

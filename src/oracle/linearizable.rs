@@ -24,7 +24,7 @@ use crate::trace::{Event, Operation};
 pub(super) const RULE: &str = "linearizability";
 pub(super) const EXACTLY_ONCE: &str = "exactly once";
 pub(super) const STALE_READ: &str = "stale read";
-pub(super) const VERSION: &str = "version order";
+pub(crate) const VERSION: &str = "version order";
 
 /// Checks what clients request and what they receive.
 #[derive(Debug, Default)]

@@ -28,6 +28,7 @@
 //! - `suspects`: suspicious events that are judged at the end of their instant
 //! - `unanswered`: requests whose handlers have not returned yet
 //! - `findings`: the first violation of each rule
+//! - `properties`: the subjects, the rank and the first part of a rule
 //!
 //! [`rules`] returns the descriptions of all rules, for help texts.
 
@@ -56,8 +57,10 @@ mod members;
 mod message_roles;
 mod minimal_moves;
 mod own_reply;
+mod properties;
 mod quorum;
 mod reelection;
+mod released;
 mod repeated_request;
 mod rule;
 mod rule_set;
@@ -87,66 +90,25 @@ mod watch;
 mod window;
 mod world;
 
-/// Names of the rules about several groups of servers. They need the events of all groups. All other rules only apply to
-/// one group.
-pub const ACROSS_GROUPS: [&str; 4] =
-    [unconfirmed_result::RULE, shard_owner::RULE, shard_progress::RULE, shard_deletion::RULE];
-
-/// Names of the rules for linearizability, which the course's tests of the services check, too.
-pub const LINEARIZABILITY: [&str; 3] = [linearizable::RULE, linearizable::EXACTLY_ONCE, linearizable::STALE_READ];
-
-/// Names of the rules about the clients of services that only exist in Go.
-pub(crate) const OF_INVOCATIONS: [&str; 6] = [
-    linearizable::RULE,
-    linearizable::STALE_READ,
-    linearizable::VERSION,
-    lock_owner::RULE,
-    own_reply::RULE,
-    transfer_order::RULE,
-];
-
-/// Names of the liveness rules, which demand that the cluster makes progress.
-pub const LIVENESS: [&str; 2] = [reelection::RULE, catch_up::RULE];
-
-/// Names of the rules that report a mistake in the step that makes it. Other rules compare several servers, or wait for
-/// a while, so the mistake can be older.
-pub const AT_ONCE: &[&str] = &[
-    apply_order::RULE,
-    message_roles::RULE,
-    quorum::RULE,
-    term_monotonic::RULE,
-    term_rule::RULE,
-    vote_uniqueness::RULE,
-    glass::commit_certificate::RULE,
-    glass::commit_rule::RULE,
-    glass::durability::RULE,
-    glass::falling_commit::RULE,
-    glass::grants::RULE,
-    glass::leader_append_only::RULE,
-    glass::match_truth::RULE,
-    glass::refusals::RULE,
-    glass::reply_term::RULE,
-    glass::reply_truth::RULE,
-    glass::request_truth::RULE,
-    glass::roles::RULE,
-    glass::snapshot_pair::RULE,
-    glass::state_truth::RULE,
-    glass::timer_rule::RULE,
-    glass::vote_reset::RULE,
-];
-
 pub use catch_up::CATCH_UP_BOUND;
 pub use encoding::OF_GOB;
 pub use goroutines::OF_GOROUTINES;
 pub use groups::SHARD_BOUND;
+pub(crate) use properties::{Properties, Rank, Scope, Stage, Subject};
 pub use reelection::ELECTION_BOUND;
+pub use released::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};
 pub use shown::Shown;
 pub use size_limit::LIMIT_FACTOR;
+pub(crate) use table::{properties, rule_named};
 pub use table::{rules, severity};
 pub use violation::Violation;
 pub use watch::Watch;
+pub(crate) use window::LIMIT as HEARTBEAT_BOUND;
+pub(crate) use {
+    heartbeats::RULE as HEARTBEAT_RATE, linearizable::VERSION as VERSION_ORDER, reelection::RULE as REELECTION,
+};
 
 use heard::Heard;
 use violation::Oracle;

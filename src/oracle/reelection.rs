@@ -12,7 +12,7 @@ use crate::base::{Instant, ServerId, Term};
 use crate::fact::Fact;
 use crate::trace::Event;
 
-pub(super) const RULE: &str = "re-election";
+pub(crate) const RULE: &str = "re-election";
 
 /// Maximum time that a majority may be without a leader.
 pub const ELECTION_BOUND: Duration = Duration::from_secs(5);
@@ -31,6 +31,8 @@ pub(super) struct Reelection {
     /// whenever `vacancy` or the state of the network changes.
     deadline: Instant,
     durations: Vec<Duration>,
+    /// The longest time that has counted against the limit.
+    longest: Option<Duration>,
 }
 
 /// A majority without a serving leader.
@@ -58,7 +60,7 @@ const NEVER: Instant = Instant::from_micros(u64::MAX);
 
 impl Default for Reelection {
     fn default() -> Reelection {
-        Reelection { vacancy: None, deadline: NEVER, durations: Vec::new() }
+        Reelection { vacancy: None, deadline: NEVER, durations: Vec::new(), longest: None }
     }
 }
 
@@ -67,6 +69,19 @@ impl Reelection {
     /// no serving leader. It begins again when the set of live servers changes.
     pub(super) fn durations(&self) -> &[Duration] {
         &self.durations
+    }
+
+    /// Returns the longest time that has counted against the limit.
+    pub(super) fn longest(&self) -> Option<Duration> {
+        self.longest
+    }
+
+    /// Notes how long the current vacancy has lasted, if the limit applies to it.
+    pub(super) fn measure(&mut self, world: &World, at: Instant) {
+        if let Some(vacancy) = self.vacancy.filter(|_| self.deadline != NEVER) {
+            let now = world.stalls().cluster.read(at).max(vacancy.reading);
+            self.longest = self.longest.max(Some(now.since(vacancy.reading)));
+        }
     }
 
     /// Handles a report, which may end an election or make one necessary.
@@ -175,6 +190,7 @@ impl Oracle for Reelection {
     }
 
     fn observe(&mut self, world: &World, at: Instant, _: &Event<'_>) -> Result<(), Violation> {
+        self.measure(world, at);
         let members = world.members();
         match members.change() {
             Change::Nothing => return Ok(()),

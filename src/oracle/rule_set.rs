@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use super::properties::Properties;
 use super::rule::Rule;
 use super::table::{COUNT, rules};
 
@@ -10,7 +11,7 @@ use super::table::{COUNT, rules};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RuleSet {
     /// One bit per rule, in the order of [`rules`].
-    bits: u64,
+    bits: u128,
 }
 
 /// The error for a name that matches no rule.
@@ -29,7 +30,7 @@ const GROUPS: [(&str, Choice); 3] = [("all", |_| true), ("course", |rule| rule.o
 
 impl RuleSet {
     /// Every rule.
-    pub const ALL: RuleSet = RuleSet { bits: u64::MAX >> (u64::BITS as usize - COUNT) };
+    pub const ALL: RuleSet = RuleSet { bits: u128::MAX >> (u128::BITS as usize - COUNT) };
 
     /// No rule.
     pub const NONE: RuleSet = RuleSet { bits: 0 };
@@ -47,6 +48,31 @@ impl RuleSet {
     /// Returns the rules in this set except those with these names.
     pub fn without(self, names: &[&str]) -> RuleSet {
         RuleSet::of(|rule| self.has(rule.name) && !names.contains(&rule.name))
+    }
+
+    /// Returns the rules in this set whose properties are wanted.
+    pub(crate) fn filter(self, is_wanted: impl Fn(Properties) -> bool) -> RuleSet {
+        RuleSet { bits: self.bits & RuleSet::of(|rule| is_wanted(rule.properties())).bits }
+    }
+
+    /// Returns the rules that are in either set.
+    pub(crate) fn and(self, other: RuleSet) -> RuleSet {
+        RuleSet { bits: self.bits | other.bits }
+    }
+
+    /// Returns the rules that the user has turned off, as in `all,-heartbeat-rate`. A choice of a few rules has none.
+    pub(crate) fn turned_off(self) -> RuleSet {
+        if self == RuleSet::ALL {
+            return RuleSet::NONE;
+        }
+        RuleSet { bits: self.nearest_group().1.bits & !self.bits }
+    }
+
+    /// Returns the named set that differs least from this one.
+    fn nearest_group(self) -> (&'static str, RuleSet) {
+        let groups = GROUPS.map(|(name, is_wanted)| (name, RuleSet::of(is_wanted)));
+        let nearest = groups.into_iter().min_by_key(|(_, group)| (group.bits ^ self.bits).count_ones());
+        nearest.expect("there are named sets")
     }
 
     /// Whether the set is empty.
@@ -106,9 +132,7 @@ impl FromStr for RuleSet {
 /// Writes a short text that parses to the same set.
 impl fmt::Display for RuleSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let difference = |group: RuleSet| (group.bits ^ self.bits).count_ones();
-        let groups = GROUPS.map(|(name, is_wanted)| (name, RuleSet::of(is_wanted)));
-        let Some((name, group)) = groups.into_iter().min_by_key(|(_, group)| difference(*group)) else { return Ok(()) };
+        let (name, group) = self.nearest_group();
         let mut items = vec![name.to_owned()];
         for rule in rules().filter(|rule| group.has(rule.name) != self.has(rule.name)) {
             let sign = if group.has(rule.name) { "-" } else { "" };

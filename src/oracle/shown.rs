@@ -1,5 +1,7 @@
 //! What an implementation has shown to the rules. Summaries use this to say which rules were checked.
 
+use std::time::Duration;
+
 use super::glass::reads::variables_of;
 use super::{Needs, Rule};
 use crate::trace::{Description, Event, ReplyDescription, Variables};
@@ -26,6 +28,12 @@ pub struct Shown {
     /// The variables that the inspections did not contain.
     #[serde(default, skip_serializing_if = "Variables::is_empty")]
     unknown: Variables,
+    /// The most heartbeats that a leader has sent to one server in a second.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    heartbeats_per_second: Option<usize>,
+    /// The longest time without a leader to which the five-second limit applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    limited_election_us: Option<u64>,
 }
 
 impl Shown {
@@ -52,6 +60,22 @@ impl Shown {
         }
     }
 
+    /// Adds the worst values of the handout's two limits.
+    pub(super) fn with_worst(self, heartbeats_per_second: Option<usize>, election: Option<Duration>) -> Shown {
+        let limited_election_us = election.and_then(|time| time.as_micros().try_into().ok());
+        Shown { heartbeats_per_second, limited_election_us, ..self }
+    }
+
+    /// Returns the most heartbeats that a leader has sent to one server in a second, or none if none was seen.
+    pub fn most_heartbeats(self) -> Option<usize> {
+        self.heartbeats_per_second
+    }
+
+    /// Returns the longest time without a leader to which the five-second limit applied, or none if it never did.
+    pub fn longest_election(self) -> Option<Duration> {
+        self.limited_election_us.map(Duration::from_micros)
+    }
+
     /// Records whether the run has a sharded service. Only then can servers show their shards.
     #[must_use]
     pub fn in_groups(self, groups: bool) -> Shown {
@@ -76,6 +100,8 @@ impl Shown {
                 (true, true) => self.unknown.among(other.unknown),
                 _ => self.unknown.and(other.unknown),
             },
+            heartbeats_per_second: self.heartbeats_per_second.max(other.heartbeats_per_second),
+            limited_election_us: self.limited_election_us.max(other.limited_election_us),
         }
     }
 

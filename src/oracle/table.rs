@@ -4,6 +4,8 @@
 //! come before their consequences.
 
 use super::findings::{Findings, Watched};
+use super::properties::Subject::*;
+use super::properties::{Properties, Scope, Stage, about};
 use super::rule::Rule;
 use super::{Heard, Oracle, Severity, World};
 use crate::base::Instant;
@@ -12,7 +14,7 @@ use crate::trace::Event;
 /// Creates the struct with all rules, and the code that passes events to them. The rules see each event in the order
 /// of the table.
 macro_rules! rules {
-    ($($(#[$comment:meta])* $name:ident: $($path:ident)::+,)*) => {
+    ($($(#[$comment:meta])* $name:ident: $($path:ident)::+ => $properties:expr,)*) => {
         /// All rules of a run.
         #[derive(Debug)]
         pub(super) struct Rules {
@@ -21,6 +23,9 @@ macro_rules! rules {
 
         /// The descriptions of the rules of each oracle.
         const ALL: &[&[Rule]] = &[$(<super::$($path)::+ as Oracle>::RULES),*];
+
+        /// The properties of the rules of each oracle.
+        const PROPERTIES: &[Properties] = &[$($properties),*];
 
         /// The events that each oracle needs.
         const HEARS: &[Heard] = &[$(<super::$($path)::+ as Oracle>::HEARS),*];
@@ -83,59 +88,59 @@ impl Rules {
 }
 
 rules! {
-    election_safety: election_safety::ElectionSafety,
-    term_monotonic: term_monotonic::TermMonotonic,
-    state_machine_safety: state_machine_safety::StateMachineSafety,
-    apply_order: apply_order::ApplyOrder,
-    snapshot_prefix: snapshot_prefix::SnapshotPrefix,
-    vote_uniqueness: vote_uniqueness::VoteUniqueness,
-    quorum: quorum::QuorumCertificate,
-    message_roles: message_roles::MessageRoles,
-    term_rule: term_rule::TermRule,
-    heartbeats: heartbeats::HeartbeatRate,
-    repeated_request: repeated_request::RepeatedRequest,
-    idle_traffic: idle_traffic::IdleTraffic,
-    reelection: reelection::Reelection,
-    stable_leader: stable_leader::StableLeader,
-    catch_up: catch_up::CatchUp,
-    first_heartbeat: first_heartbeat::FirstHeartbeat,
-    snapshot_traffic: snapshot_traffic::SnapshotTraffic,
-    unconfirmed_result: unconfirmed_result::UnconfirmedResult,
-    linearizable: linearizable::Linearizable,
-    size_limit: size_limit::SizeLimit,
-    configuration_agreement: configuration_agreement::ConfigurationAgreement,
-    shard_balance: shard_balance::ShardBalance,
-    minimal_moves: minimal_moves::MinimalMoves,
-    configuration_order: configuration_order::ConfigurationOrder,
-    shard_owner: shard_owner::ShardOwner,
-    shard_progress: shard_progress::ShardProgress,
-    shard_deletion: shard_deletion::ShardDeletion,
-    lock_owner: lock_owner::LockOwner,
-    own_reply: own_reply::OwnReply,
-    transfer_order: transfer_order::TransferOrder,
+    election_safety: election_safety::ElectionSafety => about(&[Elections]),
+    term_monotonic: term_monotonic::TermMonotonic => about(&[Elections, Persistence]).at_once(),
+    state_machine_safety: state_machine_safety::StateMachineSafety => about(&[Applying]),
+    apply_order: apply_order::ApplyOrder => about(&[Applying, Snapshots]).at_once(),
+    snapshot_prefix: snapshot_prefix::SnapshotPrefix => about(&[Applying, Snapshots]).from(Stage::Snapshots),
+    vote_uniqueness: vote_uniqueness::VoteUniqueness => about(&[Elections, Persistence]).at_once(),
+    quorum: quorum::QuorumCertificate => about(&[Elections]).at_once(),
+    message_roles: message_roles::MessageRoles => about(&[Elections]).at_once(),
+    term_rule: term_rule::TermRule => about(&[Elections]).at_once(),
+    heartbeats: heartbeats::HeartbeatRate => about(&[Traffic]),
+    repeated_request: repeated_request::RepeatedRequest => about(&[Traffic, Progress]),
+    idle_traffic: idle_traffic::IdleTraffic => about(&[Traffic]),
+    reelection: reelection::Reelection => about(&[Progress]).liveness(),
+    stable_leader: stable_leader::StableLeader => about(&[Progress]),
+    catch_up: catch_up::CatchUp => about(&[Progress]).liveness().from(Stage::Log),
+    first_heartbeat: first_heartbeat::FirstHeartbeat => about(&[Progress]),
+    snapshot_traffic: snapshot_traffic::SnapshotTraffic => about(&[Traffic]).from(Stage::Snapshots),
+    unconfirmed_result: unconfirmed_result::UnconfirmedResult => about(&[Service]).across(Scope::Shards),
+    linearizable: linearizable::Linearizable => about(&[Service]).across(Scope::Invocations).linearizability(),
+    size_limit: size_limit::SizeLimit => about(&[Sizes]),
+    configuration_agreement: configuration_agreement::ConfigurationAgreement => about(&[Service]),
+    shard_balance: shard_balance::ShardBalance => about(&[Service]),
+    minimal_moves: minimal_moves::MinimalMoves => about(&[Service]),
+    configuration_order: configuration_order::ConfigurationOrder => about(&[Service]),
+    shard_owner: shard_owner::ShardOwner => about(&[Service]).across(Scope::Shards),
+    shard_progress: shard_progress::ShardProgress => about(&[Progress]).across(Scope::Shards),
+    shard_deletion: shard_deletion::ShardDeletion => about(&[Sizes]).across(Scope::Shards),
+    lock_owner: lock_owner::LockOwner => about(&[Service]).across(Scope::Invocations),
+    own_reply: own_reply::OwnReply => about(&[Service]).across(Scope::Invocations),
+    transfer_order: transfer_order::TransferOrder => about(&[Service]).across(Scope::Invocations),
 
     // These rules look inside servers.
-    state_truth: glass::state_truth::StateTruth,
-    durability: glass::durability::Durability,
-    request_truth: glass::request_truth::RequestTruth,
-    grants: glass::grants::Grants,
-    vote_reset: glass::vote_reset::VoteReset,
-    roles: glass::roles::Roles,
-    snapshot_pair: glass::snapshot_pair::SnapshotPair,
-    leader_append_only: glass::leader_append_only::LeaderAppendOnly,
-    log_matching: glass::log_matching::LogMatching,
-    reply_truth: glass::reply_truth::ReplyTruth,
-    reply_term: glass::reply_term::ReplyTerm,
-    refusals: glass::refusals::Refusals,
-    ledger: glass::ledger::Ledger,
-    leader_completeness: glass::leader_completeness::LeaderCompleteness,
-    match_truth: glass::match_truth::MatchTruth,
-    commit_certificate: glass::commit_certificate::CommitCertificate,
-    commit_rule: glass::commit_rule::CommitRule,
-    falling_commit: glass::falling_commit::FallingCommit,
-    timer_rule: glass::timer_rule::TimerRule,
-    goroutines: goroutines::Goroutines,
-    encoding: encoding::Encoding,
+    state_truth: glass::state_truth::StateTruth => about(&[Elections]).at_once(),
+    durability: glass::durability::Durability => about(&[Persistence]).at_once().from(Stage::Persistence),
+    request_truth: glass::request_truth::RequestTruth => about(&[Log]).at_once().from(Stage::Log),
+    grants: glass::grants::Grants => about(&[Elections]).at_once(),
+    vote_reset: glass::vote_reset::VoteReset => about(&[Elections]).at_once(),
+    roles: glass::roles::Roles => about(&[Elections]).at_once(),
+    snapshot_pair: glass::snapshot_pair::SnapshotPair => about(&[Snapshots]).at_once().from(Stage::Snapshots),
+    leader_append_only: glass::leader_append_only::LeaderAppendOnly => about(&[Log]).at_once().from(Stage::Log),
+    log_matching: glass::log_matching::LogMatching => about(&[Log]).from(Stage::Log),
+    reply_truth: glass::reply_truth::ReplyTruth => about(&[Log]).at_once().from(Stage::Log),
+    reply_term: glass::reply_term::ReplyTerm => about(&[Elections]).at_once(),
+    refusals: glass::refusals::Refusals => about(&[Log]).at_once().from(Stage::Log),
+    ledger: glass::ledger::Ledger => about(&[Log, Persistence]).from(Stage::Log),
+    leader_completeness: glass::leader_completeness::LeaderCompleteness => about(&[Commits]).from(Stage::Log),
+    match_truth: glass::match_truth::MatchTruth => about(&[Log, Commits]).at_once().from(Stage::Log),
+    commit_certificate: glass::commit_certificate::CommitCertificate => about(&[Commits]).at_once().from(Stage::Log),
+    commit_rule: glass::commit_rule::CommitRule => about(&[Commits]).at_once().from(Stage::Log),
+    falling_commit: glass::falling_commit::FallingCommit => about(&[Commits]).at_once().from(Stage::Log),
+    timer_rule: glass::timer_rule::TimerRule => about(&[Elections]).at_once(),
+    goroutines: goroutines::Goroutines => about(&[Goroutines]),
+    encoding: encoding::Encoding => about(&[Gob]),
 }
 
 /// Returns all rules that can be checked.
@@ -143,9 +148,20 @@ pub fn rules() -> impl Iterator<Item = Rule> {
     ALL.iter().copied().flatten().copied()
 }
 
+/// Returns the rule with this name, if there is one.
+pub(crate) fn rule_named(name: &str) -> Option<Rule> {
+    rules().find(|known| known.name == name)
+}
+
 /// Returns the severity of the rule with this name, or none if there is no such rule.
 pub fn severity(rule: &str) -> Option<Severity> {
-    rules().find(|known| known.name == rule).map(|known| known.severity)
+    rule_named(rule).map(|known| known.severity)
+}
+
+/// Returns the properties of the rule with this name, or none if there is no such rule.
+pub(crate) fn properties(rule: &str) -> Option<Properties> {
+    let place = ALL.iter().position(|rules| rules.iter().any(|known| known.name == rule))?;
+    Some(PROPERTIES[place])
 }
 
 /// Number of rules.

@@ -8,6 +8,8 @@
 //!
 //! - a vote whose reply has a different term than its request (`term_rule` judges such requests)
 //! - a vote for a term that the voter is not in after the step, such as a pre-vote, which is not binding
+//! - a vote for the server that has already won the term. Some followers store their leader as their vote, so that nobody
+//!   else gets it. A late request of that leader is then granted, and changes nothing.
 //!
 //! A refusal is always legal.
 
@@ -31,6 +33,8 @@ pub(super) struct VoteUniqueness {
     votes: BTreeMap<(ServerId, Term), Vote>,
     /// The terms of the unanswered vote requests.
     unanswered: Unanswered<Term>,
+    /// The server that has first reported to lead each term.
+    winners: BTreeMap<Term, ServerId>,
     /// By server.
     voters: PerServer<Voter>,
 }
@@ -82,6 +86,10 @@ impl VoteUniqueness {
     }
 
     fn count(&mut self, vote: Vote) -> Result<(), Violation> {
+        let is_for_other = vote.candidate != vote.voter.server;
+        if is_for_other && self.winners.get(&vote.term) == Some(&vote.candidate) {
+            return Ok(());
+        }
         match self.votes.entry((vote.voter.server, vote.term)) {
             Entry::Vacant(entry) => {
                 entry.insert(vote);
@@ -135,7 +143,12 @@ impl Oracle for VoteUniqueness {
                 self.voter(server).pending = None;
                 Ok(())
             }
-            Event::StateChanged { server, term, .. } => self.reported(at, server, term),
+            Event::StateChanged { server, term, is_leader } => {
+                if is_leader {
+                    self.winners.entry(term).or_insert(server.server);
+                }
+                self.reported(at, server, term)
+            }
             Event::Started { server } | Event::Crashed { server } => {
                 self.unanswered.forget(server.server);
                 Ok(())

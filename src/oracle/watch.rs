@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::findings::Findings;
 use super::table::Rules;
-use super::{RuleSet, Severity, Shown, Violation, World};
+use super::{RuleSet, Severity, Shown, Stage, Violation, World};
 use crate::base::Instant;
 use crate::fact::Fact;
 use crate::trace::{Event, Sink};
@@ -24,14 +24,26 @@ pub struct Watch {
 impl Watch {
     /// Creates a watch for the chosen rules. It must receive all events of a run.
     pub fn new(chosen: RuleSet) -> Watch {
+        Watch::in_part(chosen, Stage::default())
+    }
+
+    /// Like [`Watch::new`], for a test of this part.
+    pub(crate) fn in_part(chosen: RuleSet, stage: Stage) -> Watch {
         let shown = if chosen.is_empty() { Shown::default() } else { Shown::watched() };
-        let world = World::new(chosen.looks_inside());
-        Watch { findings: Findings::default(), shown, world, rules: Rules::new(|rule| chosen.has(rule.name)) }
+        // The rules for linearizability have one oracle, which reports all of them if any is chosen.
+        let turned_off = chosen.turned_off().filter(|rule| !rule.is_linearizability);
+        let checked = chosen.and(turned_off);
+        Watch {
+            findings: Findings::new(stage, turned_off),
+            shown,
+            world: World::new(checked.looks_inside()),
+            rules: Rules::new(|rule| checked.has(rule.name)),
+        }
     }
 
     /// Returns what the implementation has shown to the rules.
     pub fn shown(&self) -> Shown {
-        self.shown
+        self.shown.with_worst(self.rules.heartbeats.oracle.most(), self.rules.reelection.oracle.longest())
     }
 
     /// Returns the first violation of every broken rule, the most serious first.
@@ -51,6 +63,7 @@ impl Watch {
 
     /// Informs the rules that the run has ended at `at`.
     pub fn finish(&mut self, at: Instant) {
+        self.rules.reelection.oracle.measure(&self.world, at);
         self.rules.finish(&mut self.findings, &self.world, at);
     }
 
@@ -165,7 +178,7 @@ mod tests {
             |history| history.apply(0, 1, 7).apply(1, 1, 8),
             |history| history.apply(0, 2, 7),
             |history| history.apply_snapshot(0, 9, b"9"),
-            |history| history.ask(1, 2, 1).delivered().vote(1, true).ask(0, 2, 1).delivered().vote(1, true),
+            |history| history.ask(1, 2, 2).delivered().vote(2, true).ask(0, 2, 2).delivered().vote(2, true),
             |history| history.disconnect(0).ask(1, 2, 2).delivered().vote(2, true).state(1, 2, true),
             |history| history.heartbeat(1, 2, 1).at(2_301),
             |history| history.at(2_400).ask(1, 2, 0).delivered().vote(1, true),

@@ -1,12 +1,13 @@
 //! At most ten sends in any second: the arithmetic of both traffic rules (`lab-spec` §4.1).
 
+use std::collections::VecDeque;
 use std::time::Duration;
 
 use crate::base::Instant;
 use crate::trace::Computed;
 
 /// Maximum number of sends in any second.
-pub(super) const LIMIT: usize = 10;
+pub(crate) const LIMIT: usize = 10;
 
 /// The length of the sliding window (t - 1000 ms, t], which excludes its beginning.
 pub(super) const SECOND: Duration = Duration::from_millis(1_000);
@@ -25,13 +26,9 @@ struct Sent {
     computed: Computed,
 }
 
-/// The last ten sends from one server to another.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Window {
-    /// A ring buffer. The next send replaces the tenth-last one at `sends % LIMIT`.
-    last: [Sent; LIMIT],
-    sends: usize,
-}
+/// The sends from one server to another in the last second, the oldest first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Window(VecDeque<Sent>);
 
 impl Window {
     /// Records a send. If it is the eleventh within a second, returns the instant of the first of these eleven.
@@ -40,24 +37,28 @@ impl Window {
     /// follow too soon, although each of them is on time. So the time that the leader has computed before the first send
     /// counts, too. The same applies to the time after the last send, during which its timer may have ended.
     pub(super) fn record(&mut self, at: Instant, computed: Computed) -> Option<Instant> {
-        let slot = &mut self.last[self.sends % LIMIT];
-        let first = std::mem::replace(slot, Sent { at, computed });
-        self.sends += 1;
-        let longest = at.since(first.at) + first.computed.before + computed.after;
-        (self.sends > LIMIT && longest + LATENESS < SECOND).then_some(first.at)
+        let is_recent = |sent: &Sent| at.since(sent.at) + sent.computed.before + computed.after + LATENESS < SECOND;
+        while self.0.front().is_some_and(|oldest| !is_recent(oldest)) {
+            self.0.pop_front();
+        }
+        let tenth_last = self.0.len().checked_sub(LIMIT).map(|place| self.0[place]);
+        self.0.push_back(Sent { at, computed });
+        tenth_last.filter(is_recent).map(|first| first.at)
+    }
+
+    /// Returns the number of sends in the second that ends with the last one.
+    pub(super) fn count(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Forgets all sends.
+    pub(super) fn clear(&mut self) {
+        self.0.clear();
     }
 
     /// Forgets all sends before `at`.
     pub(super) fn forget_before(&mut self, at: Instant) {
-        let kept = self.sends.min(LIMIT);
-        let earlier = *self;
-        *self = Window::default();
-        for send in earlier.sends - kept..earlier.sends {
-            let sent = earlier.last[send % LIMIT];
-            if sent.at >= at {
-                self.record(sent.at, sent.computed);
-            }
-        }
+        self.0.retain(|sent| sent.at >= at);
     }
 }
 

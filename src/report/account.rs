@@ -1,18 +1,25 @@
 //! The input of reports.
 
 use super::ReplayCommand;
-#[cfg(feature = "grade")]
-use super::failure::block_with_mistakes;
-use super::failure::{block, warning_block};
+use super::description::Detail;
+use super::failure::block;
+use super::limits::{disabled_rules, limits};
 use super::plain::{clipped, line, plain};
+use super::problems::{self, describe};
 use super::side_by_side::SideBySide;
+use super::verdict::course_failures;
 use crate::gate::Comparison;
 #[cfg(feature = "grade")]
 use crate::lab::Mistake;
-use crate::runner::{Manifest, RunResult, Summary, TestSummary};
+use crate::oracle::{Rank, RuleSet};
+use crate::runner::{Manifest, Problem, RunResult, Summary, TestSummary};
 
 /// Maximum number of characters per failure in a report. A panic's message can have any length.
 pub(super) const BLOCK_MAX: usize = 4_000;
+
+/// Maximum number of mistakes in a report, and of characters in the line of each.
+const LISTED: usize = 30;
+const LINE_MAX: usize = 500;
 
 /// The input of a report: a campaign and its results.
 #[derive(Clone, Copy)]
@@ -58,24 +65,42 @@ impl Account<'_> {
         first_failures(tests, wanted).into_iter().map(|(result, ())| result).collect()
     }
 
-    /// Describes each rule that was broken but made no run fail. Each description is plain text with several lines.
+    /// Returns the lines that follow both verdicts: the course's tests that fail, the two limits, and the disabled rules.
+    pub(super) fn remarks(&self) -> Vec<String> {
+        let rules = self.manifest.rule_set().unwrap_or(RuleSet::ALL);
+        [course_failures(self.summary), limits(self.summary, rules), disabled_rules(self.summary, rules)].concat()
+    }
+
+    /// Names the mistakes in the order in which to fix them, each in one line of plain text.
+    pub(super) fn order_of_fixes(&self) -> Vec<String> {
+        let problems = self.summary.problems();
+        let lines = problems.iter().take(LISTED).map(|problem| problems::line(problem, self.summary));
+        lines.map(|text| line(&clipped(&text, LINE_MAX))).collect()
+    }
+
+    /// Returns the mistakes whose rank is wanted, each with its description as several lines of plain text.
+    pub(super) fn problems(&self, is_wanted: impl Fn(Rank) -> bool) -> Vec<(Problem<'_>, String)> {
+        let problems = self.summary.problems();
+        let text = |place| plain(&describe(&problems, place, self.summary).text(Detail::Full, self.replay));
+        let texts: Vec<String> =
+            (0..problems.len()).take(LISTED).map(|place| clipped(&text(place), BLOCK_MAX)).collect();
+        problems.into_iter().zip(texts).filter(|(problem, _)| is_wanted(problem.rank)).collect()
+    }
+
+    /// Describes each warning as several lines of plain text.
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
-        let broken = self.summary.broken_rules().filter(|broken| broken.failed == 0);
-        broken.map(|broken| clipped(&plain(&warning_block(broken, self.summary, self.replay)), BLOCK_MAX))
+        self.problems(|rank| rank == Rank::Warning).into_iter().map(|(_, text)| text)
     }
 
     /// Describes a failed run and how to repeat it, as several lines of plain text.
     pub(super) fn block(&self, result: &RunResult) -> String {
-        clipped(&plain(&block(result, self.replay, self.summary.locations_of(result), "")), BLOCK_MAX)
+        clipped(&plain(&block(result, self.replay, self.summary.locations_of(result), &[])), BLOCK_MAX)
     }
 
     /// Like `block`, but also names these mistakes as likely causes.
     #[cfg(feature = "grade")]
     pub(super) fn block_with_mistakes(&self, result: &RunResult, mistakes: &[&Mistake]) -> String {
-        clipped(
-            &plain(&block_with_mistakes(result, self.replay, self.summary.locations_of(result), mistakes)),
-            BLOCK_MAX,
-        )
+        clipped(&plain(&block(result, self.replay, self.summary.locations_of(result), mistakes)), BLOCK_MAX)
     }
 
     /// Returns the seed, slice, digest and version that are needed to reproduce the campaign.

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use colored::Colorize as _;
 
-use crate::fact::sentences;
+use crate::fact::{Fact, sentences};
 use crate::runner::Finding;
 
 /// Returns the rule, the time and the servers, followed by the evidence.
@@ -25,6 +25,9 @@ pub fn beside(finding: &Finding) -> String {
 /// Formats a finding in one line, such as `durable before visible at 000.350087, S1`.
 pub(super) fn rule_line(finding: &Finding) -> String {
     let mut line = finding.rule.bold().to_string();
+    if let Some(Fact::DataRace { variable }) = finding.evidence.first() {
+        let _ = write!(line, " on {variable}");
+    }
     if let Some(at) = finding.at {
         let _ = write!(line, " at {at}");
     }

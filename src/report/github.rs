@@ -3,9 +3,9 @@
 use super::Account;
 use super::plain::clipped;
 use super::units::count;
-use super::verdict::verdict;
+use super::verdict::{failed_runs, verdict};
 use crate::gate::Verdict;
-use crate::runner::{BrokenRule, Location, TestSummary};
+use crate::runner::{Location, Problem, TestSummary};
 
 /// GitHub shows at most this many errors per step. The summary has more.
 const SHOWN: usize = 10;
@@ -26,12 +26,15 @@ pub fn annotations(account: &Account<'_>) -> String {
     errors.concat() + &warnings(account)
 }
 
-/// Returns a warning for each rule that was broken but made no run fail.
+/// Returns a warning for each mistake that the errors do not describe, because it was not the outcome of its run.
 fn warnings(account: &Account<'_>) -> String {
-    let broken = account.summary.broken_rules().filter(|broken| broken.failed == 0);
-    let warning = |(broken, text): (&BrokenRule, String)| {
-        let title = format!("{} in {}", broken.rule, count(broken.runs, "run"));
-        annotation("warning", &title, account.summary.locations.of(broken.first.seed, &broken.finding).first(), &text)
+    let is_hidden = |(problem, _): &(Problem<'_>, String)| {
+        problem.lead().result.run.outcome.finding() != Some(&problem.lead().finding)
+    };
+    let problems = account.problems(|_| true).into_iter().filter(is_hidden);
+    let warning = |(problem, text): (Problem<'_>, String)| {
+        let title = format!("{} in {}", problem.lead().finding.rule, count(problem.runs().values().sum(), "run"));
+        annotation("warning", &title, problem.locations().first(), &text)
     };
     let of_vet = account
         .summary
@@ -39,7 +42,7 @@ fn warnings(account: &Account<'_>) -> String {
         .vet()
         .iter()
         .map(|remark| annotation("warning", "go vet", Some(remark), &remark.says));
-    of_vet.chain(broken.zip(account.warnings()).map(warning)).take(SHOWN).collect()
+    of_vet.chain(problems.map(warning)).take(SHOWN).collect()
 }
 
 fn worse(account: &Account<'_>) -> Option<String> {
@@ -48,7 +51,7 @@ fn worse(account: &Account<'_>) -> Option<String> {
 }
 
 fn failing(account: &Account<'_>, test: &TestSummary) -> String {
-    let title = format!("{}: {} of {} runs failed", test.test.path(), test.failed(), test.played);
+    let title = format!("{}: {}", test.test.path(), failed_runs(test));
     let text = test.failures.first().map(|first| account.block(first)).unwrap_or_default();
     annotation(
         "error",

@@ -1,28 +1,35 @@
-//! Shows a campaign to people on stderr: a progress bar, new failures, a table and a summary.
+//! Shows a campaign to people on stderr: its progress, what to fix first, a table and a summary.
+#![expect(clippy::disallowed_types, reason = "progress is shown in real time, which no run sees")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::Cell;
 use std::fmt;
 use std::io::{self, Write};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use colored::Colorize as _;
 use comfy_table::{CellAlignment, Table, presets};
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
-use super::brief::{causes_text, vet_text};
-use super::races::races_text;
+use super::limits::{disabled_rules, limits};
+use super::problems::{full_text, short_text, vet_text};
+use super::replay::{program, quoted};
 use super::row::Row;
 use super::units::{count, seconds};
-use super::verdict::{note, rates, verdict, verdicts};
-use super::{ReplayCommand, failure_block, failure_line, group_block, group_line, warning_block};
-use crate::oracle::goroutines::DATA_RACE;
-use crate::runner::{Cause, Explanation, Group, NOT_WRITTEN, RunResult, Summary, TestSummary, TraceFolder};
+use super::verdict::{course_failures, note, rates, verdict, verdicts};
+use super::{ReplayCommand, failure_block};
+use crate::oracle::RuleSet;
+use crate::runner::{Explanation, Group, RunResult, Summary, Symptom, TestSummary, TraceFolder};
 
-/// Maximum number of causes whose first failure is shown immediately.
-const SHOWN: usize = 10;
+/// Number of lines that the output of a campaign should have at most, and of those that are neither findings nor sums.
+const PAGE: usize = 80;
+const OTHER_LINES: usize = 14;
 
-/// Maximum number of other causes that are listed at the end.
-const LISTED: usize = 15;
+/// With this many mistakes, the table leaves room for them and has at most so many rows.
+const MANY_PROBLEMS: usize = 3;
+const FEW_ROWS: usize = 12;
+
+/// Time between two lines about the progress, if there is no progress bar.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Shows a campaign.
 pub struct Human {
@@ -30,8 +37,10 @@ pub struct Human {
     replay: ReplayCommand,
     quiet: bool,
     verbose: bool,
-    /// Causes of the failures so far.
-    causes: BTreeSet<Cause>,
+    rules: RuleSet,
+    /// When the last line about the progress was printed. None if no such lines are wanted.
+    last_progress: Cell<Option<Instant>>,
+    failed: u64,
     /// The name of the implementation.
     tested: Option<String>,
 }
@@ -50,7 +59,28 @@ impl Human {
         if let Ok(style) = style {
             progress.set_style(style.with_key("rate", show_rate));
         }
-        Human { progress, replay, quiet, verbose, causes: BTreeSet::new(), tested: None }
+        Human {
+            progress,
+            replay,
+            quiet,
+            verbose,
+            rules: RuleSet::ALL,
+            last_progress: Cell::new(None),
+            failed: 0,
+            tested: None,
+        }
+    }
+
+    /// Sets the rules that the user has chosen, so that the summary can name the others.
+    #[must_use]
+    pub fn checking(self, rules: RuleSet) -> Human {
+        Human { rules, ..self }
+    }
+
+    /// Prints a line about the progress now and then, for a log that cannot show a bar.
+    #[must_use]
+    pub fn with_progress_lines(self) -> Human {
+        Human { last_progress: Cell::new((!self.quiet).then(Instant::now)), ..self }
     }
 
     /// Adds the name of the implementation to the only line of a quiet display.
@@ -77,127 +107,99 @@ impl Human {
     /// Processes a finished run.
     pub fn run(&mut self, result: &RunResult, summary: &Summary) {
         self.progress.inc(1);
-        if result.run.outcome.passed() {
-            if self.verbose {
-                self.line(&passed_line(result));
-            }
-            return;
+        if !result.run.outcome.passed() {
+            self.failed = summary.failed();
+            self.progress.set_message(format!(", {}", format!("{} with errors", self.failed).red()));
         }
-        self.progress.set_message(format!(", {}", format!("{} failed", summary.failed()).red()));
-        // Runs that end at a `todo!` are expected at first. The end of the campaign reports them.
-        let is_news = |cause: &Cause| {
-            cause.rule != NOT_WRITTEN
-                && !(cause.rule == DATA_RACE && self.causes.iter().any(|known| known.rule == DATA_RACE))
-        };
-        let is_new = Cause::of(result).filter(is_news).is_some_and(|cause| self.causes.insert(cause));
         if self.verbose {
-            self.line(&failure_block(result, &self.replay));
-        } else if is_new && self.causes.len() <= SHOWN && !self.quiet {
-            self.line(&failure_line(result));
+            let passed = result.run.outcome.passed();
+            self.line(&if passed { passed_line(result) } else { failure_block(result, &self.replay) });
         }
+        self.log_progress();
     }
 
-    /// Shows the shortest failure of each cause. `explain` returns the explanation of such a failure, if any. Only a
-    /// verbose display asks for it.
+    fn log_progress(&self) {
+        if self.last_progress.get().is_none_or(|last| last.elapsed() < PROGRESS_INTERVAL) {
+            return;
+        }
+        self.last_progress.set(Some(Instant::now()));
+        let planned = self.progress.length().map(|runs| format!(" of {runs}")).unwrap_or_default();
+        let (played, elapsed) = (self.progress.position(), self.progress.elapsed().as_secs());
+        self.line(&format!("after {elapsed} s: {played}{planned} runs, {} with errors", self.failed));
+    }
+
+    /// Shows each mistake once, in the order in which to fix them. `explain` returns the explanation of the shortest failure
+    /// of a group, if any. Only a verbose display asks for it.
     pub fn failures(&self, summary: &Summary, explain: impl Fn(&Group) -> Option<Explanation>) {
+        self.problems(summary, |symptom| {
+            let groups = summary.groups();
+            explain(groups.into_iter().find(|group| group.shortest == symptom.result)?)
+        });
+    }
+
+    /// Like [`Human::failures`], but `explain` gets the symptom that describes a mistake.
+    pub(crate) fn problems(&self, summary: &Summary, explain: impl Fn(&Symptom) -> Option<Explanation>) {
         self.progress.finish_and_clear();
-        if summary.broken_rules().next().is_some() || summary.failed() > 0 {
-            self.line("");
+        let vet = vet_text(summary.locations.vet());
+        let problems = if self.verbose {
+            full_text(summary, explain, &self.replay)
+        } else {
+            let taken = OTHER_LINES + vet.lines().count() + self.sums(summary, "").lines().count();
+            short_text(summary, PAGE.saturating_sub(taken), &self.replay)
+        };
+        if let Some(text) = (problems + &vet).strip_suffix('\n') {
+            self.line(&format!("\n{text}"));
         }
-        let brief = if self.verbose { String::new() } else { causes_text(summary, &self.replay) };
-        (vet_text(summary.locations.vet()) + &brief).strip_suffix('\n').iter().for_each(|text| self.line(text));
-        if self.verbose {
-            self.all_about(summary, explain);
-        }
-    }
-
-    fn all_about(&self, summary: &Summary, explain: impl Fn(&Group) -> Option<Explanation>) {
-        let (mut main, mut others) = summary.main_groups();
-        for groups in [&mut main, &mut others] {
-            groups.retain(|group| group.cause.rule != DATA_RACE);
-        }
-        for group in main {
-            self.line(&group_block(group, summary, explain(group).as_ref(), &self.replay));
-        }
-        self.other_groups(&others, summary);
-        races_text(summary, &self.replay).iter().for_each(|text| self.line(text));
-        // The failures above already describe the rules that made runs fail.
-        for broken in summary.broken_rules().filter(|broken| broken.failed == 0 && broken.rule != DATA_RACE) {
-            self.line(&warning_block(broken, summary, &self.replay));
-        }
-    }
-
-    /// Lists causes without explaining them.
-    fn other_groups(&self, groups: &[&Group], summary: &Summary) {
-        if groups.is_empty() {
-            return;
-        }
-        self.line(&format!("{} in other circumstances, or by other rules:", count(groups.len() as u64, "cause")));
-        groups.iter().take(LISTED).for_each(|group| self.line(&format!("  {}", group_line(group, summary))));
-        if groups.len() > LISTED {
-            self.line(&format!("  … and {} more", groups.len() - LISTED));
-        }
-        self.line("");
     }
 
     /// Redraws the progress bar.
     pub fn tick(&self) {
         self.progress.tick();
+        self.log_progress();
     }
 
     /// Shows the summary of a finished campaign. `before` is the number of runs that had been played before this
     /// process started. The others took `elapsed` of real time.
     pub fn summary(&self, summary: &Summary, before: u64, elapsed: Duration, traces: &TraceFolder) {
-        self.sums(summary, &pace(summary.played(), before, elapsed));
-        self.traces(traces);
+        self.line(&self.sums(summary, &pace(summary.played(), before, elapsed)));
+        self.traces(traces, summary);
     }
 
     /// Shows a campaign that was merged from slices.
     pub fn merged(&self, summary: &Summary) {
         self.failures(summary, |_| None);
-        self.sums(summary, "");
+        self.line(&self.sums(summary, ""));
     }
 
-    fn sums(&self, summary: &Summary, time: &str) {
-        if !self.quiet {
-            self.line(&coloured(&table(summary), summary));
-            self.line("");
+    fn sums(&self, summary: &Summary, time: &str) -> String {
+        if self.quiet {
+            let tested = self.tested.as_ref().map(|name| format!(" · tested {name}"));
+            return coloured_verdict(summary, time) + &tested.unwrap_or_default();
         }
-        let tested = self.tested.as_ref().filter(|_| self.quiet).map(|name| format!(" · tested {name}"));
-        self.line(&(coloured_verdict(summary, time) + &tested.unwrap_or_default()));
-        if !self.quiet {
-            verdicts(summary).iter().for_each(|verdicts| self.line(verdicts));
-            rates(summary).iter().for_each(|rates| self.line(rates));
-            self.line(&format!("seed {}, digest {}", summary.seed, summary.digest()));
-            self.rules(summary);
-        }
+        let is_crowded = !self.verbose && summary.tests.len() > FEW_ROWS && summary.problems().len() >= MANY_PROBLEMS;
+        let rows = if is_crowded { short_table(summary) } else { coloured_table(&Vec::from_iter(&summary.tests)) };
+        let mut lines = vec![rows, String::new(), coloured_verdict(summary, time)];
+        lines.extend(verdicts(summary));
+        lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
+        lines.extend(limits(summary, self.rules));
+        lines.extend(rates(summary));
+        lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
+        lines.extend(disabled_rules(summary, self.rules));
+        lines.join("\n")
     }
 
-    /// Says which rules were not checked, and why.
-    fn rules(&self, summary: &Summary) {
-        if !summary.shown.is_watched() {
-            return self.line("no rule was watched (--rules none)");
-        }
-        // A failed run ends early, perhaps before the implementation has provided any data.
-        if summary.failed() == summary.played() {
-            return;
-        }
-        let mut blind: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for rule in summary.not_watched() {
-            blind.entry(summary.shown.lack_of(&rule).unwrap_or_default()).or_default().push(rule.name);
-        }
-        for (lack, names) in blind {
-            let rules = count(names.len() as u64, "rule");
-            self.line(&format!("{rules} could not check anything without {lack}: {}", names.join(", ")));
-        }
-    }
-
-    fn traces(&self, traces: &TraceFolder) {
+    fn traces(&self, traces: &TraceFolder, summary: &Summary) {
         if let Some(folder) = traces.path()
             && !self.quiet
         {
             let (files, bytes) = traces.stored();
             self.line(&format!("traces in {} ({}, {})", folder.display(), count(files, "file"), HumanBytes(bytes)));
+            if traces.compresses() && summary.failed() < summary.played() {
+                let search = format!("{} grep PATTERN {}", program(), quoted(&folder.display().to_string()));
+                self.line(&format!(
+                    "search them with `{search}`; plain grep needs --plain-traces for runs that passed"
+                ));
+            }
         }
         if traces.left_out() > 0 {
             let runs = count(traces.left_out(), "run");
@@ -235,13 +237,14 @@ fn passed_line(result: &RunResult) -> String {
 }
 
 /// The columns of the summary. [`row`] returns their cells.
-const HEAD: [&str; 8] = ["test", "passed", "failed", "virtual s", "RPCs", "bytes", "ops", "re-election ms p50/p99/max"];
+const HEAD: [&str; 9] =
+    ["test", "passed", "failed", "rule errors", "virtual s", "RPCs", "bytes", "ops", "re-election ms p50/p99/max"];
 
 /// Returns a table with one row per test. Figures are means per run.
-fn table(summary: &Summary) -> Table {
+fn table(tests: &[&TestSummary]) -> Table {
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_header(HEAD);
-    for test in &summary.tests {
+    for test in tests {
         table.add_row(row(test));
     }
     for column in table.column_iter_mut().skip(1) {
@@ -250,21 +253,37 @@ fn table(summary: &Summary) -> Table {
     table
 }
 
-/// Colours the rows of failed tests red. Whole lines are coloured because the table would count the escape codes as
-/// text and misalign the cells.
-fn coloured(table: &Table, summary: &Summary) -> String {
-    let mut lines: Vec<String> = table.lines().collect();
-    for (line, test) in lines.iter_mut().skip(1).zip(&summary.tests) {
-        if test.failed() > 0 {
+/// Colours the rows of failed tests red, and those with other errors yellow. Whole lines are coloured because the table
+/// would count the escape codes as text and misalign the cells.
+fn coloured_table(tests: &[&TestSummary]) -> String {
+    let mut lines: Vec<String> = table(tests).lines().collect();
+    for (line, test) in lines.iter_mut().skip(1).zip(tests) {
+        if test.checks_failed() > 0 {
             *line = line.red().to_string();
+        } else if test.failed() > 0 {
+            *line = line.yellow().to_string();
         }
     }
     lines.join("\n")
 }
 
+/// Returns the rows of the first tests that have not passed in every run, and counts the others.
+fn short_table(summary: &Summary) -> String {
+    let (passed, mut shown): (Vec<&TestSummary>, Vec<_>) =
+        summary.tests.iter().filter(|test| test.played > 0).partition(|test| test.checks_met == test.played);
+    let hidden = shown.split_off(shown.len().min(FEW_ROWS));
+    let mut rest = format!(" {} without a failed run", count(passed.len() as u64, "test"));
+    if !hidden.is_empty() {
+        rest += &format!(", and {} more that did not pass", hidden.len());
+    }
+    let rows = if shown.is_empty() { String::new() } else { coloured_table(&shown) + "\n" };
+    format!("{rows}{rest} (--verbose lists them)")
+}
+
 fn row(test: &TestSummary) -> [String; HEAD.len()] {
-    let Row { test, passed, failed, bound: _, virtual_seconds, rpcs, bytes, ops, reelections } = Row::of(test);
-    [test, passed, failed, virtual_seconds, rpcs, bytes, ops, reelections]
+    let Row { test, passed, failed, rule_errors, bound: _, virtual_seconds, rpcs, bytes, ops, reelections } =
+        Row::of(test);
+    [test, passed, failed, rule_errors, virtual_seconds, rpcs, bytes, ops, reelections]
 }
 
 fn coloured_verdict(summary: &Summary, time: &str) -> String {

@@ -1,5 +1,6 @@
 //! Reports a campaign as JSON lines while it runs.
 
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 
 use serde_json::{Value, json};
@@ -7,7 +8,9 @@ use serde_json::{Value, json};
 use super::ReplayCommand;
 use crate::gate::{Comparison, FailedRun, Row, TestComparison, Verdict};
 use crate::oracle::{Severity, severity};
-use crate::runner::{BrokenRule, Ending, Group, Record, RunResult, Summary, TestSummary, failure_rate_upper_95};
+use crate::runner::{
+    BrokenRule, Ending, Group, Problem, Record, RunResult, Summary, TestSummary, failure_rate_upper_95,
+};
 
 /// Writes JSON lines for another program. After an error, writes nothing more. The campaign still continues, because
 /// its exit code matters.
@@ -50,6 +53,9 @@ impl<W: Write> Json<W> {
             "interrupted": summary.is_incomplete(),
             "ending": summary.ending.map(Ending::name),
             "digest": summary.digest().to_string(),
+            "problems": summary.problems().iter().map(|problem| self.problem_object(problem, summary)).collect::<Vec<_>>(),
+            "most_heartbeats_per_second": summary.shown.most_heartbeats(),
+            "longest_limited_election_us": summary.shown.longest_election().map(|time| time.as_micros()),
             "vet": summary.locations.vet(),
             "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
         }));
@@ -106,7 +112,7 @@ impl<W: Write> Json<W> {
             "rule": cause.rule,
             "severity": severity(&cause.rule).unwrap_or(Severity::Safety).name(),
             "place": cause.place,
-            "locations": summary.locations_of(shortest),
+            "locations": summary.locations_like(shortest),
             "phase": circumstances.map(|circumstances| circumstances.phase),
             "roles": circumstances.map(|circumstances| &circumstances.roles),
             "failed": count,
@@ -120,6 +126,24 @@ impl<W: Write> Json<W> {
                 "seed": shortest.seed.to_string(),
                 "replay": self.replay.of(shortest),
             },
+        })
+    }
+
+    /// Returns a mistake with all its symptoms.
+    fn problem_object(&self, problem: &Problem<'_>, summary: &Summary) -> Value {
+        let path = |test: &usize| summary.tests[*test].test.path();
+        let (lead, runs) = (problem.lead(), problem.runs());
+        let also: BTreeSet<&str> = problem.symptoms.iter().map(|(symptom, _)| &*symptom.finding.rule).collect();
+        json!({
+            "rule": lead.finding.rule,
+            "rank": problem.rank,
+            "runs": runs.values().sum::<u64>(),
+            "tests": runs.keys().map(path).collect::<Vec<_>>(),
+            "fails": problem.failed_tests().iter().map(path).collect::<Vec<_>>(),
+            "also": also.into_iter().filter(|rule| *rule != lead.finding.rule).collect::<Vec<_>>(),
+            "causes": problem.consequences.iter().map(|symptom| &symptom.finding.rule).collect::<BTreeSet<_>>(),
+            "locations": problem.locations(),
+            "replay": self.replay.of(&lead.result),
         })
     }
 
@@ -174,7 +198,7 @@ fn rule_object(broken: &BrokenRule, summary: &Summary) -> Value {
         "rule": rule,
         "severity": severity.name(),
         "runs": runs,
-        "locations": summary.locations.of(first.seed, finding),
+        "locations": summary.locations_for(first, finding),
         "failed": failed,
         "played": summary.played_of(tests),
         "tests": tests.iter().map(|place| summary.tests[*place].test.path()).collect::<Vec<String>>(),
@@ -195,7 +219,9 @@ fn test_object(summary: &TestSummary) -> Value {
         "passed": summary.passed,
         "failed": summary.failed(),
         "checks_met": summary.checks_met,
+        "checks_failed": summary.checks_failed(),
         "cut_short": summary.cut_short,
+        "rule_errors": summary.runs_with_errors(),
         "failure_rate_upper_95": rounded(summary.failure_rate_upper_95()),
         "virtual_time_us": summary.virtual_time.as_micros(),
         "rpcs": summary.rpcs,

@@ -7,9 +7,10 @@
 use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
 use super::Account;
-use super::plain::rule_name;
+use super::plain::{line, rule_name};
 use super::units::{count, percent};
-use super::verdict::share_of_failures;
+use super::verdict::{failed_runs, share_of_failures};
+use crate::gate::Verdict;
 use crate::lab::TestInfo;
 use crate::runner::TestSummary;
 
@@ -29,7 +30,25 @@ pub fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
     for part in tests.chunk_by(|one, other| one.test.part == other.test.part) {
         report.add_test_suite(suite(account, part));
     }
+    report.add_test_suites(gate(account));
     xml(&report)
+}
+
+/// Returns a suite with one case for the comparison with a baseline, if there is one. CI servers only show failed cases.
+fn gate(account: &Account<'_>) -> Option<TestSuite> {
+    let sides = account.side_by_side()?;
+    let mut status = TestCaseStatus::success();
+    if sides.verdict == Verdict::Worse {
+        status = TestCaseStatus::non_success(NonSuccessKind::Failure);
+        status.set_type("worse").set_message(line(&format!("{}{}", sides.head, sides.detail)));
+        let worse = sides.rows.iter().filter(|row| row.verdict == Some(Verdict::Worse));
+        status.set_description(worse.map(|row| line(&row.cells().join("  ")) + "\n").collect::<String>());
+    }
+    let mut case = TestCase::new("not worse than the baseline", status);
+    case.set_classname("raftlab.gate").add_property(Property::new("baseline", line(&sides.baseline)));
+    let mut suite = TestSuite::new("gate");
+    suite.add_test_case(case);
+    Some(suite)
 }
 
 /// Writes a report. Replaces the characters that XML 1.0 forbids, which can come from the implementation.
@@ -66,6 +85,9 @@ pub(super) fn case(test: &TestSummary, status: TestCaseStatus) -> TestCase {
         ("passed", test.passed.to_string()),
         ("failed", test.failed().to_string()),
         ("checks-met", test.checks_met.to_string()),
+        ("checks-failed", test.checks_failed().to_string()),
+        ("checks-unknown", test.cut_short.to_string()),
+        ("rule-errors", test.runs_with_errors().to_string()),
         ("virtual-seconds", format!("{:.6}", test.virtual_time.as_secs_f64())),
         ("rpcs", test.rpcs.to_string()),
         ("bytes", test.bytes.to_string()),
@@ -116,10 +138,9 @@ fn message(account: &Account<'_>, test: &TestSummary) -> String {
     let rule = first.run.outcome.finding().map_or("", |finding| &finding.rule);
     let bound = test.failure_rate_upper_95().map_or_else(String::new, percent);
     format!(
-        "{}: {} of {} failed (at most {bound} do, with 95 % confidence); seeds {}; {}",
+        "{}: {} (at most {bound} do, with 95 % confidence); seeds {}; {}",
         rule_name(rule),
-        test.failed(),
-        count(test.played, "run"),
+        failed_runs(test),
         seeds(test),
         account.replay.of(first),
     )

@@ -1,6 +1,6 @@
 //! Finds the mistakes that usually cause a finding.
 
-use crate::lab::{Mistake, Sign, TestInfo, mistakes};
+use crate::lab::{Mistake, Sign, TestInfo, mistakes_in};
 use crate::runner::Finding;
 
 /// The weight of a sign that looks at the facts, and its least distance from that of the next mistake.
@@ -26,7 +26,7 @@ fn weighed(finding: &Finding, test: &TestInfo) -> Vec<(u32, &'static Mistake)> {
     let fits = |sign: &&Sign| sign.fits(&finding.rule, &finding.evidence, &path);
     let weight = |mistake: &Mistake| mistake.signs.iter().filter(fits).map(Sign::weight).max();
     let mut found: Vec<(u32, &Mistake)> =
-        mistakes().iter().filter_map(|mistake| Some((weight(mistake)?, mistake))).collect();
+        mistakes_in(test).filter_map(|mistake| Some((weight(mistake)?, mistake))).collect();
     // The sort is stable, so equally likely mistakes stay in the order of the file.
     found.sort_by_key(|(weight, _)| std::cmp::Reverse(*weight));
     found

@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use super::Account;
-use super::plain::line;
+use super::plain::{clipped, line};
 use super::row::Row;
 use super::side_by_side::{Figures, SideBySide};
 use super::verdict::{note, rates, share_of_failures, verdict, verdicts};
@@ -17,8 +17,8 @@ const SHOWN: usize = 10;
 const TABLE_MAX: usize = 256 << 10;
 
 const HEAD: &str = "\
-| test | passed | failure rate at most (95 %) | RPCs | bytes | re-election ms p50/p99/max |
-|---|--:|--:|--:|--:|--:|
+| test | passed | failed | rule errors | failure rate at most (95 %) | RPCs | bytes | re-election ms p50/p99/max |
+|---|--:|--:|--:|--:|--:|--:|--:|
 ";
 
 const COMPARISON_HEAD: &str = "\
@@ -37,12 +37,16 @@ pub fn markdown(account: &Account<'_>) -> String {
     if let Some(verdicts) = verdicts(summary) {
         let _ = writeln!(page, "{}\n", escaped(&verdicts));
     }
+    for remark in account.remarks() {
+        let _ = writeln!(page, "{}\n", escaped(&clipped(&remark, TABLE_MAX / 16)));
+    }
     page.push_str(&tests(account));
     let _ = writeln!(page, "\nFigures are means per run; re-election is how long there was no serving leader.");
     if let Some(rates) = rates(summary) {
         let _ = writeln!(page, "\n{}", escaped(&rates));
     }
     page.push_str(&sides.as_ref().map_or_else(String::new, comparison));
+    page.push_str(&order_of_fixes(account));
     page.push_str(&failures(account));
     page.push_str(&warnings(account));
     let _ = writeln!(page, "\n{}", escaped(&account.origin()));
@@ -52,7 +56,9 @@ pub fn markdown(account: &Account<'_>) -> String {
 fn tests(account: &Account<'_>) -> String {
     let rows = account.summary.tests.iter().map(|test| {
         let row = Row::of(test);
-        [row.test, row.passed, row.bound, row.rpcs, row.bytes, row.reelections].map(|cell| escaped(&cell)).join(" | ")
+        [row.test, row.passed, row.failed, row.rule_errors, row.bound, row.rpcs, row.bytes, row.reelections]
+            .map(|cell| escaped(&cell))
+            .join(" | ")
     });
     table(HEAD, rows.collect())
 }
@@ -93,6 +99,12 @@ fn figures(row: &Figures) -> String {
     let is_the_same = row.verdict.is_none_or(|verdict| verdict == Verdict::Same);
     let verdict = if is_the_same { verdict } else { format!("**{verdict}**") };
     [test, figure, baseline, now, change, verdict].join(" | ")
+}
+
+fn order_of_fixes(account: &Account<'_>) -> String {
+    let lines = account.order_of_fixes();
+    let items: String = (1..).zip(&lines).map(|(number, text)| format!("{number}. {}\n", escaped(text))).collect();
+    if items.is_empty() { items } else { format!("\n### What to fix first\n\n{items}") }
 }
 
 fn failures(account: &Account<'_>) -> String {

@@ -10,8 +10,11 @@
 //! | `junit`, `markdown`, `html`, `github` | reports of a finished campaign |
 //! | `grades` | reports about grades |
 //! | `account` | the input of reports |
-//! | `brief` | the causes of a campaign, each in a few lines |
-//! | `failure`, `finding`, `explanation` | full descriptions of failures |
+//! | `description`, `finding`, `explanation` | the description of a finding, short or full |
+//! | `problems` | the mistakes of a campaign, in the order in which to fix them |
+//! | `failure` | single runs and broken rules |
+//! | `fixes` | what has changed since the last campaign |
+//! | `limits` | the handout's two limits, and the rules that were not checked |
 //! | `snippet` | lines of a submission |
 //! | `likely` | the mistakes that usually cause a finding |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
@@ -23,12 +26,13 @@
 //! | `diagram` | a run as an interactive page |
 
 mod account;
-mod brief;
 mod comparison;
+mod description;
 mod diagram;
 mod explanation;
 mod failure;
 mod finding;
+mod fixes;
 mod github;
 #[cfg(feature = "grade")]
 mod grades;
@@ -37,9 +41,10 @@ mod human;
 mod json;
 mod junit;
 mod likely;
+mod limits;
 mod markdown;
 mod plain;
-mod races;
+mod problems;
 mod replay;
 mod row;
 mod scenario;
@@ -52,14 +57,13 @@ mod view;
 pub(crate) mod watch;
 
 pub use account::Account;
-pub(crate) use brief::cause_text;
-pub use brief::vet_text;
 pub use comparison::comparison_text;
 pub use diagram::{Diagram, Recording};
 pub use failure::{
     explained_block, failure_block, failure_line, group_block, group_line, located_block, warning_block,
 };
 pub use finding::beside;
+pub(crate) use fixes::fixes_text;
 pub use github::annotations;
 #[cfg(feature = "grade")]
 pub use grades::{
@@ -75,6 +79,8 @@ pub use junit::junit;
 pub use likely::{likely, supported};
 pub use markdown::markdown;
 pub(crate) use plain::link;
+pub use problems::vet_text;
+pub(crate) use problems::{first_text, run_text};
 pub use replay::{ReplayCommand, quoted};
 pub use scenario::{Origin, scenario_file, scenario_name};
 pub use units::count;

@@ -2,13 +2,17 @@
 //! columns that they show.
 
 use super::units::percent;
+use super::verdict::bound;
 use crate::runner::TestSummary;
 
 /// The cells of one test.
 pub(super) struct Row {
     pub(super) test: String,
+    /// The verdict of the test's own checks.
     pub(super) passed: String,
     pub(super) failed: String,
+    /// Number of runs with an error of raftlab's rules.
+    pub(super) rule_errors: String,
     /// Upper bound of the failure rate, with 95 % confidence.
     pub(super) bound: String,
     pub(super) virtual_seconds: String,
@@ -27,9 +31,13 @@ impl Row {
             |percent| test.reelections.percentile(percent).map_or_else(|| "-".to_owned(), |millis| millis.to_string());
         Row {
             test: test.test.path(),
-            passed: format!("{}/{}", test.passed, test.played),
-            failed: test.failed().to_string(),
-            bound: test.failure_rate_upper_95().map_or_else(|| "-".to_owned(), percent),
+            passed: format!("{}/{}", test.checks_met, test.played),
+            failed: match test.cut_short {
+                0 => test.checks_failed().to_string(),
+                unknown => format!("{}, {unknown} unknown", test.checks_failed()),
+            },
+            rule_errors: test.runs_with_errors().to_string(),
+            bound: bound(test).map_or_else(|| "-".to_owned(), percent),
             virtual_seconds: format!("{:.1}", test.virtual_time.as_secs_f64() / runs as f64),
             rpcs: mean(test.rpcs),
             bytes: mean(test.bytes),

@@ -94,9 +94,8 @@ fn explained(finding: &Finding, test: &TestInfo) -> String {
     let rule = rules().find(|rule| rule.name == finding.rule);
     let demand = rule.map_or_else(String::new, |rule| format!(" The rule says: {}", rule.says));
     comment(&mut text, &format!("This fails: {}.{demand}", finding.rule), "");
-    // A check that failed, too, says nothing about the rule.
-    let facts = finding.evidence.iter().take_while(|fact| !matches!(fact, Fact::CheckAlsoFailed { .. }));
-    let facts: Vec<Fact> = facts.filter(|fact| !matches!(fact, Fact::InStep { .. })).take(FACTS).cloned().collect();
+    let facts = finding.evidence.iter().filter(|fact| !matches!(fact, Fact::InStep { .. }));
+    let facts: Vec<Fact> = facts.take(FACTS).cloned().collect();
     for sentence in sentences(&facts) {
         comment(&mut text, &sentence, "  ");
     }

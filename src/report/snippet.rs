@@ -1,7 +1,5 @@
 //! Shows lines of a submission, like a compiler.
 
-use std::fmt::Write as _;
-
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use colored::Colorize as _;
 
@@ -10,16 +8,18 @@ use crate::runner::Location;
 /// Longer lines of source are cut.
 const WIDTH: usize = 140;
 
-/// Formats the first location with its source in four lines, and each other one in a line.
-pub(super) fn locations_text(locations: &[Location]) -> String {
-    let Some((first, others)) = locations.split_first() else { return String::new() };
-    let mut text = format!("  {} {}\n{}", "-->".blue().bold(), position(first), source(first));
-    for other in others {
-        // The order is that of importance, and not of time.
-        let word = if other.at > first.at && first.at.is_some() { "then" } else { "and" };
-        let _ = writeln!(text, "  {}{}: {}", format!("{word:8}").cyan(), position(other), other.says);
-    }
-    text
+/// Formats a location in three parts: its position, an empty line, and its source with what it has done.
+pub(super) fn snippet(location: &Location) -> [String; 3] {
+    let source = source(location);
+    let (gap, code) = source.split_at(source.find('\n').map_or(0, |end| end + 1));
+    [format!("  {} {}\n", "-->".blue().bold(), position(location)), gap.to_owned(), code.to_owned()]
+}
+
+/// Formats a location after the `first` one in one line.
+pub(super) fn other_location(other: &Location, first: &Location) -> String {
+    // The order is that of importance, and not of time.
+    let word = if other.at > first.at && first.at.is_some() { "then" } else { "and" };
+    format!("  {}{}: {}\n", format!("{word:8}").cyan(), position(other), other.says)
 }
 
 /// Formats a location such as `raft/raft.go:39, in lead, at 001.204113`.

@@ -1,47 +1,102 @@
 //! The result of a campaign in a few words.
 
+use std::collections::BTreeSet;
+
 use super::units::{count, percent};
-use crate::runner::{Ending, Summary, TestSummary};
+use crate::runner::{Ending, Outcome, Summary, TestSummary, failure_rate_upper_95};
 
 /// Maximum number of failing tests whose failure rate is named.
 const TOLD: usize = 4;
 
-/// Says how many runs passed and how many failed.
+/// Says how many runs passed and how many failed. A run that has only broken a rule has not failed its test.
 pub(super) fn verdict(summary: &Summary) -> String {
-    let (played, failed) = (summary.played(), summary.failed());
+    let (played, failed) = (count(summary.played(), "run"), summary.failed());
+    let failed_test: u64 = summary.tests.iter().map(TestSummary::checks_failed).sum();
     if failed == 0 {
-        return format!("{} passed, 0 failed", count(played, "run"));
+        return format!("{played} passed, 0 failed");
     }
-    format!("{}: {} passed, {failed} failed", count(played, "run"), played - failed)
+    if failed == failed_test {
+        return format!("{played}: {} passed, {failed} failed", summary.played() - failed);
+    }
+    let met: u64 = summary.tests.iter().map(|test| test.checks_met).sum();
+    let only_rules = met.saturating_sub(summary.played() - failed);
+    let mut parts = Vec::new();
+    let is_random =
+        summary.groups().iter().any(|group| matches!(group.shortest.run.outcome, Outcome::Nondeterministic(_)));
+    for (runs, what) in [
+        (failed_test, "failed their test"),
+        (
+            only_rules,
+            if is_random { "passed their test, but had an error" } else { "passed their test, but broke a rule" },
+        ),
+        (failed.saturating_sub(failed_test + only_rules), "ended early with an error"),
+    ] {
+        if runs > 0 {
+            parts.push(format!("{runs} {}", if runs == 1 { what.replace("their", "its") } else { what.to_owned() }));
+        }
+    }
+    format!("{played}: {}", parts.join("; "))
+}
+
+/// Says how many runs of a test have failed its own checks, and how many others have an error.
+pub(super) fn failed_runs(test: &TestSummary) -> String {
+    let runs = count(test.played, "run");
+    match (test.checks_failed(), test.failed().saturating_sub(test.checks_failed())) {
+        (failed, 0) => format!("{failed} of {runs} failed"),
+        (0, others) if test.cut_short == 0 => format!("{others} of {runs} passed the test, but broke a rule"),
+        (failed, others) => format!("{failed} of {runs} failed, and {others} more had an error"),
+    }
 }
 
 /// Returns separate verdicts of the tests and the rules, or none if no run was played. An example is
 /// `course tests: 500/500 passed · rules: 2 errors in 37 runs, 1 warning`.
 pub(super) fn verdicts(summary: &Summary) -> Option<String> {
-    let sum = |of: fn(&TestSummary) -> u64| summary.tests.iter().map(of).sum::<u64>();
-    let (played, met, cut_short) = (summary.played(), sum(|test| test.checks_met), sum(|test| test.cut_short));
-    if played == 0 {
+    if summary.played() == 0 {
         return None;
     }
-    let whose = if summary.tests.iter().all(|test| test.test.is_of_course()) { "course tests" } else { "tests" };
-    let mut text = format!("{whose}: {met}/{} passed", played - cut_short);
-    if cut_short > 0 {
-        text.push_str(&format!(", {} cut short (--keep-going plays them to their end)", count(cut_short, "run")));
+    let (course, others): (Vec<&TestSummary>, Vec<&TestSummary>) =
+        summary.tests.iter().filter(|test| test.played > 0).partition(|test| test.test.is_of_course());
+    let mut parts = Vec::new();
+    if !course.is_empty() {
+        parts.push(format!("course tests: {}", checks(&course)));
+    }
+    if !others.is_empty() {
+        parts.push(format!("{}: {}", if course.is_empty() { "tests" } else { "other tests" }, checks(&others)));
     }
     if summary.shown.is_watched() {
-        text.push_str(&format!(" · rules: {}", broken_rules(summary)));
+        parts.push(format!("rules: {}", broken_rules(summary)));
     }
-    let course = || summary.tests.iter().filter(|test| test.test.is_of_course());
-    if (1..summary.tests.len()).contains(&course().count()) {
-        let (met, ended) =
-            course().fold((0, 0), |(met, ended), test| (met + test.checks_met, ended + test.played - test.cut_short));
-        text.push_str(&format!(" · course tests alone: {met}/{ended} passed"));
+    Some(parts.join(" · "))
+}
+
+/// Says how many runs of these tests have passed the tests' own checks.
+fn checks(tests: &[&TestSummary]) -> String {
+    let sum = |of: fn(&TestSummary) -> u64| tests.iter().map(|test| of(test)).sum::<u64>();
+    let text = format!("{}/{} passed", sum(|test| test.checks_met), sum(|test| test.played));
+    match sum(|test| test.cut_short) {
+        0 => text,
+        unknown => format!("{text}, {unknown} unknown"),
     }
-    Some(text)
+}
+
+/// Names each test of the course that has failed, and each whose verdict is unknown, with its number of such runs.
+pub(super) fn course_failures(summary: &Summary) -> Vec<String> {
+    let line = |title: &str, runs: fn(&TestSummary) -> u64| {
+        let tests = summary.tests.iter().filter(|test| test.test.is_of_course() && runs(test) > 0);
+        let names: Vec<String> =
+            tests.map(|test| format!("{} ({} of {})", test.test.course_name, runs(test), test.played)).collect();
+        (!names.is_empty()).then(|| format!("{title}: {}", names.join(", ")))
+    };
+    let unknown = "unknown, because raftlab has stopped the run or cannot decide it";
+    [line("failing", TestSummary::checks_failed), line(unknown, |test| test.cut_short)].into_iter().flatten().collect()
 }
 
 fn broken_rules(summary: &Summary) -> String {
-    let number = |is_error| summary.broken_rules().filter(|rule| rule.severity.is_error() == is_error).count() as u64;
+    // A rule that is a warning in an early part and an error in a later one counts as an error.
+    let names = |is_error| -> BTreeSet<&str> {
+        summary.broken_rules().filter(|rule| rule.severity.is_error() == is_error).map(|rule| &*rule.rule).collect()
+    };
+    let number = |is_error| if is_error { names(true).len() } else { (&names(false) - &names(true)).len() } as u64;
     let errors = match number(true) {
         0 => None,
         errors => Some(format!("{} in {}", count(errors, "error"), count(summary.runs_with_errors(), "run"))),
@@ -67,15 +122,20 @@ pub(super) fn share_of_failures(shown: usize, failed: u64) -> Option<String> {
     (failed > shown as u64).then(|| format!("{shown} of {failed} shown"))
 }
 
-/// Returns an upper bound of each test's failure rate. Returns none if no run was played. Also returns none if all
-/// runs failed, because there is nothing to estimate.
+/// Returns an upper bound of how often a test's own checks fail. A run with an unknown verdict may have failed.
+pub(super) fn bound(test: &TestSummary) -> Option<f64> {
+    failure_rate_upper_95(test.played - test.checks_met, test.played)
+}
+
+/// Returns that bound for each test. Returns none if no run was played, or if no run has passed, because there is nothing
+/// to estimate.
 pub(super) fn rates(summary: &Summary) -> Option<String> {
     let played = || summary.tests.iter().filter(|test| test.played > 0);
-    let failing = || played().filter(|test| test.failed() > 0 && test.failed() < test.played);
+    let is_sound = |test: &&TestSummary| test.checks_met == test.played;
+    let failing = || played().filter(|test| !is_sound(test) && test.checks_met > 0);
     let told: Vec<String> = failing().take(TOLD).map(told).collect();
-    let sound = played().filter(|test| test.failed() == 0).filter_map(TestSummary::failure_rate_upper_95);
-    let sound = sound.reduce(f64::max).map(|bound| {
-        let who = if played().all(|test| test.failed() == 0) { "each test" } else { "each other test" };
+    let sound = played().filter(is_sound).filter_map(bound).reduce(f64::max).map(|bound| {
+        let who = if played().all(|test| is_sound(&test)) { "each test" } else { "each other test" };
         format!("{who} at most {}", percent(bound))
     });
     let more = failing().skip(TOLD).count() as u64;
@@ -85,7 +145,6 @@ pub(super) fn rates(summary: &Summary) -> Option<String> {
 }
 
 fn told(test: &TestSummary) -> String {
-    let seen = test.failed() as f64 / test.played as f64;
-    let bound = test.failure_rate_upper_95().unwrap_or(1.0);
-    format!("{} {} seen, at most {}", test.test.path(), percent(seen), percent(bound))
+    let seen = test.checks_failed() as f64 / test.played as f64;
+    format!("{} {} seen, at most {}", test.test.path(), percent(seen), percent(bound(test).unwrap_or(1.0)))
 }

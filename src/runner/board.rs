@@ -59,6 +59,11 @@ impl Board {
         self.places.iter().all(|place| matches!(*place.lock(), State::Gone | State::Stuck))
     }
 
+    /// Stops all runs in this process.
+    pub(super) fn cancel(&self) {
+        self.places.iter().for_each(|place| place.pulse.cancel());
+    }
+
     /// Aborts every run of which a step exceeds `patience`. Returns their results.
     pub(super) fn give_up(&self, patience: Patience) -> Vec<(Next, Run)> {
         self.places.iter().filter_map(|place| place.give_up(patience)).collect()

@@ -32,8 +32,6 @@ pub(super) struct BrokenRules {
     rules: BTreeMap<(Severity, String), BrokenRule>,
     /// The data races, by their two lines.
     pub(super) races: BTreeMap<[String; 2], BrokenRule>,
-    /// Number of runs that broke a rule whose severity is an error.
-    pub(super) runs_with_errors: u64,
 }
 
 impl BrokenRules {
@@ -41,12 +39,14 @@ impl BrokenRules {
     pub(super) fn add(&mut self, test: usize, result: &RunResult) {
         let run = &result.run;
         let failed = matches!(run.outcome, Outcome::Violated(_)).then(|| run.outcome.finding()).flatten();
-        let (mut has_error, mut counted) = (false, BTreeSet::new());
+        let mut counted = BTreeSet::new();
         for (finding, failed) in
             failed.map(|finding| (finding, 1)).into_iter().chain(run.also.iter().map(|also| (also, 0)))
         {
-            let Some(severity) = severity(&finding.rule) else { continue };
-            has_error |= severity.is_error();
+            if severity(&finding.rule).is_none() {
+                continue;
+            }
+            let severity = finding.severity_in(&result.test);
             let new = || BrokenRule {
                 rule: finding.rule.clone(),
                 severity,
@@ -70,7 +70,6 @@ impl BrokenRules {
                 broken.tests.insert(test);
             }
         }
-        self.runs_with_errors += u64::from(has_error);
     }
 
     /// Returns all broken rules, the most serious first.

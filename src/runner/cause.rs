@@ -30,7 +30,7 @@ pub struct Group {
     pub count: u64,
     /// Indices of the tests in which they occurred, as in the plan.
     pub tests: BTreeSet<usize>,
-    /// The failure with the shortest virtual time.
+    /// The run that fails after the shortest virtual time.
     pub shortest: RunResult,
 }
 
@@ -69,7 +69,10 @@ impl Causes {
         group.count += 1;
         group.tests.insert(test);
         // Test and iteration break ties, so that the order in which runs end does not matter.
-        let length = |result: &RunResult| (result.run.figures.virtual_time, result.test.path(), result.iteration);
+        let length = |result: &RunResult| {
+            let at = result.run.outcome.finding().and_then(|finding| finding.at);
+            (at, result.run.figures.virtual_time, result.test.path(), result.iteration)
+        };
         if length(result) < length(&group.shortest) {
             group.shortest = result.clone();
         }

@@ -7,7 +7,7 @@ use super::member::{Member, Members};
 use super::referee::Rules;
 use crate::base::Clock;
 use crate::cluster::{Concurrency, Deployment, GoLab, Setup};
-use crate::oracle::RuleSet;
+use crate::oracle::{RuleSet, Stage};
 use crate::sim::Sim;
 use crate::trace::{Disturbed, Forward, Trace, Wants};
 
@@ -50,7 +50,8 @@ impl Groups {
             setup.kv.iter_mut().for_each(|kv| kv.max_raft_state = None);
         }
         let forward = Rc::new(RefCell::new(Forward::new(self.trace.clone(), setup.first, disturbed)));
-        let mut member = Member::new(&self.sim, self.clock.clone(), rules, Some(forward), self.wants, setup);
+        let mut member =
+            Member::new(&self.sim, self.clock.clone(), (rules, Stage::default()), Some(forward), self.wants, setup);
         member.has_raft = has_raft;
         member
     }

@@ -84,6 +84,11 @@ impl<R: Send + 'static> Workers<R> {
     pub(super) fn with_patience(self, patience: Duration) -> Workers<R> {
         Workers { patience: Some(patience), ..self }
     }
+
+    /// Stops all runs in this process. Their workers must not report them.
+    pub(super) fn cancel(&self) {
+        self.board.cancel();
+    }
 }
 
 impl<R> Iterator for Workers<R> {

@@ -16,12 +16,16 @@ struct Line {
     rule: String,
     servers: Vec<ServerId>,
     facts: Vec<Fact>,
+    /// The instant of the finding, if the run has continued after it. Otherwise, it is that of the line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    at_us: Option<u64>,
 }
 
-/// Returns a finding in JSON.
-pub(super) fn finding_line(finding: &Finding) -> String {
-    let Finding { rule, servers, evidence, .. } = finding.clone();
-    serde_json::to_string(&Line { rule, servers, facts: evidence }).expect("a finding has only text and numbers")
+/// Returns a finding in JSON, for a line at the `end` of its run.
+pub(super) fn finding_line(finding: &Finding, end: Instant) -> String {
+    let Finding { rule, at, servers, evidence, .. } = finding.clone();
+    let at_us = at.filter(|at| *at != end).map(Instant::as_micros);
+    serde_json::to_string(&Line { rule, servers, facts: evidence, at_us }).expect("a finding has only text and numbers")
 }
 
 /// Returns whether a line of a trace contains a finding in JSON. People do not need it.
@@ -47,8 +51,8 @@ pub fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
 
 fn typed_finding(trace: &str) -> Option<Finding> {
     let (at, finding) = trace.lines().rev().find_map(|line| finding_in(line.as_bytes()))?;
-    let (at, Line { rule, servers, facts }) = (at.parse().ok()?, serde_json::from_str(finding).ok()?);
-    Some(Finding { at: Some(at), servers, ..Finding::new(&rule, facts) })
+    let (end, Line { rule, servers, facts, at_us }) = (at.parse().ok()?, serde_json::from_str(finding).ok()?);
+    Some(Finding { at: Some(at_us.map_or(end, Instant::from_micros)), servers, ..Finding::new(&rule, facts) })
 }
 
 /// Returns whether the evidence refers to the event of this line.
@@ -88,7 +92,10 @@ mod tests {
         let (server, at) = ("S1.1".parse().expect("it is a server"), Instant::from_millis(350));
         let fact = Fact::MessageSaid { server, is_answer: true, call, at, claim: crate::fact::Claim::Term(1) };
         let failed = Finding { servers: vec![ServerId::new(1)], ..Finding::new("a rule", vec![fact]) };
-        let line = format!("000.400000 TEST finding {}\n", finding_line(&failed));
+        let line = format!("000.400000 TEST finding {}\n", finding_line(&failed, Instant::from_millis(400)));
+        let earlier = Finding { at: Some(at), ..failed.clone() };
+        let continued = format!("000.400000 TEST finding {}\n", finding_line(&earlier, Instant::from_millis(400)));
+        assert_eq!(failure_in(&continued).map(|(finding, _)| finding), Some(earlier));
         assert!(is_finding_line(line.as_bytes()) && !TRACE.lines().any(|line| is_finding_line(line.as_bytes())));
         let (finding, cited) = failure_in(&format!("{TRACE}{line}")).expect("it failed");
         assert_eq!(finding, Finding { at: Some(Instant::from_millis(400)), ..failed });

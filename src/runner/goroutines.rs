@@ -57,7 +57,8 @@ pub(super) fn conclude(run: &Concurrency, test: &Test, rules: Rules, outcome: &m
     {
         *outcome = Outcome::Violated(found.remove(0));
     }
-    let warnings = also.iter().position(|finding| finding.severity() == Severity::Advice).unwrap_or(also.len());
+    let warnings =
+        also.iter().position(|finding| finding.severity_in(&test.info) == Severity::Advice).unwrap_or(also.len());
     also.splice(warnings..warnings, found);
     if let Some(finding) = outcome.finding_mut() {
         finding.evidence.extend(run.stalls.facts());

@@ -13,6 +13,7 @@ use crate::base::Seed;
 use crate::lab::TestInfo;
 #[cfg(feature = "grade")]
 use crate::lab::{Edition, Services};
+use crate::oracle::RuleSet;
 use crate::trace::Digest;
 
 /// The part of `campaign.json` that never changes. Files without it have format 1.
@@ -112,6 +113,16 @@ impl Manifest {
         (&self.raftlab, self.format) == (&other.raftlab, other.format)
     }
 
+    /// Returns [`Manifest::rules`] without the option that lets runs continue, which changes no run that passes.
+    pub(crate) fn failing_rules(&self) -> &str {
+        self.rules.trim_end_matches(" --keep-going")
+    }
+
+    /// Returns the rules that were chosen, or none if this release does not know one of them.
+    pub(crate) fn rule_set(&self) -> Option<RuleSet> {
+        self.rules.split(" --").next()?.parse().ok()
+    }
+
     /// Returns the version of Go that compiled the solution, if it is known.
     pub(crate) fn go_version(&self) -> Option<&str> {
         self.options.iter().skip_while(|option| *option != "--go-version").nth(1).map(String::as_str)
@@ -142,8 +153,10 @@ impl Manifest {
         compare("the version of raftlab", &self.raftlab, &other.raftlab);
         compare("the implementation", &self.implementation, &other.implementation);
         compare("the seed", &self.seed, &other.seed);
-        compare("--rules", &self.rules, &other.rules);
+        compare("--rules", self.failing_rules(), other.failing_rules());
         let yes = |checked: bool| if checked { "on" } else { "off" };
+        let stops = |manifest: &Manifest| yes(manifest.failing_rules() == manifest.rules);
+        compare("--stop-at-error", stops(self), stops(other));
         compare("--check-determinism", yes(self.determinism_checked), yes(other.determinism_checked));
         if self.program != other.program {
             differences.push("the programs are not the same build".to_owned());

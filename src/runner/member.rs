@@ -8,7 +8,7 @@ use super::outcome::Finding;
 use super::referee::{Notes, Referee, Rules};
 use crate::base::{Clock, ServerId};
 use crate::cluster::{Cluster, Deadlocked, Setup};
-use crate::oracle::Watch;
+use crate::oracle::{Stage, Watch};
 use crate::sim::Sim;
 use crate::trace::{Sink, Trace, Wants, server_in_run};
 
@@ -32,13 +32,14 @@ impl Member {
     pub(super) fn new(
         sim: &Sim,
         clock: Rc<Clock>,
-        rules: Rules,
+        (rules, stage): (Rules, Stage),
         listener: Option<Rc<RefCell<dyn Sink>>>,
         wants: Wants,
         setup: Setup,
     ) -> Member {
-        let watch = Rc::new(RefCell::new(Watch::new(rules.watching)));
-        let (notes, mut sinks): (Rc<Notes>, Vec<Rc<RefCell<dyn Sink>>>) = (Rc::default(), vec![]);
+        let watch = Rc::new(RefCell::new(Watch::in_part(rules.watching, stage)));
+        let notes = Rc::new(Notes::in_part(stage));
+        let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![];
         if !rules.watching.is_empty() {
             let referee = Referee::new(rules, watch.clone(), sim.clone(), notes.clone());
             sinks.extend([watch.clone() as Rc<RefCell<dyn Sink>>, Rc::new(RefCell::new(referee))]);

@@ -5,6 +5,7 @@
 //! | `play` | plays one run on one thread |
 //! | `member` | the clusters of a run, each with its rules |
 //! | `referee` | ends a run when a rule is broken, or notes it in the trace |
+//! | `verdict` | the course's verdict on a run, and its outcome |
 //! | `outcome` | how a run can end |
 //! | `panics` | catches panics of an implementation |
 //! | `blocked` | describes tasks that are blocked or never yield |
@@ -32,7 +33,11 @@
 //! | `suspects` | places in the sources that can make runs nondeterministic |
 //! | `watched` | plays one run and watches it from another thread |
 //! | `summary` | sums up all runs of a campaign |
-//! | `cause` | groups failures by cause |
+//! | `consequence` | which findings of a run can follow from another one |
+//! | `symptoms` | counts the findings of a campaign by kind |
+//! | `diagnosis` | the mistakes behind the symptoms, in the order in which to fix them |
+//! | `fixes` | compares these mistakes with those of the last campaign |
+//! | `cause` | groups the outcomes of failed runs, for programs and for grades |
 //! | `broken` | the rules that were broken in a campaign |
 //! | `explain` | plays a failed run again, to find its lines and to explain it |
 //! | `shrink` | finds the smallest scenario that fails like a run |
@@ -47,13 +52,16 @@ mod broken;
 mod campaign;
 mod cause;
 mod child;
+mod consequence;
 mod deployed;
 mod determinism;
+mod diagnosis;
 mod ending;
 mod engine;
 mod explain;
 mod files;
 mod finding_line;
+mod fixes;
 mod goroutines;
 mod histogram;
 mod manifest;
@@ -77,7 +85,9 @@ mod stopwatch;
 mod store;
 mod summary;
 mod suspects;
+mod symptoms;
 mod traces;
+mod verdict;
 mod watch;
 mod watched;
 
@@ -87,13 +97,16 @@ pub use campaign::{Campaign, Planned, RunResult};
 pub use cause::{Cause, Group};
 pub use child::{end_group, wait};
 pub use determinism::{Pulse, confirm};
+pub(crate) use diagnosis::Problem;
 pub use ending::Ending;
 pub use engine::{Event, Worker, Workers};
 pub use explain::{Explanation, Inevitable, LastLines, Later, Location, Locations, Locator, explain, finding_behind};
+pub(crate) use explain::{Found, Search, loss_behind};
 #[cfg(feature = "grade")]
 pub(crate) use files::remove_unfinished;
 pub use files::write_whole;
 pub use finding_line::{failure_in, is_finding_line};
+pub(crate) use fixes::{Change, changes};
 pub use histogram::Histogram;
 pub use manifest::{Manifest, TestPlan};
 pub use merge::{Contradiction, Merged};
@@ -112,6 +125,7 @@ pub use stopwatch::Stopwatch;
 pub use store::{Store, StoreError, StoredCampaign};
 pub use summary::{Summary, TestSummary};
 pub use suspects::Suspects;
+pub(crate) use symptoms::Symptom;
 pub use traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};
 pub use watch::Watch;
 pub use watched::play_watched;

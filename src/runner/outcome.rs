@@ -3,7 +3,8 @@
 use crate::base::{Instant, ServerId};
 use crate::cluster::{Circumstances, Failure};
 use crate::fact::{Fact, References};
-use crate::oracle::{Severity, Violation, severity};
+use crate::lab::TestInfo;
+use crate::oracle::{Rank, Severity, Violation, rule_named, severity};
 
 /// The name of the finding for runs that ended at a `todo!`.
 pub const NOT_WRITTEN: &str = "not written yet";
@@ -71,6 +72,16 @@ impl Finding {
     /// severity.
     pub fn severity(&self) -> Severity {
         severity(&self.rule).unwrap_or(Severity::Safety)
+    }
+
+    /// Like [`Finding::severity`], but a rule is only a warning in the parts before the one that demands it.
+    pub fn severity_in(&self, test: &TestInfo) -> Severity {
+        rule_named(&self.rule).map_or(Severity::Safety, |rule| rule.severity_in(test.stage()))
+    }
+
+    /// Returns the rank that the finding has by itself, whether or not it has failed a test of the course.
+    pub(crate) fn rank_in(&self, test: &TestInfo) -> Rank {
+        rule_named(&self.rule).map_or(Rank::Safety, |rule| rule.rank_in(test.stage()))
     }
 }
 

@@ -13,16 +13,16 @@ use super::member::{Member, Members};
 use super::outcome::{Finding, NOT_WRITTEN, Outcome, server_of_group};
 use super::panics::{self, Panic};
 use super::referee::{Referee, Rules};
-use super::{blocked, goroutines};
+use super::{blocked, goroutines, verdict};
 use crate::api::{MakeController, MakeKv, MakeRaft, MakeShardKv, ServiceKind, Submission};
 use crate::base::{Clock, Incarnation, Instant, Seed, ServerId, Streams, Turn};
 use crate::cluster::{
-    Actions, Circumstances, Concurrency, Deadlocked, Deployment, Failure, Figures, KvSetup, MakeAnyClerk,
-    MakeAnyServer, Setup, Sharded, Step,
+    Actions, Circumstances, Concurrency, Deadlocked, Deployment, Figures, KvSetup, MakeAnyClerk, MakeAnyServer, Setup,
+    Sharded, Step,
 };
 use crate::fact::{Fact, sentences};
 use crate::lab::Test;
-use crate::oracle::{ACROSS_GROUPS, LIVENESS, OF_INVOCATIONS, Severity, Shown, Watch};
+use crate::oracle::{Scope, Shown, Stage, Subject, Watch, properties};
 use crate::scenario::{Tester, Variant};
 use crate::sim::{Beat, End, Limit, Limits, Place, Pulse, Sim, Simulation, TaskStatus};
 use crate::trace::{Digest, Disturbed, Event, Forward, Sink, Trace, Wants};
@@ -53,7 +53,8 @@ impl Player {
 pub struct Run {
     /// How the run ended.
     pub outcome: Outcome,
-    /// Whether the test's own checks passed, regardless of the rules. None if the run ended before that was known.
+    /// Whether the test's own checks passed, regardless of the rules. They include linearizability where the course's
+    /// tester checks it. None if that is unknown, for example because the run was stopped.
     pub checks_met: Option<bool>,
     /// All other findings, the most serious first: warnings, and errors after which the run continued.
     pub also: Vec<Finding>,
@@ -79,6 +80,11 @@ impl Run {
         };
         finding.evidence.insert(0, Fact::StepTooLong { seconds: time.as_secs(), is_processor_time });
         Run::without_end(Outcome::Stuck(finding))
+    }
+
+    /// Returns all findings, that of the outcome first.
+    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
+        self.outcome.finding().into_iter().chain(&self.also)
     }
 
     /// The result of a run that had to be aborted. Only its outcome is known.
@@ -142,6 +148,19 @@ pub(super) fn play_measured(
     (played.run, played.instructions)
 }
 
+/// Like [`play`], but stops the run after the instant `until`.
+pub(super) fn play_until(
+    test: &Test,
+    player: Player,
+    seed: Seed,
+    until: Instant,
+    listener: Rc<RefCell<dyn Sink>>,
+    pulse: Arc<Pulse>,
+) -> Run {
+    perform(test, player, seed, Some(listener), Some(pulse), Variation { until: Some(until), ..Variation::default() })
+        .run
+}
+
 /// Like [`play`], but also returns what the scenario has done.
 pub(super) fn play_recorded(test: &Test, player: Player, seed: Seed) -> (Run, Actions) {
     let played = perform(test, player, seed, None, None, Variation { records: true, ..Variation::default() });
@@ -164,6 +183,28 @@ struct Variation {
     records: bool,
     /// Where the random decisions change.
     turn: Option<Arc<Turn>>,
+    /// The last instant that is of interest.
+    until: Option<Instant>,
+}
+
+/// Passes events on, and stops the run at the first one after `until`. A timer would change the run.
+struct Deadline {
+    until: Instant,
+    sim: Sim,
+    listener: Rc<RefCell<dyn Sink>>,
+}
+
+impl Sink for Deadline {
+    fn wants_acts(&self) -> bool {
+        self.listener.borrow().wants_acts()
+    }
+
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        if at > self.until {
+            self.sim.stop();
+        }
+        self.listener.borrow_mut().event(at, event);
+    }
 }
 
 fn perform(
@@ -179,6 +220,12 @@ fn perform(
     // The course's tester checks the time limit when a test ends. A run that never ends is stopped at that limit.
     let limits = Limits { virtual_time: test.time_limit, ..Limits::default() };
     let simulation = Simulation::new(clock.clone(), streams.stream("scheduler"), limits, pulse.clone());
+    let listener = match (listener, variation.until) {
+        (Some(listener), Some(until)) => {
+            Some(Rc::new(RefCell::new(Deadline { until, sim: simulation.handle(), listener })) as Rc<RefCell<dyn Sink>>)
+        }
+        (listener, _) => listener,
+    };
     let parts = RunParts::set(simulation.handle(), clock, listener, test, player, streams.clone());
     goroutines::begin(&parts.sim.shared(), test, player.rules, &parts.members(), streams.stream("stalls"));
     let ended = panics::catch(|| simulation.run(parts.sim.group("scenario"), parts.perform(test, variation.records)));
@@ -230,6 +277,7 @@ struct RunParts {
     across: Option<Rc<RefCell<Watch>>>,
     /// The result of the test's function.
     verdict: Rc<OnceCell<Step>>,
+    /// The rules that the user has chosen.
     rules: Rules,
 }
 
@@ -243,6 +291,7 @@ impl RunParts {
         streams: Streams,
     ) -> RunParts {
         let (rules, verdict) = (player.rules, Rc::new(OnceCell::new()));
+        let checked = verdict::rules_of(test, rules);
         let wants = Wants { log_lines: listener.is_some(), inspections: !rules.watching.is_empty() };
         let setup = |service, number: usize| Setup {
             servers: test.servers,
@@ -255,7 +304,8 @@ impl RunParts {
             first: number * test.servers,
         };
         if test.service() != Some(ServiceKind::Sharded) && test.go_lab().is_none() {
-            let member = Member::new(&sim, clock, rules, listener, wants, setup(test.service(), 0));
+            let member =
+                Member::new(&sim, clock, (checked, test.info.stage()), listener, wants, setup(test.service(), 0));
             return RunParts {
                 sim,
                 trace: member.trace.clone(),
@@ -267,15 +317,15 @@ impl RunParts {
                 rules,
             };
         }
-        let shared: &[&str] = if test.go_lab().is_some() { &OF_INVOCATIONS } else { &ACROSS_GROUPS };
-        let across = Rc::new(RefCell::new(Watch::new(rules.watching.only(shared))));
+        let scope = if test.go_lab().is_some() { Scope::Invocations } else { Scope::Shards };
+        let across = Rc::new(RefCell::new(Watch::new(checked.watching.filter(|rule| rule.scope == scope))));
         let referee = Referee::new(rules, across.clone(), sim.clone(), Rc::default());
         let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![across.clone(), Rc::new(RefCell::new(referee))];
         sinks.extend(listener);
         let trace = Trace::new(clock.clone(), sinks, wants);
         let disturbed = Rc::<Disturbed>::default();
         // A group does not know whether the others are up.
-        let own_rules = Rules { watching: rules.watching.without(&ACROSS_GROUPS), ..rules };
+        let own_rules = Rules { watching: checked.watching.filter(|rule| rule.scope != Scope::Shards), ..rules };
         if let Some(lab) = test.go_lab() {
             // The functions of the key/value service make the servers of all these labs.
             let (setup, members) = (setup(Some(ServiceKind::KeyValue), 0), Members::default());
@@ -287,7 +337,7 @@ impl RunParts {
             let service = if (1..=GROUPS).contains(&number) { ServiceKind::Sharded } else { ServiceKind::Controller };
             let setup = setup(Some(service), number);
             let forward = Rc::new(RefCell::new(Forward::new(trace.clone(), setup.first, disturbed.clone())));
-            Member::new(&sim, clock.clone(), own_rules, Some(forward), wants, setup)
+            Member::new(&sim, clock.clone(), (own_rules, Stage::default()), Some(forward), wants, setup)
         };
         let last = GROUPS + usize::from(Variant::SecondController.is_in(&test.parameters));
         let members: Vec<Rc<Member>> = (0..=last).map(member).map(Rc::new).collect();
@@ -342,7 +392,8 @@ impl RunParts {
     /// Determines the result of the run.
     fn conclude(&self, test: &Test, ended: Result<End, Panic>, pulse: Option<&Pulse>) -> Run {
         let now = self.trace_end();
-        if !self.rules.watching.is_empty() {
+        let is_watched = !self.rules.watching.is_empty();
+        if is_watched || test.checks_history() {
             // Switch off the watch for stuck runs only while the rules finish. The implementation's destructors run
             // later, and might never end.
             pulse.inspect(|pulse| pulse.set_judged(true));
@@ -350,14 +401,16 @@ impl RunParts {
             pulse.inspect(|pulse| pulse.set_judged(false));
         }
         let own = self.own_outcome(test, ended);
-        // The course's tester does not have raftlab's limits, so its verdict is unknown.
-        let is_open =
-            |own: &Outcome| matches!(own, Outcome::OverLimit(_)) && Variant::OnlyCourseChecks.is_in(&test.parameters);
-        let checks_met = own.as_ref().filter(|own| !is_open(own)).map(Outcome::passed);
-        let (mut outcome, mut also) = self.judge(own);
+        let violations = self.violations();
+        let checks_met = verdict::checks_met(test, own.as_ref(), &violations);
+        let (outcome, mut also) = verdict::judge(test, self.rules, own, violations);
+        let mut outcome = match outcome {
+            Outcome::Violated(finding) => self.violated(finding),
+            other => other,
+        };
         let undecided: Vec<Fact> =
             self.watches().iter().flat_map(|watch| watch.borrow().undecided().to_vec()).collect();
-        if !undecided.is_empty() {
+        if is_watched && !undecided.is_empty() {
             outcome = unless_undecided(outcome, self.undecided(undecided));
         }
         // The rules about goroutines change neither the run nor its digest.
@@ -370,12 +423,12 @@ impl RunParts {
         goroutines::conclude(&self.sim.shared(), test, self.rules, &mut outcome, &mut also);
         if let Some(finding) = outcome.finding() {
             let text = format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; "));
-            tell(&self.trace, &Event::RunFailed { text: &text, finding: &finding_line(finding) });
+            tell(&self.trace, &Event::RunFailed { text: &text, finding: &finding_line(finding, self.sim.now()) });
         }
-        let is_deployed = self.deployment.is_some() && !self.rules.watching.is_empty();
+        let is_deployed = self.deployment.is_some() && is_watched;
         let (members, of_clients) =
             (self.members(), if is_deployed { Shown::without_raft() } else { Shown::default() });
-        let watches = || members.iter().map(|member| member.watch.borrow());
+        let watches = || members.iter().filter(|_| is_watched).map(|member| member.watch.borrow());
         Run {
             outcome,
             checks_met,
@@ -396,27 +449,15 @@ impl RunParts {
         }
     }
 
-    /// Returns the outcome and all other findings. The outcome is the most serious violation that fails the run. If
-    /// there is none, it is `own`.
-    fn judge(&self, own: Option<Outcome>) -> (Outcome, Vec<Finding>) {
+    /// Returns the first violation of each rule. Each group of a sharded service has its own rules.
+    fn violations(&self) -> Vec<Finding> {
         let mut findings: Vec<Finding> = self.members().iter().flat_map(|member| member.findings()).collect();
         let across = self.across.iter().flat_map(|watch| watch.borrow().violations());
         findings.extend(across.map(|violation| Finding::from(&violation)));
-        findings.sort_by_key(|finding| (finding.severity(), finding.at));
-        // Each group of a sharded service has its own rules.
+        findings.sort_by_key(|finding| finding.at);
         let mut rules = BTreeSet::new();
         findings.retain(|finding| rules.insert(finding.rule.clone()));
-        // Violations are sorted by severity. If any of them fails the run, the first one does.
-        let is_failed = findings.first().is_some_and(|worst| self.rules.fail_for(&worst.rule));
-        let worst = is_failed.then(|| findings.remove(0));
-        let (outcome, beside) = match (worst, own) {
-            (Some(worst), own) => (self.violated(worst), own.filter(|own| !matches!(own, Outcome::Failed(_)))),
-            (None, Some(own)) => (own, None),
-            (None, None) => unreachable!("only a rule that fails the run ends it"),
-        };
-        // `violated` already adds a failed check to the violation's evidence.
-        findings.extend(beside.as_ref().and_then(Outcome::finding).cloned());
-        (outcome, findings)
+        findings
     }
 
     /// Returns the situation of these servers.
@@ -483,18 +524,14 @@ impl RunParts {
         })
     }
 
-    /// Returns the outcome for a broken rule. If the rule demands progress and servers are deadlocked, the deadlock
-    /// is the outcome. If the test's own check failed, too, adds that to the evidence.
-    fn violated(&self, mut finding: Finding) -> Outcome {
-        if let Some(Err(Failure { check, evidence, .. })) = self.verdict.get() {
-            finding.evidence.push(Fact::CheckAlsoFailed { check: (*check).to_owned() });
-            finding.evidence.extend(evidence.iter().cloned());
-        }
-        if LIVENESS.contains(&&*finding.rule) {
+    /// Returns the outcome for a broken rule. If the rule demands progress and servers are deadlocked, the deadlock is
+    /// the outcome.
+    fn violated(&self, finding: Finding) -> Outcome {
+        if properties(&finding.rule).is_some_and(|rule| rule.is_liveness) {
             return self.or_deadlock(Outcome::Violated, finding);
         }
         let deadlock =
-            goroutines::deadlock(&self.sim.shared(), &finding).filter(|_| finding.severity() != Severity::Safety);
+            goroutines::deadlock(&self.sim.shared(), &finding).filter(|_| finding.is_about(Subject::Progress));
         deadlock.map_or(Outcome::Violated(finding), Outcome::Stuck)
     }
 

@@ -107,9 +107,9 @@ impl Record {
             cpu_us: micros(*cpu),
             gives: run.shown,
             trace: trace.as_ref().map(|path| path.display().to_string()),
-            failure: run.outcome.finding().map(FindingRecord::of),
+            failure: run.outcome.finding().map(|finding| FindingRecord::of(finding, test)),
             checks_met: run.checks_met,
-            also: run.also.iter().map(FindingRecord::of).collect(),
+            also: run.also.iter().map(|finding| FindingRecord::of(finding, test)).collect(),
         }
     }
 
@@ -158,11 +158,11 @@ impl Record {
 }
 
 impl FindingRecord {
-    fn of(finding: &Finding) -> FindingRecord {
+    fn of(finding: &Finding, test: &TestInfo) -> FindingRecord {
         let Finding { rule, at, servers, evidence, place, circumstances } = finding;
         FindingRecord {
             rule: rule.clone(),
-            severity: finding.severity().name().to_owned(),
+            severity: finding.severity_in(test).name().to_owned(),
             at_us: at.map(Instant::as_micros),
             servers: servers.iter().map(ToString::to_string).collect(),
             facts: evidence.clone(),

@@ -5,10 +5,12 @@ use std::fmt;
 use std::rc::{Rc, Weak};
 
 use super::outcome::Finding;
+use super::play::Run;
 use crate::base::Instant;
 use crate::cluster::{Circumstances, Cluster};
 use crate::fact::sentences;
-use crate::oracle::{RuleSet, Severity, Violation, Watch, severity};
+use crate::lab::TestInfo;
+use crate::oracle::{RuleSet, Severity, Stage, Violation, Watch, rule_named, severity};
 use crate::sim::Sim;
 use crate::trace::{Event, Sink, Trace};
 
@@ -39,6 +41,25 @@ impl Rules {
     pub fn fail_for(self, rule: &str) -> bool {
         severity(rule).is_none_or(|severity| severity <= self.failing())
     }
+
+    /// Returns whether a finding fails a run of this test.
+    pub(super) fn fail_in(self, finding: &Finding, test: &TestInfo) -> bool {
+        finding.severity_in(test) <= self.failing()
+    }
+
+    /// Returns the rules with which a run ends at the finding that is its outcome. Whoever plays many variants of a failure
+    /// needs neither the rest of the run nor its other findings.
+    pub(crate) fn focused_on(self, run: &Run) -> Rules {
+        if !self.keep_going {
+            return self;
+        }
+        let is_in_the_way = |other: &&Finding| {
+            let is_before = run.outcome.finding().is_some_and(|own| own.rule != other.rule && other.at <= own.at);
+            is_before && self.fail_for(&other.rule)
+        };
+        let others: Vec<&str> = run.also.iter().filter(is_in_the_way).map(|finding| finding.rule.as_str()).collect();
+        Rules { watching: self.watching.without(&others), keep_going: false, ..self }
+    }
 }
 
 /// Writes the rules as command-line options without `--rules`, such as `all` or `course --strict`.
@@ -66,6 +87,7 @@ pub(super) struct Notes {
     /// Set when the cluster is created.
     scene: OnceCell<(Weak<Cluster>, Weak<Trace>)>,
     taken: RefCell<Vec<(&'static str, Circumstances)>>,
+    stage: Stage,
 }
 
 impl Referee {
@@ -93,6 +115,11 @@ impl Sink for Referee {
 }
 
 impl Notes {
+    /// Creates the notes of a test of this part.
+    pub(super) fn in_part(stage: Stage) -> Notes {
+        Notes { stage, ..Notes::default() }
+    }
+
     pub(super) fn watch_over(&self, cluster: &Rc<Cluster>, trace: &Rc<Trace>) {
         let _ = self.scene.set((Rc::downgrade(cluster), Rc::downgrade(trace)));
     }
@@ -104,7 +131,7 @@ impl Notes {
         for Violation { rule, servers, evidence, .. } in violations {
             if self.of(rule).is_none() {
                 self.taken.borrow_mut().push((rule, cluster.circumstances(servers)));
-                let severity = severity(rule).unwrap_or(Severity::Safety).name();
+                let severity = rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_in(self.stage)).name();
                 trace.show(&Event::RuleBroken {
                     severity,
                     text: &format!("{rule}: {}", sentences(evidence).join("; ")),

@@ -130,7 +130,12 @@ impl Session {
             listener.run_finished(result, summary);
         };
         let mut trace_failed = false;
-        for event in Workers::start(jobs, schedule, &self.stop, play)?.with_patience(patience) {
+        let mut workers = Workers::start(jobs, schedule, &self.stop, play)?.with_patience(patience);
+        while let Some(event) = workers.next() {
+            // One run in Go can take minutes.
+            if self.stop.reason() == Some(Ending::Interrupted) {
+                workers.cancel();
+            }
             match event {
                 Event::Report(report) => {
                     let (result, trace_error) = *report;
@@ -157,6 +162,9 @@ impl Session {
         // Most code that depends on more than the seed shows this in its first run.
         let twice = self.campaign.check_determinism || next.item == 1;
         let Played { run, cpu, trace: recorded, mut error } = attempt.play(self.traces.recording(), twice);
+        if attempt.pulse.is_cancelled() {
+            return false;
+        }
         worker.counted(next, run.events);
         let (mut trace, passed) = (None, run.outcome.passed());
         match recorded.map(|recorded| self.traces.store(&test.info, next.item, seed, passed, recorded)) {

@@ -10,10 +10,12 @@ use super::cause::{Cause, Causes, Group};
 use super::ending::Ending;
 use super::explain::{Location, Locations};
 use super::histogram::Histogram;
+use super::outcome::Finding;
 use super::rate::failure_rate_upper_95;
+use super::symptoms::Symptoms;
 use crate::base::Seed;
 use crate::lab::TestInfo;
-use crate::oracle::{Rule, Shown, rules};
+use crate::oracle::{Rule, Shown, rules, severity};
 use crate::trace::Digest;
 
 /// Number of causes that are described.
@@ -39,6 +41,7 @@ pub struct Summary {
     pub locations: Locations,
     causes: Causes,
     broken: BrokenRules,
+    pub(super) symptoms: Symptoms,
 }
 
 /// The summary of one test.
@@ -74,6 +77,8 @@ pub struct TestSummary {
     pub ops: u64,
     /// For each election, the time until a leader served again, in milliseconds.
     pub reelections: Histogram,
+    /// Number of runs that broke a rule whose severity is an error.
+    runs_with_errors: u64,
     /// Sum of all runs' digests, so that their order does not matter.
     digest: u64,
 }
@@ -91,6 +96,7 @@ impl Summary {
             locations: Locations::default(),
             causes: Causes::default(),
             broken: BrokenRules::default(),
+            symptoms: Symptoms::default(),
         }
     }
 
@@ -101,6 +107,7 @@ impl Summary {
         self.tests[place].add(result);
         self.causes.add(place, result);
         self.broken.add(place, result);
+        self.symptoms.add(place, result);
     }
 
     /// Returns the failures grouped by cause, the most serious cause first.
@@ -124,12 +131,20 @@ impl Summary {
         result.run.outcome.finding().map_or(&[], |finding| self.locations.of(result.seed, finding))
     }
 
-    /// Returns those, or else the lines of the shortest failure with the same cause.
+    /// Returns those, or else the lines of another finding of the same kind.
     pub fn locations_like(&self, result: &RunResult) -> &[Location] {
-        let cause = Cause::of(result);
-        let alike = self.groups().into_iter().filter(|group| Some(&group.cause) == cause.as_ref());
-        let all = std::iter::once(result).chain(alike.map(|group| &group.shortest));
-        all.map(|result| self.locations_of(result)).find(|locations| !locations.is_empty()).unwrap_or_default()
+        result.run.outcome.finding().map_or(&[], |finding| self.locations_for(result, finding))
+    }
+
+    /// Returns the source lines of any finding of a run, or else those of another finding of the same kind.
+    pub(crate) fn locations_for(&self, result: &RunResult, finding: &Finding) -> &[Location] {
+        let cause = Cause::of(result).filter(|_| result.run.outcome.finding() == Some(finding));
+        let groups = self.groups().into_iter().filter(|group| Some(&group.cause) == cause.as_ref());
+        let of_groups = groups.map(|group| self.locations_of(&group.shortest));
+        let example = self.symptoms.of(finding, result);
+        let of_example = example.map(|symptom| self.locations.of(symptom.result.seed, &symptom.finding));
+        let mut all = std::iter::once(self.locations.of(result.seed, finding)).chain(of_groups).chain(of_example);
+        all.find(|locations| !locations.is_empty()).unwrap_or_default()
     }
 
     /// Returns each pair of lines with a data race, the most frequent first.
@@ -146,7 +161,7 @@ impl Summary {
 
     /// Returns the number of runs that broke a rule whose severity is an error.
     pub fn runs_with_errors(&self) -> u64 {
-        self.broken.runs_with_errors
+        self.tests.iter().map(TestSummary::runs_with_errors).sum()
     }
 
     /// Returns how many runs of these tests were played. Tests are given by their indices in the plan.
@@ -235,6 +250,7 @@ impl TestSummary {
             bytes_per_run: Histogram::default(),
             ops: 0,
             reelections: Histogram::default(),
+            runs_with_errors: 0,
             digest: 0,
         }
     }
@@ -246,6 +262,9 @@ impl TestSummary {
             Some(met) => self.checks_met += u64::from(met),
             None => self.cut_short += 1,
         }
+        let is_error =
+            |finding: &Finding| severity(&finding.rule).is_some() && finding.severity_in(&result.test).is_error();
+        self.runs_with_errors += u64::from(run.findings().any(is_error));
         self.virtual_time += run.figures.virtual_time;
         self.cpu += result.cpu;
         self.rpcs += run.figures.rpcs;
@@ -275,6 +294,16 @@ impl TestSummary {
     /// Returns the number of runs that did not pass.
     pub fn failed(&self) -> u64 {
         self.played - self.passed
+    }
+
+    /// Returns the number of runs in which the test's own checks failed, regardless of the rules.
+    pub fn checks_failed(&self) -> u64 {
+        self.played - self.checks_met - self.cut_short
+    }
+
+    /// Returns the number of runs that broke a rule whose severity is an error.
+    pub fn runs_with_errors(&self) -> u64 {
+        self.runs_with_errors
     }
 
     /// Returns an upper bound of the failure rate with 95 % confidence, or none if nothing was played.

@@ -65,6 +65,8 @@ pub struct TraceFolder {
     made_parent: bool,
     /// Set when writing has failed. No more traces are written then.
     broken: AtomicBool,
+    /// Whether the traces of runs that pass are compressed.
+    compresses: bool,
 }
 
 impl TraceFolder {
@@ -85,7 +87,18 @@ impl TraceFolder {
         }
         let [written, used, left_out] = [written, used, 0].map(AtomicU64::new);
         let broken = AtomicBool::new(false);
-        Ok(TraceFolder { options, used, written, left_out, made_parent, broken })
+        Ok(TraceFolder { options, used, written, left_out, made_parent, broken, compresses: true })
+    }
+
+    /// Sets whether the traces of runs that pass are compressed, which is the default.
+    #[must_use]
+    pub fn compressing(self, compresses: bool) -> TraceFolder {
+        TraceFolder { compresses, ..self }
+    }
+
+    /// Returns whether the traces of runs that pass are compressed.
+    pub(crate) fn compresses(&self) -> bool {
+        self.compresses && self.options.keep == Keep::All
     }
 
     /// Returns what to record of the next run, before it is known whether the run passes.
@@ -125,13 +138,14 @@ impl TraceFolder {
         trace: Recorded,
     ) -> io::Result<PathBuf> {
         let folder = self.options.folder.join(&test.name);
-        let ending = if passed { COMPRESSED } else { PLAIN };
+        let is_compressed = passed && self.compresses;
+        let ending = if is_compressed { COMPRESSED } else { PLAIN };
         let path = folder.join(format!("{iteration:06}-{seed}.{ending}"));
         let stored = trace.compressed().and_then(|bytes| {
             // The file can exist already. If raftlab is killed before it has written a result, the run is played
             // again.
             let before = fs::metadata(&path).ok().map(|file| file.len());
-            let bytes = if passed { bytes } else { zstd::decode_all(bytes.as_slice())? };
+            let bytes = if is_compressed { bytes } else { zstd::decode_all(bytes.as_slice())? };
             fs::create_dir_all(&folder)?;
             write_whole(&path, &bytes)?;
             Ok((before, bytes.len() as u64))

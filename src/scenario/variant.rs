@@ -25,6 +25,8 @@ pub(crate) enum Variant {
     OneProcess,
     /// Clients of the key/value service use the one with versions.
     Versioned,
+    /// Of the tests of the key/value service, only those with random keys check linearizability.
+    FewHistories,
     /// The lab file says that data races and changed commands cost points.
     RacesCost,
     /// They do not fail this run, because it is graded without that.

@@ -471,6 +471,10 @@ impl Core {
             self.over(Limit::VirtualTime, "the run".into());
             return false;
         }
+        if self.pulse.as_ref().is_some_and(|pulse| pulse.is_cancelled()) {
+            self.end(End::Stopped);
+            return false;
+        }
         if instant > self.clock.now() {
             self.clock.advance(instant);
             self.pulse.iter().for_each(|pulse| pulse.advance(instant));

@@ -17,6 +17,8 @@ pub struct Pulse {
     now: AtomicU64,
     /// A rule is evaluating, and no code of the simulation runs.
     judged: AtomicBool,
+    /// Nobody needs the results of the simulations any more.
+    cancelled: AtomicBool,
     /// The number of the group whose code is running.
     group: AtomicU32,
     task: AtomicPlace,
@@ -69,6 +71,7 @@ impl Default for Pulse {
             steps: AtomicU64::default(),
             now: AtomicU64::default(),
             judged: AtomicBool::default(),
+            cancelled: AtomicBool::default(),
             group: AtomicU32::new(NOBODY),
             task: AtomicPlace::default(),
             groups: Mutex::default(),
@@ -101,6 +104,15 @@ impl Pulse {
     /// Returns whether a rule is evaluating.
     pub fn is_judged(&self) -> bool {
         self.judged.load(Ordering::Relaxed)
+    }
+
+    /// Stops the simulation at its next instant, and all later ones with this pulse. Their results mean nothing.
+    pub(crate) fn cancel(&self) {
+        self.cancelled.store(true, Ordering::Relaxed);
+    }
+
+    pub(crate) fn is_cancelled(&self) -> bool {
+        self.cancelled.load(Ordering::Relaxed)
     }
 
     /// Resets the progress for the next simulation.

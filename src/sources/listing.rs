@@ -153,8 +153,16 @@ impl Line<'_> {
 
     /// Returns whether the line's function is so small that it only does what its caller has decided.
     pub fn is_in_helper(&self) -> bool {
-        let counts = |line: &&&str| line.contains(char::is_alphanumeric) && !LOGGING.is_match(line);
-        self.body.iter().skip(1).filter(counts).count() <= SMALL && !self.is_guarded()
+        self.statements().count() <= SMALL && !self.is_guarded()
+    }
+
+    /// Returns whether the line is in a small function with at most one assignment.
+    pub(crate) fn is_in_setter(&self) -> bool {
+        self.is_in_helper() && self.statements().filter(|line| line.contains('=')).count() <= 1
+    }
+
+    fn statements(&self) -> impl Iterator<Item = &&str> {
+        self.body.iter().skip(1).filter(|line| line.contains(char::is_alphanumeric) && !LOGGING.is_match(line))
     }
 }
 
@@ -177,6 +185,7 @@ mod tests {
         assert_eq!([3, 6, 9].map(|number| line(number).function), ["Log", "set", "vote"]);
         assert_eq!([6, 9, 12, 14, 18].map(|number| line(number).is_guarded()), [false, false, true, false, true]);
         assert_eq!([6, 9].map(|number| line(number).is_in_helper()), [true, false]);
+        assert_eq!([6, 9].map(|number| line(number).is_in_setter()), [true, false]);
         assert_eq!(listing.declaration("raft", "vote").as_deref(), Some("raft/a.go:8"));
     }
 

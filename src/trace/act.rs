@@ -76,12 +76,16 @@ pub struct History {
     pub started: Stack,
     /// Where it has last waited by itself, or else the goroutine that has started it.
     pub woke: Stack,
+    /// The number of the goroutine that has waited there. It tells apart several loops at the same lines.
+    pub waiter: u32,
     /// The message that it reacts to.
     pub heard: Option<Heard>,
-    /// Where it has last read the term or the role since then.
+    /// Where it has last compared the term or the role since then.
     pub read_turn: Stack,
     /// Where it has last read the log since then.
     pub read_log: Stack,
+    /// A statement that has stored an approving reply of an earlier term in a variable that this goroutine has read since.
+    pub stale_source: Option<(Stack, Heard)>,
 }
 
 /// A request that a goroutine handles, or whose reply it has got.
@@ -94,4 +98,6 @@ pub struct Heard {
     pub kind: RpcKind,
     /// The term of the request.
     pub term: Option<Term>,
+    /// Whether this is a reply that grants a vote or accepts entries.
+    pub approves: bool,
 }

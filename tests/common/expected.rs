@@ -21,8 +21,10 @@ pub(crate) struct Expected {
 #[track_caller]
 pub(crate) fn expect(expected: Expected) -> Value {
     let bench = Bench::impostor(expected.impostor);
-    let ended = bench.run(&["test", expected.test, "-n", "1", "--strict", "--out", "out", "--message-format", "json"]);
-    ended.says(1, &["1 run: 0 passed, 1 failed", expected.rule, expected.evidence]);
+    // Most impostors break more rules later.
+    let test = ["test", expected.test, "-n", "1", "--strict", "--stop-at-error"];
+    let ended = bench.run(&[&test[..], &["--out", "out", "--message-format", "json"]].concat());
+    ended.says(1, &["\n1 run: ", expected.rule, expected.evidence]);
     let [run] = &ended.json_of("run")[..] else { panic!("there was one run: {ended:?}") };
     let failure = &run["failure"];
     assert_eq!(run["outcome"], expected.outcome, "{failure}");
@@ -35,10 +37,10 @@ pub(crate) fn expect(expected: Expected) -> Value {
     assert!(ended.stderr.contains(&format!("repeat  {command}\n")), "{}", ended.stderr);
     let again = bench.shell(command);
     again.says(1, &[]);
-    let verbose = bench.run(&["test", expected.test, "-n", "1", "--strict", "--traces", "none", "--verbose"]);
-    assert_eq!(finding(&again.stderr), finding(&verbose.stderr));
-    let brief = finding(&ended.stderr);
-    assert!(brief.len() <= 12 && !ended.stderr.contains(" at src/"), "{}", ended.stderr);
+    let verbose = bench.run(&[&test[..], &["--traces", "none", "--verbose"]].concat());
+    assert_eq!(finding(&again.stderr, expected.rule), finding(&verbose.stderr, expected.rule));
+    let brief = finding(&ended.stderr, expected.rule);
+    assert!((1..=12).contains(&brief.len()) && !ended.stderr.contains(" at src/"), "{}", ended.stderr);
     let trace = std::fs::read(bench.path(run["trace"].as_str().expect("it left a trace"))).expect("it is there");
     assert!(again.stdout == trace, "the trace on stdout is not that of the campaign");
     failure.clone()
@@ -68,13 +70,20 @@ pub(crate) fn stands_at(failure: &Value, what: &str) {
     assert!(failure["evidence"].to_string().contains(&place), "{place} {failure}");
 }
 
-/// Returns the lines between the first line of the last failure and its trace or command. Omits the number of similar
-/// failures.
-fn finding(stderr: &str) -> Vec<&str> {
-    let is_head = |line: &str| line.starts_with(char::is_uppercase) && line.contains("seed 0x") && !line.contains(": ");
-    let is_end = |line: &&str| !line.starts_with("  trace ") && !line.starts_with("  repeat ");
-    let is_failure = |line: &str| is_head(line) && !line.starts_with("WARNING") && !line.starts_with("ERROR");
-    let head = stderr.lines().enumerate().filter(|(_, line)| is_failure(line)).last().map_or(0, |(number, _)| number);
-    let block = stderr.lines().skip(head + 1).take_while(is_end);
-    block.filter(|line| !line.starts_with("  seen in 1 of 1 run of ")).collect()
+/// Returns the lines of a rule's last description, up to its trace or command. Omits the number of similar failures, and
+/// the other findings of the run.
+fn finding<'a>(stderr: &'a str, rule: &str) -> Vec<&'a str> {
+    let start = stderr.rfind(&format!("\n  {rule} at ")).map_or(stderr.len(), |start| start + 1);
+    let mut lines = Vec::new();
+    let mut is_other = false;
+    for line in
+        stderr[start..].lines().take_while(|line| !line.starts_with("  trace ") && !line.starts_with("  repeat "))
+    {
+        is_other =
+            line.starts_with("  error: ") || line.starts_with("  warning: ") || is_other && line.starts_with("    ");
+        if !is_other {
+            lines.push(line.split("    1 of 1 run of ").next().unwrap_or(line));
+        }
+    }
+    lines
 }

@@ -24,7 +24,7 @@ fn detector_follows_the_memory_model() {
     let ended = Solution::new()
         .with_file("raft/accesses.go", code)
         .with("raft/raft.go", STARTS, &calls)
-        .test("3A/initial-election");
+        .test("3A/initial-election --verbose");
     let place = Regex::new(r"accesses\.go:(\d+)").expect("it is sound");
     let found: BTreeSet<usize> =
         place.captures_iter(&ended.stderr).map(|found| found[1].parse().expect("a number")).collect();
@@ -37,8 +37,9 @@ fn race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict() {
     let solution = with_bug("getstate-without-lock");
     let (watched, plain) = (solution.test("3A --verbose"), solution.test("3A --rules none"));
     watched.says(1, &["data race on Raft.currentTerm", "in GetState, holding no lock", "course tests: 3/3 passed"]);
-    solution.test("3A").says(1, &["--> raft/", "read it, holding no lock", "two goroutines use Raft.currentTerm"]);
-    let writes: Vec<&str> = watched.stderr.lines().filter(|line| line.starts_with("  written at")).collect();
+    solution.test("3A").says(1, &["--> raft/", "read it, holding no lock", "data race on Raft.currentTerm"]);
+    let (_, report) = watched.stderr.rsplit_once("\nVIOLATED ").expect("the report follows the single runs");
+    let writes: Vec<&str> = report.lines().filter(|line| line.trim_start().starts_with("written at")).collect();
     assert!(writes.iter().any(|line| line.ends_with("in campaign, holding rf.mu")), "{writes:?}");
     assert_eq!(writes.len(), BTreeSet::from_iter(&writes).len(), "{writes:?}");
     plain.says(0, &[]);
@@ -74,7 +75,7 @@ fn stalls_do_not_move_the_limit_of_heartbeats() {
         solution.run(&["test", "mine.toml", "-n", "40", "--traces", "none"])
     };
     play(100).says(0, &["40 runs passed"]);
-    play(90).says(1, &["heartbeat rate", "0 passed, 40 failed"]);
+    play(90).says(1, &["heartbeat rate", "40 passed their test, but broke a rule"]);
 }
 
 const WASTE: &str = "package raft

@@ -8,6 +8,7 @@ mod courses;
 mod lines;
 mod search;
 mod services;
+mod several;
 mod toolchains;
 mod verdict;
 mod watch;
@@ -575,7 +576,7 @@ fn unsaved_vote_is_found_before_it_does_harm() {
 fn diagram_opens_at_the_failure() {
     let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
     let solution = Solution::new().with_bug(&patch);
-    let drawn = solution.run(&["view", "3A/initial-election", "--iteration", "1", "--out", "page.html"]);
+    let drawn = solution.run(&["view", "3C/persist1", "--iteration", "1", "--out", "page.html"]);
     opens_at_the_failure(&solution.0, &drawn, "durable before visible", "a crash would lose the rest");
 }
 

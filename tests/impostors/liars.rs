@@ -65,6 +65,10 @@ impl Twist for WinsEmptyHanded {
         let is_later = now.role == Role::Leader && now.current_term > 1;
         Inspection { last_index: if is_later { now.base_index } else { now.last_index }, ..now }
     }
+
+    fn progress(&self, _: &dyn Inspect, servers: &mut [Progress]) {
+        servers.fill(Progress { next_index: 1, match_index: 0 });
+    }
 }
 
 pub(crate) fn wins_empty_handed(boot: Boot) -> Rc<dyn Raft> {

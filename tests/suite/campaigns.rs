@@ -120,7 +120,7 @@ mod resume {
         // A run that is played again overwrites its old trace, and uses no more of the budget.
         keep(3);
         let again = play("1GiB", &["--resume"]);
-        let told = |ended: &Ended| ended.stderr.lines().nth_back(1).map(str::to_owned);
+        let told = |ended: &Ended| ended.stderr.lines().find(|line| line.starts_with("traces in ")).map(str::to_owned);
         assert!(told(&whole).is_some_and(|line| line.contains("traces in out (4 files, ")), "{}", whole.stderr);
         assert_eq!(told(&again), told(&whole));
     }

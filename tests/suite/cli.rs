@@ -236,8 +236,8 @@ mod output {
         let verbose = [&arguments[..], &["-v"]].concat();
         assert_eq!(count(Bench::new(), &verbose, "passed 2A/initial-election  iteration"), 12);
         assert_eq!(count(Bench::new(), &arguments, "iteration "), 0);
-        // All runs fail with the same cause. It is shown at the first failure, and for the shortest run at the end.
-        assert_eq!(count(Bench::impostor("panics"), &arguments, "PANICKED 2A"), 2);
+        // All runs fail with the same cause. It is shown once, at the end.
+        assert_eq!(count(Bench::impostor("panics"), &arguments, "PANICKED 2A"), 1);
         assert_eq!(count(Bench::impostor("panics"), &arguments, "12 of 12 runs of 2A/initial-election"), 1);
         assert_eq!(count(Bench::impostor("panics"), &verbose, "PANICKED 2A"), 13);
     }
@@ -288,7 +288,13 @@ mod output {
 
     #[test]
     #[cfg(unix)]
-    fn ctrl_c_keeps_finished_runs() {
+    fn ctrl_c_and_sigterm_keep_finished_runs() {
+        keeps_finished_runs("-INT");
+        keeps_finished_runs("-TERM");
+    }
+
+    #[cfg(unix)]
+    fn keeps_finished_runs(signal: &str) {
         let bench = Bench::new();
         let mut process =
             bench.process(&["test", CHEAP, "-n", "1000000000", "--traces", "none", "--message-format", "json"]);
@@ -296,7 +302,7 @@ mod output {
         let mut lines = BufReader::new(child.stdout.take().expect("it is a pipe"));
         let mut stdout = String::new();
         lines.read_line(&mut stdout).expect("the campaign has begun");
-        let killed = std::process::Command::new("kill").args(["-INT", &child.id().to_string()]).status();
+        let killed = std::process::Command::new("kill").args([signal, &child.id().to_string()]).status();
         assert!(killed.expect("there is `kill`").success());
         lines.read_to_string(&mut stdout).expect("lines are text");
         let mut ended = Ended::from(child.wait_with_output().expect("it ends"));
@@ -498,10 +504,43 @@ mod grep {
     }
 
     #[test]
+    fn options_select_the_same_lines_as_in_grep() {
+        let bench = Bench::new();
+        bench.run(&["test", CHEAP, "-n", "1", "--out", "out", "--plain-traces"]).says(0, &[]);
+        let name = format!("initial-election/000001-{}", seed(1));
+        for options in ["-A 2 VOTE", "-B 3 LEAD", "-C 1 TEST", "-C 3 -A 0 LEAD", "-v LOG", "-v -C 1 LOG", "-F 0.0"] {
+            let original = bench.shell(&format!("grep -n -H --label={name} {options} < out/{name}.log"));
+            original.says(0, &[]);
+            let own = bench.shell(&format!("\"$PROGRAM\" grep {options} out"));
+            assert_eq!(own.text(), original.text(), "{options}");
+        }
+    }
+
+    #[test]
+    fn searches_several_folders_and_shows_what_it_names() {
+        let bench = Bench::new();
+        for slice in ["1", "2"] {
+            let ended = bench.run(&["test", CHEAP, "-n", "4", "--out", slice, "--partition", &format!("{slice}/2")]);
+            ended.says(0, &["grep PATTERN", "--plain-traces"]);
+        }
+        bench.run(&["merge", "1", "2", "--out", "merged"]).says(0, &[]);
+        for folders in [&["1", "2"][..], &["merged"]] {
+            let counted = bench.run(&[&["grep", "-c", "TEST"], folders].concat());
+            assert_eq!(counted.text().lines().count(), 4, "{}", counted.text());
+            let (name, _) = counted.text().split_once(':').expect("a count follows the name");
+            assert!(bench.run(&["show", name]).text().contains(" LEAD "), "{name}");
+        }
+        bench.run(&["test", CHEAP, "-n", "1"]).says(0, &[]);
+        let found = bench.run(&["grep", "LEAD"]);
+        let (name, _) = found.text().split_once(':').expect("a line follows the name");
+        assert!(bench.run(&["show", name]).text().contains(" LEAD "), "{name}");
+    }
+
+    #[test]
     fn searches_only_failed_runs_on_request() {
         let bench = Bench::new();
         campaign(&bench).says(0, &[]);
-        bench.run(&["grep", "--failed", "S0", "out"]).says(4, &["there are no traces in out"]);
+        bench.run(&["grep", "--failed", "S0", "out"]).says(4, &["failed"]);
         bench.write("out/initial-election/000004-x.log", "000.000000 TEST planted\n");
         let ended = bench.run(&["grep", "--failed", "TEST", "out"]);
         assert_eq!((ended.code, ended.text()), (Some(0), "initial-election/000004-x:1:000.000000 TEST planted\n"));

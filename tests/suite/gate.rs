@@ -46,8 +46,10 @@ mod planted {
     fn slower_elections_are_worse() {
         let mut bench = baseline_of(Bench::variant("plain"));
         bench.becomes("slow-elections");
-        let ended = against_base(&bench, &["--message-format", "json"]);
+        let ended = against_base(&bench, &["--message-format", "json", "--junit", "gate.xml"]);
         ended.says(5, &["60 runs passed, 0 failed", "worse than base.json: ", "re-election of all tests (+"]);
+        let junit = fs::read_to_string(bench.path("gate.xml")).expect("it is there");
+        assert!(junit.contains(r#"failures="1""#) && junit.contains(r#"type="worse""#), "{junit}");
         let worse: Vec<String> = ended
             .json_of("figure")
             .iter()
@@ -219,6 +221,13 @@ mod files {
     use super::*;
 
     #[test]
+    fn folder_of_a_new_baseline_is_created() {
+        let bench = Bench::new();
+        test(&bench, &["--save-baseline", "ci/new/base.json"]).says(0, &[]);
+        test(&bench, &["--baseline", "ci/new/base.json"]).says(0, &[]);
+    }
+
+    #[test]
     fn compressed_baseline_is_equal_and_smaller() {
         let bench = baseline_of(Bench::new());
         test(&bench, &["--save-baseline", "base.json.zst"]).says(0, &[]);
@@ -237,7 +246,7 @@ mod files {
         against_base(&bench, &[]).says(2, &["there is no base.json", "--save-baseline base.json"]);
         bench.write("base.json", "{\"campaign\": 1}");
         against_base(&bench, &[]).says(2, &["base.json: this raftlab cannot read it as a baseline", "at line 1"]);
-        test(&bench, &["--save-baseline", "no/base.json"]).says(2, &["an existing folder", "no/base.json"]);
+        test(&bench, &["--save-baseline", "base.json/new.json"]).says(2, &["cannot create the folder base.json"]);
         bench.run(&["compare", "base.json", "."]).says(2, &["base.json: this raftlab cannot read it as a baseline"]);
         let bench = baseline_of(bench);
         change(&bench, "base.json", "\"digest\",", "\"hash\",");

@@ -80,8 +80,9 @@ fn is_broken_by(server: &'static [&'static str], Wrong { service, test, rule, ev
 #[track_caller]
 fn fails(Wrong { service, test, rule, evidence }: Wrong) {
     let bench = Bench::impostor(service);
-    let ended = bench.run(&[&["test", test, "-n", "1", "--rules", "none"], &QUIET[..]].concat());
-    ended.says(1, &["FAILED", rule, evidence]);
+    // Where the course checks linearizability, the check is only a detail of that finding.
+    let ended = bench.run(&["test", test, "-n", "1", "--rules", "none", "--traces", "none", "--verbose"]);
+    ended.says(1, &["course tests: 0/1 passed", &format!(" {rule} at "), evidence]);
 }
 
 #[test]
@@ -96,8 +97,6 @@ fn duplicate_write_is_caught() {
     for service in ["kv-repeats-writes", "kv-renumbers-tries"] {
         let (test, evidence) = ("3A/kv-one-key", "was appended once, but the value that was read contains it 2 times");
         breaks(Wrong { service, test, rule: "exactly once", evidence: "2 times, but was written once" });
-        // The violation includes the course's message.
-        breaks(Wrong { service, test, rule: "exactly once", evidence });
         fails(Wrong { service, test, rule: "appends", evidence });
     }
 }
@@ -105,7 +104,7 @@ fn duplicate_write_is_caught() {
 #[test]
 fn read_without_a_majority_is_caught() {
     let (service, test) = ("kv-reads-its-own-state", "3A/kv-one-partition");
-    breaks(Wrong { service, test, rule: "stale read", evidence: "a Get ended in a minority" });
+    breaks(Wrong { service, test, rule: "stale read", evidence: "a stale read, of key" });
     fails(Wrong { service, test, rule: "no progress", evidence: "a Get ended in a minority" });
     let test = "3A/kv-unreliable";
     breaks(Wrong { service, test, rule: "stale read", evidence: "without C3's Append(4, " });

@@ -187,7 +187,7 @@ fn is_nondeterministic(impostor: &'static str, what: &str, does: &str) {
     let bench = Bench::impostor(impostor);
     bench.holds_impostors();
     let ended = bench.run(&["test", "2A/initial-election", "-n", "2", "--message-format", "json"]);
-    ended.says(1, &["NONDETERMINISTIC 2A/initial-election", "2 runs: 1 passed, 1 failed"]);
+    ended.says(1, &["NONDETERMINISTIC 2A/initial-election", "2 runs: 1 passed its test, but had an error"]);
     let runs = ended.json_of("run");
     let [run] = &runs.iter().filter(|run| run["iteration"] == 1).collect::<Vec<_>>()[..] else { panic!("{runs:?}") };
     let failure = &run["failure"];
@@ -250,7 +250,7 @@ fn check_determinism_plays_every_run_twice() {
     let bench = Bench::impostor("asks-the-system");
     let ended = bench.run(&["test", "2A/initial-election", "-n", "2", "--check-determinism"]);
     // The sources are not in this folder, so raftlab suggests no place.
-    ended.says(1, &["2 runs: 0 passed, 2 failed", "look for iteration over a HashMap"]);
+    ended.says(1, &["2 runs: 2 passed their test, but had an error", "look for iteration over a HashMap"]);
     // The run would pass if it was played once, so the printed command plays it twice.
     let replayed = bench.run(&["replay", "2A/initial-election", "--iteration", "1", "--check-determinism"]);
     replayed.says(1, &["NONDETERMINISTIC 2A/initial-election", "--check-determinism"]);
@@ -262,8 +262,7 @@ fn run_that_never_yields_is_abandoned_and_reported() {
     let bench = Bench::impostor("never-yields");
     let campaign = ["test", "2A", "-n", "2", "-j", "2", "--stuck-after", "1s", "--message-format", "json"];
     let ended = bench.run(&campaign);
-    ended
-        .says(1, &["STUCK 2A/many-elections", "never yields", "a loop without `.await`", "6 runs: 4 passed, 2 failed"]);
+    ended.says(1, &["STUCK 2A/many-elections", "never yields", "a loop without `.await`", "4/6 passed, 2 unknown"]);
     let at_work = place("tests/impostors", "never yields");
     for stuck in ended.json_of("run").iter().filter(|run| run["outcome"] == "stuck") {
         let failure = &stuck["failure"];

@@ -201,19 +201,32 @@ mod markdown {
 
 course tests: 0/2 passed · rules: 1 error in 2 runs
 
-| test | passed | failure rate at most (95 %) | RPCs | bytes | re-election ms p50/p99/max |
-|---|--:|--:|--:|--:|--:|
-| 2A/initial-election | 0/2 | 100.0 % | 0 | 0 | -/-/- |
+failing: TestInitialElection2A (2 of 2)
+
+heartbeats per second: unknown, because none was recognised; limit 10
+
+re-election: at worst 10 ms, limit 5000 ms
+
+| test | passed | failed | rule errors | failure rate at most (95 %) | RPCs | bytes | re-election ms p50/p99/max |
+|---|--:|--:|--:|--:|--:|--:|--:|
+| 2A/initial-election | 0/2 | 2 | 2 | 100.0 % | 0 | 0 | -/-/- |
 
 Figures are means per run; re-election is how long there was no serving leader.
+
+### What to fix first
+
+1. state machine safety (fails a course test): 2 of 2 runs, such as 2A/initial-election --seed 0xac5077fa745c3938
 
 ### Failures
 
 ```text
 VIOLATED 2A/initial-election  iteration 1, seed 0xac5077fa745c3938
   state machine safety at 000.010000, S0 S1
-    S0.1 applied 0 at index 1 at 000.000000
-    S1.1 applied 1 at index 1 at 000.010000
+  seen    S0.1 applied 0 at index 1 at 000.000000
+          S1.1 applied 1 at index 1 at 000.010000
+  error: apply at 000.010000, S1 S0
+    S1 applied 1 at index 1, where S0 had applied 0
+  paper   Raft paper, Figure 3: All servers apply the same command at an index.
   trace   out/initial-election/000001-0xac5077fa745c3938.log
   repeat  PROGRAM replay 2A/initial-election --seed 0xac5077fa745c3938
 ```
@@ -221,8 +234,11 @@ VIOLATED 2A/initial-election  iteration 1, seed 0xac5077fa745c3938
 ```text
 VIOLATED 2A/initial-election  iteration 2, seed 0xb8e873ca83264b8e
   state machine safety at 000.010000, S0 S1
-    S0.1 applied 0 at index 1 at 000.000000
-    S1.1 applied 1 at index 1 at 000.010000
+  seen    S0.1 applied 0 at index 1 at 000.000000
+          S1.1 applied 1 at index 1 at 000.010000
+  error: apply at 000.010000, S1 S0
+    S1 applied 1 at index 1, where S0 had applied 0
+  paper   Raft paper, Figure 3: All servers apply the same command at an index.
   trace   out/initial-election/000002-0xb8e873ca83264b8e.log
   repeat  PROGRAM replay 2A/initial-election --seed 0xb8e873ca83264b8e
 ```
@@ -237,7 +253,11 @@ seed 0x0000000000005eed, digest DIGEST, raftlab VERSION
         let (program, digest) = (bench.shell("printf '%s' \"$PROGRAM\""), bench.run(&["merge", "out"]));
         let digest = digest.stderr.split("digest ").nth(1).and_then(|rest| rest.get(..16)).expect("it has one");
         let golden = GOLDEN.replace("PROGRAM", program.text()).replace("DIGEST", digest);
-        assert_eq!(text, golden.replace("VERSION", env!("CARGO_PKG_VERSION")));
+        // These paragraphs change with every new rule.
+        let (blind, rest): (Vec<&str>, Vec<&str>) =
+            text.split("\n\n").partition(|paragraph| paragraph.contains(" rules could not check anything without "));
+        assert_eq!(blind.len(), 3, "{text}");
+        assert_eq!(rest.join("\n\n"), golden.replace("VERSION", env!("CARGO_PKG_VERSION")));
     }
 
     #[test]
@@ -246,7 +266,7 @@ seed 0x0000000000005eed, digest DIGEST, raftlab VERSION
         bench.run(&["test", TEST, "-n", "10", "--traces", "none", "--out", "out"]).says(0, &[]);
         let text = report(&bench, "--markdown");
         assert!(text.starts_with("## raftlab: the reference: passed\n\n**10 runs passed, 0 failed**\n"), "{text}");
-        assert!(text.contains("| 2A/initial-election | 10/10 | 25.9 % | "), "{text}");
+        assert!(text.contains("| 2A/initial-election | 10/10 | 0 | 0 | 25.9 % | "), "{text}");
         assert!(text.contains("each test at most 25.9 %") && !text.contains("Failures"), "{text}");
     }
 
@@ -440,7 +460,8 @@ mod github {
     fn failure_is_one_annotation_on_one_line() {
         let ended = tell(&failed_with(HOSTILE), "");
         ended.says(0, &[]);
-        assert_eq!(ended.text().lines().count(), 1, "{}", ended.text());
+        // The check `apply` is no consequence of a rule with this name, so it has its own annotation.
+        assert_eq!(ended.text().lines().count(), 2, "{}", ended.text());
         let start =
             "::error title=2A/initial-election%3A 2 of 2 runs failed::VIOLATED 2A/initial-election  iteration 1";
         assert!(ended.text().starts_with(start), "{}", ended.text());

@@ -305,9 +305,9 @@ broken! {
     unsaved_vote_is_reported: Expected {
         rule: "durable before visible",
         impostor: "erases-itself",
-        test: "2A/initial-election",
+        test: "2C/persist1",
         outcome: "violated",
-        servers: &["S0"],
+        servers: &["S1"],
         evidence: "by then it had saved term 0, no vote",
     },
 
@@ -413,9 +413,9 @@ broken! {
     needless_refusal_is_reported: Expected {
         rule: "needless refusal",
         impostor: "refuses-appends",
-        test: "2A/initial-election",
+        test: "2B/basic-agree",
         outcome: "violated",
-        servers: &["S1", "S0"],
+        servers: &["S0", "S2"],
         evidence: "its log has that entry of term 0",
     },
 

@@ -48,3 +48,28 @@ fn rules_can_be_selected_by_name() {
     let ended = Bench::impostor("beats-too-often").run(&["test", TEST, "--rules", "heartbeat-rat"]);
     ended.says(2, &["there is `heartbeat-rate`"]);
 }
+
+#[test]
+fn broken_rule_leaves_the_course_verdict_complete() {
+    let (ended, run) = play("beats-too-often", &[]);
+    ended.says(1, &["1 passed", "but broke a rule", "course tests: 1/1 passed", "limit 10: broken"]);
+    assert_eq!((&run["outcome"], &run["checks_met"]), (&"violated".into(), &true.into()), "{run}");
+    play("beats-too-often", &["--stop-at-error"]).0.says(1, &["course tests: 0/1 passed, 1 unknown"]);
+}
+
+#[test]
+fn rule_that_is_off_is_named_and_does_not_return_as_another() {
+    let (ended, _) = play("beats-too-often", &["--rules", "all,-heartbeat-rate"]);
+    ended.says(0, &["turned off 1 rule: heartbeat rate", "broken, but its rule is off"]);
+}
+
+#[test]
+fn rule_is_a_warning_before_its_part() {
+    play("erases-itself", &[]).0.says(0, &["WARNING", "durable before visible", "this is an error from part C on"]);
+}
+
+#[test]
+fn summary_shows_both_limits() {
+    let ended = Bench::new().run(&["test", "2A", "2C/figure8-unreliable", "-n", "10", "--traces", "none"]);
+    ended.says(0, &["heartbeats per second: at worst ", "ms, limit 5000 ms", "where the limit does not apply"]);
+}

@@ -128,7 +128,17 @@ impl Player {
         let process = Command::new(program)
             .args(["test", part, "--iterations", &iterations.to_string(), "--jobs", &self.threads.to_string()])
             // `--strict`: a warning reveals a bug as well as an error does.
-            .args(["--strict", "--message-format", "json", "--traces", "none", "--no-progress", "--quiet"])
+            // The first error of a run shows the bug, so the rest of the run is not needed.
+            .args([
+                "--strict",
+                "--stop-at-error",
+                "--message-format",
+                "json",
+                "--traces",
+                "none",
+                "--no-progress",
+                "--quiet",
+            ])
             .stdin(Stdio::null())
             .stdout(File::create(runs)?)
             .stderr(Stdio::null())

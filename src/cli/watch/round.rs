@@ -113,13 +113,13 @@ impl Round {
         for (test, runs) in [(own, 1), (Arc::new(unseeded), SHRUNK_RUNS)] {
             self.prepare([test], Some(runs));
             let mut found = None;
-            let summary = self.campaign(None, |_, result, _| {
+            self.campaign(None, |_, result, _| {
                 found = found.take().or_else(|| (rule_of(result) == Some(&known.symptom.rule)).then(|| result.clone()));
                 found.is_none()
             })?;
             if let Some(result) = found {
                 self.plan.replay = ReplayCommand::of_this_program(&[self.plan.options.clone(), lab.options()].concat());
-                self.status.cause = Some(first_cause(&self.plan, &summary, &result));
+                self.status.cause = Some(first_cause(&self.plan, &result));
                 return Ok(true);
             }
         }
@@ -157,7 +157,7 @@ impl Round {
         self.task.failures.insert(0, known);
         let forgotten = self.task.failures.split_off(KNOWN.min(self.task.failures.len()));
         forgotten.iter().flat_map(|known| &known.shrunk).for_each(|file| _ = std::fs::remove_file(file));
-        self.status.cause = Some(first_cause(&self.plan, &summary, &result));
+        self.status.cause = Some(first_cause(&self.plan, &result));
         if !self.task.failures[0].is_studied {
             self.tell(Activity::Studying);
             self.measure()?;

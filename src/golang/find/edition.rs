@@ -8,7 +8,8 @@ use super::source::{Source, is_test};
 use crate::api::SnapshotFormat;
 use crate::lab;
 use crate::scenario::Variant::{
-    AnyTerm, CrashesAtOnce, FixedBursts, FreshRecord, KeepsLeader, OneProcess, OnlyCourseChecks, RestartConnectsAll,
+    AnyTerm, CrashesAtOnce, FewHistories, FixedBursts, FreshRecord, KeepsLeader, OneProcess, OnlyCourseChecks,
+    RestartConnectsAll,
 };
 
 /// The tester of one year. `lab-spec/go.md`, §3, lists the differences.
@@ -85,6 +86,7 @@ const TRAITS: &[(u32, u32, Trait)] = &[
     (2021, 2022, Trait::Test("snapshot-init", Missing)),
     (2025, 2026, Trait::Test("snapshot-all-crash", Unreliable)),
     (2025, 2026, Trait::Test("snapshot-init", Unreliable)),
+    (2018, 2020, Trait::Test("kv-", Variant(FewHistories))),
     (2018, 2020, Trait::Test("kv-speed", Missing)),
     (2018, 2020, Trait::Test("kv-snapshot-speed", Missing)),
     (2018, 2020, Trait::Test("controller-multi", Variant(KeepsLeader))),

@@ -15,6 +15,8 @@ pub(in crate::golang) struct Layout {
     pub(super) vote: Option<Vote>,
     /// A field that tells candidates from followers, with its value in a follower.
     pub(super) role: Option<(Field, i64)>,
+    /// The value of that field in a leader. None unless it has its own, and `GetState` reports the terms.
+    pub(in crate::golang) leading: Option<i64>,
     /// A field that changes whenever the server begins or ends to lead.
     pub(super) leader: Option<Field>,
     pub(super) log: Option<Log>,
@@ -80,6 +82,11 @@ impl State {
     /// Returns a value that changes whenever the server's term or role may have changed.
     pub(in crate::golang) fn turn(&self) -> (Term, Option<i64>) {
         (self.inspection.current_term, self.role.and_then(|[_, leader]| leader))
+    }
+
+    /// Returns whether the field for the role has this value.
+    pub(in crate::golang) fn has_role(&self, value: i64) -> bool {
+        self.role.is_some_and(|[role, _]| role == Some(value))
     }
 
     /// Returns the term of an entry, for indices from the base to the last one.

@@ -21,12 +21,17 @@ pub(super) enum Operation {
     Select,
     Go,
     Sleep,
+    /// It has waited for a mutex, and tries again.
+    Woken,
 }
 
 impl Operation {
     pub(super) fn of(number: u32) -> Operation {
         use Operation::*;
-        [Other, Lock, Cond, Call, Send, Receive, Select, Go, Sleep].get(number as usize).copied().unwrap_or(Other)
+        [Other, Lock, Cond, Call, Send, Receive, Select, Go, Sleep, Woken]
+            .get(number as usize)
+            .copied()
+            .unwrap_or(Other)
     }
 }
 

@@ -80,7 +80,10 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
             let child = mailbox.monitor.last_id;
             mailbox.monitor.record_in_journal(|journal, symbols| journal.spawned(stack, child, symbols));
         }
-        let time = mailbox.for_stall(stack.memory).and_then(|(monitor, is_locked)| monitor.stall(stack, is_locked));
+        let time = match Operation::of(stack.argument(0)) {
+            Operation::Woken => mailbox.wake_up_time(stack.goroutine),
+            _ => mailbox.for_stall(stack.memory).and_then(|(monitor, is_locked)| monitor.stall(stack, is_locked)),
+        };
         time.unwrap_or_default().as_nanos() as u64
     })?;
     asks(linker, "stall_more", 0, |mailbox, stack| mailbox.monitor.stall_more(stack).as_nanos() as u64)
@@ -120,13 +123,14 @@ fn asks(
 
 fn begin(mut call: Call<'_>, pointer: u32) -> Result<()> {
     let (memory, guest) = open(&mut call)?;
-    let [header, running, id_offset, function_data] =
-        [0, 1, 2, 3].map(|place| Stack::at(memory, pointer, Runtime::default()).argument(place));
+    let [header, running, id_offset, function_data, data_end] =
+        [0, 1, 2, 3, 4].map(|place| Stack::at(memory, pointer, Runtime::default()).argument(place));
     let symbols =
         guest.code.symbols.get_or_init(|| Symbols::read(memory, header, function_data, &guest.code).map(Arc::new));
     let monitor = &mut guest.open().monitor;
     monitor.symbols = symbols.clone().ok_or_else(|| Error::msg("raftlab cannot read the symbols of this Go"))?;
     monitor.runtime = Runtime { running, id_offset };
+    monitor.variables.end = data_end;
     Ok(())
 }
 

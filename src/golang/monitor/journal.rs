@@ -10,9 +10,9 @@ use rustc_hash::FxHashMap;
 
 use super::goroutine::{Id, Operation};
 use super::stack::Stack;
-use super::symbols::Symbols;
+use super::symbols::{Line, Symbols};
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
-use crate::trace::{self, Act, Argument, Effect, Heard, History, Variable};
+use crate::trace::{self, Act, Argument, Effect, Heard, History, ReplyDescription, Variable};
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
 const POLLS: u8 = 3;
@@ -43,6 +43,8 @@ pub(in crate::golang) struct Journal {
     /// The last write to each address, with its number.
     written: FxHashMap<u32, (u64, trace::Stack)>,
     writes: u64,
+    /// The addresses whose values come from an approving reply of an earlier term, with the statement that has stored it.
+    stale: FxHashMap<u32, (trace::Stack, Heard)>,
     goroutines: FxHashMap<Id, Goroutine>,
     /// The open requests of this server.
     calls: FxHashMap<u32, Heard>,
@@ -82,6 +84,7 @@ impl Journal {
             addresses: vec![],
             written: FxHashMap::default(),
             writes: 0,
+            stale: FxHashMap::default(),
             goroutines: FxHashMap::default(),
             calls: FxHashMap::default(),
             heard: None,
@@ -154,7 +157,20 @@ impl Journal {
         for offset in (0..size.min(BYTES)).step_by(8) {
             self.written.insert(address.wrapping_add(offset), (self.writes, places.clone()));
         }
-        self.last_write = Some(Write { stack: places, history: self.history(stack.goroutine), address, polls: POLLS });
+        let history = self.history(stack.goroutine);
+        self.note_source(address, &places, &history);
+        self.last_write = Some(Write { stack: places, history, address, polls: POLLS });
+    }
+
+    /// Notes whether a write stores what a reply of an earlier term has said, or updates such a value.
+    fn note_source(&mut self, address: u32, places: &trace::Stack, history: &History) {
+        let term = self.watched[0].first().and_then(|term| term.value);
+        let is_own_variable = self.watched[0].iter().all(|watched| !watched.addresses[0].contains(&address));
+        match history.heard.filter(|heard| heard.approves && heard.term.is_some() && heard.term < term) {
+            Some(heard) if is_own_variable => _ = self.stale.insert(address, (places.clone(), heard)),
+            _ if history.stale_source.is_none() => _ = self.stale.remove(&address),
+            _ => {}
+        }
     }
 
     pub(super) fn read(&mut self, stack: Stack<'_>, symbols: &Symbols) {
@@ -167,15 +183,24 @@ impl Journal {
             }
             return;
         }
+        if let Some(source) = self.stale.get(&address) {
+            self.goroutines.entry(stack.goroutine).or_default().history.stale_source = Some(source.clone());
+        }
         let Some(watched) = self.watched[0].iter().find(|watched| watched.addresses[0].contains(&address)) else {
             return;
         };
         let variable = watched.variable;
         let places = self.places(stack, symbols);
+        // A getter's caller can be the one that compares. A print or a save checks nothing.
+        let lines = self.addresses.iter().flat_map(|address| symbols.lines_at(*address));
+        let statements: Vec<&Line> = lines.take(2).map(|line| symbols.line(line)).collect();
+        let is_getter = statements.first().is_some_and(|line| line.code.starts_with("return "));
+        let compares = statements.iter().take(1 + usize::from(is_getter)).any(|line| line.compares());
+        let prints = statements.iter().any(|line| line.prints());
         let history = &mut self.goroutines.entry(stack.goroutine).or_default().history;
         match variable {
-            Variable::Term | Variable::Role => history.read_turn = places,
-            Variable::Log => history.read_log = places,
+            Variable::Term | Variable::Role if compares && !prints => history.read_turn = places,
+            Variable::Log if !prints => history.read_log = places,
             _ => {}
         }
     }
@@ -197,8 +222,8 @@ impl Journal {
 
     /// Notes a `go` statement, which runs on the scheduler's stack. So the parent's stack comes with the next hook.
     pub(super) fn spawn(&mut self, parent: Id, child: Id) {
-        let History { started, woke, .. } = self.history(parent);
-        self.goroutines.entry(child).or_default().history = History { started, woke, ..History::default() };
+        let History { started, woke, waiter, .. } = self.history(parent);
+        self.goroutines.entry(child).or_default().history = History { started, woke, waiter, ..History::default() };
     }
 
     /// Notes the stack of the goroutine that has just started `child`.
@@ -218,13 +243,15 @@ impl Journal {
         if matches!(operation, Operation::Sleep | Operation::Cond | Operation::Receive | Operation::Select) {
             let woke = self.places(stack, symbols);
             let history = &mut self.goroutines.entry(stack.goroutine).or_default().history;
-            *history = History { started: history.started.clone(), woke, ..History::default() };
+            *history =
+                History { started: history.started.clone(), woke, waiter: stack.goroutine, ..History::default() };
         }
     }
 
     /// After a garbage collection, addresses can belong to other objects.
     pub(super) fn forget(&mut self) {
         self.written.clear();
+        self.stale.clear();
     }
 
     pub(in crate::golang) fn end_step(&mut self) {
@@ -233,17 +260,23 @@ impl Journal {
 
     /// Notes that a goroutine has got a request with these facts, or the reply to a call.
     pub(in crate::golang) fn hears(&mut self, goroutine: Id, call: Option<u32>, facts: &Facts) {
+        let approves = matches!(
+            facts.reply(),
+            ReplyDescription::RequestVote { vote_granted: true, .. }
+                | ReplyDescription::AppendEntries { success: true, .. }
+        );
         self.heard = match call {
-            Some(call) => self.calls.remove(&call),
-            None => Some(Heard { is_reply: false, kind: facts.kind(), term: facts.term() }),
+            Some(call) => self.calls.remove(&call).map(|request| Heard { approves, ..request }),
+            None => Some(Heard { is_reply: false, kind: facts.kind(), term: facts.term(), approves: false }),
         };
         let history = &mut self.goroutines.entry(goroutine).or_default().history;
         (history.heard, history.read_turn, history.read_log) = (self.heard, Default::default(), Default::default());
+        history.stale_source = None;
     }
 
     pub(in crate::golang) fn sends(&mut self, goroutine: Id, call: u32, facts: &Facts, fields: &[(Argument, u32)]) {
         if self.calls.len() < CAPACITY {
-            self.calls.insert(call, Heard { is_reply: true, kind: facts.kind(), term: facts.term() });
+            self.calls.insert(call, Heard { is_reply: true, kind: facts.kind(), term: facts.term(), approves: false });
         }
         self.does(goroutine, Effect::Sends(self.writers(fields)));
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::goroutine::{Id, Operation};
 use super::races::{ACQUIRES, RELEASES};
@@ -21,6 +21,12 @@ const READER: u32 = 2;
 /// Maximum number of locks that are followed at the same time, and of pairs of locks.
 const HELD: usize = 64;
 const PAIRS: usize = 4_096;
+
+/// Number of first locks among which that of `GetState` is searched. raftlab calls it as soon as a server has started.
+const FIRST_LOCKS: u32 = 200;
+
+/// How long a goroutine may wait for the calls of other goroutines, which can take 7 s.
+const LONGEST_WAIT: Duration = Duration::from_secs(8);
 
 /// Maximum number of lines that are listed as waiting for one lock.
 const WAITERS: usize = 4;
@@ -48,6 +54,11 @@ pub(super) struct Locks {
     nestings: FxHashMap<[u32; 2], Nesting>,
     /// For goroutines in `Cond.Wait`, the line that took the lock before.
     suspended: FxHashMap<Id, LineId>,
+    /// The lines whose locks another goroutine has released. Such a mutex is a signal, for which its holder may wait.
+    signals: FxHashSet<LineId>,
+    /// The lock that `GetState` takes. It guards Raft's state, whatever its name is, and wherever it is.
+    of_raft: Option<u32>,
+    taken: u32,
 }
 
 impl Locks {
@@ -65,12 +76,21 @@ impl Locks {
         self.held.iter().map(|held| held.lock)
     }
 
+    pub(super) fn is_of_raft(&self, lock: u32) -> bool {
+        self.of_raft == Some(lock)
+    }
+
     pub(super) fn forget_orders(&mut self) {
         self.nestings.clear();
     }
 }
 
 impl Monitor {
+    /// Returns whether a goroutine holds the lock that `GetState` takes.
+    pub(in crate::golang) fn is_raft_locked(&self) -> bool {
+        self.locks.addresses().any(|lock| self.locks.is_of_raft(lock))
+    }
+
     pub(super) fn want(&mut self, stack: Stack<'_>) {
         self.goroutines.entry(stack.goroutine).and_modify(|goroutine| goroutine.wants = Some(stack.argument(0)));
     }
@@ -87,6 +107,11 @@ impl Monitor {
         else {
             return;
         };
+        if self.locks.of_raft.is_none() && self.locks.taken < FIRST_LOCKS {
+            self.locks.taken += 1;
+            let mut callers = stack.addresses(&self.symbols).flat_map(|address| self.symbols.lines_at(address));
+            self.locks.of_raft = callers.any(|caller| self.symbols.line(caller).function == "GetState").then_some(lock);
+        }
         let line = self.locks.suspended.remove(&goroutine).unwrap_or(line);
         let new = Held { lock, is_shared: mode == READER, goroutine, line, since: self.now };
         let outer: Vec<Held> =
@@ -102,6 +127,9 @@ impl Monitor {
         let holders = self.locks.held.iter().enumerate().filter(|(_, held)| held.lock == lock);
         let Some((place, _)) = holders.max_by_key(|(_, held)| held.goroutine == goroutine) else { return };
         let held = self.locks.held.remove(place);
+        if held.goroutine != goroutine {
+            self.locks.signals.insert(held.line);
+        }
         if matches!(stack.frames(&self.symbols).nth(1), Some((Owner::Primitive, _))) {
             self.locks.suspended.insert(goroutine, held.line);
         }
@@ -168,6 +196,9 @@ impl Monitor {
 
     /// `path` contains the goroutines that wait for this holder.
     fn is_stuck(&self, held: &Held, now: Instant, path: &mut Vec<Id>) -> bool {
+        if self.locks.signals.contains(&held.line) {
+            return held.since + LONGEST_WAIT < now;
+        }
         let Some(holder) = self.goroutines.get(&held.goroutine) else {
             return held.since + Duration::from_millis(200) < now;
         };
@@ -187,8 +218,7 @@ impl Monitor {
             Operation::Sleep | Operation::Call => return false,
             // The tester's service can take 1 s for a message.
             Operation::Send => Duration::from_millis(1_500),
-            // It may wait for the calls of other goroutines, which can take 7 s.
-            _ => Duration::from_secs(8),
+            _ => LONGEST_WAIT,
         };
         holder.wait.since + patience < now
     }

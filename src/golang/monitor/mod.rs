@@ -10,6 +10,7 @@
 //! | `goroutine` | what is known about one goroutine |
 //! | `clocks`, `shadow` | what happens before what, and the last accesses to memory |
 //! | `races`, `names` | data races, and their variables |
+//! | `variables` | package variables that a server initialises for the clerks |
 //! | `locks` | who holds which lock, lock orders and deadlocks |
 //! | `stalls` | goroutines that lose the processor |
 //! | `waste` | busy waiting, and goroutines that do not end |
@@ -28,6 +29,7 @@ mod shadow;
 mod stack;
 mod stalls;
 pub(super) mod symbols;
+mod variables;
 mod waste;
 
 use std::sync::Arc;
@@ -37,6 +39,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::goroutine::{Goroutine, Id};
 pub(super) use self::journal::Journal;
 use self::symbols::{LineId, Symbols};
+pub(super) use self::variables::{PackageVariables, WrittenByServers};
 use crate::base::{Incarnation, Instant};
 use crate::cluster::StallPlan;
 use crate::fact::Fact;
@@ -64,6 +67,7 @@ pub(super) struct Monitor {
     /// None if nobody wants to know about races.
     detector: Option<races::Detector>,
     fields: names::Fields,
+    pub(super) variables: PackageVariables,
     locks: locks::Locks,
     pub(super) stalls: stalls::Stalls,
     /// None unless the run explains a failure.

@@ -91,6 +91,9 @@ impl Monitor {
 
     #[inline]
     fn record(&mut self, stack: Stack<'_>, size: u32, kind: Kind, line: LineId) {
+        if self.initialises_for_server(stack, kind) {
+            return;
+        }
         let Some(detector) = &mut self.detector else { return };
         detector.make_room();
         let (goroutine, mut races) = (stack.goroutine, Vec::new());

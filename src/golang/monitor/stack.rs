@@ -66,6 +66,11 @@ impl<'a> Stack<'a> {
             .unwrap_or_default()
     }
 
+    /// Returns whether the word at an address has Go's zero value.
+    pub(super) fn is_zero(&self, address: u32) -> bool {
+        word(self.memory, address, 0) == 0
+    }
+
     /// Returns whether an address is a local variable that no other goroutine can reach.
     #[inline]
     pub(super) fn contains(&self, address: u32) -> bool {

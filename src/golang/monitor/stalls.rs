@@ -19,6 +19,9 @@ const IN_A_ROW: Duration = Duration::from_millis(1);
 /// How long Go lets a running goroutine take a mutex again before those that wait for it: `starvationThresholdNs`.
 const STARVATION: Duration = Duration::from_millis(1);
 
+/// How long a goroutine that has waited for a mutex needs to run again. The tester's next call of `Start` comes earlier.
+const WAKE_UP: Duration = Duration::from_micros(200);
+
 /// A stall that has begun.
 #[derive(Clone)]
 pub(in crate::golang) struct Stall {
@@ -40,6 +43,8 @@ pub(in crate::golang) struct Stalls {
     active: Vec<Stall>,
     /// When the tester has last called `Start`, and whether it does so in a loop.
     last_start: Option<(Instant, bool)>,
+    /// The step in which a call of `Start` has last returned that had to wait.
+    late_return: Option<Instant>,
     /// The stalls that the trace does not have yet.
     pub(in crate::golang) begun: Vec<Stall>,
     /// Number of stalls that have ended since the last report.
@@ -68,6 +73,11 @@ impl Stalls {
     pub(in crate::golang) fn start(&mut self, now: Instant) {
         self.last_start = Some((now, self.last_start.is_some_and(|(last, _)| last < now && now < last + IN_A_ROW)));
         self.arrives(|| "a call of Start".to_owned());
+    }
+
+    /// Notes that the tester's call of `Start` has returned in the step that began `now`.
+    pub(in crate::golang) fn start_returned(&mut self, now: Instant) {
+        self.late_return = self.last_start.filter(|(called, _)| *called + STARVATION < now).map(|_| now);
     }
 
     /// Returns how much longer a goroutine stalls that has just woken up.
@@ -115,7 +125,10 @@ impl Monitor {
             return Some(STARVATION);
         }
         let place = &self.symbols.line(line).place;
-        let is_locked = || is_locked() || self.locks.addresses().any(|lock| self.fields.is_of_raft(lock));
+        let is_locked = || {
+            is_locked()
+                || self.locks.addresses().any(|lock| self.locks.is_of_raft(lock) || self.fields.is_of_raft(lock))
+        };
         let drawn = plan.draw(server.server, place, self.now, is_locked)?;
         let after = (before != 0 && before != line).then(|| self.symbols.line(before).place.clone());
         let stall =
@@ -125,6 +138,16 @@ impl Monitor {
         self.stalls.begun.push(stall.clone());
         self.stalls.active.push(stall);
         Some(if drawn.awaits_message { POLL } else { drawn.time })
+    }
+
+    /// Returns how long a goroutine stalls that has waited for a mutex, and has just been woken.
+    ///
+    /// In the course, a loop around `Start` keeps running after it has released the lock. So it takes the lock again before
+    /// the goroutine that it has woken, until Go lets that one go first because it starves.
+    pub(in crate::golang) fn wake_up_time(&mut self, goroutine: Id) -> Option<Duration> {
+        self.stalls.late_return.filter(|returned| *returned == self.now)?;
+        self.goroutines.get_mut(&goroutine)?.is_interrupted = true;
+        Some(WAKE_UP)
     }
 
     pub(super) fn stall_more(&mut self, stack: Stack<'_>) -> Duration {

@@ -55,6 +55,19 @@ pub(super) struct Line {
     pub(super) code: String,
 }
 
+impl Line {
+    /// Returns whether the line compares something, or decides by it.
+    pub(super) fn compares(&self) -> bool {
+        pattern!(r"[=!<>]=|>|<[^-]|\b(if|switch|case)\b").is_match(&self.code)
+    }
+
+    /// Returns whether the line is a call that prints or logs.
+    pub(super) fn prints(&self) -> bool {
+        pattern!(r"(?i)^(go |defer )?[\w.]*(print|debug|logf|logger|log\.(info|warn|fatal|panic)|trace)[\w.]*\(")
+            .is_match(&self.code)
+    }
+}
+
 /// The functions of a program.
 pub(in crate::golang) struct Symbols {
     /// By the upper half of their addresses.
@@ -212,9 +225,50 @@ fn decode(table: &[u8]) -> Vec<i32> {
         .split_inclusive(|byte| *byte < 0x80)
         .map(|bytes| bytes.iter().rfold(0, |number, byte| number << 7 | u32::from(byte & 0x7f)));
     let (mut values, mut value) = (Vec::new(), -1_i32);
-    while let (Some(change @ 1..), Some(count @ ..=0xffff)) = (numbers.next(), numbers.next()) {
+    let mut is_first = true;
+    while let (Some(change), Some(count @ ..=0xffff)) = (numbers.next(), numbers.next()) {
+        // No change ends the table, except at its start: the table of inlined calls begins with the initial value.
+        if change == 0 && !is_first {
+            break;
+        }
+        is_first = false;
         value = value.wrapping_add((change >> 1 ^ (change & 1).wrapping_neg()).cast_signed());
         values.extend(std::iter::repeat_n(value, count as usize));
     }
     values
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn table_can_begin_with_its_initial_value() {
+        assert_eq!(decode(&[0, 2, 2, 1, 1, 1, 0, 9]), [-1, -1, 0, -1]);
+        assert_eq!(decode(&[4, 2, 0, 9]), [1, 1]);
+    }
+
+    #[test]
+    fn print_is_no_check() {
+        let line = |code: &str| Line {
+            place: "".into(),
+            receiver: String::new(),
+            function: String::new(),
+            code: code.to_owned(),
+        };
+        for code in [
+            "DPrintf(, rf.me, rf.term == 1)",
+            "log.Printf(, rf.term)",
+            "rf.debug(dVote, rf.term)",
+            "Debug(dLog, rf.term)",
+        ] {
+            assert!(line(code).prints(), "{code}");
+        }
+        for code in
+            ["if rf.term != args.Term {", "return rf.role == Leader", "switch rf.role {", "ok := rf.term < term"]
+        {
+            assert!(line(code).compares() && !line(code).prints(), "{code}");
+        }
+        assert!(!line("e.Encode(rf.term)").compares() && !line("done <- rf.term").compares());
+    }
 }

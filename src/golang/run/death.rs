@@ -14,6 +14,9 @@ const REASONS: [&str; 2] = ["panic: ", "fatal error: "];
 /// What the patched `os.Exit` prints before its stack.
 const EXIT: &str = "\nos.Exit: ";
 
+/// What the guest prints just before a panic whose reason is a declaration.
+const DECLARED: &str = "declared at: ";
+
 /// Describes the end of a server whose output ended with `last_words`. `exit` is its exit code, or none if the
 /// WebAssembly engine stopped it for `reason`. `module` is the import path of the student's packages.
 pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str) -> Died {
@@ -25,9 +28,20 @@ pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &s
         (None, None) => (reason.to_owned(), ""),
     };
     let frames = students(stack, module);
-    let place = frames.first().map_or("an unknown place", |frame| frame.place).to_owned();
-    let called = frames.iter().take(FRAMES).skip(1).map(|Frame { function, place }| format!("\n{place} {function}"));
+    let declared = declaration(printed, module);
+    let place = declared.or(frames.first().map(|frame| frame.place)).unwrap_or("an unknown place").to_owned();
+    let called = frames
+        .iter()
+        .take(FRAMES)
+        .skip(usize::from(declared.is_none()))
+        .map(|Frame { function, place }| format!("\n{place} {function}"));
     Died { message: message + &called.collect::<String>(), place }
+}
+
+/// Returns the place of the declaration that has caused the last panic, if the guest has named one.
+fn declaration<'a>(printed: &'a str, module: &str) -> Option<&'a str> {
+    let (before, _) = printed.rsplit_once(&format!("\n{}", REASONS[0]))?;
+    before.lines().last()?.strip_prefix(DECLARED)?.strip_prefix(module)?.strip_prefix('/')
 }
 
 /// Describes a server in an endless loop. `functions` is its call stack, the innermost function first, with the names

@@ -14,6 +14,7 @@ use super::frame::{Call, Deed, Frame, Kind};
 use super::output::Output;
 use super::questions::Questions;
 use super::shared::Shared;
+use crate::api::ServerState;
 use crate::base::{Index, Instant, Random};
 use crate::golang::inspect::record::Recorder;
 use crate::golang::inspect::{Glass, Layout, State, Whereabouts};
@@ -155,6 +156,11 @@ impl Mailbox {
         is_free.then_some((&mut self.monitor, is_locked))
     }
 
+    /// Returns how long a goroutine that has waited for a mutex needs to get the processor.
+    pub(in crate::golang) fn wake_up_time(&mut self, goroutine: u32) -> Option<std::time::Duration> {
+        (!self.hurries && self.clock.stopped.is_none()).then(|| self.monitor.wake_up_time(goroutine))?
+    }
+
     /// Returns whether the step has to end now, because the server's goroutines never all wait.
     pub(super) fn interrupts(&mut self, fuel: u64) -> bool {
         self.is_overloaded = !self.hurries && self.clock.is_overdue(fuel, self.was_overloaded);
@@ -210,15 +216,19 @@ impl Mailbox {
     /// Returns whether it asked.
     pub(super) fn ask(&mut self) -> bool {
         let layout = self.glass.layout.as_ref();
-        let asks = self.questions.ask(
-            self.clock.time,
-            layout.map(|_| self.state.turn()),
-            layout.is_some_and(Layout::shows_leader),
-        );
+        let is_certain = layout.is_some_and(Layout::shows_leader) && self.ahead_of(self.questions.answer()).is_none();
+        let asks = self.questions.ask(self.clock.time, layout.map(|_| self.state.turn()), is_certain);
         if asks {
             self.frames.push_front(Frame::new(Kind::State));
         }
         asks
+    }
+
+    /// Returns the term and the role that the memory shows, if they are further than an answer of `GetState`.
+    pub(super) fn ahead_of(&self, answer: ServerState) -> Option<ServerState> {
+        let leading = self.glass.layout.as_ref()?.leading.filter(|_| self.whereabouts.root != 0)?;
+        let shown = ServerState { term: self.state.inspection.current_term, is_leader: self.state.has_role(leading) };
+        ((shown.term, shown.is_leader) > (answer.term, answer.is_leader)).then_some(shown)
     }
 
     /// Records an action.
@@ -235,7 +245,10 @@ impl Mailbox {
                 }
             }
             Deed::Answered { facts, .. } if facts.term().is_some() => self.questions.sent(facts),
-            Deed::Started { answer, .. } => self.questions.started(answer.map(|started| started.term)),
+            Deed::Started { answer, .. } => {
+                self.monitor.stalls.start_returned(self.monitor.now);
+                self.questions.started(answer.map(|started| started.term));
+            }
             Deed::Accepted { term, .. } => self.questions.started(Some(*term)),
             Deed::Reported { term, is_leader } => {
                 self.questions.answered(*term, *is_leader);

@@ -132,8 +132,8 @@ impl Instance {
         let mut machine = program.machine(guest.clone());
         let fiber = async move { machine.run().await };
         Instance {
+            reporter: Reporter::attach(guest.clone(), environment.clone(), program.edition.has_processes()),
             program,
-            reporter: Reporter::attach(guest.clone(), environment.clone()),
             fiber: RefCell::new(Box::pin(fiber)),
             guest,
             began: Cell::new(environment.now()),

@@ -70,28 +70,22 @@ impl Mailbox {
         }
         self.pass_acts();
         let Some(layout) = &self.glass.layout else { return };
-        let before = self.state.inspection;
         layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
-        let is_held =
-            layout.is_locked(memory, self.whereabouts.root).unwrap_or_else(|| self.monitor.has_waiting_sender());
-        self.state.is_torn = is_held && (self.state.is_torn || self.looks_unfinished(&before));
+        let is_held = self.monitor.is_raft_locked()
+            || layout.is_locked(memory, self.whereabouts.root).unwrap_or_else(|| self.monitor.has_waiting_sender());
+        self.state.is_torn = is_held && (self.state.is_torn || self.looks_unfinished());
     }
 
     /// Returns whether a goroutine that waits with the lock may be in the middle of a change. Most of them only wait for the
     /// service, after they have changed everything.
-    fn looks_unfinished(&self, before: &Inspection) -> bool {
-        let Inspection { current_term, commit_index, last_index, last_applied, .. } = self.state.inspection;
+    fn looks_unfinished(&self) -> bool {
+        let Inspection { commit_index, last_index, last_applied, .. } = self.state.inspection;
         let is_early = |deed: &Deed| match deed {
             Deed::Applied(ApplyMsg::Command { index, .. }) => *index > commit_index,
             Deed::Applied(ApplyMsg::Snapshot { index, .. }) => *index != self.state.inspection.base_index,
             _ => false,
         };
-        // Some leaders count their commit index up while they apply.
-        let is_counting = self.questions.leads()
-            && commit_index != before.commit_index
-            && self.state.term_at(commit_index) != Some(current_term);
-        is_counting
-            || !self.open_snapshots.is_empty()
+        !self.open_snapshots.is_empty()
             || last_applied > commit_index
             || commit_index > last_index
             || self.deeds.iter().any(is_early)

@@ -3,6 +3,7 @@
 //! The rules need every change of term and role at once. But the course's tester only asks twice a second, and a solution
 //! may do much work in this call. So raftlab only asks if the answer has probably changed.
 
+use crate::api::ServerState;
 use crate::base::Term;
 use crate::golang::inspect::Facts;
 
@@ -23,6 +24,8 @@ pub(super) struct Questions {
     is_leader: bool,
     /// Whether anything has contradicted the last answer.
     is_doubtful: bool,
+    /// Whether it has sent a leader's request since it said that it does not lead. Its memory may show that only later.
+    acts_as_leader: bool,
 }
 
 impl Questions {
@@ -31,19 +34,22 @@ impl Questions {
         let is_due = self
             .last
             .is_none_or(|(at, then)| shown != then || !is_certain && (self.is_doubtful || now >= at + INTERVAL));
-        let asks = is_due && !self.is_open;
+        let asks = (is_due || self.acts_as_leader) && !self.is_open;
         if asks {
             (self.last, self.is_open, self.is_doubtful) = (Some((now, shown)), true, false);
+            self.acts_as_leader = false;
         }
         asks
     }
 
-    pub(super) fn leads(&self) -> bool {
-        self.is_leader
+    /// Returns the last answer.
+    pub(super) fn answer(&self) -> ServerState {
+        ServerState { term: self.term, is_leader: self.is_leader }
     }
 
     pub(super) fn answered(&mut self, term: Term, is_leader: bool) {
         (self.term, self.is_leader, self.is_open) = (term, is_leader, false);
+        self.acts_as_leader &= !is_leader;
     }
 
     /// Notes the term in a message from another Raft, or that it is unknown.
@@ -54,7 +60,7 @@ impl Questions {
     /// Notes a request or a reply to another Raft.
     pub(super) fn sent(&mut self, facts: &Facts) {
         self.heard(facts.term());
-        self.is_doubtful |= facts.is_of_leader() && !self.is_leader && facts.term() == Some(self.term);
+        self.acts_as_leader |= facts.is_of_leader() && !self.is_leader && facts.term() == Some(self.term);
     }
 
     /// Notes in which term `Start` has accepted a command, or that it has not.

@@ -35,6 +35,10 @@ impl Raft for Door {
     }
 
     fn state(&self) -> ServerState {
+        self.0.reported_state()
+    }
+
+    fn acting_state(&self) -> ServerState {
         self.0.state()
     }
 

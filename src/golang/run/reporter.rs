@@ -6,7 +6,7 @@ use super::guest::Guest;
 use crate::api::Environment;
 use crate::base::Incarnation;
 use crate::cluster::{Concurrency, Observation, Probe};
-use crate::golang::monitor::{Found, Journal, Monitor};
+use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
 use crate::trace::{Act, Event};
 
@@ -19,11 +19,13 @@ pub(super) struct Reporter {
 }
 
 impl Reporter {
-    /// Gives a new instance its monitor.
-    pub(super) fn attach(guest: Guest, environment: Environment) -> Rc<Reporter> {
+    /// Gives a new instance its monitor. With `has_processes`, the course gives each server its own package variables.
+    pub(super) fn attach(guest: Guest, environment: Environment, has_processes: bool) -> Rc<Reporter> {
         let (run, server) = (environment.shared::<Concurrency>(), environment.name().parse().ok());
         let mut mailbox = guest.open();
         mailbox.monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
+        let shared = (!has_processes).then(|| (*environment.shared::<WrittenByServers>()).clone());
+        mailbox.monitor.variables = PackageVariables::new(shared, server.is_some());
         if server.is_some() && run.wants_acts() {
             mailbox.monitor.journal = Some(Box::new(Journal::new(mailbox.glass.clone(), mailbox.whereabouts)));
         }

@@ -38,13 +38,18 @@ pub(super) struct Server {
     /// The servers outside of its cluster that it can call.
     outside: Vec<Callee>,
     instance: Instance,
+    /// The term and the role in which it acts.
     state: Cell<ServerState>,
+    /// The last answer of `GetState`, while it lags behind them.
+    lagging: Cell<Option<ServerState>>,
     /// State that its memory showed when its last actions took effect.
     shown: RefCell<State>,
     /// The last base of the log that it is known to have saved.
     saved_base: Cell<Option<LogBase>>,
     /// Where the log began in memory when this life last saved something.
     base_at_save: Cell<Option<LogBase>>,
+    /// Where it began at the next inspection. The saved state can be read much later, when the base has moved again.
+    base_after_save: Cell<Option<LogBase>>,
     /// Whether it has saved a snapshot, in this life or an earlier one.
     has_compacted: Cell<bool>,
     /// The place of the last command that its service has submitted.
@@ -115,6 +120,9 @@ impl Living for Server {
         if cannot_say {
             others.iter().filter_map(Deed::claim).for_each(|claim| self.infer(claim));
             self.read_term();
+            self.lagging.take();
+        } else {
+            self.catch_up();
         }
         // A service can take a snapshot in the step in which Raft commits its last entry. The rules must see the log
         // before Raft compacts it.
@@ -145,9 +153,11 @@ impl Server {
         Rc::new(Server {
             instance: Instance::new(programs.get(part), boot.ctx.environment(), whereabouts),
             state: Cell::new(ServerState { term: 0, is_leader: false }),
+            lagging: Cell::new(None),
             shown: RefCell::default(),
             saved_base: Cell::new(None),
             base_at_save: Cell::new(None),
+            base_after_save: Cell::new(None),
             has_compacted: Cell::new(!boot.persister.snapshot().is_empty()),
             accepted: Cell::new(None),
             started: RefCell::default(),
@@ -231,7 +241,12 @@ impl Server {
         self.is_ready.get()
     }
 
-    /// Returns the term and role.
+    /// Returns the term and the role that `GetState` reports.
+    pub(super) fn reported_state(&self) -> ServerState {
+        self.lagging.get().unwrap_or(self.state.get())
+    }
+
+    /// Returns the term and the role in which the server acts.
     pub(super) fn state(&self) -> ServerState {
         self.state.get()
     }
@@ -270,7 +285,8 @@ impl Server {
 
 impl Inspect for Server {
     fn inspection(&self) -> Inspection {
-        let inspection = self.shown.borrow().inspection;
+        let State { inspection, base, .. } = *self.shown.borrow();
+        self.base_after_save.set(self.base_after_save.get().or(Some(base)));
         if self.state.get().is_leader { Inspection { role: Role::Leader, ..inspection } } else { inspection }
     }
 
@@ -312,7 +328,8 @@ impl Server {
         let mut base = self.saved_base.get();
         let form = self.instance.program.glass.saved.as_ref()?;
         // A server can move the base after it has saved, and it can save a base before it moves it.
-        let (shown, vote) = (self.shown.borrow().base, self.shown.borrow().inspection.voted_for);
+        let shown = self.base_after_save.get().unwrap_or(self.shown.borrow().base);
+        let vote = self.shown.borrow().inspection.voted_for;
         let saved = form.read(
             state,
             &[shown, self.base_at_save.get().unwrap_or(shown)],
@@ -335,6 +352,15 @@ impl Server {
         if term >= known.term {
             self.state.set(ServerState { term, is_leader: is_leader || known.is_leader && known.term == term });
         }
+    }
+
+    /// Takes the term and the role from memory if `GetState` lags behind them. Some solutions return a copy there, or only
+    /// call themselves the leader once a follower has answered.
+    fn catch_up(&self) {
+        let reported = self.reported_state();
+        let acting = self.instance.guest.open().ahead_of(reported);
+        self.lagging.set(acting.map(|_| reported));
+        self.state.set(acting.unwrap_or(reported));
     }
 
     /// Reads a higher term from the memory of a server that cannot answer. Its replies do not always contain its term.
@@ -382,6 +408,7 @@ impl Server {
             Deed::Answered { id, reply, facts } => self.answered(id, &reply, &facts),
             Deed::Saved { state, snapshot, base } => {
                 self.base_at_save.set(base);
+                self.base_after_save.set(None);
                 self.boot.persister.save(state, snapshot);
             }
             Deed::Applied(message) => self.applied(message),
@@ -395,6 +422,7 @@ impl Server {
             Deed::Compacted { index, snapshot, .. } => self.tell_above(|above| above.compacted(index, snapshot)),
             Deed::Reported { term, is_leader } => {
                 self.state.set(ServerState { term, is_leader });
+                self.lagging.take();
             }
             Deed::Snapshotted => {
                 self.snapshots.set(self.snapshots.get() - 1);

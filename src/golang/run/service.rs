@@ -86,6 +86,10 @@ impl Raft for Below {
     }
 
     fn state(&self) -> ServerState {
+        self.0.reported_state()
+    }
+
+    fn acting_state(&self) -> ServerState {
         self.0.state()
     }
 

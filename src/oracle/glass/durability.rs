@@ -23,7 +23,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::{self, Fact};
 use crate::oracle::world::{Disk, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Call, Description, Event, ReplyDescription};
+use crate::trace::{Call, Description, Event, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "durable before visible";
 
@@ -98,7 +98,10 @@ impl Durability {
     fn claim(&mut self, world: &World, claim: Claim) -> Result<(), Violation> {
         let Some(disk) = world.life(claim.server).and_then(|seen| seen.disk.as_ref()) else { return Ok(()) };
         let is_unknown = matches!(claim.says, Says::VotedFor(_)) && world.lacks(crate::trace::Variables::VOTE);
-        let claim = if is_unknown { Claim { says: Says::Term, ..claim } } else { claim };
+        // A candidate can send a request after it has lost, and has stored the winner as its vote.
+        let has_lost = claim.call.from == claim.server
+            && disk.voted_for.is_some_and(|other| other != claim.server.server && has_won(world, other, claim.term));
+        let claim = if is_unknown || has_lost { Claim { says: Says::Term, ..claim } } else { claim };
         match is_durable(disk, &claim) {
             Some(true) => return Ok(()),
             Some(false) if disk.is_current => return Err(forgettable(disk, &claim)),
@@ -113,10 +116,14 @@ impl Durability {
 
     /// Checks the pending claims against the disk, which has just been read.
     fn read_back(&mut self, world: &World, server: Incarnation) -> Result<(), Violation> {
-        let Some(disk) = world.seen(server.server).and_then(|seen| seen.disk.as_ref()) else { return Ok(()) };
+        let Some(seen) = world.seen(server.server) else { return Ok(()) };
+        let Some(disk) = seen.disk.as_ref() else { return Ok(()) };
+        // An entry that has left the log in memory since may well have been saved. `ledger` judges its removal.
+        let is_removed = |claim: &Claim| matches!(claim.says, Says::Has(index, term) if !seen.log.holds(index, term));
         let mut forgotten = None;
         self.pending_of(server).retain(|claim| match is_durable(disk, claim) {
             Some(true) => false,
+            Some(false) if disk.current_term == claim.term && is_removed(claim) => false,
             Some(false) => {
                 forgotten.get_or_insert(*claim);
                 false
@@ -152,6 +159,10 @@ impl Oracle for Durability {
         }
         Ok(())
     }
+}
+
+fn has_won(world: &World, server: ServerId, term: Term) -> bool {
+    world.seen(server).is_some_and(|seen| (seen.now.role, seen.now.current_term) == (Role::Leader, term))
 }
 
 /// Returns whether the disk contains what a message says, or a later term, which makes the message irrelevant.

@@ -1,10 +1,13 @@
 //! Needless refusal: a follower refuses an append only if its log lacks the entry before the new ones.
 //!
 //! Source: Raft paper, Figure 2, AppendEntries, rules 1 and 2. Needs `Raft::inspect`, `Rpc::describe` and
-//! `Rpc::describe_reply`. The entries in a snapshot are committed, so they always match. A needless refusal does not
-//! endanger safety, but it costs a round trip, and makes some leaders send a snapshot.
+//! `Rpc::describe_reply`. A needless refusal does not endanger safety, but it costs a round trip.
 //!
-//! Deliberately not judged: a follower that was in another term, or whose log changed, while the request was pending.
+//! Deliberately not judged:
+//!
+//! - A follower that was in another term, or whose log changed, while the request was pending.
+//! - A request that begins before the follower's snapshot or commit index, or has nothing beyond them. Many correct
+//!   followers refuse it, and tell the leader where to continue.
 
 use super::reply_truth::{Answer, Append, Reply};
 use crate::base::Instant;
@@ -50,13 +53,13 @@ impl Oracle for Refusals {
 }
 
 fn judge(follower: &Seen, reply: &Reply<'_>) -> Result<(), Violation> {
-    let Append { prev_log_index: prev, prev_log_term, .. } = reply.append;
+    let Append { prev_log_index: prev, prev_log_term, last_index } = reply.append;
     if !reply.is_in_term(follower) {
         return Ok(());
     }
-    if prev < follower.log.base_index() {
-        let reason = Fact::SnapshotCovers { index: follower.log.base_index() };
-        return Err(reply.violation(RULE, Answer::Refused, reason));
+    let settled = follower.log.base_index().max(follower.now.commit_index);
+    if prev < settled || last_index <= settled {
+        return Ok(());
     }
     if follower.log.term(prev) == Some(prev_log_term) {
         return Err(reply.violation(RULE, Answer::Refused, Fact::HasThatEntry { term: prev_log_term }));
@@ -100,9 +103,10 @@ mod tests {
     }
 
     #[test]
-    fn compacted_previous_entry_matches() {
-        let violation = asked(with(&[1]).base(2, 1), (1, 1)).append_reply(1, false).illegal(405, &[1, 0]);
-        assert_says(&violation, "its snapshot covers everything through index 2");
+    fn append_of_settled_entries_may_be_refused() {
+        asked(with(&[1]).base(2, 1), (1, 1)).append_reply(1, false).legal();
+        asked(with(&[1, 1]).commit(2), (1, 1)).append_reply(1, false).legal();
+        asked(with(&[1, 1]).commit(2), (2, 1)).append_reply(1, false).illegal(405, &[1, 0]);
     }
 
     #[test]

@@ -26,7 +26,7 @@ pub(in crate::oracle) struct ReplyTruth;
 pub(super) struct Append {
     pub(super) prev_log_index: Index,
     pub(super) prev_log_term: Term,
-    last_index: Index,
+    pub(super) last_index: Index,
 }
 
 impl Oracle for ReplyTruth {

@@ -14,10 +14,9 @@ use crate::grade::{Grade, Mark, State};
 use crate::lab::{Edition, Seeds};
 use crate::report::ReplayCommand;
 use crate::report::account::BLOCK_MAX;
-use crate::report::failure::{head, repeat, title, usual_mistakes};
+use crate::report::description::{Description, usual_mistakes};
 use crate::report::finding::contradiction;
 use crate::report::plain::{clipped, plain, rule_name};
-use crate::report::snippet::locations_text;
 use crate::report::units::count;
 use crate::runner::{Cause, RunResult, Summary, TestSummary};
 
@@ -101,8 +100,8 @@ impl<'a> Feedback<'a> {
     pub(super) fn block(&mut self, result: &RunResult, mark: &Mark, tests: &[String]) -> String {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         self.described.extend(key(result).map(|key| (key, result.test.path())));
-        let mut told =
-            locations_text(self.summary.locations_of(result)) + &clipped(&plain(&contradiction(finding)), BLOCK_MAX);
+        let description = Description::of(result, finding, self.summary.locations_of(result));
+        let mut told = clipped(&plain(&description.body()), BLOCK_MAX);
         if tests.len() > 1 {
             let _ = writeln!(told, "  seen in {}: {}", count(tests.len() as u64, "test"), tests.join(", "));
         }
@@ -112,9 +111,11 @@ impl<'a> Feedback<'a> {
 
     /// Adds the title and the command. If the run is secret, they do not reveal its seed.
     fn framed(&self, result: &RunResult, mark: &Mark, told: &str) -> String {
+        let Some(finding) = result.run.outcome.finding() else { return String::new() };
+        let description = Description::of(result, finding, &[]);
         plain(&match mark.grading.seeds {
-            Seeds::Public => format!("{}\n{told}{}", head(result), repeat(result, self.replay)),
-            Seeds::Secret => format!("{}\n{told}", title(result)),
+            Seeds::Public => format!("{}\n{told}  repeat  {}\n", description.head(), self.replay.of(result)),
+            Seeds::Secret => format!("{}\n{told}", description.title()),
         })
     }
 }

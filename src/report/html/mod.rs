@@ -42,6 +42,8 @@ struct Page {
     note: Option<String>,
     /// Separate verdicts of the tests and the rules.
     verdicts: Option<String>,
+    remarks: Vec<String>,
+    order_of_fixes: Vec<String>,
     rates: Option<String>,
     origin: String,
     rows: Vec<Row>,
@@ -87,6 +89,8 @@ pub fn html(account: &Account<'_>, diagrams: &BTreeMap<Seed, String>) -> Result<
         verdict: verdict(summary),
         note: note(summary),
         verdicts: verdicts(summary),
+        remarks: account.remarks(),
+        order_of_fixes: account.order_of_fixes(),
         rates: rates(summary),
         warnings: account.warnings().collect(),
         origin: account.origin(),

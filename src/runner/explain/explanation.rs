@@ -16,6 +16,7 @@ use crate::runner::finding_line::CITED;
 use crate::runner::outcome::{Finding, NOT_WRITTEN, Outcome};
 use crate::runner::play::{Player, Run, play};
 use crate::runner::referee::Rules;
+use crate::runner::shrink::fails_alike;
 use crate::trace::{Description, Event, Lines, Loss, ReplyDescription, Scene, Sink, Subject};
 
 /// Number of last lines that are kept for each server and for the tester.
@@ -71,15 +72,20 @@ pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience
     let finding = run.outcome.finding().filter(|finding| finding.rule != NOT_WRITTEN)?;
     finding.at?;
     let was_given_up = run.events == 0;
-    let names_its_lines =
-        crate::oracle::OF_GOROUTINES.iter().chain(crate::oracle::OF_GOB).any(|rule| rule.name == finding.rule);
+    let names_its_lines = crate::oracle::properties(&finding.rule).is_some_and(|rule| rule.is_of_go());
     if was_given_up || names_its_lines || matches!(run.outcome, Outcome::Nondeterministic(_)) {
         return None;
     }
     let (again, first) = (test.clone(), run.clone());
     let explained = within(patience, move |_| replay(&again, player, seed, &first))??;
     let (again, first) = (test.clone(), run.clone());
-    let inevitable = within(patience, move |alive| inevitable(&again, player, seed, &first, alive)).flatten();
+    let inevitable = within(patience, move |alive| {
+        let player = Player { rules: player.rules.focused_on(&first), ..player };
+        let focused = play(&again, player, seed, None, None);
+        alive();
+        fails_alike(&first, &focused).then(|| inevitable(&again, player, seed, &focused, alive))?
+    });
+    let inevitable = inevitable.flatten();
     // A run that continues after a broken rule can take very long. The rest of the explanation is useful without it.
     let (again, rule) = (test.clone(), finding.rule.clone());
     let was_ended = run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));

@@ -1,22 +1,19 @@
 //! Finds the lines behind a finding. If its evidence names none, this plays the run once more, and records what each
 //! statement does. The run and its digest stay the same.
 
-use std::cell::RefCell;
-use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::location::{Location, MOST};
+use super::location::{Found, Location, MOST};
 use super::reading::Reading;
-use super::steps::{Step, Steps};
-use super::within;
+use super::steps::Step;
 use crate::base::Seed;
 use crate::fact::{Fact, Value};
 use crate::lab::Test;
-use crate::oracle::OF_GOB;
+use crate::oracle::{Subject, properties};
 use crate::runner::determinism::Pulse;
 use crate::runner::outcome::{Finding, Outcome};
-use crate::runner::play::{Player, Run, play};
+use crate::runner::play::{Player, Run};
 use crate::sources::Listing;
 
 /// Finds lines of one implementation.
@@ -26,7 +23,7 @@ pub struct Locator<'a> {
     pub player: Player,
     /// Its files.
     pub listing: &'a Listing,
-    /// Real time after which a play is given up.
+    /// Real time that one step of a play can take before the play is given up.
     pub patience: Duration,
     /// Advances with every step of a play, if another thread watches it.
     pub pulse: Option<&'a Pulse>,
@@ -35,53 +32,82 @@ pub struct Locator<'a> {
 /// Returns the finding that leads to the line of a run's failure. A value that gob loses comes before any rule about Raft.
 pub fn finding_behind(run: &Run) -> Option<&Finding> {
     let own = run.outcome.finding()?;
-    let is_earlier_loss =
-        |finding: &&Finding| finding.at <= own.at && OF_GOB.iter().any(|rule| rule.name == finding.rule);
-    run.also.iter().find(is_earlier_loss).filter(|_| !own.is_race()).or(Some(own))
+    loss_behind(run, own).or(Some(own))
+}
+
+/// Returns the warning about a value that gob has lost before a finding that can follow from this.
+pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding> {
+    let is_unrelated = own.is_only_traffic() || properties(&own.rule).is_some_and(|rule| rule.is_of_go());
+    run.also.iter().find(|loss| !is_unrelated && loss.at <= own.at && loss.is_about(Subject::Gob))
 }
 
 impl Locator<'_> {
     /// Returns the locations of a run's failure, the wrong statement first.
     pub fn failure(&self, test: &Arc<Test>, seed: Seed, run: &Run) -> Vec<Location> {
-        let (Some(own), Some(behind)) = (run.outcome.finding(), finding_behind(run)) else { return vec![] };
-        let mut found = if behind == own { vec![] } else { self.finding(test, seed, run, behind) };
-        found.extend(self.finding(test, seed, run, own));
-        found.truncate(MOST);
-        found
+        run.outcome.finding().map_or_else(Vec::new, |own| self.finding(test, seed, run, own))
     }
 
     /// Returns the locations of any finding of a run, the wrong statement first.
     pub fn finding(&self, test: &Arc<Test>, seed: Seed, run: &Run, finding: &Finding) -> Vec<Location> {
-        let mut reading = Reading { steps: &[], listing: self.listing, found: vec![] };
-        named(&mut reading, finding);
-        let can_be_repeated = run.events > 0 && !matches!(run.outcome, Outcome::Nondeterministic(_));
-        let is_needed = reading.found.is_empty() && self.listing.names().next().is_some();
-        let steps = (is_needed && can_be_repeated).then(|| self.steps(test, seed, run, finding)).flatten();
-        if let (Some(steps), Some(at)) = (&steps, finding.at) {
-            reading.steps = steps;
-            if reading.safety(&finding.evidence, at).is_none() && reading.found.is_empty() {
-                reading.progress(&finding.evidence, &finding.servers);
-            }
-        }
-        reading.found.truncate(MOST);
-        reading.found
+        self.findings(test, seed, run, &[finding], &|| false).remove(0).locations
     }
 
-    fn steps(&self, test: &Arc<Test>, seed: Seed, run: &Run, finding: &Finding) -> Option<Vec<Step>> {
-        let (test, player, digest, at) = (test.clone(), self.player, run.digest, finding.at?);
-        let (references, pulse) = (finding.references(at), self.pulse.cloned());
-        within(self.patience, move |_| {
-            let steps = Rc::new(RefCell::new(Steps::until(at, references)));
-            let again = play(&test, player, seed, Some(steps.clone()), pulse);
-            (again.digest == digest).then(|| steps.take().finish())
-        })?
+    /// Searches the lines of several findings of a run, with at most one replay. It ends as soon as `gives_up` returns true.
+    pub(crate) fn findings(
+        &self,
+        test: &Arc<Test>,
+        seed: Seed,
+        run: &Run,
+        findings: &[&Finding],
+        gives_up: &dyn Fn() -> bool,
+    ) -> Vec<Found> {
+        let can_be_repeated = run.events > 0 && !matches!(run.outcome, Outcome::Nondeterministic(_));
+        let has_sources = self.listing.names().next().is_some();
+        let needs_steps = |finding: &Finding| {
+            can_be_repeated && has_sources && finding.at.is_some() && self.read(finding, &[]).locations.is_empty()
+        };
+        let wanted: Vec<&Finding> = findings.iter().copied().filter(|finding| needs_steps(finding)).collect();
+        let replayed = if wanted.is_empty() { Ok(vec![]) } else { self.replay(test, seed, run, &wanted, gives_up) };
+        let find = |finding: &&Finding| {
+            let mut found = match (wanted.iter().position(|other| other == finding), &replayed) {
+                (None, _) => self.read(finding, &[]),
+                (Some(place), Ok(steps)) => self.read(finding, &steps[place]),
+                (Some(_), Err(search)) => Found { search: *search, ..Found::default() },
+            };
+            if let Some(loss) = loss_behind(run, finding).filter(|_| finding.severity_in(&test.info).is_error()) {
+                found.locations.splice(..0, self.read(loss, &[]).locations);
+            }
+            found.locations.truncate(MOST);
+            found
+        };
+        findings.iter().map(find).collect()
+    }
+
+    /// Returns the lines that the evidence names, or else those that it selects among the steps.
+    fn read(&self, finding: &Finding, steps: &[Step]) -> Found {
+        let mut reading = Reading { steps, listing: self.listing, found: vec![] };
+        named(&mut reading, finding);
+        if let Some(at) = finding.at.filter(|_| reading.found.is_empty() && !steps.is_empty())
+            && reading.safety(&finding.evidence, at).is_none()
+            && reading.found.is_empty()
+        {
+            reading.progress(&finding.evidence, &finding.servers);
+        }
+        if !reading.found.is_empty() {
+            return Found { locations: reading.found, ..Found::default() };
+        }
+        reading.last_steps(&finding.servers);
+        Found { last_steps: reading.found, ..Found::default() }
     }
 }
 
 /// Adds the places that the evidence names.
 fn named(reading: &mut Reading<'_>, finding: &Finding) {
     // A stall is a circumstance, and not a mistake.
-    for fact in finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })) {
+    let mut facts: Vec<&Fact> = finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })).collect();
+    // In a race, the side without a lock has to change.
+    facts.sort_by_key(|fact| matches!(fact, Fact::Accessed { locks, .. } if !locks.is_empty()));
+    for fact in facts {
         let Some(Value::Text(place)) = fact.value("place") else { continue };
         let says = match fact {
             Fact::Panicked { message, .. } => message.lines().next().unwrap_or_default().to_owned(),

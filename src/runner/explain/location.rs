@@ -65,7 +65,36 @@ impl Location {
 /// The locations of some findings of a campaign. The first location of each is the statement that has done wrong.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(from = "Vec<Entry>", into = "Vec<Entry>")]
-pub struct Locations(BTreeMap<Key, Vec<Location>>);
+pub struct Locations(BTreeMap<Key, Found>);
+
+/// What the search for the lines of one finding has found.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Found {
+    pub(crate) locations: Vec<Location>,
+    /// What the servers did last, if no statement is known to be wrong.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) last_steps: Vec<Location>,
+    #[serde(default, skip_serializing_if = "Search::is_complete")]
+    pub(crate) search: Search,
+}
+
+/// How the search for the lines of a finding has ended.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Search {
+    #[default]
+    Complete,
+    /// The user has interrupted the replay, or one of its steps has not ended.
+    GivenUp,
+    /// The replay was not the same run.
+    OtherRun,
+}
+
+impl Search {
+    fn is_complete(&self) -> bool {
+        *self == Search::Complete
+    }
+}
 
 /// Identifies a finding. Each test has other seeds.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -79,7 +108,8 @@ struct Key {
 struct Entry {
     #[serde(flatten)]
     key: Key,
-    locations: Vec<Location>,
+    #[serde(flatten)]
+    found: Found,
 }
 
 impl Key {
@@ -97,7 +127,7 @@ impl Key {
 impl Locations {
     /// Returns the locations of a finding of the run with this seed. They are empty if nobody has looked for them.
     pub fn of(&self, seed: Seed, finding: &Finding) -> &[Location] {
-        self.0.get(&Key::of(seed, finding)).map_or(&[], Vec::as_slice)
+        self.0.get(&Key::of(seed, finding)).map_or(&[], |found| &found.locations)
     }
 
     /// Keeps the locations of a finding of the run with this seed.
@@ -105,9 +135,19 @@ impl Locations {
         self.keep(Key::of(seed, finding), locations);
     }
 
+    /// Returns the result of the search for a finding, or none if nobody has looked for its lines.
+    pub(crate) fn found(&self, seed: Seed, finding: &Finding) -> Option<&Found> {
+        self.0.get(&Key::of(seed, finding))
+    }
+
+    /// Keeps the result of a search, even if it has no locations.
+    pub(crate) fn insert_found(&mut self, seed: Seed, finding: &Finding, found: Found) {
+        self.0.insert(Key::of(seed, finding), found.cleaned());
+    }
+
     /// Returns what `go vet` has found.
     pub fn vet(&self) -> &[Location] {
-        self.0.get(&Key::of_vet()).map_or(&[], Vec::as_slice)
+        self.0.get(&Key::of_vet()).map_or(&[], |found| &found.locations)
     }
 
     /// Keeps the first remarks of `go vet`.
@@ -134,21 +174,26 @@ impl Locations {
 
     fn keep(&mut self, key: Key, locations: Vec<Location>) {
         if !locations.is_empty() {
-            self.0.insert(key, locations.into_iter().take(MOST).map(Location::cleaned).collect());
+            self.0.insert(key, Found { locations, ..Found::default() }.cleaned());
         }
+    }
+}
+
+impl Found {
+    fn cleaned(self) -> Found {
+        let clean = |locations: Vec<Location>| locations.into_iter().take(MOST).map(Location::cleaned).collect();
+        Found { locations: clean(self.locations), last_steps: clean(self.last_steps), ..self }
     }
 }
 
 impl From<Vec<Entry>> for Locations {
     fn from(entries: Vec<Entry>) -> Locations {
-        let mut all = Locations::default();
-        entries.into_iter().for_each(|entry| all.keep(entry.key, entry.locations));
-        all
+        Locations(entries.into_iter().map(|entry| (entry.key, entry.found.cleaned())).collect())
     }
 }
 
 impl From<Locations> for Vec<Entry> {
     fn from(all: Locations) -> Vec<Entry> {
-        all.0.into_iter().map(|(key, locations)| Entry { key, locations }).collect()
+        all.0.into_iter().map(|(key, found)| Entry { key, found }).collect()
     }
 }

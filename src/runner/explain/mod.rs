@@ -3,6 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `locate` | Finds the lines behind a finding |
+//! | `replay` | Plays the run once for all findings, up to the last one |
 //! | `steps` | Records what each statement does during that play |
 //! | `reading` | Looks for steps, and turns them into locations |
 //! | `safety`, `lost`, `progress` | Which steps explain which rule |
@@ -18,6 +19,7 @@ mod location;
 mod lost;
 mod progress;
 mod reading;
+mod replay;
 mod safety;
 mod steps;
 mod symptom;
@@ -28,7 +30,9 @@ use std::time::Duration;
 
 pub use explanation::{Explanation, LastLines, Later, explain};
 pub use inevitable::Inevitable;
+pub(crate) use locate::loss_behind;
 pub use locate::{Locator, finding_behind};
+pub(crate) use location::{Found, Search};
 pub use location::{Location, Locations};
 
 /// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block

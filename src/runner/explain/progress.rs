@@ -14,6 +14,9 @@ use crate::trace::{Argument, Description, Effect, ReplyDescription, RpcKind, Var
 /// Number of last requests among which the most frequent statement is chosen.
 const REQUESTS: usize = 12;
 
+/// The time between two heartbeats at the highest rate that the labs allow.
+const HEARTBEAT_MILLIS: u128 = 100;
+
 /// Number of elections in a row that a server with a working timer is unlikely to leave to others.
 const REFUSED: usize = 5;
 
@@ -35,17 +38,14 @@ impl<'a> Reading<'a> {
 
     fn of_traffic(&mut self, fact: &Fact) -> Option<()> {
         match *fact {
-            Fact::TooManyHeartbeats { leader, to, count, .. } | Fact::TooManyIdleRequests { leader, to, count, .. } => {
+            Fact::TooManyHeartbeats { leader, to, first, .. } | Fact::TooManyIdleRequests { leader, to, first, .. } => {
                 let send = self.usual_request(leader.server, to)?;
-                self.add(
-                    &send.act.history.woke,
-                    send.at,
-                    &format!("waited too briefly: {count} requests went to {to} within a second"),
-                );
+                self.add(&send.act.history.woke, send.at, &self.pace(send, to, first));
                 self.decision(send, &send.act.stack, "sent them")
             }
             Fact::RepeatedAppend { leader, to, .. } | Fact::SentSnapshot { leader, to, .. } => {
                 let send = self.usual_request(leader.server, to)?;
+                self.ignored_snapshot(to, send);
                 self.decision(send, &send.act.stack, "sent the same request again and again")?;
                 self.statement(self.reply_at(to, send.at), "answered it");
                 Some(())
@@ -75,13 +75,6 @@ impl<'a> Reading<'a> {
             if let Fact::CommittedButNotApplied { servers, .. } = fact { servers.first() } else { None }
         });
         match *fact {
-            Fact::StartReturnedNoIndex { .. }
-            | Fact::CommandRejected { .. }
-            | Fact::AcceptedAtWrongIndex { .. }
-            | Fact::WrongIndex { .. } => self.declaration("Start", "returned this result"),
-            Fact::TermTooLow { .. } | Fact::LeadsWithoutMajority { .. } => {
-                self.declaration("GetState", "reported this")
-            }
             Fact::StoppedApplying { server, .. } => self.lagging(server),
             Fact::NoAgreement { .. }
                 if evidence.iter().any(|fact| matches!(fact, Fact::StartReturnedNoIndex { .. })) =>
@@ -171,6 +164,63 @@ impl<'a> Reading<'a> {
         alike.into_values().max_by_key(|(count, step)| (*count, step.number)).map(|(_, step)| step)
     }
 
+    /// Says how often the wait before `send` has led to a request since `first`, and in how many loops.
+    fn pace(&self, send: &Step, to: ServerId, first: Instant) -> String {
+        let is_alike = |step: &&Step| {
+            matches!(step.shown, Shown::Request(call, _) if call.to == to)
+                && step.act.history.woke == send.act.history.woke
+        };
+        let mut loops: BTreeMap<u32, Vec<Instant>> = BTreeMap::new();
+        for step in self.of(send.server.server).take_while(|step| step.at >= first).filter(is_alike) {
+            loops.entry(step.act.history.waiter).or_default().push(step.at);
+        }
+        let requests: usize = loops.values().map(Vec::len).sum();
+        let interval = |sends: &Vec<Instant>| {
+            Some(sends.first()?.since(*sends.last()?) / u32::try_from(sends.len() - 1).ok().filter(|gaps| *gaps > 1)?)
+        };
+        let intervals: Vec<u128> = loops.values().filter_map(interval).map(|time| time.as_millis()).collect();
+        match intervals[..] {
+            [millis] if millis < HEARTBEAT_MILLIS => {
+                format!("waited too briefly: a request went to {to} every {millis} ms")
+            }
+            [millis, _, ..] => format!(
+                "{} goroutines ran this loop at once; one sent {to} a request every {millis} ms",
+                intervals.len()
+            ),
+            _ => format!("{requests} of the requests to {to} followed this wait"),
+        }
+    }
+
+    /// Adds the answer to a snapshot that the follower has not installed, if the leader's `request` builds on it.
+    fn ignored_snapshot(&mut self, follower: ServerId, request: &Step) -> Option<()> {
+        let Shown::Request(_, Description::AppendEntries { term, prev_log_index, .. }) = request.shown else {
+            return None;
+        };
+        let answer = self
+            .of(follower)
+            .find(|step| matches!(step.shown, Shown::Reply(_, ReplyDescription::InstallSnapshot { .. })))?;
+        let Shown::Reply(call, _) = answer.shown else { return None };
+        let sent = self.request(&call.into())?;
+        let Shown::Request(_, Description::InstallSnapshot { term: sent_in, last_included_index, .. }) = sent.shown
+        else {
+            return None;
+        };
+        // Without a write of the log, raftlab may just be unable to read it.
+        let last_change =
+            self.of(follower).find(|step| step.wrote(Variable::Log).or(step.wrote(Variable::Base)).is_some())?;
+        let is_refused = matches!(
+            self.reply_at(follower, request.at)?.shown,
+            Shown::Reply(_, ReplyDescription::AppendEntries { success: false, .. })
+        );
+        if !is_refused || last_change.at >= sent.at || (sent_in, last_included_index) != (term, prev_log_index) {
+            return None;
+        }
+        self.statement(
+            Some(answer),
+            &format!("answered the snapshot through index {last_included_index}, and did not install it"),
+        )
+    }
+
     /// Follows the way of an entry to a server that does not apply it, backwards.
     fn lagging(&mut self, server: ServerId) -> Option<()> {
         let (life, end) = (self.of(server).next()?.server, self.steps.last()?.at);
@@ -225,6 +275,7 @@ impl<'a> Reading<'a> {
     fn refused(&mut self, refusal: &Step) -> Option<()> {
         let Shown::Reply(call, _) = refusal.shown else { return None };
         let follower = refusal.server.server;
+        self.request(&call.into()).and_then(|request| self.ignored_snapshot(follower, request));
         match self.write(call.from, Variable::Next(follower), refusal.at).filter(|step| {
             step.act.history.heard.is_some_and(|heard| heard.is_reply && heard.kind == RpcKind::AppendEntries)
         }) {

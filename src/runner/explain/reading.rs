@@ -5,7 +5,11 @@ use super::steps::{Shown, Step};
 use crate::base::{Incarnation, Instant, ServerId};
 use crate::fact::{CallId, Text};
 use crate::sources::Listing;
-use crate::trace::{Argument, Effect, Heard, Stack, Variable};
+use crate::trace::{Argument, Effect, Heard, RpcKind, Stack, Variable};
+
+/// Number of last steps that stand in for a location, and of those among which they are chosen.
+const LAST_STEPS: usize = 3;
+const RECENT: usize = 200;
 
 /// The steps up to a finding, and the locations that have been chosen so far.
 pub(super) struct Reading<'a> {
@@ -36,6 +40,21 @@ impl Step {
     /// Returns the request of an earlier term whose reply the step reacts to.
     pub(super) fn stale_reply(&self) -> Option<Heard> {
         self.act.history.heard.filter(|heard| heard.is_reply && heard.term.is_some_and(|term| term < self.term))
+    }
+
+    /// Says what the step has done.
+    fn describe(&self) -> String {
+        match (&self.act.effect, self.shown) {
+            (Effect::Writes { .. }, _) => self.change(),
+            (_, Shown::Request(call, _)) => format!("{} sent {} to {}", self.server, CallId::from(call), call.to),
+            (_, Shown::Reply(call, _)) => format!("{} answered {}", self.server, CallId::from(call)),
+            (_, Shown::Result(client)) => format!("{} answered {client}", self.server),
+            (Effect::Saves, _) => format!("{} saved its state", self.server),
+            (Effect::Restores, _) => format!("{} read its saved state", self.server),
+            (Effect::Applies(_), _) => format!("{} gave a message to the service", self.server),
+            (Effect::Sends(_), _) => format!("{} sent a request", self.server),
+            (Effect::Answers(_), _) => format!("{} answered a request", self.server),
+        }
     }
 
     /// Says what the step has written, such as `commitIndex changed from 3 to 5`.
@@ -119,10 +138,14 @@ impl<'a> Reading<'a> {
         step.and_then(|step| self.add(&step.act.stack, step.at, says))
     }
 
-    /// Adds the statement itself, and then its caller. Use this where either of them can lack a condition.
+    /// Adds the statement itself, and then its caller. Use this where either of them can lack a condition. A setter stands
+    /// for its caller.
     pub(super) fn with_caller(&mut self, step: &Step, says: &str) -> Option<()> {
-        self.add_place(step.act.stack.first()?, Some(step.at), says)?;
-        step.act.stack.get(1).and_then(|caller| self.add_place(caller, Some(step.at), "called it"));
+        let is_setter = |place: &&std::sync::Arc<str>| self.listing.line(place).is_some_and(|line| line.is_in_setter());
+        let stack = &step.act.stack;
+        let first = stack.iter().position(|place| !is_setter(&place)).unwrap_or(0);
+        self.add_place(stack.get(first)?, Some(step.at), says)?;
+        stack.get(first + 1).and_then(|caller| self.add_place(caller, Some(step.at), "called it"));
         Some(())
     }
 
@@ -139,6 +162,7 @@ impl<'a> Reading<'a> {
     pub(super) fn decided(&mut self, step: Option<&Step>, says: impl FnOnce(&Step) -> String) -> Option<()> {
         let step = step?;
         let Some(Heard { term: Some(term), .. }) = step.stale_reply() else {
+            self.stale_source(step);
             return self.decision(step, &step.act.stack, &says(step));
         };
         // The check before the first write has let the reply pass. Later ones are about something else.
@@ -155,6 +179,30 @@ impl<'a> Reading<'a> {
                 &step.act.stack,
                 &format!("{} in term {}, for a reply to a request of term {term}", says(step), step.term),
             ),
+        }
+    }
+
+    /// Adds the statement with which another goroutine has stored a reply of an earlier term that a write relies on.
+    fn stale_source(&mut self, step: &Step) -> Option<()> {
+        let (stack, heard) = step.act.history.stale_source.as_ref()?;
+        let relies_on = match step.act.effect {
+            Effect::Writes { variable: Variable::Role, .. } => RpcKind::RequestVote,
+            Effect::Writes { variable: Variable::Commit | Variable::Match(_), .. } => RpcKind::AppendEntries,
+            _ => return None,
+        };
+        let term = heard.term.filter(|_| heard.kind == relies_on)?;
+        let says = format!("stored a reply to a request of term {term}, which counted in term {}", step.term);
+        let is_own = |place: &&std::sync::Arc<str>| self.listing.line(place).is_some_and(|line| !line.is_in_helper());
+        self.add_place(stack.iter().find(is_own).or(stack.first())?, None, &says)
+    }
+
+    /// Adds what these servers, or else all of them, have last done at different lines, the latest step first.
+    pub(super) fn last_steps(&mut self, servers: &[ServerId]) {
+        let takes_part = |step: &&Step| servers.is_empty() || servers.contains(&step.server.server);
+        for step in self.steps.iter().rev().filter(takes_part).take(RECENT) {
+            if self.found.len() < LAST_STEPS {
+                self.statement(Some(step), &step.describe());
+            }
         }
     }
 

@@ -51,6 +51,13 @@ impl<'a> Reading<'a> {
                     Fact::CandidateLogIsOlder { .. } => format!("{server} voted for {candidate}, whose log is older"),
                     _ => format!("{server} voted for {candidate}, and {} does not say so", name(Variable::Vote)),
                 };
+                let taken_back = self.write(server, Variable::Vote, at).filter(|vote| {
+                    let before = vote.wrote(Variable::Vote).and_then(|[before, _]| before);
+                    vote.at == grant.at && before == Some(candidate.number() as u64)
+                });
+                if let (Some(vote), Fact::VotedForIs { .. }) = (taken_back, reason) {
+                    self.with_caller(vote, &vote.change());
+                }
                 self.decision(grant, grant.filled(Argument::Verdict).unwrap_or(&grant.act.stack), &says)?;
                 if matches!(reason, Fact::CandidateLogIsOlder { .. }) {
                     // A save reads the log again.
@@ -86,9 +93,6 @@ impl<'a> Reading<'a> {
             }
             [Fact::AnsweredLeaderInTerm { at, server, .. }, ..] => {
                 self.statement(self.reply_at(server.server, at), "returned, and the server is still a candidate")
-            }
-            [Fact::ReportedState { .. }, ..] => {
-                self.declaration("GetState", "reports another state than the server has")
             }
             _ => None,
         }

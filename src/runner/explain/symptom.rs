@@ -5,7 +5,7 @@
 
 use crate::base::{ClientId, Instant, ServerId};
 use crate::fact::Fact;
-use crate::oracle::AT_ONCE;
+use crate::oracle::properties;
 use crate::runner::outcome::{Finding, Outcome};
 use crate::trace::{ClientMessage, Event, Subject};
 
@@ -46,7 +46,7 @@ impl Symptom {
         let last = |kind| Some(Symptom { until: (*at)?, culprit: Culprit::Among(servers.clone()), kind });
         match outcome {
             Outcome::Panicked(_) => last(Kind::Mistake),
-            Outcome::Violated(_) if AT_ONCE.contains(&rule.as_str()) => last(Kind::Mistake),
+            Outcome::Violated(_) if properties(rule).is_some_and(|rule| rule.is_at_once) => last(Kind::Mistake),
             Outcome::Violated(_) => beginning(evidence)
                 .or_else(|| standstill(evidence, (*at)?))
                 .or_else(|| wrong_read(evidence))

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use crate::runner::engine::{Event, Worker, Workers};
 use crate::runner::outcome::Outcome;
-use crate::runner::play::{Player, Run, play_recorded};
+use crate::runner::play::{Player, Run, play, play_recorded};
 use crate::runner::schedule::Schedule;
 pub use search::{FailedSteps, fails_alike};
 use search::{Search, try_steps};
@@ -109,11 +109,13 @@ pub fn shrink(
 
 /// Plays the run, repeats it with steps, and makes them smaller.
 fn search(test: &Test, player: Player, seed: Seed, jobs: usize, stop: &Stop, worker: &Worker<'_, Report>) {
-    let (run, actions) = play_recorded(test, player, seed);
-    worker.report(Report::Original(run.clone().into()));
-    if run.outcome.passed() {
+    let whole = play(test, player, seed, None, None);
+    worker.report(Report::Original(whole.clone().into()));
+    if whole.outcome.passed() {
         return;
     }
+    let player = Player { rules: player.rules.focused_on(&whole), ..player };
+    let (run, actions) = play_recorded(test, player, seed);
     let start = match repeated(test, player, seed, &run, &actions) {
         Ok(start) => start,
         Err(obstacle) => {

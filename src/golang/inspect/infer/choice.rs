@@ -59,6 +59,11 @@ impl Tally {
         self.values.len() > 1
     }
 
+    /// Returns whether the field has had so many values that another variable would not have had the same ones.
+    pub(super) fn is_beyond_chance(&self) -> bool {
+        self.values.len() > 2
+    }
+
     pub(super) fn fit(&self) -> Fit {
         if self.is_usually() && self.is_varied() {
             Fit::Follows

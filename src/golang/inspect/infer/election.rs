@@ -116,6 +116,16 @@ impl<'a> Inference<'a> {
         role
     }
 
+    /// Returns the value of the role in a leader, if followers and candidates have others.
+    pub(super) fn leading(&self, (field, follower): &(Field, i64), elections: &Elections<'_>) -> Option<i64> {
+        let steps = &self.record.steps;
+        // A `GetState` that always returns the same term does not lag, but is wrong.
+        let terms: BTreeSet<Term> = steps.iter().filter_map(|step| Some(step.report?.0)).collect();
+        let (candidate, _) = usual(field, elections.campaigns.iter().copied())?;
+        let (leader, tally) = usual(field, steps.iter().filter(|step| step.leads()))?;
+        (terms.len() > 1 && tally.is_usually() && ![*follower, candidate].contains(&leader)).then_some(leader)
+    }
+
     pub(super) fn leader(&self) -> Option<Field> {
         let tells = |field: &&Field| {
             let values = |leads: bool| -> BTreeSet<(usize, Option<i64>)> {

@@ -70,7 +70,8 @@ impl<'a> Inference<'a> {
         let commit = self.commit(log.as_ref());
         let applied = self.applied(log.as_ref(), commit.as_ref());
         let [next, matched] = self.progress(log.as_ref(), commit.as_ref());
-        Layout { term, vote, role, leader, log, commit, applied, next, matched, locks: self.locks() }
+        let leading = role.as_ref().and_then(|role| self.leading(role, elections));
+        Layout { term, vote, role, leading, leader, log, commit, applied, next, matched, locks: self.locks() }
     }
 
     /// Returns the lock that the course calls `mu`. If there is none with such a name, returns all locks.

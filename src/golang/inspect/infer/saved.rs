@@ -23,7 +23,10 @@ fn position(saves: &[(Values, &Sample)], field: &Field) -> Stored<usize> {
         )
     };
     let places = 0..saves.iter().map(|(saved, _)| saved.numbers.len()).max().unwrap_or(0);
-    match places.map(|place| (tally(place), place)).rev().max_by_key(|(tally, _)| tally.right) {
+    let equals = |best: &Tally| places.clone().filter(|place| tally(*place).right == best.right).count();
+    match places.clone().map(|place| (tally(place), place)).rev().max_by_key(|(tally, _)| tally.right) {
+        // Two numbers can be equal for a while by chance, and one of them is another variable.
+        Some((tally, _)) if tally.is_usually() && equals(&tally) > 1 && !tally.is_beyond_chance() => Stored::Hidden,
         Some((tally, place)) if tally.is_usually() => Stored::Found(place),
         // A server can save a value before it assigns it. Its position is then not certain.
         Some((tally, _)) if tally.is_often() && tally.is_varied() => Stored::Hidden,
@@ -61,6 +64,8 @@ impl Inference<'_> {
                 || saves.iter().all(|(_, state)| state.number(&vote.field).is_some())
         });
         let vote = match vote.map(|vote| (position(&saves, &vote.field), vote.offset)) {
+            // The vote has always equalled the term, so nothing tells whether it is saved.
+            Some((place @ Stored::Found(_), _)) if place == term => Stored::Hidden,
             Some((Stored::Found(place), offset)) => Stored::Found((place, offset)),
             Some((Stored::Missing, _)) => Stored::Missing,
             _ => Stored::Hidden,

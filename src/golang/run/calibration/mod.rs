@@ -33,6 +33,11 @@ fn play(cluster: &mut Cluster<'_>, has_snapshots: bool) -> Result<(), &'static s
     // Followers have to answer a heartbeat, even if nothing else is written.
     cluster.run(Duration::from_millis(250), |_| false);
     if !cluster.submit(first) {
+        // After one election, the term and the vote can be equal. A second one is a help, and no demand.
+        cluster.cut_off(Some(first));
+        let _ = elect(cluster);
+        cluster.cut_off(None);
+        cluster.run(Duration::from_millis(250), |_| false);
         return Ok(());
     }
     agree(cluster, 0)?;

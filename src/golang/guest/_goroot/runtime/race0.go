@@ -38,7 +38,7 @@ func raftlabEdge(goroutine uintptr, at unsafe.Pointer, kind uintptr)
 
 //go:wasmimport gojs begin
 //go:noescape
-func raftlabBegin(table, running unsafe.Pointer, idOffset, functionData uintptr)
+func raftlabBegin(table, running unsafe.Pointer, idOffset, functionData, dataEnd uintptr)
 
 //go:wasmimport gojs spawn
 //go:noescape
@@ -61,7 +61,7 @@ const (
 
 func raceinit() (uintptr, uintptr) {
 	raftlabBegin(unsafe.Pointer(firstmoduledata.pcHeader), unsafe.Pointer(&m0.curg), unsafe.Offsetof(g0.racectx),
-		firstmoduledata.gofunc)
+		firstmoduledata.gofunc, firstmoduledata.end)
 	return 0, 0
 }
 

@@ -29,6 +29,7 @@ const (
 	raftlabAtSelect
 	raftlabAtGo
 	raftlabAtSleep
+	raftlabAtWoken
 )
 
 // raftlabStall takes the processor from this goroutine for as long as raftlab says.

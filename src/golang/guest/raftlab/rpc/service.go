@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"reflect"
+	"runtime"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -31,6 +33,7 @@ var (
 	called, handled = map[string]*method{}, map[string]*method{}
 	services        = map[string][]*method{}
 	serviceNames    []string
+	serviceTypes    []reflect.Type
 	raftService     = "Raft"
 )
 
@@ -71,6 +74,7 @@ func Declare(kind reflect.Type) {
 		return
 	}
 	services[service], serviceNames = nil, append(serviceNames, service)
+	serviceTypes = append(serviceTypes, kind)
 	for i := range kind.NumMethod() {
 		if found := kind.Method(i); found.Type.NumIn() == 3 && found.Type.In(2).Kind() == reflect.Pointer && found.Type.NumOut() == 0 {
 			method := methodNamed(service + "." + found.Name)
@@ -114,6 +118,7 @@ func (m *method) checkCall(args reflect.Type) {
 		return
 	}
 	if methods, isKnown := services[m.service]; isKnown {
+		m.checkSignature()
 		var names []string
 		for _, method := range methods {
 			names = append(names, method.name)
@@ -124,6 +129,20 @@ func (m *method) checkCall(args reflect.Type) {
 	if !m.isRaft && len(services) > 0 {
 		panic(fmt.Sprintf("labrpc: unknown service %s in %s.%s; expecting one of %v", m.service, m.service, m.name, serviceNames))
 	}
+}
+
+// checkSignature ends the program if the service has the method, but labrpc does not accept it as a handler. The mistake is
+// then in the declaration, whose place `run/death.rs` reads from the output.
+func (m *method) checkSignature() {
+	found, exists := serviceTypes[slices.Index(serviceNames, m.service)].MethodByName(m.name)
+	if !exists {
+		return
+	}
+	if function := runtime.FuncForPC(found.Func.Pointer()); function != nil {
+		file, line := function.FileLine(function.Entry())
+		println("declared at:", fmt.Sprintf("%s:%d", file, line))
+	}
+	panic(fmt.Sprintf("labrpc: unknown method %s.%s: a handler has two parameters, the second a pointer, and no result", m.service, m.name))
 }
 
 // takesInterface returns whether the handler needs the caller's type, which the course passes beside the message.

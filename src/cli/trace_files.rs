@@ -1,0 +1,115 @@
+//! Finds stored traces, and gives them the short names that `raftlab grep` prints and `raftlab show` opens.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use super::error::Failed;
+use super::newest::{RUNS, campaigns_in};
+use crate::runner::StoredCampaign;
+
+/// The endings of a plain trace and of a compressed one.
+const ENDINGS: [&str; 2] = [".log", ".log.zst"];
+
+/// A stored trace.
+pub(super) struct TraceFile {
+    pub(super) path: PathBuf,
+    pub(super) name: String,
+    pub(super) has_failed: bool,
+}
+
+/// Returns all traces in a folder and its subfolders, or the file itself. Those of a merged campaign are in the folders of
+/// its slices. With `is_one_of_several`, the names begin with the folder.
+pub(super) fn traces_of(root: &Path, is_one_of_several: bool) -> Result<Vec<TraceFile>, Failed> {
+    let (mut paths, mut passed) = (BTreeSet::new(), BTreeSet::new());
+    if fs::metadata(root).map_err(|error| unreadable(root, &error))?.is_file() {
+        paths.insert(root.to_owned());
+    } else {
+        collect(root, &mut paths)?;
+    }
+    let whole = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    let own: BTreeSet<PathBuf> = paths.iter().map(|path| whole(path)).collect();
+    // A trace is two levels below its campaign. The results say which plain traces belong to runs that have passed.
+    let mut folders: BTreeSet<PathBuf> =
+        own.iter().filter_map(|path| Some(path.parent()?.parent()?.to_owned())).collect();
+    folders.insert(whole(root));
+    for campaign in folders.iter().filter_map(|folder| StoredCampaign::open(folder).ok()) {
+        let is_searched = campaign.folder == whole(root);
+        // The traces can be searched even if the results are damaged.
+        let _ = campaign.read(|result| {
+            let Some(trace) = result.trace.as_deref().map(whole) else { return };
+            if is_searched && !own.contains(&trace) && trace.is_file() {
+                paths.insert(trace.clone());
+            }
+            if result.run.outcome.passed() {
+                passed.insert(trace);
+            }
+        });
+    }
+    let file = |path: PathBuf| TraceFile {
+        name: if is_one_of_several { without_ending(&path) } else { short_name(&path, root) },
+        has_failed: path.extension().is_none_or(|ending| ending != "zst") && !passed.contains(&whole(&path)),
+        path,
+    };
+    let mut traces: Vec<TraceFile> = paths.into_iter().map(file).collect();
+    traces.sort_by(|one, other| one.name.cmp(&other.name));
+    Ok(traces)
+}
+
+/// Returns the trace that a user has named: a file, or a name from the output of `raftlab grep`, with or without the line.
+/// A short name means the newest campaign that has this run.
+pub(super) fn find(typed: &Path) -> PathBuf {
+    let text = typed.to_string_lossy();
+    let without_line =
+        text.trim_end_matches(':').trim_end_matches(|sign: char| sign.is_ascii_digit()).strip_suffix(':');
+    let name = without_line.unwrap_or(text.trim_end_matches(':'));
+    let campaigns =
+        || campaigns_in(Path::new(RUNS)).into_iter().rev().chain(campaigns_in(Path::new(".")).into_iter().rev());
+    let folders = [PathBuf::new(), PathBuf::from(RUNS)].into_iter().chain(campaigns());
+    let mut files = folders.flat_map(|folder| ENDINGS.map(|ending| folder.join(format!("{name}{ending}"))));
+    let in_merged = || {
+        let traces = campaigns()
+            .filter(|folder| StoredCampaign::open(folder).is_ok())
+            .filter_map(|folder| traces_of(&folder, false).ok());
+        traces.flatten().find(|trace| trace.name == name).map(|trace| trace.path)
+    };
+    if typed.exists() {
+        return typed.to_owned();
+    }
+    files.find(|file| file.is_file()).or_else(in_merged).unwrap_or_else(|| typed.to_owned())
+}
+
+fn collect(folder: &Path, traces: &mut BTreeSet<PathBuf>) -> Result<(), Failed> {
+    let mut folders = vec![folder.to_owned()];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(&folder).map_err(|error| unreadable(&folder, &error))? {
+            let path = entry.map_err(|error| unreadable(&folder, &error))?.path();
+            if path.is_dir() {
+                folders.push(path);
+            } else if ENDINGS.iter().any(|ending| path.to_string_lossy().ends_with(ending)) {
+                traces.insert(path);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns `test/iteration-seed`, whichever folder the search started in. If that folder contains several campaigns,
+/// more of the path precedes it.
+fn short_name(trace: &Path, root: &Path) -> String {
+    let below = trace.strip_prefix(root).map_or(0, |rest| rest.components().count());
+    // `.` has no name.
+    let whole = fs::canonicalize(trace).unwrap_or_else(|_| trace.to_owned());
+    let components: Vec<_> = whole.components().collect();
+    let start = components.len().saturating_sub(below.max(2));
+    without_ending(&components[start..].iter().collect::<PathBuf>())
+}
+
+fn without_ending(trace: &Path) -> String {
+    let name = trace.display().to_string();
+    ENDINGS.iter().find_map(|ending| name.strip_suffix(ending)).unwrap_or(&name).to_owned()
+}
+
+fn unreadable(path: &Path, error: &io::Error) -> Failed {
+    Failed::usage(format!("cannot read {}: {error}", path.display()))
+}

@@ -1,0 +1,278 @@
+//! The one description of a finding for people. Its levels of detail differ in how many of its lines they show.
+
+use colored::Colorize as _;
+
+use super::ReplayCommand;
+use super::explanation::explanation_text;
+use super::finding::{beside, rule_line};
+use super::likely::supported;
+use super::snippet::{other_location, position, snippet};
+use super::units::{count, percent};
+use crate::cluster::Circumstances;
+use crate::fact::{Fact, sentences};
+use crate::lab::Mistake;
+use crate::oracle::rule_named;
+use crate::runner::{Explanation, Finding, Found, Location, RunResult, Search, failure_rate_upper_95, loss_behind};
+
+/// Maximum number of likely mistakes that are named.
+const MISTAKES: usize = 3;
+
+/// How much of a description is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// The most important lines, up to this number. Some lines are always shown.
+    Lines(usize),
+    Full,
+}
+
+/// How important a line is. A short description drops the last ones first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Need {
+    Always,
+    First,
+    Second,
+    Third,
+    OnlyFull,
+}
+
+/// How often a finding has occurred.
+pub(super) struct Frequency {
+    pub(super) runs: u64,
+    pub(super) played: u64,
+    /// The names of the tests in which it has.
+    pub(super) tests: String,
+}
+
+/// Everything that is known about a finding.
+pub(super) struct Description<'a> {
+    pub(super) result: &'a RunResult,
+    pub(super) finding: &'a Finding,
+    pub(super) locations: &'a [Location],
+    /// The result of the search for its lines, if there was one.
+    pub(super) found: Option<&'a Found>,
+    /// Its place in the order of fixing, and the reason.
+    pub(super) priority: Option<String>,
+    pub(super) frequency: Option<Frequency>,
+    /// The tests of the course that fail because of it.
+    pub(super) fails: Option<String>,
+    /// Other symptoms of the same mistake, and its consequences.
+    pub(super) also: Option<String>,
+    pub(super) leads_to: Option<String>,
+    /// Other findings of the same run.
+    pub(super) others: Vec<&'a Finding>,
+    pub(super) explanation: Option<&'a Explanation>,
+    /// The mistakes that can cause it, the most likely one first.
+    pub(super) mistakes: Vec<&'a Mistake>,
+}
+
+impl<'a> Description<'a> {
+    /// Describes one finding of one run.
+    pub(super) fn of(result: &'a RunResult, finding: &'a Finding, locations: &'a [Location]) -> Description<'a> {
+        Description {
+            result,
+            finding,
+            locations,
+            found: None,
+            priority: None,
+            frequency: None,
+            fails: None,
+            also: None,
+            leads_to: None,
+            others: vec![],
+            explanation: None,
+            mistakes: vec![],
+        }
+    }
+
+    /// Returns the first line, such as `VIOLATED 2C/persist1  iteration 7, seed 0x000000000005eed0`.
+    pub(super) fn head(&self) -> String {
+        let RunResult { iteration, seed, .. } = self.result;
+        // The iteration is 0 if only the run's seed is known.
+        let iteration = if *iteration > 0 { format!("iteration {iteration}, ") } else { String::new() };
+        let priority = self.priority.as_ref().map(|priority| format!("  {}", format!("[{priority}]").bold()));
+        format!("{}  {iteration}seed {seed}{}", self.title(), priority.unwrap_or_default())
+    }
+
+    /// Returns the outcome and the test, such as `VIOLATED 2C/persist1`.
+    pub(super) fn title(&self) -> String {
+        let title = format!("{} {}", self.outcome().to_uppercase(), self.result.test.path()).bold();
+        if self.outcome() == "warning" { title.yellow().to_string() } else { title.red().to_string() }
+    }
+
+    /// Returns the rule, the source lines and the evidence in full. They do not reveal the run's seed.
+    #[cfg(feature = "grade")]
+    pub(super) fn body(&self) -> String {
+        self.body_lines(Detail::Full).0.into_iter().map(|(_, line)| line + "\n").collect()
+    }
+
+    fn body_lines(&self, detail: Detail) -> Lines {
+        let mut lines = Lines(vec![]);
+        let frequency = self.frequency().map(|frequency| format!("    {}", frequency.dimmed()));
+        lines.add(Need::Always, &format!("  {}{}", rule_line(self.finding), frequency.unwrap_or_default()));
+        self.add_locations(&mut lines);
+        self.add_evidence(&mut lines, detail);
+        lines
+    }
+
+    /// Returns the outcome that the run has because of the finding, or would have without the others.
+    fn outcome(&self) -> &'static str {
+        let (finding, run) = (self.finding, &self.result.run);
+        match finding.evidence.first() {
+            Some(Fact::WaitsWithLock { .. } | Fact::EndedWithLock { .. }) => "deadlock",
+            _ if run.outcome.finding() == Some(finding) => run.outcome.name(),
+            _ if !finding.severity_in(&self.result.test).is_error() => "warning",
+            _ if rule_named(&finding.rule).is_some() => "violated",
+            Some(Fact::Panicked { .. } | Fact::NotWritten { .. }) => "panicked",
+            Some(Fact::LimitReached { .. }) => "over-limit",
+            _ => "failed",
+        }
+    }
+
+    /// Returns the description as several lines.
+    pub(super) fn text(&self, detail: Detail, replay: &ReplayCommand) -> String {
+        let mut lines = self.lines(detail, replay);
+        if let Detail::Lines(most) = detail {
+            lines.retain(|(need, _)| *need != Need::OnlyFull);
+            while lines.len() > most
+                && let Some((place, _)) = lines.iter().enumerate().max_by_key(|(_, (need, _))| *need)
+                && lines[place].0 != Need::Always
+            {
+                lines.remove(place);
+            }
+        }
+        lines.into_iter().map(|(_, line)| line + "\n").collect()
+    }
+
+    fn lines(&self, detail: Detail, replay: &ReplayCommand) -> Vec<(Need, String)> {
+        let Description { result, finding, .. } = *self;
+        let mut lines = self.body_lines(detail);
+        lines.0.insert(0, (Need::Always, self.head()));
+        lines.labelled(Need::Always, "fails", self.fails.clone());
+        lines.labelled(Need::First, "also", self.also.clone());
+        lines.labelled(Need::First, "causes", self.leads_to.clone());
+        lines.labelled(Need::OnlyFull, "rate", self.rate());
+        lines.labelled(Need::First, "note", self.not_demanded_yet());
+        self.others.iter().for_each(|other| lines.add(Need::OnlyFull, &beside(other)));
+        if let Some(explanation) = self.explanation {
+            lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations));
+        }
+        lines.labelled(Need::Second, "hint", self.hint(detail));
+        lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes));
+        lines.labelled(
+            Need::Third,
+            "paper",
+            rule_named(&finding.rule).map(|rule| format!("{}: {}", rule.source, rule.says)),
+        );
+        lines.labelled(Need::Third, "trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
+        lines.labelled(Need::Always, "repeat", Some(replay.of(result)));
+        lines.0
+    }
+
+    fn add_locations(&self, lines: &mut Lines) {
+        if let Some((first, others)) = self.locations.split_first() {
+            let [arrow, gap, code] = snippet(first);
+            lines.add(Need::Always, &arrow);
+            lines.add(Need::Third, &gap);
+            lines.add(Need::Always, &code);
+            for (other, need) in others.iter().zip([Need::First, Need::Second, Need::OnlyFull]) {
+                lines.add(need, &other_location(other, first));
+            }
+            return;
+        }
+        let Some(found) = self.found else { return };
+        let reason = match found.search {
+            Search::GivenUp => "not found, because the search was given up; the command below searches again",
+            Search::OtherRun => "not found, because the run was different when it was played again",
+            Search::Complete if found.last_steps.is_empty() => return,
+            Search::Complete => "no statement is known to be wrong; these were the last steps",
+        };
+        lines.labelled(Need::Always, "line", Some(reason.to_owned()));
+        for (step, need) in found.last_steps.iter().zip([Need::Always, Need::Second, Need::Third]) {
+            lines.labelled(need, "last", Some(format!("{}: {}", position(step), step.says)));
+        }
+    }
+
+    /// Adds the evidence. A short description leaves out what the locations say, and most of a long text.
+    fn add_evidence(&self, lines: &mut Lines, detail: Detail) {
+        let is_said = |fact: &&Fact| {
+            self.locations.iter().take(2).any(|shown| match fact {
+                Fact::DataRace { .. } => true,
+                Fact::Accessed { place, encodes: false, .. } => shown.place() == *place,
+                _ => shown.says == fact.to_string(),
+            })
+        };
+        let facts = self.finding.evidence.iter().filter(|fact| detail == Detail::Full || !is_said(fact));
+        let text = sentences(&facts.cloned().collect::<Vec<Fact>>()).join("\n");
+        let needs =
+            [Need::First, Need::First, Need::Second, Need::Second].into_iter().chain(std::iter::repeat(Need::Third));
+        let labels = std::iter::once("seen").chain(std::iter::repeat(""));
+        for (place, ((line, need), label)) in text.lines().zip(needs).zip(labels).enumerate() {
+            lines.labelled(if place < 8 { need } else { Need::OnlyFull }, label, Some(line.to_owned()));
+        }
+    }
+
+    fn frequency(&self) -> Option<String> {
+        let Frequency { runs, played, tests } = self.frequency.as_ref()?;
+        Some(format!(
+            "{runs} of {} of {tests}{}",
+            count(*played, "run"),
+            circumstances(self.finding.circumstances.as_ref())
+        ))
+    }
+
+    /// Returns the failure rate and its upper bound, or none if all runs have the finding.
+    fn rate(&self) -> Option<String> {
+        let Frequency { runs, played, .. } = *self.frequency.as_ref().filter(|known| known.runs < known.played)?;
+        let bound = failure_rate_upper_95(runs, played)?;
+        Some(format!("{} (95 % confidence: at most {})", percent(runs as f64 / played as f64), percent(bound)))
+    }
+
+    fn not_demanded_yet(&self) -> Option<String> {
+        let rule = rule_named(&self.finding.rule)?;
+        let is_early = rule.severity != self.finding.severity_in(&self.result.test);
+        is_early.then(|| format!("this is an error from part {} on", rule.properties().first_part.letter()))
+    }
+
+    fn hint(&self, detail: Detail) -> Option<String> {
+        let is_error = self.finding.severity_in(&self.result.test).is_error();
+        let behind = loss_behind(&self.result.run, self.finding).filter(|_| is_error).unwrap_or(self.finding);
+        // A line of the student says more than a guess among several mistakes.
+        let is_needed = self.locations.is_empty() || super::likely(behind, &self.result.test).len() == 1;
+        let Mistake { title, id, look, .. } = supported(behind, &self.result.test).filter(|_| is_needed)?;
+        let is_listed = detail == Detail::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
+        (!is_listed).then(|| format!("{title} ({id}); look {look}"))
+    }
+}
+
+/// The lines of a description, each with its importance.
+struct Lines(Vec<(Need, String)>);
+
+impl Lines {
+    fn add(&mut self, need: Need, text: &str) {
+        self.0.extend(text.lines().map(|line| (need, line.to_owned())));
+    }
+
+    fn labelled(&mut self, need: Need, label: &str, text: Option<String>) {
+        if let Some(text) = text {
+            self.add(need, &format!("  {}{text}", format!("{label:8}").cyan()));
+        }
+    }
+}
+
+pub(super) fn usual_mistakes(mistakes: &[&Mistake]) -> String {
+    let mut text = String::new();
+    if !mistakes.is_empty() {
+        text += &format!("  {}\n", "usually this is".cyan());
+    }
+    for Mistake { id, title, paper, look, .. } in mistakes.iter().take(MISTAKES) {
+        text += &format!("    {} ({id})\n      look    {look}\n      paper   {paper}\n", title.to_string().bold());
+    }
+    text
+}
+
+pub(super) fn circumstances(circumstances: Option<&Circumstances>) -> String {
+    let Some(circumstances) = circumstances else { return String::new() };
+    let mut words = circumstances.roles.clone();
+    words.push(circumstances.phase.to_string());
+    format!("; {}", words.join(", "))
+}

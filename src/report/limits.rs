@@ -1,0 +1,69 @@
+//! Says what the rules have checked: the worst values of the handout's two limits, and which rules were disabled.
+
+use std::collections::BTreeMap;
+
+use super::units::count;
+use crate::oracle::{ELECTION_BOUND, HEARTBEAT_BOUND, HEARTBEAT_RATE, REELECTION, RuleSet, rules};
+use crate::runner::{NOT_WRITTEN, Summary};
+
+/// Returns one line for each limit that was measured.
+pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
+    let state = |is_broken: bool, rule: &str| match (is_broken, chosen.has(rule)) {
+        (false, _) => "",
+        (true, true) => ": broken",
+        (true, false) => ": broken, but its rule is off",
+    };
+    let mut lines = Vec::new();
+    if let Some(most) = summary.shown.most_heartbeats() {
+        let state = state(most > HEARTBEAT_BOUND, HEARTBEAT_RATE);
+        lines.push(format!("heartbeats per second: at worst {most}, limit {HEARTBEAT_BOUND}{state}"));
+    }
+    let bound = ELECTION_BOUND.as_millis() as u64;
+    let longest = summary.tests.iter().filter_map(|test| test.reelections.percentile(100)).max();
+    let limited = summary.shown.longest_election().map(|time| time.as_millis() as u64);
+    if lines.is_empty() && limited.is_some() {
+        lines.push(format!("heartbeats per second: unknown, because none was recognised; limit {HEARTBEAT_BOUND}"));
+    }
+    let mut parts = Vec::new();
+    if let Some(limited) = limited {
+        parts.push(format!("at worst {limited} ms, limit {bound} ms{}", state(limited >= bound, REELECTION)));
+    }
+    // Campaigns of earlier releases lack both values, so nothing is known about their longest election.
+    let is_measured = limited.is_some() || !lines.is_empty();
+    if let Some(longest) = longest.filter(|longest| is_measured && *longest > limited.unwrap_or(0).max(bound)) {
+        parts.push(format!("up to {longest} ms with an unreliable network or stalls, where the limit does not apply"));
+    }
+    if !parts.is_empty() {
+        lines.push(format!("re-election: {}", parts.join("; ")));
+    }
+    lines
+}
+
+/// Returns one line for each reason why rules were not checked.
+pub(super) fn disabled_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
+    if chosen.is_empty() || summary.played() > 0 && !summary.shown.is_watched() && summary.failed() < summary.played() {
+        return vec!["no rule was watched (--rules none)".to_owned()];
+    }
+    let mut lines = Vec::new();
+    let off: Vec<&str> = rules().map(|rule| rule.name).filter(|name| !chosen.has(name)).collect();
+    if off.len() > rules().count() / 2 {
+        let on: Vec<&str> = rules().map(|rule| rule.name).filter(|name| chosen.has(name)).collect();
+        lines.push(format!("--rules has turned off all rules except: {}", on.join(", ")));
+    } else if !off.is_empty() {
+        lines.push(format!("--rules has turned off {}: {}", count(off.len() as u64, "rule"), off.join(", ")));
+    }
+    // Code that is not written yet, or a run that had to be aborted, has had no chance to show anything.
+    let unwritten = summary.groups().into_iter().filter(|group| group.cause.rule == NOT_WRITTEN);
+    if !summary.shown.is_watched() || unwritten.map(|group| group.count).sum::<u64>() == summary.played() {
+        return lines;
+    }
+    let mut blind: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for rule in summary.not_watched().filter(|rule| chosen.has(rule.name)) {
+        blind.entry(summary.shown.lack_of(&rule).unwrap_or_default()).or_default().push(rule.name);
+    }
+    for (lack, names) in blind {
+        let rules = count(names.len() as u64, "rule");
+        lines.push(format!("{rules} could not check anything without {lack}: {}", names.join(", ")));
+    }
+    lines
+}

@@ -1,0 +1,191 @@
+//! Says what to fix first: one description for each mistake of a campaign, in this order.
+
+use std::collections::BTreeSet;
+
+use colored::Colorize as _;
+
+use super::ReplayCommand;
+use super::description::{Description, Detail};
+use super::failure::{frequency, some_of};
+use super::likely::likely;
+use super::snippet::{other_location, snippet};
+use super::units::count;
+use crate::oracle::{Rank, properties};
+use crate::runner::{Explanation, Location, Problem, Summary, Symptom};
+
+/// Maximum numbers of mistakes that are described, and of those that get one line.
+const DESCRIBED: usize = 5;
+const LISTED: usize = 8;
+
+/// The least and the most lines of a short description.
+const FEWEST_LINES: usize = 7;
+pub(super) const MOST_LINES: usize = 15;
+
+/// Maximum number of items in a line.
+const NAMED: usize = 4;
+
+/// Describes the mistakes in about `room` lines. The first ones get the most.
+pub(super) fn short_text(summary: &Summary, room: usize, replay: &ReplayCommand) -> String {
+    let problems = summary.problems();
+    let (described, listed) = problems.split_at(problems.len().min(DESCRIBED));
+    let rest = list(listed, summary);
+    let mut room = room.saturating_sub(rest.lines().count());
+    let mut text = String::new();
+    for place in 0..described.len() {
+        let later = (described.len() - place - 1) * (FEWEST_LINES + 1);
+        let fair_share = room / (described.len() - place) + 1;
+        let lines = fair_share.min(room.saturating_sub(later + 1)).clamp(FEWEST_LINES, MOST_LINES);
+        let block = describe(&problems, place, summary).text(Detail::Lines(lines), replay) + "\n";
+        room = room.saturating_sub(block.lines().count());
+        text += &block;
+    }
+    text + &rest
+}
+
+/// Describes all mistakes in full. `explain` returns the explanation of a symptom's run, if there is one.
+pub(super) fn full_text(
+    summary: &Summary,
+    explain: impl Fn(&Symptom) -> Option<Explanation>,
+    replay: &ReplayCommand,
+) -> String {
+    let problems = summary.problems();
+    let mut text = String::new();
+    for (place, problem) in problems.iter().enumerate() {
+        let lead = problem.lead();
+        let explanation = if place < DESCRIBED { explain(lead) } else { None };
+        let mistakes = likely(&lead.finding, &lead.result.test);
+        // A missing lock is often missing in more places.
+        let races = problem.symptoms.iter().skip(1).filter(|(symptom, _)| symptom.variable().is_some());
+        let others = races.map(|(race, _)| &race.finding).collect();
+        let short = describe(&problems, place, summary);
+        text +=
+            &Description { explanation: explanation.as_ref(), mistakes, others, ..short }.text(Detail::Full, replay);
+        text += "\n";
+    }
+    text
+}
+
+/// Describes the most urgent mistake, while the campaign goes on.
+pub(crate) fn first_text(summary: &Summary, replay: &ReplayCommand) -> String {
+    let problems = summary.problems();
+    if problems.is_empty() {
+        return String::new();
+    }
+    Description { priority: None, ..describe(&problems, 0, summary) }.text(Detail::Lines(MOST_LINES), replay)
+}
+
+/// Describes the mistakes of a single run. The one that is its outcome gets all details.
+pub(crate) fn run_text(summary: &Summary, explanation: Option<&Explanation>, replay: &ReplayCommand) -> String {
+    let problems = summary.problems();
+    let mut blocks = Vec::new();
+    for (place, problem) in problems.iter().enumerate().take(DESCRIBED) {
+        let Symptom { result, finding, .. } = problem.lead();
+        let mut description = Description { frequency: None, ..describe(&problems, place, summary) };
+        let mut detail = Detail::Lines(MOST_LINES);
+        if problem.all_symptoms().any(|symptom| result.run.outcome.finding() == Some(&symptom.finding)) {
+            description.others = problem.all_symptoms().skip(1).map(|symptom| &symptom.finding).collect();
+            description.explanation = explanation;
+            description.mistakes = likely(finding, &result.test);
+            detail = Detail::Full;
+        }
+        blocks.push(description.text(detail, replay));
+    }
+    blocks.join("\n") + &list(&problems[problems.len().min(DESCRIBED)..], summary)
+}
+
+pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a Summary) -> Description<'a> {
+    let problem = &problems[place];
+    let (Symptom { result, finding, .. }, runs) = (problem.lead(), problem.runs());
+    let tests: BTreeSet<usize> = runs.keys().copied().collect();
+    let failed: Vec<String> =
+        problem.failed_tests().iter().map(|test| summary.tests[*test].test.course_name.clone()).collect();
+    let consequences = rules_of(problem.consequences.iter().copied(), problem);
+    Description {
+        found: summary.locations.found(result.seed, finding),
+        priority: (problems.len() > 1).then(|| format!("{} of {}: {}", place + 1, problems.len(), reason(problem))),
+        frequency: Some(frequency(runs.values().sum(), &tests, summary)),
+        fails: (!failed.is_empty()).then(|| some_of(failed, NAMED)),
+        also: also(problem),
+        leads_to: (!consequences.is_empty()).then(|| some_of(consequences, NAMED)),
+        ..Description::of(result, finding, problem.locations())
+    }
+}
+
+/// Says why a mistake has its place in the order.
+fn reason(problem: &Problem<'_>) -> &'static str {
+    let is_rule = properties(&problem.lead().finding.rule).is_some();
+    match problem.rank {
+        Rank::CourseFailure => "fails a course test",
+        Rank::Safety if is_rule => "can lose data",
+        Rank::Safety => "fails a test",
+        Rank::Race => "race",
+        Rank::Limit => "breaks a limit",
+        Rank::Warning => "warning",
+    }
+}
+
+/// Names the other rules that a mistake breaks, and the other lines at which it breaks the same rule.
+fn also(problem: &Problem<'_>) -> Option<String> {
+    let lead = problem.lead();
+    let mut items = rules_of(problem.symptoms.iter().map(|(symptom, _)| *symptom), problem);
+    let mut places: Vec<String> = problem.locations().iter().take(1).map(Location::place).collect();
+    for (symptom, locations) in problem.symptoms.iter().filter(|(symptom, _)| symptom.finding.rule == lead.finding.rule)
+    {
+        // The lines of a standstill are only the last steps of one run.
+        let is_exact =
+            symptom.finding.place.is_some() || properties(&lead.finding.rule).is_some_and(|rule| rule.is_at_once);
+        if let Some(first) = locations.first().filter(|first| is_exact && !places.contains(&first.place())) {
+            places.push(first.place());
+            let variable = symptom.variable().map(|variable| format!("{variable} ")).unwrap_or_default();
+            items.push(format!("{variable}at {} in {}", first.place(), first.function));
+        }
+    }
+    (!items.is_empty()).then(|| some_of(items, NAMED))
+}
+
+/// Names the rules of some symptoms of a problem with their numbers of runs, except the rule that describes the problem.
+fn rules_of<'a>(symptoms: impl Iterator<Item = &'a Symptom>, problem: &Problem<'_>) -> Vec<String> {
+    let mut rules: Vec<(&str, u64)> = Vec::new();
+    for symptom in symptoms.filter(|symptom| symptom.finding.rule != problem.lead().finding.rule) {
+        match rules.iter_mut().find(|(rule, _)| *rule == symptom.finding.rule) {
+            Some((_, runs)) if symptom.variable().is_some() => *runs = symptom.count().max(*runs),
+            Some((_, runs)) => *runs += symptom.count(),
+            None => rules.push((&symptom.finding.rule, symptom.count())),
+        }
+    }
+    rules.into_iter().map(|(rule, runs)| format!("{rule} in {}", count(runs, "run"))).collect()
+}
+
+/// Names a mistake without its line, which can move: the rule, the variable of a race, and the function.
+pub(super) fn name(problem: &Problem<'_>) -> String {
+    let variable = problem.lead().variable().map(|variable| format!(" on {variable}"));
+    let function = problem.locations().first().filter(|first| !first.function.is_empty());
+    let function = function.map(|first| format!(" in {}", first.function));
+    problem.lead().finding.rule.clone() + &variable.unwrap_or_default() + &function.unwrap_or_default()
+}
+
+/// Describes a mistake in one line.
+pub(super) fn line(problem: &Problem<'_>, summary: &Summary) -> String {
+    let (result, runs) = (&problem.lead().result, problem.runs());
+    let place = problem.locations().first().map(|first| format!(", {}", first.place())).unwrap_or_default();
+    let played = count(summary.played_of(&runs.keys().copied().collect()), "run");
+    let seen =
+        format!("{} of {played}, such as {} --seed {}", runs.values().sum::<u64>(), result.test.path(), result.seed);
+    format!("{}{place} ({}): {seen}", name(problem), reason(problem))
+}
+
+fn list(problems: &[Problem<'_>], summary: &Summary) -> String {
+    if problems.is_empty() {
+        return String::new();
+    }
+    let lines: String = problems.iter().take(LISTED).map(|problem| format!("  {}\n", line(problem, summary))).collect();
+    let more = if problems.len() > LISTED { "  …\n" } else { "" };
+    format!("{} (--verbose describes them):\n{lines}{more}\n", count(problems.len() as u64, "more finding"))
+}
+
+/// Describes what `go vet` has found.
+pub fn vet_text(remarks: &[Location]) -> String {
+    let Some((first, others)) = remarks.split_first() else { return String::new() };
+    let others: String = others.iter().map(|other| other_location(other, first)).collect();
+    format!("{} {}\n{}{others}\n", "WARNING".yellow().bold(), "go vet".bold(), snippet(first).concat())
+}
