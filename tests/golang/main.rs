@@ -566,7 +566,7 @@ fn solution_for_go_1_15_is_played() {
 fn unsaved_vote_is_found_before_it_does_harm() {
     let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
     let solution = Solution::new().with_services().with_bug(&patch);
-    for test in ["3A/initial-election", "4A/kv-basic"] {
+    for test in ["3C/persist1", "4A/kv-basic"] {
         let failure = failure(&solution, test);
         assert_eq!(failure["rule"], "durable before visible", "{failure}");
     }

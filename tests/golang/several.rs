@@ -54,10 +54,10 @@ fn three_bugs_are_reported_once_each_and_followed_through_a_fix() {
         .with("raft/persist.go", "rf.currentTerm, -1,", "rf.currentTerm, rf.votedFor,")
         .with("raft/replication.go", "// lead makes", "\n\n// lead makes")
         .with_gallery_bug("getstate-without-lock");
-    let ended = solution.run(&["test", "3A", "3C/persist1", "-n", "4", "--seed", "53"]);
-    ended.says(1, &["gone: durable before visible", "still there: heartbeat rate", "new: data race on "]);
-    let (_, changes) = ended.stderr.split_once("since raftlab-runs").expect("there is a comparison");
-    assert!(!changes.contains("exactly once"), "its test was not played again: {changes}");
+    let ended = solution.run(&["test", "3A", "3C/persist1", "4A/kv-one-key", "-n", "4", "--seed", "53"]);
+    let (gone, kept) =
+        ("gone: durable before visible in persist", "still there: exactly once in apply, heartbeat rate in beat");
+    ended.says(1, &["since raftlab-runs", gone, kept, "new: data race on "]);
 }
 
 /// `Submit` waits on a mutex that another goroutine unlocks.
