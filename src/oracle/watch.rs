@@ -178,7 +178,7 @@ mod tests {
             |history| history.apply(0, 1, 7).apply(1, 1, 8),
             |history| history.apply(0, 2, 7),
             |history| history.apply_snapshot(0, 9, b"9"),
-            |history| history.ask(1, 0, 1).delivered().vote(1, true),
+            |history| history.ask(1, 0, 1).delivered().vote(1, true).ask(2, 0, 1).delivered().vote(1, true),
             |history| history.disconnect(0).ask(1, 2, 2).delivered().vote(2, true).state(1, 2, true),
             |history| history.heartbeat(1, 2, 1).at(2_301),
             |history| history.at(2_400).ask(1, 2, 0).delivered().vote(1, true),
