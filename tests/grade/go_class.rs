@@ -99,7 +99,7 @@ fn feedback_states_a_cause_once_and_its_commands_work() {
         let page = school.text(&format!("grades/roerick/{file}"));
         assert!(page.contains("course tests: 6/6 passed · rules: heartbeat rate"), "{page}");
         assert!(!["2A/", "cargo", "::"].iter().any(|word| page.contains(word)), "{page}");
-        assert!(file == "grade.md" || page.matches("VIOLATED").count() == 1 && page.contains("Lab 3A"), "{page}");
+        assert!(file == "grade.md" || page.matches("VIOLATED").count() == 1 && page.contains(", in beat"), "{page}");
         let command = page.lines().find_map(|line| line.trim().strip_prefix("repeat  ")).expect("there is one");
         let at_home = "export PATH=$(dirname \"$PROGRAM\"):$PATH";
         school.shell(&format!("{at_home}; cd {folder} && {command}")).says(1, &["VIOLATED 3A/", "heartbeat rate"]);

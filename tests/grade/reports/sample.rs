@@ -107,7 +107,11 @@ impl Tested {
             rule: "election safety".to_owned(),
             at: Some(Instant::from_micros(14_203_611)),
             servers: vec![ServerId::new(0), ServerId::new(1)],
-            evidence: vec![Fact::NotWritten { text: self.evidence.to_owned() }],
+            // The second fact is the sign of a known mistake.
+            evidence: vec![
+                Fact::NotWritten { text: self.evidence.to_owned() },
+                Fact::LedUntilThen { leader: "S0.1".parse().expect("it is a server"), term: 6 },
+            ],
             place: None,
             circumstances: None,
         };
