@@ -54,7 +54,7 @@ impl Rules {
             return self;
         }
         let is_in_the_way = |other: &&Finding| {
-            let is_before = run.outcome.finding().is_some_and(|own| own.rule != other.rule && other.at <= own.at);
+            let is_before = run.outcome.finding().is_some_and(|own| own.rule != other.rule && other.at < own.at);
             is_before && self.fail_for(&other.rule)
         };
         let others: Vec<&str> = run.also.iter().filter(is_in_the_way).map(|finding| finding.rule.as_str()).collect();
