@@ -6,7 +6,7 @@
 //!
 //! What a correct Raft may do: it may commit an entry of an earlier term once every server has it. Then every later
 //! leader has it, too (§5.4.2). It may also count its commit index up, through entries of earlier terms, to an entry of
-//! its own term that a majority has.
+//! its own term that a majority has, or to one that another server has already committed.
 
 use crate::base::{Incarnation, Instant, Term};
 use crate::fact::Fact;
@@ -49,7 +49,8 @@ impl CommitCertificate {
         };
         let holds = |seen: &Seen| seen.log.holds(index, entry);
         let copies = world.all().filter(|(_, seen)| holds(seen)).count();
-        if entry != term && copies < self.servers && !self.has_replicated_own_entry(world, leader, term) {
+        let is_known = world.all().any(|(id, seen)| id != server.server && seen.highest_commit >= index && holds(seen));
+        if entry != term && copies < self.servers && !is_known && !self.has_replicated_own_entry(world, leader, term) {
             return violation(Fact::CountedEarlierTerm { term: entry });
         }
         if copies > self.servers / 2 {
@@ -141,6 +142,13 @@ mod tests {
         history.at(501).shows(2, leader(2).log(&[1, 2])).shows(0, follower(2).vote(2).log(&[1, 2]));
         history.at(502).shows(2, leader(2).log(&[1, 2]).commit(1));
         history.at(503).shows(2, leader(2).log(&[1, 2]).commit(2)).legal();
+    }
+
+    #[test]
+    fn entry_that_another_server_has_committed_may_be_committed_again() {
+        let mut history = inherited(&[0, 2]);
+        history.at(501).shows(0, follower(2).vote(2).log(&[1]).commit(1));
+        history.at(502).shows(2, leader(2).log(&[1]).commit(1)).legal();
     }
 
     #[test]
