@@ -82,7 +82,7 @@ fn fails(Wrong { service, test, rule, evidence }: Wrong) {
     let bench = Bench::impostor(service);
     // Where the course checks linearizability, the check is only a detail of that finding.
     let ended = bench.run(&["test", test, "-n", "1", "--rules", "none", "--traces", "none", "--verbose"]);
-    ended.says(1, &["course tests: 0/1 passed", &format!(" {rule} at "), evidence]);
+    ended.says(1, &["tests: 0/1 passed", &format!(" {rule} at "), evidence]);
 }
 
 #[test]
