@@ -5,49 +5,85 @@ Classroom 50's runner starts it in the student's checkout. Environment variables
 code 0, the runner collects `result.json`, and uses `release-body.md` as the text of the release. Students can read
 both, and the job's log, so raftlab does not mention hidden tests there.
 
-This folder must also contain `lab.toml`, which defines the tests, and can contain the course's repository as `skeleton`.
+This folder must also contain:
+
+- `lab.toml`, which defines the tests.
+- A wheel of raftlab for Linux, unless RAFTLAB_WHEEL has the URL of one. `docs/install.md` says how to build it. The
+  runner stops after 15 minutes, which is not enough to compile raftlab.
+- `ci/go.sh` as `go.sh`, unless the runner's own Go is good enough. With another version, the same seeds play other runs.
+
+It can contain the course's repository as `skeleton`. For submissions in Rust, it needs raftlab's sources as `raftlab`,
+unless RAFTLAB names their repository or folder.
+
 Classroom 50 publishes this folder, so put nothing secret into it: students can read the hidden tests in `lab.toml`. Tests
 with secret seeds get new ones for each submission. To keep tests secret, grade the clones with `raftlab grade` instead.
-
-Set RAFTLAB to the repository of raftlab, or to a folder with it.
 """
 
 import os
 import shutil
 import subprocess
+import sys
+import time
 from pathlib import Path
 
-RAFTLAB = os.environ.get("RAFTLAB", "https://github.com/OWNER/raftlab")
-
-# With another version of Go, the same seeds play other runs.
+HERE = Path(__file__).resolve().parent
 GO = os.environ.get("GO", "1.27.3")
 
-# The runner stops after 15 minutes, which include the compilation of raftlab.
+# The runner's 15 minutes include the setup of the compilers.
 TIME_BUDGET = os.environ.get("TIME_BUDGET", "6m")
 
 
-def run(*command):
+def run(*command: object) -> None:
     """Runs a command. Any exit code except 0 means that nothing was graded, so the script ends."""
     subprocess.run([str(word) for word in command], check=True)
 
 
-def main():
-    here, submission = Path(__file__).resolve().parent, Path.cwd()
-    sources = Path(RAFTLAB)
-    if not sources.is_dir():
-        sources = here / "raftlab"
-        if not sources.is_dir():
-            run("git", "clone", "--quiet", "--depth", "1", RAFTLAB, sources)
-    if shutil.which("raftlab") is None:
-        run("cargo", "install", "--quiet", "--locked", "--path", sources, "--features", "grade")
-    if any(submission.rglob("*.go")):
-        goroot = subprocess.check_output(["bash", sources / "ci/go.sh", GO, here / "go"], text=True).strip()
-        os.environ["PATH"] = f"{goroot}/bin{os.pathsep}{os.environ['PATH']}"
+def add_to_path(folder: Path) -> None:
+    os.environ["PATH"] = f"{folder}{os.pathsep}{os.environ['PATH']}"
+
+
+def install_raftlab() -> None:
+    wheel = os.environ.get("RAFTLAB_WHEEL") or max(map(str, HERE.glob("raftlab-*.whl")), default=None)
+    if wheel is None:
+        if shutil.which("raftlab") is None:
+            sys.exit(f"there is no wheel of raftlab: put one into {HERE}, or set RAFTLAB_WHEEL to its URL")
+        return
+    # Without -I, Python would prefer a module `pip` in the student's checkout.
+    run(sys.executable, "-I", "-m", "pip", "install", "--quiet", "--no-deps", "--upgrade", "--target", HERE / "installed", wheel)
+    add_to_path(HERE / "installed/bin")
+
+
+def find_sources() -> Path | None:
+    """Returns the folder with raftlab's sources, if there is one."""
+    named, own = os.environ.get("RAFTLAB"), HERE / "raftlab"
+    if named and Path(named).is_dir():
+        return Path(named)
+    if named and not own.is_dir():
+        run("git", "clone", "--quiet", "--depth", "1", named, own)
+    return own if own.is_dir() else None
+
+
+def install_go(sources: Path | None) -> None:
+    script = sources / "ci/go.sh" if sources else HERE / "go.sh"
+    if script.is_file():
+        goroot = subprocess.check_output(["bash", script, GO, HERE / "go"], text=True).strip()
+        add_to_path(Path(goroot) / "bin")
         os.environ.pop("GOROOT", None)
-    grades = here / "grades"
-    skeleton = ["--skeleton", here / "skeleton"] if (here / "skeleton").is_dir() else []
-    run("raftlab", "grade", submission, "--lab", here / "lab.toml", *skeleton, "--time-budget", TIME_BUDGET,
-        "--raftlab", sources, "--out", grades, "--classroom", "result.json")
+
+
+def main() -> None:
+    submission, grades = Path.cwd(), HERE / "grades"
+    install_raftlab()
+    sources = find_sources()
+    if any(submission.rglob("*.go")):
+        install_go(sources)
+    # A tag such as `submit/final` contains no time. The runner replaces this one by the commit's.
+    os.environ.setdefault("SOURCE_DATE_EPOCH", str(int(time.time())))
+    options: list[object] = ["--raftlab", sources] if sources else []
+    if (HERE / "skeleton").is_dir():
+        options += ["--skeleton", HERE / "skeleton"]
+    run("raftlab", "grade", submission, "--lab", HERE / "lab.toml", *options, "--time-budget", TIME_BUDGET,
+        "--out", grades, "--classroom", "result.json")
     shutil.copy(grades / submission.name / "feedback.md", "release-body.md")
 
 

@@ -748,8 +748,23 @@ pub(super) struct GradeArgs {
     #[arg(long = "test", value_name = "PART|TEST,…", value_delimiter = ',')]
     pub(super) tests: Vec<String>,
 
-    /// Rules that cost points: `all` (the default), `course` for the course's requirements, `none` for its tests alone, or
-    /// names from `raftlab list --rules`. The others are still reported.
+    /// What costs points. The default is the policy of the lab file, that of the grades in --out, or `standard`.
+    #[cfg(all(unix, feature = "grade"))]
+    #[arg(long, value_name = "NAME")]
+    pub(super) policy: Option<crate::lab::Preset>,
+
+    /// Deduct a percentage once if a rule is broken, or one of a group: `races=5`, `safety=10`, `heartbeat-rate=0`.
+    #[cfg(all(unix, feature = "grade"))]
+    #[arg(long, value_name = "RULE=PERCENT", value_delimiter = ',', value_parser = parse_deduction)]
+    pub(super) deduct: Vec<(crate::lab::Offence, crate::lab::Percent)>,
+
+    /// Limit the sum of all deductions.
+    #[cfg(all(unix, feature = "grade"))]
+    #[arg(long, value_name = "PERCENT")]
+    pub(super) max_deduction: Option<crate::lab::Percent>,
+
+    /// Rules that fail a run, instead of the default deductions: `all`, `course` for the course's requirements, `none` for its
+    /// tests alone, or names from `raftlab list --rules`. The others are still reported.
     #[arg(long, value_name = "RULE,…", allow_hyphen_values = true)]
     pub(super) rules: Option<RuleSet>,
 
@@ -803,7 +818,7 @@ pub(super) struct GradeArgs {
     pub(super) time_budget: Option<std::time::Duration>,
 
     /// Continue an interrupted command. Submissions that have changed are graded again. Without submissions, compute the
-    /// grades from the stored runs, with the points of --lab.
+    /// grades from the stored runs, with another policy or the points of --lab.
     #[arg(long)]
     pub(super) resume: bool,
 
@@ -836,6 +851,10 @@ pub(super) struct GradeArgs {
     #[arg(long, conflicts_with = "submissions")]
     pub(super) prepare: bool,
 
+    /// Only download the libraries that the hand-ins in Go need. None of their code runs. Grading itself stays offline.
+    #[arg(long, requires = "submissions", conflicts_with_all = ["prepare", "resume"])]
+    pub(super) download_libraries: bool,
+
     /// Also write Gradescope's results.json to this file. Only for a single submission.
     #[arg(long, value_name = "FILE")]
     pub(super) gradescope: Option<PathBuf>,
@@ -854,6 +873,12 @@ pub(super) struct GradeArgs {
 
     #[command(flatten)]
     pub(super) lab: LabArgs,
+}
+
+#[cfg(all(unix, feature = "grade"))]
+fn parse_deduction(text: &str) -> Result<(crate::lab::Offence, crate::lab::Percent), String> {
+    let (name, percent) = text.split_once('=').ok_or("expected a rule and a percentage, such as races=5")?;
+    Ok((name.to_owned().try_into()?, percent.parse()?))
 }
 
 /// At least a tenth of a second: a step may be that long on a machine that has other things to do.

@@ -6,6 +6,7 @@ use colored::Colorize as _;
 
 use super::args::ColorChoice;
 use super::error::{Exit, Failed};
+use crate::report::without_commands;
 
 /// Decides whether messages are coloured. Messages go to stderr, so this depends on stderr.
 pub(super) fn decide_colour(choice: ColorChoice) {
@@ -30,17 +31,17 @@ pub(super) fn is_coloured(choice: ColorChoice, terminal: bool) -> bool {
 /// Prints a message.
 pub(super) fn say(text: &str) {
     // If stderr is closed, the message is lost.
-    let _ = writeln!(io::stderr(), "{text}");
+    let _ = writeln!(io::stderr(), "{}", without_commands(text));
 }
 
 /// Prints an error.
 pub(super) fn error(message: &str) {
-    let _ = writeln!(io::stderr(), "{} {message}", "error:".red().bold());
+    say(&format!("{} {message}", "error:".red().bold()));
 }
 
 /// Prints a warning.
 pub(super) fn warning(message: &str) {
-    let _ = writeln!(io::stderr(), "{} {message}", "warning:".yellow().bold());
+    say(&format!("{} {message}", "warning:".yellow().bold()));
 }
 
 /// Writes to stdout.

@@ -87,7 +87,7 @@ fn tell(result: &RunResult, summary: &Summary, explanation: Option<&Explanation>
     } else {
         problems
     };
-    let _ = writeln!(io::stderr(), "{}", text.trim_end());
+    output::say(text.trim_end());
 }
 
 /// The destination of the trace.

@@ -7,8 +7,8 @@ use super::error::{Exit, Failed};
 use super::output;
 use crate::api::Submission;
 use crate::fact::speak_go;
-use crate::golang::{Part, Solution, Target, Tester, compile_into, is_compiled, load_compiled};
-use crate::grade::{Job, Language, MODULE, Supervised, Task};
+use crate::golang::{Part, Solution, Target, Tester, Trouble, compile_into, is_compiled, is_confirmed, load_compiled};
+use crate::grade::{Job, Language, MODULE, Supervised, Task, own_files};
 use crate::sources::{Listing, Package};
 use crate::wasm;
 
@@ -35,15 +35,29 @@ fn out() -> Result<PathBuf, Failed> {
     std::path::absolute("build").map_err(Failed::trouble)
 }
 
-/// A service that does not compile only loses its own tests, unless there is nothing else to play.
+/// A service that does not compile only loses its own tests, unless there is nothing else to play. Ends with [`Exit::Failed`]
+/// only if the errors are proven.
 fn compile() -> Result<ExitCode, Failed> {
-    let (solution, out) = (solution()?, out()?);
+    let (solution, out) = (solution().map_err(|failed| Failed::trouble(failed.message))?, out()?);
     let (mut errors, mut has_program) = (Vec::new(), false);
     for part in solution.targets().into_iter().filter(|part| Job::needs(*part)) {
-        match compile_into(&solution, part, &out) {
-            Ok(()) => has_program = true,
-            Err(trouble) if part != Target::RAFT && trouble.is_of_solution() => errors.push(trouble.to_string()),
-            Err(trouble) => return Err(trouble.into()),
+        let error = match compile_into(&solution, part, &out) {
+            Ok(()) => {
+                has_program = true;
+                continue;
+            }
+            Err(Trouble::Compile(error)) => error,
+            Err(trouble) => return Err(Failed::trouble(trouble)),
+        };
+        let own = own_files(Path::new(".")).map_err(Failed::trouble)?;
+        if !is_confirmed(&error, &solution, part, &out, |file| own.contains(file)).map_err(Failed::trouble)? {
+            let text = "raftlab cannot compile it, but has no proof of an error in the student's own files:";
+            return Err(Failed::trouble(format!("{text}\n{error}")));
+        }
+        errors.push(Trouble::Compile(error).to_string());
+        if part == Target::RAFT {
+            has_program = false;
+            break;
         }
     }
     errors.dedup();
@@ -98,5 +112,6 @@ fn play(language: Language) -> Result<ExitCode, Failed> {
     // The build has loaded it before, so an error is not the submission's.
     let Loaded { submission, solution, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
     (grader.solution, grader.tester, grader.listing) = (solution, tester, listing);
+    grader.recorder = crate::report::drawing_of;
     Ok(grader.serve(submission))
 }

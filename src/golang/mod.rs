@@ -43,7 +43,10 @@ mod run;
 pub(crate) use build::leftovers::Leftovers;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use {
-    build::{compiler::prepare_compiler, guest::private_names, toolchain::version_at},
+    build::{
+        compiler::prepare_compiler, guest::private_names, libraries::download, proof::is_confirmed,
+        toolchain::version_at,
+    },
     find::{assemble, course::Tester},
     load::is_compiled,
     run::names::are_many as names_are_many,

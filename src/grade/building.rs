@@ -9,13 +9,15 @@ use std::sync::Arc;
 
 use super::class::{Class, Setup, SubmissionFolder};
 use super::compiler::{Compiled, Terms};
+use super::explaining::is_due;
 use super::grading::{GradeError, Listener};
-use super::hand_in::Content;
+use super::hand_in::{Completeness, Content, HandIn};
 use super::job::Job;
 use super::ledger::Ledger;
+use super::player::RULES;
 use super::score::Grade;
 use super::shown::shown;
-use super::sources::Sources;
+use super::sources::{Failure, Sources};
 use super::task::Language;
 use crate::lab::{Seeds, Test};
 use crate::runner::{
@@ -28,14 +30,6 @@ pub(super) struct Book {
     pub(super) ledger: Ledger,
     /// None if there is nothing to play: the build failed, all tests are graded already, or grading has ended.
     pub(super) language: Option<Language>,
-}
-
-/// Why a submission cannot be played.
-enum Failure {
-    /// It earns no points.
-    Own(String),
-    /// It is not graded.
-    Obstacle(String),
 }
 
 const NO_SOURCES: &str = "there are no sources: hand in the course's repository with its package `raft` in Go, or the crate's \
@@ -79,17 +73,19 @@ fn build(
 ) -> Result<(Book, Grade), GradeError> {
     let (out, hand_in) = (class.out.join(&submission.name), setup.hand_ins.get(&submission.name));
     let content = hand_in.map(|hand_in| &hand_in.content);
-    let read = read(class, submission, content);
+    let read = read(class, submission, hand_in);
     let mut remarks: Vec<String> =
         hand_in.iter().flat_map(|hand_in| &hand_in.remarks).map(|remark| shown(remark)).collect();
     remarks.extend(read.iter().flat_map(Sources::remarks));
-    let mut manifest = manifest(class, setup, &submission.name, String::new());
+    let mut manifest = manifest(class, &submission.name);
     match &read {
         Ok(sources) => manifest.program.insert_str(0, &sources.digest().to_string()),
         Err(Failure::Own(refusal)) => manifest.program.insert_str(0, refusal),
         // The runs of an earlier attempt stay until there is another program to play.
         Err(Failure::Obstacle(_)) => {
-            manifest.program = StoredCampaign::open(&out).map_or(manifest.program, |stored| stored.manifest.program);
+            if let Ok(StoredCampaign { manifest: stored, .. }) = StoredCampaign::open(&out) {
+                manifest = Manifest { program: stored.program, rules: stored.rules, ..manifest };
+            }
         }
     }
     if let Ok(Sources::Go(_, go)) = &read {
@@ -100,9 +96,9 @@ fn build(
         manifest.options.extend(go.options());
     }
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
-    let (ledger, mut grade) = Ledger::open(&out, &manifest, &tests, remarks, class.resumes)?;
+    let (ledger, mut grade) = Ledger::open(&out, &manifest, &tests, &setup.policy, remarks, class.resumes)?;
     let built = match read {
-        Ok(_) if ledger.is_complete() || stop.reason().is_some() => Ok(None),
+        Ok(_) if ledger.is_complete() && !is_due(&grade, &out) || stop.reason().is_some() => Ok(None),
         Ok(sources) => compile(class, &sources, content, &out)?.map(|()| Some(sources.language())),
         Err(Failure::Own(refusal)) => write_log(&out, &shown(&refusal)).map(|()| Err(Failure::Own(refusal)))?,
         Err(obstacle) => Err(obstacle),
@@ -117,17 +113,13 @@ fn build(
     Ok((Book { ledger, language }, grade))
 }
 
-fn read<'a>(
-    class: &'a Class,
-    submission: &SubmissionFolder,
-    content: Option<&Content>,
-) -> Result<Sources<'a>, Failure> {
-    match content {
-        Some(Content::Nothing) => Err(Failure::Own(NO_SOURCES.to_owned())),
-        Some(Content::Unusable(reason)) => Err(Failure::Obstacle(reason.clone())),
-        _ => Sources::read(class, submission)
-            .map_err(|error| Failure::Obstacle(error.to_string()))?
-            .map_err(Failure::Own),
+fn read<'a>(class: &'a Class, submission: &SubmissionFolder, hand_in: Option<&HandIn>) -> Result<Sources<'a>, Failure> {
+    match hand_in.map(|hand_in| (&hand_in.content, &hand_in.completeness)) {
+        // The code can be somewhere else, such as behind a link.
+        Some((Content::Nothing, _)) => Err(Failure::Obstacle(NO_SOURCES.to_owned())),
+        Some((Content::Unusable(reason), _)) => Err(Failure::Obstacle(reason.clone())),
+        Some((_, completeness)) => Sources::read(class, submission, completeness),
+        None => Sources::read(class, submission, &Completeness::default()),
     }
 }
 
@@ -161,7 +153,7 @@ fn write_log(out: &Path, text: &str) -> Result<(), StoreError> {
     fs::write(&path, format!("{text}\n")).map_err(|error| StoreError::Io { path, error })
 }
 
-fn manifest(class: &Class, setup: &Setup, name: &str, program: String) -> Manifest {
+fn manifest(class: &Class, name: &str) -> Manifest {
     let plan = |(test, iterations): &(Arc<Test>, u64)| TestPlan {
         info: test.info.clone(),
         iterations: Some(*iterations),
@@ -171,9 +163,9 @@ fn manifest(class: &Class, setup: &Setup, name: &str, program: String) -> Manife
         format: Manifest::FORMAT,
         raftlab: env!("CARGO_PKG_VERSION").to_owned(),
         implementation: name.to_owned(),
-        program: program + &secret_runs(class),
+        program: secret_runs(class),
         seed: class.seed.to_string(),
-        rules: setup.rules.to_string(),
+        rules: RULES.to_string(),
         determinism_checked: false,
         options: class.options.clone(),
         slice: Slice::WHOLE.to_string(),

@@ -12,8 +12,7 @@ use super::hand_in::HandIn;
 use super::library::Library;
 use super::task::Language;
 use crate::base::Seed;
-use crate::lab::{Conditions, LabTexts, Test};
-use crate::oracle::RuleSet;
+use crate::lab::{Conditions, LabTexts, Policy, Preset, Test};
 
 /// The folder of a submission.
 pub struct SubmissionFolder {
@@ -76,14 +75,16 @@ pub struct Class {
 /// What the command line knows beyond a [`Class`]. Programs create that with all its fields, so it cannot get more.
 #[derive(Clone)]
 pub(crate) struct Setup {
-    /// The rules that cost points.
-    pub(crate) rules: RuleSet,
+    pub(crate) policy: Policy,
     /// By the name of the submission.
     pub(crate) hand_ins: BTreeMap<String, HandIn>,
 }
 
-impl Default for Setup {
-    fn default() -> Setup {
-        Setup { rules: RuleSet::ALL, hand_ins: BTreeMap::new() }
+impl Setup {
+    /// A program states the credit of each test, and has no way to name rules. So all of them cost points.
+    pub(super) fn of_program(class: &Class) -> Setup {
+        let mut policy = Policy::named(Preset::Strict);
+        class.tests.iter().for_each(|(test, _)| policy.adopt(test, true, &class.conditions));
+        Setup { policy, hand_ins: BTreeMap::new() }
     }
 }

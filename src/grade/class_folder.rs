@@ -8,11 +8,12 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::shown::is_harmful;
-use super::stored::{FORMAT, read_json, write_json};
+use super::stored::{read_json, write_json};
 use super::student::Student;
 use crate::runner::{StoreError, remove_unfinished};
 
 const FILE: &str = "class.json";
+const FORMAT: u32 = 1;
 
 /// Names in the folder that no submission can use.
 const TAKEN: [&str; 9] = [

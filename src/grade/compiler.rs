@@ -76,6 +76,8 @@ pub(super) struct Workshop<'a> {
     /// Its `build` folder, for compiled files.
     pub(super) out: PathBuf,
     pub(super) terms: &'a Terms<'a>,
+    /// Whether the last compiler has ended by itself, with the exit code for errors in the sources.
+    pub(super) has_reported_errors: bool,
     /// Output of all compilers so far.
     log: String,
     /// Folders whose paths are removed from the output: the submission's, and those that compilers read.
@@ -101,7 +103,14 @@ impl Workshop<'_> {
         // What was compiled for an earlier hand-in must not be played.
         let _ = fs::remove_dir_all(&out);
         fs::create_dir_all(out.join("tmp"))?;
-        Ok(Workshop { folder, out, terms, log: String::new(), hidden: vec![folder.to_owned()] })
+        Ok(Workshop {
+            folder,
+            out,
+            terms,
+            has_reported_errors: false,
+            log: String::new(),
+            hidden: vec![folder.to_owned()],
+        })
     }
 
     /// Returns the command for a confined compiler. The caller adds the arguments. The compiler inherits no
@@ -137,6 +146,7 @@ impl Workshop<'_> {
             let reason = self.readable_log();
             return Err(io::Error::other(reason.trim().trim_start_matches("error: ")));
         }
+        self.has_reported_errors = excess.is_none() && status.code() == Some(1);
         Ok(error(status, excess, self.terms.processor_seconds))
     }
 

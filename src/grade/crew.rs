@@ -1,6 +1,7 @@
 //! Plays the runs of submissions. Each worker has a player process for the current submission.
 #![cfg(unix)]
 
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,7 +14,7 @@ use super::iterations::Iterations;
 use super::job::Job;
 use super::ledger::TRACES;
 use super::process::{Answered, Launch, NotStarted, Process};
-use super::protocol::{Hello, Request, Serving};
+use super::protocol::{Attachment, Hello, Request, Serving, Wish};
 use super::quota::Quota;
 use super::score::NOT_STARTED;
 use super::shown::shown;
@@ -21,8 +22,10 @@ use super::task::Language;
 use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::fact::Fact;
-use crate::lab::{Inspection, Seeds, Test};
-use crate::runner::{Finding, Next, Order, Outcome, Run, RunResult, Schedule, Stop, Todo, Worker};
+use crate::lab::{Policy, Seeds, Test};
+use crate::runner::{
+    Finding, Found, Locations, Next, Order, Outcome, Record, Run, RunResult, Schedule, Stop, Todo, Worker,
+};
 use crate::sandbox::Gap;
 
 /// What workers need to play one submission.
@@ -35,7 +38,11 @@ pub(super) struct Part {
     pub(super) done: Vec<Iterations>,
     /// The failures that can end a test early, by test.
     pub(super) cuts: Vec<Arc<Mutex<Cut>>>,
+    /// The first iterations that have failed, by test.
+    pub(super) failed: Vec<Mutex<BTreeSet<u64>>>,
     pub(super) quota: Quota,
+    /// Explanations have their own quota, so that they cost no points.
+    pub(super) quota_to_explain: Quota,
     /// Whether its process cannot be started, for a reason that is not its fault.
     pub(super) is_given_up: Arc<AtomicBool>,
     /// Failed starts of its processes.
@@ -43,6 +50,13 @@ pub(super) struct Part {
 }
 
 impl Part {
+    /// Notes a failure. Returns whether it is among the first ones of its test so far, which keep a trace.
+    fn add_failure(&self, test: usize, iteration: u64) -> bool {
+        let mut failed = self.failed[test].lock().unwrap_or_else(PoisonError::into_inner);
+        failed.insert(iteration);
+        failed.len() <= TRACES || failed.pop_last() != Some(iteration)
+    }
+
     fn cut(&self, test: usize) -> MutexGuard<'_, Cut> {
         self.cuts[test].lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -72,7 +86,7 @@ fn iterations(unit: u64, planned: u64) -> RangeInclusive<u64> {
 pub(super) struct Attached {
     /// The compressed trace.
     pub(super) trace: Option<Vec<u8>>,
-    pub(super) locations: Vec<crate::runner::Location>,
+    pub(super) locations: Locations,
 }
 
 /// A message from a worker.
@@ -93,7 +107,7 @@ pub(super) struct Crew {
     pub(super) planned: Vec<u64>,
     pub(super) job: Job,
     pub(super) hello: Hello,
-    pub(super) inspect: Inspection,
+    pub(super) policy: Policy,
     /// Path of raftlab itself.
     pub(super) launcher: PathBuf,
     /// Seed of the public runs.
@@ -134,16 +148,22 @@ impl Crew {
             *playing = (part.submission, None);
         }
         let test = next.list % self.tests.len();
-        let mut failed = 0;
         for iteration in
             iterations(next.item, self.planned[test]).filter(|iteration| !part.done[test].contains(*iteration))
         {
             if self.stop.reason().is_some() || !part.cut(test).counts(iteration) {
                 break;
             }
-            let played = Turn { crew: self, part, test, iteration }.play(&mut playing.1, failed < TRACES, worker);
-            let Some((result, attached)) = played else { break };
-            failed += usize::from(!result.run.outcome.passed());
+            let turn = Turn { crew: self, part, test, iteration };
+            let Some(result) = turn.play(&mut playing.1, worker) else { break };
+            let (judged, mut attached) = (self.policy.judge(&result), Attached::default());
+            if let Some(finding) = judged.run.outcome.finding()
+                && part.add_failure(test, iteration)
+                && let Some((found, trace)) = turn.explain(&mut playing.1, &judged, Attachment::Trace)
+            {
+                attached.locations.insert_found(judged.seed, finding, found);
+                attached.trace = trace;
+            }
             part.cut(test).add(&result);
             let submission = part.submission;
             if !worker.report(Report::Finished { submission, test, result: Box::new(result), attached }) {
@@ -164,21 +184,19 @@ impl Crew {
 }
 
 /// One run to play.
-struct Turn<'a> {
-    crew: &'a Crew,
-    part: &'a Part,
-    test: usize,
-    iteration: u64,
+pub(super) struct Turn<'a> {
+    pub(super) crew: &'a Crew,
+    pub(super) part: &'a Part,
+    pub(super) test: usize,
+    pub(super) iteration: u64,
 }
-
-type Turned = (RunResult, Attached);
 
 impl Turn<'_> {
     /// Plays the run in `process`, or in a new process if there is none. Returns none if grading is over, or if the
     /// submission cannot be played. The latter has then been reported.
-    fn play(&self, process: &mut Option<Process>, wants_trace: bool, worker: &Worker<'_, Report>) -> Option<Turned> {
+    fn play(&self, process: &mut Option<Process>, worker: &Worker<'_, Report>) -> Option<RunResult> {
         if let Some(death) = self.part.quota.spent() {
-            return Some((self.result(death.run()), Attached::default()));
+            return Some(self.result(death.run()));
         }
         let mut running = match process.take() {
             Some(running) => running,
@@ -189,7 +207,7 @@ impl Turn<'_> {
                     started
                 }
                 Err(NotStarted::Death(death)) if death.is_unwanted() => return None,
-                Err(NotStarted::Death(death)) => return Some((self.result(death.run()), Attached::default())),
+                Err(NotStarted::Death(death)) => return Some(self.result(death.run())),
                 Err(NotStarted::Trouble(text)) => {
                     self.part.is_given_up.store(true, Ordering::Relaxed);
                     worker.report(Report::Trouble(self.part.submission, text));
@@ -199,28 +217,47 @@ impl Turn<'_> {
         };
         if let Some(run) = unplayable(self.test(), running.serving, self.part) {
             *process = Some(running);
-            return Some((self.result(run), Attached::default()));
+            return Some(self.result(run));
         }
         let before = running.used();
-        let answered = running.play(&self.request(wants_trace));
+        // If code depends on more than the seed, the first run usually shows it.
+        let answered = running.play(&self.request(Wish::Result { twice: self.iteration == 1 }));
         self.part.quota.add(running.used().saturating_sub(before));
         match answered {
-            Ok(Answered { record, locations, trace, is_last }) => {
+            Ok(Answered { record, is_last, .. }) => {
                 let Some(result) = record.result(self.test().info.clone(), &self.part.folder) else {
-                    return Some((self.result(Death::invalid("an invalid run").run()), Attached::default()));
+                    return Some(self.result(Death::invalid("an invalid run").run()));
                 };
                 if !is_last {
                     *process = Some(running);
                 }
-                let mut result = clipped(result);
-                if self.crew.inspect == Inspection::Required {
-                    result.run = inspected(result.run);
-                }
-                Some((result, Attached { trace, locations }))
+                Some(clipped(result))
             }
             Err(death) if death.is_unwanted() => None,
-            Err(death) => Some((self.result(death.run()), Attached::default())),
+            Err(death) => Some(self.result(death.run())),
         }
+    }
+
+    /// Plays the run again for the source lines behind its outcome. Returns none if that fails, which changes no grade.
+    pub(super) fn explain(
+        &self,
+        process: &mut Option<Process>,
+        result: &RunResult,
+        attachment: Attachment,
+    ) -> Option<(Found, Option<Vec<u8>>)> {
+        // A run that was aborted would be aborted again.
+        if result.run.events == 0 || self.part.quota_to_explain.spent().is_some() {
+            return None;
+        }
+        let mut running = process.take().or_else(|| self.start().ok())?;
+        let before = running.used();
+        let answered = running.play(&self.request(Wish::Lines(Box::new(Record::of(result)), attachment)));
+        self.part.quota_to_explain.add(running.used().saturating_sub(before));
+        let answered = answered.ok()?;
+        if !answered.is_last {
+            *process = Some(running);
+        }
+        Some((answered.found?, answered.attachment))
     }
 
     /// Starts a process, unless the submission has failed to start too often.
@@ -253,15 +290,13 @@ impl Turn<'_> {
         &self.crew.tests[self.test]
     }
 
-    fn request(&self, wants_trace: bool) -> Request {
+    fn request(&self, wish: Wish) -> Request {
         Request {
             test: self.test().path(),
             digest: self.test().digest().to_string(),
             iteration: self.iteration,
             seed: self.crew.seed_of(self.test, self.iteration),
-            // If code depends on more than the seed, the first run usually shows it.
-            twice: self.iteration == 1,
-            trace: wants_trace,
+            wish,
         }
     }
 
@@ -294,14 +329,6 @@ fn unplayable(test: &Test, serving: Serving, part: &Part) -> Option<Run> {
     let mut evidence: Vec<Fact> = std::iter::once(missing).chain(errors).collect();
     evidence.iter_mut().for_each(clip_fact);
     Some(Run::without_end(Outcome::Died(Finding::new(NOT_STARTED, evidence))))
-}
-
-/// Makes a passed run fail if the servers did not show their state. For labs that require it.
-fn inspected(run: Run) -> Run {
-    if !run.outcome.passed() || run.shown.has_whole_state(run.figures.ops > 0) {
-        return run;
-    }
-    Run { outcome: Outcome::Failed(Finding::new("state not shown", vec![Fact::StateNotShown {}])), ..run }
 }
 
 /// Maximum number of facts in a finding. The submission controls some of them.

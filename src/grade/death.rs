@@ -84,8 +84,11 @@ impl Death {
     /// Describes the end of a process that has reported a problem of raftlab or of the machine. A submission cannot choose
     /// the exit code, because it runs in WebAssembly.
     pub(super) fn trouble(&self) -> Option<String> {
-        matches!(self.evidence.first(), Some(Fact::ProcessExited { code: TROUBLE, .. }))
-            .then(|| sentences(&self.evidence).join("; "))
+        matches!(self.evidence.first(), Some(Fact::ProcessExited { code: TROUBLE, .. })).then(|| self.text())
+    }
+
+    pub(super) fn text(&self) -> String {
+        sentences(&self.evidence).join("; ")
     }
 
     /// Adapts the description to a process that has not played any run.

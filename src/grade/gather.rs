@@ -10,10 +10,14 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{Dir, Mode, OFlags};
 
+use super::embedded::Embedded;
+
 /// Maximum number of files in a submission.
 const FILES_MAX: usize = 2_000;
 /// Maximum size of all files together, in bytes.
 pub(super) const BYTES_MAX: u64 = 16 << 20;
+/// Go's limits are this many times higher, because a hand-in can contain its libraries.
+const WITH_LIBRARIES: usize = 4;
 /// Maximum depth of nested folders.
 const DEPTH_MAX: usize = 32;
 /// Maximum length of a path below `src`, in bytes. The copy of a submission can be in a folder with a longer path.
@@ -56,6 +60,9 @@ impl Wanted {
 /// Files without Go code that a build needs.
 const GO_FILES: [&str; 4] = ["go.mod", "go.sum", "raftlab.toml", "modules.txt"];
 
+/// The endings of code in other languages that Go compiles. It could do anything, so it is not even read to be embedded.
+const FOREIGN: [&str; 5] = ["s", "S", "sx", "c", "syso"];
+
 /// The files of a submission.
 #[derive(Default)]
 pub(super) struct Gathered {
@@ -63,6 +70,8 @@ pub(super) struct Gathered {
     pub(super) files: BTreeMap<PathBuf, Vec<u8>>,
     /// One sentence for each file that was ignored.
     pub(super) remarks: Vec<String>,
+    /// Whether it has left out files that could be a part of a program in Go.
+    pub(super) lacks_code: bool,
 }
 
 /// Reads the files below a folder. The resulting paths start with `prefix`.
@@ -70,8 +79,9 @@ pub(super) fn gather(folder: &Path, prefix: &Path, wanted: Wanted) -> Result<Gat
     if folder.is_symlink() {
         return Err("src is a symbolic link, and raftlab does not follow links".to_owned());
     }
-    let mut gather = Gather { taken: Gathered::default(), bytes: 0, wanted };
+    let mut gather = Gather { taken: Gathered::default(), bytes: 0, wanted, others: Vec::new() };
     gather.folder(folder, prefix, 0)?;
+    gather.embedded()?;
     Ok(gather.taken)
 }
 
@@ -162,9 +172,22 @@ struct Gather {
     taken: Gathered,
     bytes: u64,
     wanted: Wanted,
+    /// The files that are not wanted, each with its path in the result.
+    others: Vec<(PathBuf, PathBuf)>,
 }
 
 impl Gather {
+    /// Adds the files that code in Go embeds.
+    fn embedded(&mut self) -> Result<(), Refusal> {
+        let patterns = Embedded::by(&self.taken.files);
+        for (file, path) in std::mem::take(&mut self.others) {
+            if patterns.contains(&path) {
+                self.file(&file, path)?;
+            }
+        }
+        Ok(())
+    }
+
     fn folder(&mut self, folder: &Path, prefix: &Path, depth: usize) -> Result<(), Refusal> {
         if depth > DEPTH_MAX {
             return Err(format!("src has more than {DEPTH_MAX} levels of folders"));
@@ -179,9 +202,16 @@ impl Gather {
                 if self.wanted.folder(&name) {
                     self.folder(&file, &path, depth + 1)?;
                 }
-            } else if found.is_file() {
+            } else if found.is_file() && self.wanted.file(&file) {
                 self.file(&file, path)?;
+            } else if found.is_file() {
+                if path.extension().is_some_and(|kind| FOREIGN.iter().any(|own| kind == *own)) {
+                    self.taken.lacks_code = true;
+                } else if self.wanted == Wanted::Go {
+                    self.others.push((file, path));
+                }
             } else {
+                self.taken.lacks_code = true;
                 // A link can lead anywhere, and a pipe may never end.
                 self.taken.remarks.push(format!("src/{} is not a regular file, and was ignored", path.display()));
             }
@@ -190,17 +220,21 @@ impl Gather {
     }
 
     fn file(&mut self, file: &Path, path: PathBuf) -> Result<(), Refusal> {
-        if !self.wanted.file(file) {
-            return Ok(());
-        }
         let mut bytes = Vec::new();
         let read = open_file(file).and_then(|file| file.take(BYTES_MAX + 1).read_to_end(&mut bytes));
         read.map_err(|error| format!("src/{} cannot be read: {error}", path.display()))?;
         self.bytes += bytes.len() as u64;
-        self.taken.files.insert(path, bytes);
-        if self.taken.files.len() > FILES_MAX || self.bytes > BYTES_MAX {
-            return Err(format!("src is too large: the limit is {FILES_MAX} files and {} MiB", BYTES_MAX >> 20));
+        let times = if self.wanted == Wanted::Go { WITH_LIBRARIES } else { 1 };
+        let (files_max, bytes_max) = (FILES_MAX * times, BYTES_MAX * times as u64);
+        if self.taken.files.len() >= files_max || self.bytes > bytes_max || bytes.len() as u64 > BYTES_MAX {
+            return Err(format!(
+                "src is too large: the limit is {files_max} files and {} MiB, and {} MiB for one file; {} exceeds it",
+                bytes_max >> 20,
+                BYTES_MAX >> 20,
+                path.display()
+            ));
         }
+        self.taken.files.insert(path, bytes);
         Ok(())
     }
 }

@@ -6,9 +6,12 @@ use std::io;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
+use rayon::prelude::*;
+
 use super::building::{Book, build_all};
 use super::class::{Class, Setup};
 use super::crew::{Crew, Part, Playing, Report};
+use super::explaining::{self, Artist};
 use super::job::Job;
 use super::protocol::Hello;
 use super::quota::{Quota, usual};
@@ -57,7 +60,7 @@ pub fn grade_class(
     interrupted: &Arc<AtomicBool>,
     listener: &mut dyn Listener,
 ) -> Result<(Vec<Grade>, Ending), GradeError> {
-    grade_with(class, &Setup::default(), interrupted, listener)
+    grade_with(class, &Setup::of_program(class), interrupted, listener, None)
 }
 
 /// Like [`grade_class`], with what the command line knows.
@@ -66,6 +69,7 @@ pub(crate) fn grade_with(
     setup: &Setup,
     interrupted: &Arc<AtomicBool>,
     listener: &mut dyn Listener,
+    artist: Option<&dyn Artist>,
 ) -> Result<(Vec<Grade>, Ending), GradeError> {
     let stop = Stop::new(interrupted, class.deadline);
     let (mut books, mut grades) = build_all(class, setup, &stop, listener)?;
@@ -79,24 +83,53 @@ pub(crate) fn grade_with(
     listen(Workers::start(class.jobs, schedule, &stop, play)?, &mut books, &mut grades, listener)?;
     let is_complete = grades.iter().all(Grade::is_final);
     let ending = if is_complete { Ending::Complete } else { stop.reason().unwrap_or(Ending::Stuck) };
-    for ((book, grade), submission) in books.iter_mut().zip(&mut grades).zip(&class.submissions) {
+    for (book, grade) in books.iter_mut().zip(&mut grades) {
         if ending == Ending::Stuck && !grade.is_final() && grade.not_graded().is_none() {
             grade.summary.obstacle = Some("a worker of raftlab has ended before its runs".to_owned());
-        }
-        if submission.language == Language::Go {
-            // A replay compiles the sources, and so does `--resume`.
-            let _ = fs::remove_dir_all(book.ledger.folder().join("build"));
         }
         if let Err(error) = book.ledger.close(grade, ending) {
             listener.trouble(&grade.name, &error.to_string());
         }
     }
-    Ok((grades, ending))
+    let longer = Stop::new(interrupted, class.deadline.map(|deadline| deadline + explaining::GRACE));
+    explain_all(class.jobs, &self::crew(class, setup, &books, &longer), &mut grades, artist)?;
+    for ((book, grade), submission) in books.iter().zip(&mut grades).zip(&class.submissions) {
+        if submission.language == Language::Go {
+            // A replay compiles the sources, and so does `--resume`.
+            let _ = fs::remove_dir_all(book.ledger.folder().join("build"));
+        }
+        if let Err(error) = book.ledger.tidy_locations(grade) {
+            listener.trouble(&grade.name, &error.to_string());
+        }
+    }
+    Ok((grades, longer.reason().filter(|reason| *reason == Ending::Interrupted).unwrap_or(ending)))
+}
+
+fn explain_all(jobs: usize, crew: &Crew, grades: &mut [Grade], artist: Option<&dyn Artist>) -> io::Result<()> {
+    let mut due: Vec<(&Part, &mut Grade)> = Vec::new();
+    for (place, grade) in grades.iter_mut().enumerate() {
+        let part = crew.parts.iter().find(|part| part.submission == place);
+        if let Some(part) = part.filter(|part| explaining::is_due(grade, &part.folder)) {
+            due.push((part, grade));
+        }
+    }
+    if due.is_empty() {
+        return Ok(());
+    }
+    artist.inspect(|artist| artist.begins(due.len()));
+    let explain = |(part, grade)| {
+        explaining::explain(crew, part, grade, artist);
+        artist.inspect(|artist| artist.advances());
+    };
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs.min(due.len())).build().map_err(io::Error::other)?;
+    pool.install(|| due.into_par_iter().with_max_len(1).for_each(explain));
+    Ok(())
 }
 
 fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
     let planned: Vec<u64> = class.tests.iter().map(|(_, planned)| *planned).collect();
+    let limit = class.submission_time.unwrap_or_else(|| usual(planned.iter().copied().fold(0, u64::saturating_add)));
     let part = |(submission, book): (usize, &Book)| {
         Some(Part {
             submission,
@@ -104,9 +137,9 @@ fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
             folder: book.ledger.folder().to_owned(),
             done: (0..tests.len()).map(|test| book.ledger.done(test)).collect(),
             cuts: (0..tests.len()).map(|test| Arc::new(Mutex::new(book.ledger.cut(test)))).collect(),
-            quota: Quota::new(
-                class.submission_time.unwrap_or_else(|| usual(planned.iter().copied().fold(0, u64::saturating_add))),
-            ),
+            failed: tests.iter().map(|_| Mutex::default()).collect(),
+            quota: Quota::new(limit),
+            quota_to_explain: Quota::new(limit / 4),
             is_given_up: Arc::default(),
             not_started: Default::default(),
         })
@@ -114,9 +147,9 @@ fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
     Crew {
         parts: books.iter().enumerate().filter_map(part).collect(),
         launcher: class.launcher.clone(),
-        hello: hello(class, setup),
+        hello: hello(class),
         job: Job::new(&class.tests),
-        inspect: class.conditions.inspect,
+        policy: setup.policy.clone(),
         seed: class.seed,
         secret: class.secret,
         stop: stop.clone(),
@@ -130,7 +163,7 @@ fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
 const SHARED: u64 = 256 << 20;
 
 /// Returns the greeting that all player processes receive.
-fn hello(class: &Class, setup: &Setup) -> Hello {
+fn hello(class: &Class) -> Hello {
     let confinement = Confinement {
         // The search for nondeterministic code reads the sources. This path is relative to the player's working
         // directory.
@@ -142,7 +175,6 @@ fn hello(class: &Class, setup: &Setup) -> Hello {
     Hello {
         confinement,
         labs: class.labs.clone(),
-        rules: setup.rules.to_string(),
         memory: class.memory,
         step_ms: u64::try_from(class.step.as_millis()).unwrap_or(u64::MAX),
     }

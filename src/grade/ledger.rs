@@ -13,9 +13,9 @@ use super::cut::Cut;
 use super::iterations::Iterations;
 use super::score::{Grade, Mark, State};
 use super::shown::shown;
-use crate::lab::{Points, Test};
+use crate::lab::{Grading, Points, Policy, Preset, Test};
 use crate::runner::{
-    Ending, Locations, Manifest, RunResult, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole,
+    Ending, Locations, Manifest, RunResult, Scoring, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole,
 };
 
 /// Number of failures of a test that keep a trace. These are the failures with the lowest iterations.
@@ -28,7 +28,6 @@ const TRACE_MAX: usize = 32 << 20;
 /// The results of one submission.
 pub(super) struct Ledger {
     folder: PathBuf,
-    tests: Vec<Arc<Test>>,
     pages: Vec<Page>,
     store: Store,
 }
@@ -52,10 +51,7 @@ impl Page {
     fn end(&self) -> Option<State> {
         let (is_complete, state) = match self.cut.end() {
             None => (self.done.has_all(self.planned), State::Complete),
-            Some((last, state)) => {
-                let state = if state == State::Lost && last == self.planned { State::Complete } else { state };
-                (self.done.has_all(last), state)
-            }
+            Some(last) => (self.done.has_all(last), State::GivenUp),
         };
         is_complete.then_some(state)
     }
@@ -72,6 +68,7 @@ impl Ledger {
         folder: &Path,
         manifest: &Manifest,
         tests: &[Arc<Test>],
+        policy: &Policy,
         remarks: Vec<String>,
         goes_on: bool,
     ) -> Result<(Ledger, Grade), StoreError> {
@@ -86,17 +83,14 @@ impl Ledger {
         {
             stored.set_points(&manifest.tests)?;
         }
-        let page = |(test, plan): (&Arc<Test>, &TestPlan)| {
-            let planned = plan.iterations.unwrap_or(0);
-            Page { planned, cut: Cut::new(test.grading.credit, planned), ..Page::default() }
-        };
-        let mut pages: Vec<Page> = tests.iter().zip(&manifest.tests).map(page).collect();
-        let mut summary = empty(manifest);
+        let page = |plan: &TestPlan| Page { planned: plan.iterations.unwrap_or(0), ..Page::default() };
+        let mut pages: Vec<Page> = manifest.tests.iter().map(page).collect();
+        let mut summary = empty(manifest, Some(scoring(manifest, policy, tests.iter().map(|test| test.grading))));
         let store = if goes_on {
             Store::resume(folder, manifest, |result| {
                 let place = summary.place_of(&result);
                 if pages[place].add(&result) {
-                    summary.add(&timeless(result));
+                    summary.add_graded(&timeless(result));
                 }
             })
         } else {
@@ -113,8 +107,7 @@ impl Ledger {
         let marks = tests.iter().map(mark).collect();
         let manifest = manifest.clone();
         let mut grade = Grade { name, build_error: None, manifest, summary, marks, remarks };
-        let (folder, tests) = (folder.to_owned(), tests.to_vec());
-        let mut ledger = Ledger { folder, tests, pages, store };
+        let mut ledger = Ledger { folder: folder.to_owned(), pages, store };
         for place in 0..ledger.pages.len() {
             ledger.settle(&mut grade, place)?;
         }
@@ -158,15 +151,11 @@ impl Ledger {
             result.trace = Some(self.store_trace(&result, &trace).map_err(io)?);
         }
         // A stored run is never played again, so its locations must be stored first.
-        if let Some(finding) = result.run.outcome.finding() {
-            let mut new = Locations::default();
-            new.insert(result.seed, finding, locations);
-            self.store.add_locations(&new).map_err(io)?;
-            grade.summary.locations.extend(new);
-        }
+        self.store.add_locations(&locations).map_err(io)?;
+        grade.summary.locations.extend(locations);
         self.store.append(&result).map_err(io)?;
         if self.pages[place].add(&result) {
-            grade.summary.add(&timeless(result));
+            grade.summary.add_graded(&timeless(result));
         }
         self.settle(grade, place)
     }
@@ -177,14 +166,10 @@ impl Ledger {
         let Some(state) = page.end() else { return Ok(false) };
         if !page.counts(page.done.last()) {
             let (obstacle, locations) = (grade.summary.obstacle.take(), std::mem::take(&mut grade.summary.locations));
-            grade.summary = self.without_surplus(&grade.manifest)?;
+            grade.summary = self.without_surplus(grade)?;
             (grade.summary.obstacle, grade.summary.locations) = (obstacle, locations);
         }
-        let summary = &grade.summary.tests[place];
-        let planned = self.pages[place].planned;
-        let score = self.tests[place].grading.credit.share_of(self.tests[place].points(), summary.passed, planned);
-        let mark = &mut grade.marks[place];
-        (mark.state, mark.score) = (state, score);
+        grade.marks[place].settle(&grade.summary.tests[place], state);
         self.tidy_traces(grade, place);
         self.tidy_locations(grade)?;
         grade.summary.forget_histograms();
@@ -192,14 +177,15 @@ impl Ledger {
     }
 
     /// Removes the runs that do not count, and summarises the others.
-    fn without_surplus(&mut self, manifest: &Manifest) -> Result<Summary, StoreError> {
-        let (mut summary, pages) = (empty(manifest), &mut self.pages);
+    fn without_surplus(&mut self, grade: &Grade) -> Result<Summary, StoreError> {
+        let mut summary = empty(&grade.manifest, grade.summary.scoring.as_ref().map(Scoring::emptied));
+        let pages = &mut self.pages;
         let mut seen = vec![Iterations::default(); pages.len()];
         self.store.retain(|result| {
             let (place, iteration) = (summary.place_of(&result), result.iteration);
             let is_kept = pages[place].counts(iteration) && seen[place].insert(iteration);
             if is_kept {
-                summary.add(&timeless(result));
+                summary.add_graded(&timeless(result));
             }
             is_kept
         })?;
@@ -216,11 +202,7 @@ impl Ledger {
         for place in open.collect::<Vec<usize>>() {
             self.tidy_traces(grade, place);
             if ending == Ending::TimeBudget {
-                let summary = &grade.summary.tests[place];
-                let credit = self.tests[place].grading.credit;
-                let mark = &mut grade.marks[place];
-                mark.score = credit.share_of(self.tests[place].points(), summary.passed, summary.played);
-                mark.state = State::Cut;
+                grade.marks[place].settle(&grade.summary.tests[place], State::Cut);
             }
         }
         self.tidy_locations(grade)?;
@@ -265,16 +247,28 @@ impl Ledger {
         }
         let kept: BTreeSet<&Path> = test.failures.iter().filter_map(|failure| failure.trace.as_deref()).collect();
         let entries = fs::read_dir(self.folder.join(&test.test.name)).into_iter().flatten().flatten();
-        for path in entries.map(|entry| entry.path()).filter(|path| !kept.contains(path.as_path())) {
+        let traces =
+            entries.map(|entry| entry.path()).filter(|path| path.extension().is_none_or(|kind| kind != "html"));
+        for path in traces.filter(|path| !kept.contains(path.as_path())) {
             // A superfluous trace does no harm.
             let _ = fs::remove_file(path);
         }
     }
 
-    /// Keeps only the locations of the same failures.
-    fn tidy_locations(&self, grade: &mut Grade) -> Result<(), StoreError> {
-        let Summary { tests, locations, .. } = &mut grade.summary;
-        locations.retain(tests.iter().flat_map(|test| test.failures.iter().take(TRACES)).map(|failure| failure.seed));
+    /// Keeps only the locations of the same failures, and of the examples of mistakes.
+    pub(super) fn tidy_locations(&self, grade: &mut Grade) -> Result<(), StoreError> {
+        let origins = grade.summary.origins();
+        let examples = origins.iter().map(|origin| (&origin.lead().result, &origin.lead().finding));
+        let failures = grade.summary.tests.iter().flat_map(|test| test.failures.iter().take(TRACES));
+        let failures = failures.filter_map(|failure| Some((failure, failure.run.outcome.finding()?)));
+        let mut locations = Locations::default();
+        for (result, finding) in failures.chain(examples) {
+            if let Some(found) = grade.summary.locations.found(result.seed, finding) {
+                locations.insert_found(result.seed, finding, found.clone());
+            }
+        }
+        grade.summary.locations = locations;
+        let locations = &grade.summary.locations;
         self.store.set_locations(locations).map_err(|error| StoreError::Io { path: self.folder.clone(), error })
     }
 }
@@ -294,15 +288,26 @@ pub(super) fn timeless(result: RunResult) -> RunResult {
     RunResult { cpu: Duration::ZERO, ..result }
 }
 
-pub(super) fn empty(manifest: &Manifest) -> Summary {
-    Summary::new(manifest.seed(), manifest.tests.iter().map(|test| (test.info.clone(), test.iterations)))
+pub(super) fn empty(manifest: &Manifest, scoring: Option<Scoring>) -> Summary {
+    let mut summary =
+        Summary::new(manifest.seed(), manifest.tests.iter().map(|test| (test.info.clone(), test.iterations)));
+    summary.scoring = scoring;
+    summary
 }
 
-/// Returns whether the results in a folder belong to the same program. Also true if there are no results.
+/// Earlier releases only played runs with the rules that cost points. Under that policy, the stored outcomes stand, even
+/// where a rule has changed since.
+pub(super) fn scoring(manifest: &Manifest, policy: &Policy, tests: impl Iterator<Item = Grading>) -> Scoring {
+    let is_judged = policy.preset() == Preset::Strict && manifest.rules == policy.rules().to_string();
+    Scoring::new(policy.clone(), is_judged, tests)
+}
+
+/// Returns whether the results in a folder belong to the same program, and were played in the same way. Also true if there are no results.
 fn is_the_same(folder: &Path, manifest: &Manifest) -> Result<bool, StoreError> {
     match StoredCampaign::open(folder) {
         // The results of another release must stay. `Store::resume` explains why it cannot continue them.
-        Ok(stored) => Ok(stored.manifest.program == manifest.program || !manifest.is_of_same_release(&stored.manifest)),
+        Ok(stored) if !manifest.is_of_same_release(&stored.manifest) => Ok(true),
+        Ok(stored) => Ok((&stored.manifest.program, &stored.manifest.rules) == (&manifest.program, &manifest.rules)),
         Err(StoreError::Missing { .. }) => Ok(true),
         Err(error) => Err(error),
     }
@@ -345,9 +350,8 @@ mod tests {
     }
 
     /// Returns a test with ten planned runs after these runs, in this order.
-    fn page(credit: &str, played: &[(u64, Option<&str>)]) -> Page {
-        let credit = credit.parse().expect("it is a credit");
-        let mut page = Page { planned: 10, cut: Cut::new(credit, 10), ..Page::default() };
+    fn page(played: &[(u64, Option<&str>)]) -> Page {
+        let mut page = Page { planned: 10, ..Page::default() };
         for (iteration, rule) in played {
             page.add(&result(*iteration, *rule));
         }
@@ -367,7 +371,7 @@ mod tests {
         let mut backwards = forwards;
         backwards.reverse();
         for played in [forwards, backwards] {
-            let page = page("share", &played);
+            let page = page(&played);
             assert_eq!(page.end(), Some(State::GivenUp));
             assert!(page.counts(5) && !page.counts(6));
         }
@@ -375,36 +379,22 @@ mod tests {
 
     #[test]
     fn all_runs_before_the_cut_are_needed() {
-        let page = page("share", &[(1, None), (3, ENDLESS), (4, ENDLESS), (5, ENDLESS)]);
+        let page = page(&[(1, None), (3, ENDLESS), (4, ENDLESS), (5, ENDLESS)]);
         assert!(!page.counts(6));
         assert_eq!(page.end(), None, "the second run may be endless, too");
     }
 
     #[test]
-    fn other_failures_do_not_end_a_test_that_can_earn_points() {
-        assert_eq!(page("share", &failed(1..=10)).end(), Some(State::Complete));
-        assert_eq!(page("share", &failed(1..=9)).end(), None);
-        assert_eq!(page("share", &[(1, ENDLESS), (2, ENDLESS)]).end(), None);
-        assert_eq!(page("3 of 10", &failed(1..=7)).end(), None);
-    }
-
-    #[test]
-    fn test_that_has_lost_its_points_ends_after_five_failures() {
-        for (credit, last) in [("all", 5), ("1 of 2", 6), ("3 of 10", 8)] {
-            let page = page(credit, &failed(1..=last));
-            assert_eq!(page.end(), Some(State::Lost), "{credit}");
-            assert!(page.counts(last) && !page.counts(last + 1), "{credit}");
-            assert_eq!(self::page(credit, &failed(2..=last + 1)).end(), None, "the first run can have failed, too");
-        }
-        let passed = (1..=5).map(|iteration| (iteration, None));
-        let page = page("all", &passed.chain(failed(6..=10)).collect::<Vec<_>>());
-        assert_eq!(page.end(), Some(State::Complete), "all runs were played");
+    fn other_failures_do_not_end_a_test() {
+        assert_eq!(page(&failed(1..=10)).end(), Some(State::Complete));
+        assert_eq!(page(&failed(1..=9)).end(), None);
+        assert_eq!(page(&[(1, ENDLESS), (2, ENDLESS)]).end(), None);
     }
 
     #[test]
     fn final_failures_end_a_test_early() {
         for rule in FINAL {
-            assert_eq!(page("share", &[(1, Some(rule))]).end(), Some(State::GivenUp));
+            assert_eq!(page(&[(1, Some(rule))]).end(), Some(State::GivenUp));
         }
     }
 }

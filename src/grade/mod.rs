@@ -10,19 +10,22 @@
 //! | `job` | Which parts of a solution in Go are built |
 //! | `class_folder`, `stored` | The grades of earlier commands |
 //! | `score` | The grade of one submission |
+//! | `cost` | What each of its mistakes costs |
 //! | `ledger` | The results of one submission, on disk and as a summary |
 //! | `iterations` | The runs that were played |
 //! | `cut` | When a test ends early |
 //! | `shown` | Replaces control characters in text of submissions |
 //! | `parsing`, `remarks` | Parse the sources, and find code that a Raft does not need |
 //! | `crew` | Plays the runs of submissions |
+//! | `explaining` | Finds the source lines of the mistakes, and has them drawn |
 //! | `sources` | The sources of a submission in any language |
-//! | `gather` | Reads the files of a submission |
+//! | `gather`, `embedded` | Read the files of a submission |
 //! | `submission` | The files of a submission in Rust |
 //! | `library` | The libraries that all submissions in Rust share |
 //! | `compiler` | Runs compilers, confined |
 //! | `compile` | Compiles submissions in Rust |
 //! | `go` | Submissions in Go |
+//! | `go_libraries` | Downloads the libraries that they need |
 //! | `task` | What raftlab itself does for a submission in other processes |
 //! | `launcher` | Confines a program before it starts |
 //! | `protocol` | The messages between the grader and a player process |
@@ -33,7 +36,6 @@
 //! | `drain` | Reads what a player process writes to stderr |
 //! | `death` | The ways in which a player process can end |
 //! | `player` | The player's side: plays runs on request |
-//! | `verdicts` | Plays a run so that it has the verdicts of the course and of the rules |
 
 // Most of these modules use processes and sockets, and exist only on Unix. Each of them has an attribute for this.
 mod building;
@@ -41,13 +43,17 @@ mod class;
 mod class_folder;
 mod compile;
 mod compiler;
+mod cost;
 mod crew;
 mod cut;
 mod death;
 mod drain;
+mod embedded;
+mod explaining;
 mod frames;
 mod gather;
 mod go;
+mod go_libraries;
 mod grading;
 mod hand_in;
 mod iterations;
@@ -70,13 +76,15 @@ mod stored;
 mod student;
 mod submission;
 mod task;
-mod verdicts;
 mod watch;
 
 #[cfg(unix)]
 pub(crate) use self::{
     class::Setup,
     class_folder::{ClassFile, ClassFolder},
+    explaining::Artist,
+    go::own_files,
+    go_libraries::download_libraries,
     grading::grade_with,
     hand_in::{Content, HandIn, IntakeError, Unpacker, Upload, uploads},
     job::Job,
@@ -96,6 +104,7 @@ pub use self::{
     submission::RustSources,
     task::{Language, Task},
 };
-pub(crate) use score::NOT_STARTED;
+pub(crate) use cost::Cost;
 pub use score::{Grade, Mark, State};
+pub(crate) use score::{NOT_STARTED, diagram_of};
 pub(crate) use student::{Student, find as find_students};

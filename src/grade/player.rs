@@ -5,6 +5,7 @@
 use std::fs::File;
 use std::io;
 use std::os::fd::AsFd as _;
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::thread;
@@ -13,16 +14,13 @@ use std::time::Duration;
 use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 
 use super::frames::Frames;
-use super::protocol::{Answer, Confined, FRAME_MAX, Hello, Request, Serving};
-use super::verdicts;
+use super::protocol::{Answer, Attachment, Confined, FRAME_MAX, Hello, Request, Serving, Wish};
 use crate::api::{ServiceKind, Submission, install_logger};
 use crate::golang::Tester;
 use crate::lab::{Lab, Test};
-use crate::oracle::RuleSet;
 use crate::runner::{
-    Attempt, Locator, Patience, Played, Player, Pulse, Record, Recording, Rules, Run, RunResult, Suspects, Watch,
+    Attempt, Found, Locator, Patience, Played, Player, Pulse, Record, Recording, Rules, Run, RunResult, Suspects, Watch,
 };
-use crate::scenario::Variant;
 use crate::sources::Listing;
 
 /// Real time limit of a step, as a multiple of its processor time limit.
@@ -30,6 +28,12 @@ const REAL_PER_PROCESSOR: u32 = 3;
 
 /// Interval between two checks of the current step.
 const WATCH_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Graded runs are played like those of `raftlab test`. The policy only judges them afterwards.
+pub(super) const RULES: Rules = Rules { keep_going: true, ..Rules::ALL };
+
+/// Plays a failed run again, and returns what its diagram shows. Reports are in a higher layer, so the caller provides this.
+type Recorder = fn(&Attempt<'_>, &Run, &Listing) -> Option<Vec<u8>>;
 
 /// A player process's connection to the grader.
 pub struct Supervised {
@@ -40,6 +44,7 @@ pub struct Supervised {
     pub(crate) tester: Option<Tester>,
     /// The submission's files, for the source lines of failures.
     pub(crate) listing: Listing,
+    pub(crate) recorder: Recorder,
 }
 
 impl Supervised {
@@ -56,7 +61,17 @@ impl Supervised {
         let prepared = prepare();
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
-        Ok((Supervised { frames, hello, solution: None, tester: None, listing: Listing::default() }, prepared))
+        Ok((
+            Supervised {
+                frames,
+                hello,
+                solution: None,
+                tester: None,
+                listing: Listing::default(),
+                recorder: |_, _, _| None,
+            },
+            prepared,
+        ))
     }
 
     /// Plays runs on request until the grader closes the connection.
@@ -95,26 +110,18 @@ impl Supervised {
         if let Some(tester) = self.tester {
             tester.adapt(&mut played, &self.hello.labs);
         }
-        let costing: RuleSet = self.hello.rules.parse().map_err(io::Error::other)?;
-        for test in played
-            .parts
-            .iter_mut()
-            .flat_map(|part| &mut part.tests)
-            .filter(|test| !Variant::RacesCost.is_in(&test.parameters))
-        {
-            Variant::RacesAreFree.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
-        }
-        let listing = self.listing.clone();
+        let (listing, recorder) = (self.listing.clone(), self.recorder);
         thread::spawn(move || {
-            work([&lab, &played], (Player::of(submission), costing), &listing, &beat, &requests, &answers)
+            let player = Player { submission, rules: RULES };
+            work([&lab, &played], player, (&listing, recorder), &beat, &requests, &answers)
         });
         while let Some(request) = self.frames.receive::<Request>()? {
-            let (answer, trace) = match todo.send(request.clone()) {
+            let (answer, attachment) = match todo.send(request.clone()) {
                 Ok(()) => self.wait(&request, &done, &pulse)?,
                 Err(_) => return Err(io::ErrorKind::BrokenPipe.into()),
             };
             self.frames.send(&answer)?;
-            trace.map_or(Ok(()), |trace| self.frames.send_bytes(&trace))?;
+            attachment.map_or(Ok(()), |bytes| self.frames.send_bytes(&bytes))?;
             if answer.last {
                 // The worker thread may be stuck in its run, so the process has to end.
                 std::process::exit(0);
@@ -137,7 +144,7 @@ impl Supervised {
                         let lab = self.hello.labs.lab().map_err(io::Error::other)?;
                         let test = find(&lab, request).ok_or(io::ErrorKind::NotFound)?;
                         let record = record(test, request, run, Duration::ZERO);
-                        return Ok((Answer { record, locations: vec![], trace: false, last: true }, None));
+                        return Ok((Answer { record, found: None, is_followed: false, last: true }, None));
                     }
                 }
             }
@@ -145,14 +152,14 @@ impl Supervised {
     }
 }
 
-/// An answer, and the trace that belongs to it.
+/// An answer, and the attachment that belongs to it.
 type Done = (Answer, Option<Vec<u8>>);
 
 /// Plays the requested runs one after the other. `played` is `lab` in the edition of the submission.
 fn work(
     [lab, played]: [&Lab; 2],
-    (player, costing): (Player, RuleSet),
-    listing: &Listing,
+    player: Player,
+    (listing, recorder): (&Listing, Recorder),
     pulse: &Pulse,
     requests: &Receiver<Request>,
     answers: &Sender<Done>,
@@ -163,22 +170,41 @@ fn work(
         let Some(test) = find(lab, &request) else { return };
         let adapted = played.tests().find(|adapted| adapted.info.name == test.info.name).unwrap_or(test);
         let attempt = Attempt { test: adapted, player, seed: request.seed, pulse: pulse.clone(), suspects: &suspects };
-        let recording = if request.trace { Recording::Failed } else { Recording::Nothing };
-        let Played { run, cpu, trace, error: _ } = verdicts::play(&attempt, costing, recording, request.twice);
-        // A submission can print more than fits into a frame. The result is more important than the trace.
-        let trace = trace.and_then(|trace| trace.compressed().ok()).filter(|trace| trace.len() <= FRAME_MAX);
-        // The main thread watches the steps, so this needs no patience of its own.
-        let player = Player { rules: Rules { watching: costing, ..player.rules }, ..player };
-        let locator = Locator { player, listing, patience: Duration::MAX, pulse: Some(pulse) };
-        let locations = if request.trace { locator.failure(adapted, request.seed, &run) } else { vec![] };
-        let record = record(test, &request, run, cpu);
+        let (record, found, attachment) = match &request.wish {
+            Wish::Result { twice } => {
+                let Played { run, cpu, .. } = attempt.play(Recording::Nothing, *twice);
+                (record(test, &request, run, cpu), None, None)
+            }
+            Wish::Lines(record, attachment) => {
+                let Some(RunResult { run, .. }) = record.clone().result(test.info.clone(), Path::new("")) else {
+                    return;
+                };
+                let attachment = match attachment {
+                    Attachment::Nothing => None,
+                    Attachment::Trace => {
+                        attempt.play(Recording::All, false).trace.and_then(|trace| trace.compressed().ok())
+                    }
+                    Attachment::Drawing => recorder(&attempt, &run, listing),
+                };
+                // A submission can print more than fits into a frame.
+                let attachment = attachment.filter(|bytes| bytes.len() <= FRAME_MAX);
+                (Record::clone(record), lines(&attempt, adapted, &run, listing), attachment)
+            }
+        };
         // A new process frees the names that the submission has used. Otherwise, they could affect the next run.
         let last = crate::wasm::names_are_many() || crate::golang::names_are_many();
-        let answer = Answer { record, locations, trace: trace.is_some(), last };
-        if answers.send((answer, trace)).is_err() {
+        let answer = Answer { record, found, is_followed: attachment.is_some(), last };
+        if answers.send((answer, attachment)).is_err() {
             return;
         }
     }
+}
+
+/// Searches the source lines behind the outcome of a run.
+fn lines(attempt: &Attempt<'_>, test: &Arc<Test>, run: &Run, listing: &Listing) -> Option<Found> {
+    // The main thread watches the steps, so this needs no patience of its own.
+    let locator = Locator { player: attempt.player, listing, patience: Duration::MAX, pulse: Some(&attempt.pulse) };
+    locator.findings(test, attempt.seed, run, &[run.outcome.finding()?], &|| false).pop()
 }
 
 /// Returns the requested test, if it is the same in this process.

@@ -21,7 +21,7 @@ use super::processor::time_used;
 use super::protocol::{Answer, Confined, Hello, Request, Serving};
 use super::task::{Language, Task};
 use super::watch::Watch;
-use crate::runner::{Record, Stop, end_group};
+use crate::runner::{Found, Record, Stop, end_group};
 use crate::sandbox::{Confinement, Gap};
 
 /// Paths of shared libraries, and of the file that lists them.
@@ -96,9 +96,8 @@ pub(super) enum NotStarted {
 /// The answer to a request.
 pub(super) struct Answered {
     pub(super) record: Record,
-    pub(super) locations: Vec<crate::runner::Location>,
-    /// The compressed trace.
-    pub(super) trace: Option<Vec<u8>>,
+    pub(super) found: Option<Found>,
+    pub(super) attachment: Option<Vec<u8>>,
     /// Whether the process cannot play any more runs.
     pub(super) is_last: bool,
 }
@@ -110,6 +109,8 @@ impl Process {
             .map_err(|error| NotStarted::Trouble(format!("cannot start {}: {error}", place.launcher.display())))?;
         let (confined, serving) = process.greeted(hello).map_err(|death| match death.trouble() {
             Some(text) => NotStarted::Trouble(text),
+            // No code of a solution in Go runs before its first server starts.
+            None if place.language == Language::Go && !death.is_unwanted() => NotStarted::Trouble(death.text()),
             None => NotStarted::Death(death.before_any_run()),
         })?;
         process.gaps = confined.gaps;
@@ -163,11 +164,11 @@ impl Process {
         if self.frames.send(request).is_err() {
             return Err(self.ended());
         }
-        let Answer { record, locations, trace, last } = self.receive()?;
-        let trace = if trace { Some(self.frame()?) } else { None };
+        let Answer { record, found, is_followed, last } = self.receive()?;
+        let attachment = if is_followed { Some(self.frame()?) } else { None };
         self.stderr.take_in();
         self.measure();
-        Ok(Answered { record, locations, trace, is_last: last })
+        Ok(Answered { record, found, attachment, is_last: last })
     }
 
     /// Returns the processor time that the process had used when its last run ended.

@@ -5,8 +5,8 @@
 //! grader   Hello      how to confine the process, and which labs there are
 //! player   Confined   what could not be enforced
 //! player   Serving    what it can play
-//! grader   Request    play this run
-//! player   Answer     what it came to, and then its trace
+//! grader   Request    play this run, or explain its failure
+//! player   Answer     what it came to, and then the attachment
 //! ```
 #![cfg(unix)]
 
@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::Seed;
 use crate::lab::LabTexts;
-use crate::runner::Record;
+use crate::runner::{Found, Record};
 use crate::sandbox::{Confinement, Gap};
 
 /// Maximum size of a frame in bytes.
@@ -25,8 +25,6 @@ pub(super) const FRAME_MAX: usize = 64 << 20;
 pub(super) struct Hello {
     pub(super) confinement: Confinement,
     pub(super) labs: LabTexts,
-    /// The rules that cost points.
-    pub(super) rules: String,
     /// Memory limit of the process in bytes.
     pub(super) memory: u64,
     /// Processor time limit of one step of a run, in milliseconds.
@@ -65,21 +63,36 @@ pub(super) struct Request {
     pub(super) iteration: u64,
     #[serde(with = "seed")]
     pub(super) seed: Seed,
-    /// Whether to play the run twice and compare the results.
-    pub(super) twice: bool,
-    /// Whether to send a trace if the run does not pass.
-    pub(super) trace: bool,
+    pub(super) wish: Wish,
+}
+
+/// What the grader wants to know about a run.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) enum Wish {
+    /// Its result. If `twice` is set, the player plays it again and compares the results.
+    Result { twice: bool },
+    /// The source lines behind the outcome that this record has.
+    Lines(Box<Record>, Attachment),
+}
+
+/// What follows an answer in another frame.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) enum Attachment {
+    Nothing,
+    /// The compressed trace.
+    Trace,
+    /// What a diagram shows.
+    Drawing,
 }
 
 /// The result of a run.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Answer {
     pub(super) record: Record,
-    /// The source lines of a failure whose trace was requested.
-    #[serde(default)]
-    pub(super) locations: Vec<crate::runner::Location>,
-    /// Whether another frame with the compressed trace follows.
-    pub(super) trace: bool,
+    /// The source lines, if they were requested and the search has ended.
+    pub(super) found: Option<Found>,
+    /// Whether another frame with the attachment follows.
+    pub(super) is_followed: bool,
     /// Whether the process cannot play any more runs.
     pub(super) last: bool,
 }

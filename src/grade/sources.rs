@@ -7,14 +7,24 @@ use std::path::Path;
 use super::class::{Class, SubmissionFolder};
 use super::compile::compile;
 use super::compiler::{Compiled, Terms};
-use super::gather::{Refusal, write_all};
+use super::gather::write_all;
 use super::go::{GoSources, GoTools, compile_go};
+use super::hand_in::Completeness;
 use super::library::{Library, names_of};
 use super::parsing::remarks_on;
 use super::shown::shown;
 use super::submission::RustSources;
 use super::task::Language;
 use crate::trace::Digest;
+
+/// Why a submission cannot be played.
+#[derive(Debug)]
+pub(super) enum Failure {
+    /// It earns no points.
+    Own(String),
+    /// It is not graded.
+    Obstacle(String),
+}
 
 /// The sources, and what is needed to compile them.
 pub(super) enum Sources<'a> {
@@ -24,34 +34,29 @@ pub(super) enum Sources<'a> {
 
 impl Sources<'_> {
     /// Reads the sources of a submission.
-    ///
-    /// # Errors
-    /// If the tools for its language are missing, or the process that parses the sources cannot be started.
     pub(super) fn read<'a>(
         class: &'a Class,
         submission: &SubmissionFolder,
-    ) -> io::Result<Result<Sources<'a>, Refusal>> {
+        completeness: &Completeness,
+    ) -> Result<Sources<'a>, Failure> {
         let SubmissionFolder { name, path, language } = submission;
-        let cannot_parse = |error| io::Error::other(format!("cannot start a process that parses it: {error}"));
-        Ok(match (language, &class.go, &class.library) {
+        match (language, &class.go, &class.library) {
             (Language::Go, Some(go), _) => {
-                GoSources::read(path, class.conditions.unsafe_code).map(|sources| Sources::Go(sources, go))
+                Ok(Sources::Go(GoSources::read(path, class.conditions.unsafe_code, completeness)?, go))
             }
             (Language::Rust, _, Some(library)) => {
-                match RustSources::read(path, name, &names_of(&class.conditions.dependencies)) {
-                    Ok(mut submission) => {
-                        remarks_on(&submission.sources(), &class.launcher).map_err(cannot_parse)?.map(|remarks| {
-                            submission.add_remarks(remarks);
-                            Sources::Rust(submission, library)
-                        })
-                    }
-                    Err(refusal) => Err(refusal),
-                }
+                let mut sources =
+                    RustSources::read(path, name, &names_of(&class.conditions.dependencies)).map_err(Failure::Own)?;
+                let parsed = remarks_on(&sources.sources(), &class.launcher);
+                let parsed = parsed
+                    .map_err(|error| Failure::Obstacle(format!("cannot start a process that parses it: {error}")))?;
+                sources.add_remarks(parsed.map_err(Failure::Own)?);
+                Ok(Sources::Rust(sources, library))
             }
             (Language::Go, None, _) | (Language::Rust, _, None) => {
-                return Err(io::Error::other("the tools for its language are missing"));
+                Err(Failure::Obstacle("the tools for its language are missing".to_owned()))
             }
-        })
+        }
     }
 
     pub(super) fn language(&self) -> Language {
@@ -87,7 +92,7 @@ impl Sources<'_> {
             }
             Sources::Go(sources, go) => {
                 write_all(&sources.files, folder)?;
-                compile_go(folder, go, terms)
+                compile_go(sources, folder, go, terms)
             }
         }
     }

@@ -15,15 +15,18 @@ use serde::{Deserialize, Serialize};
 use super::go::is_go;
 use super::hand_in::Origin;
 use super::iterations::Iterations;
-use super::ledger::{TRACES, empty, timeless};
+use super::ledger::{TRACES, empty, scoring, timeless};
 use super::score::{Grade, Mark, State};
-use crate::lab::{Grading, Points, Seeds, Test, Visibility, read_text};
+use crate::lab::{
+    Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, Statement, Test, Visibility, read_text,
+};
+use crate::oracle::RuleSet;
 use crate::runner::{Manifest, StoreError, StoredCampaign, TestPlan, write_whole};
 
 pub(super) const FILE: &str = "grade.json";
 
-/// The version of `grade.json` and `class.json`.
-pub(super) const FORMAT: u32 = 1;
+/// The version of `grade.json`. Until format 1, it had no policy, and the stored outcome of a run said whether it earns points.
+const FORMAT: u32 = 2;
 
 /// What reports need beyond a [`Grade`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -44,6 +47,8 @@ struct GradeFile {
     not_graded: Option<String>,
     remarks: Vec<String>,
     marks: Vec<StoredMark>,
+    #[serde(default)]
+    policy: Option<Policy>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -97,6 +102,7 @@ impl Grade {
             not_graded: self.summary.obstacle.clone(),
             remarks: self.remarks.clone(),
             marks: self.marks.iter().map(stored).collect(),
+            policy: self.policy().cloned(),
         };
         write_json(&folder.join(FILE), &file)
     }
@@ -127,10 +133,34 @@ impl Grade {
             };
         }
         (grade.build_error, grade.remarks) = (file.build_error, file.remarks);
-        let (summary, mut seen) = (&mut grade.summary, vec![Iterations::default(); grade.marks.len()]);
+        let policy = file.policy.unwrap_or_else(|| grade.earlier_policy());
+        grade.read_runs(&stored, &policy)?;
+        Ok((grade, file.details))
+    }
+
+    /// Returns the policy of a grade that does not store one.
+    fn earlier_policy(&self) -> Policy {
+        if !self.has_short_runs() {
+            // Grading was killed before it wrote the policy.
+            return Policy::default();
+        }
+        let mut policy = Policy::named(Preset::Strict);
+        let rules = self.manifest.rule_set().filter(|rules| *rules != RuleSet::ALL).map(FailingRules);
+        policy.state(&Statement { rules, ..Statement::default() });
+        for (test, mark) in self.tests().filter(|(_, mark)| mark.grading.credit != Credit::All) {
+            policy.set_credit(&test.test.name, Some(mark.grading.credit));
+        }
+        policy
+    }
+
+    /// Summarises the stored runs, as a policy judges them.
+    fn read_runs(&mut self, stored: &StoredCampaign, policy: &Policy) -> Result<(), StoreError> {
+        let scoring = scoring(&self.manifest, policy, self.marks.iter().map(|mark| mark.grading));
+        let (mut summary, mut seen) =
+            (empty(&self.manifest, Some(scoring)), vec![Iterations::default(); self.marks.len()]);
         stored.read(|result| {
             if seen[summary.place_of(&result)].insert(result.iteration) {
-                summary.add(&timeless(result));
+                summary.add_graded(&timeless(result));
             }
         })?;
         summary
@@ -140,7 +170,9 @@ impl Grade {
             .for_each(|failure| failure.trace = None);
         (summary.ending, summary.locations) = (stored.manifest.ending, stored.locations());
         summary.forget_histograms();
-        Ok((grade, file.details))
+        summary.obstacle = self.summary.obstacle.take();
+        self.summary = summary;
+        Ok(())
     }
 
     /// Returns a grade without runs. Its tests are hidden, because their grading is unknown.
@@ -152,32 +184,40 @@ impl Grade {
             score: Points::default(),
             max: Points::whole(test.info.points),
         };
-        let (marks, mut summary) = (manifest.tests.iter().map(mark).collect(), empty(&manifest));
+        let (marks, mut summary) = (manifest.tests.iter().map(mark).collect(), empty(&manifest, None));
         summary.obstacle = obstacle;
         Grade { name, build_error: None, manifest, summary, marks, remarks: vec![] }
     }
 
-    /// Computes the scores again, with the points, the credit and the visibility of these tests. Returns whether a mark has
-    /// changed.
-    pub(crate) fn rescore(&mut self, tests: &[Arc<Test>]) -> bool {
-        let before = self.marks.clone();
-        for (played, mark) in self.summary.tests.iter().zip(&mut self.marks) {
-            let Some(test) = tests.iter().find(|test| test.info.name == played.test.name) else { continue };
-            let Grading { credit, visibility, .. } = test.grading;
-            // The runs that were left out may earn points now.
-            if mark.state == State::Lost && credit != mark.grading.credit {
-                mark.state = State::Open;
+    /// Returns whether the stored runs tell the score under a policy. Earlier releases left out runs that could not earn
+    /// points, and ended a run at its first error.
+    pub(crate) fn can_be_scored_by(&self, policy: &Policy) -> bool {
+        let has_other_rules = self.policy().is_some_and(|own| own.rules() != policy.rules());
+        self.tests().all(|(test, mark)| {
+            let has_other_credit = mark.grading.credit != policy.credit(&test.test.name);
+            let lacks_runs = mark.state == State::Lost && (has_other_rules || has_other_credit);
+            let lacks_verdicts = self.has_short_runs() && has_other_rules && test.cut_short > 0;
+            !lacks_runs && !lacks_verdicts
+        })
+    }
+
+    /// Computes the scores again from the runs in `folder`, with a policy, and with the points and the visibility of these tests.
+    /// Returns whether a mark or the deductions have changed.
+    pub(crate) fn rescore(&mut self, folder: &Path, tests: &[Arc<Test>], policy: &Policy) -> Result<bool, StoreError> {
+        let (before, charges_alike) = (self.marks.clone(), self.policy().is_some_and(|own| own.charges_like(policy)));
+        for (plan, mark) in self.manifest.tests.iter().zip(&mut self.marks) {
+            mark.grading.credit = policy.credit(&plan.info.name);
+            if let Some(test) = tests.iter().find(|test| test.info.name == plan.info.name) {
+                (mark.grading.visibility, mark.max) = (test.grading.visibility, test.points());
             }
-            let counted =
-                if mark.state == State::Cut { played.played } else { played.planned.unwrap_or(0).max(played.played) };
-            (mark.grading.credit, mark.grading.visibility, mark.max) = (credit, visibility, test.points());
-            mark.score = if mark.state == State::Open {
-                Points::default()
-            } else {
-                credit.share_of(mark.max, played.passed, counted)
-            };
         }
-        self.marks != before
+        if self.marks != before || self.policy() != Some(policy) {
+            self.read_runs(&StoredCampaign::open(folder)?, policy)?;
+        }
+        for (played, mark) in self.summary.tests.iter().zip(&mut self.marks) {
+            mark.settle(played, mark.state);
+        }
+        Ok(self.marks != before || !charges_alike)
     }
 }
 

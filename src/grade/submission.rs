@@ -33,7 +33,7 @@ impl RustSources {
         let place = SourceFolder::find(folder)?;
         let manifest = Manifest::read(&place.package, allowed)?;
         let wanted = if place.is_flat { Wanted::Rust } else { Wanted::Everything };
-        let Gathered { mut files, mut remarks } = gather(&place.sources, &place.prefix, wanted)?;
+        let Gathered { mut files, mut remarks, .. } = gather(&place.sources, &place.prefix, wanted)?;
         if place.package.join("build.rs").exists() || manifest.has_build_script {
             remarks.push("has a build script, which was not run".to_owned());
         }

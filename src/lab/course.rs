@@ -74,11 +74,18 @@ impl Lab {
     }
 
     pub(super) fn from_sources(sources: Vec<Source>, author: Author, edition: Edition) -> Result<Lab, LabError> {
+        Ok(Lab::with_statements(&sources, author, edition)?.0)
+    }
+
+    pub(super) fn with_statements(
+        sources: &[Source],
+        author: Author,
+        edition: Edition,
+    ) -> Result<(Lab, Vec<file::Stated>), LabError> {
         let mut parts: Vec<Part> = Vec::new();
-        for source in &sources {
-            file::parse(source, author, edition, &mut parts)?;
-        }
-        Ok(Lab { parts })
+        let stated =
+            sources.iter().map(|source| file::parse(source, author, edition, &mut parts)).collect::<Result<_, _>>()?;
+        Ok((Lab { parts }, stated))
     }
 }
 

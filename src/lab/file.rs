@@ -15,10 +15,10 @@ use toml::Spanned;
 
 use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
+use super::policy::Statement;
 use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former, utf8};
 use crate::api::ServiceKind;
 use crate::base::Seed;
-use crate::oracle::RuleSet;
 use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
 
 /// Why a lab file is invalid. The message contains the file, the line, the key, and what is allowed.
@@ -142,9 +142,24 @@ pub(super) enum Author {
     User(Services),
 }
 
+/// What a file says about grading that its parts do not keep.
+#[cfg_attr(not(all(unix, feature = "grade")), expect(dead_code, reason = "only grading needs the names"))]
+pub(crate) struct Stated {
+    pub(crate) file: String,
+    pub(crate) statement: Statement,
+    /// The names of the tests whose credit it states.
+    pub(crate) credited: Vec<String>,
+}
+
 /// Parses a file, and adds its part to `parts`. If the file does not name its part, built-in tests keep theirs.
-pub(super) fn parse(source: &Source, author: Author, edition: Edition, parts: &mut Vec<Part>) -> Result<(), LabError> {
+pub(super) fn parse(
+    source: &Source,
+    author: Author,
+    edition: Edition,
+    parts: &mut Vec<Part>,
+) -> Result<Stated, LabError> {
     let file: PartFile = source.toml()?;
+    let mut stated = Stated { file: source.name.clone(), statement: file.grading.statement(), credited: Vec::new() };
     let numbering = if author == Author::Raftlab { edition } else { Edition::To2023 };
     let services = if let Author::User(services) = author { services.with(edition) } else { Services::Of2023 };
     let named = file.part.as_ref().map(|part| numbering.part_name(part.get_ref()));
@@ -168,6 +183,9 @@ pub(super) fn parse(source: &Source, author: Author, edition: Edition, parts: &m
         part_called(parts, &own, &file.title)?;
     }
     for written in &file.tests {
+        if written.name.get_ref().trim().is_empty() {
+            return Err(source.wrong(&written.name, "name", "it is empty; name a built-in test, or one of your own"));
+        }
         let (mut test, title) = if written.scenario.is_none() && written.steps.is_none() && written.servers.is_none() {
             let course = Lab::built_in(edition, services);
             let test = source.built_in(&file, written, course, named.as_deref())?;
@@ -187,14 +205,12 @@ pub(super) fn parse(source: &Source, author: Author, edition: Edition, parts: &m
                 &format!("there is already a test called `{}`", test.info.name),
             ));
         }
+        if file.grading.states_credit(&written.grading) {
+            stated.credited.push(test.info.name.clone());
+        }
         parts[place].tests.push(Arc::new(test));
     }
-    Ok(())
-}
-
-/// Returns the rules that a file lets cost points, if it names them.
-pub(super) fn rules(source: &Source) -> Result<Option<RuleSet>, LabError> {
-    Ok(source.toml::<PartFile>()?.grading.rules.map(|rules| rules.0))
+    Ok(stated)
 }
 
 impl Source {
@@ -242,7 +258,7 @@ impl Source {
 
     fn test(&self, file: &PartFile, test: &TestFile, part: &str) -> Result<Test, LabError> {
         let name = test.name.get_ref();
-        if name.is_empty() || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
+        if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             let text = format!("`{name}` is not a valid test name: use only letters, digits and hyphens");
             return Err(self.wrong(&test.name, "name", &text));
         }
@@ -435,7 +451,7 @@ parameters = { commands = 50 }
 
     fn part(source: &Source) -> Result<Part, LabError> {
         let mut parts = Vec::new();
-        parse(source, Author::User(Services::Of2023), Edition::From2024, &mut parts).map(|()| parts.remove(0))
+        parse(source, Author::User(Services::Of2023), Edition::From2024, &mut parts).map(|_| parts.remove(0))
     }
 
     fn error(from: &str, to: &str) -> String {

@@ -1,13 +1,14 @@
 //! How tests are graded, and what students see of the results. These are the `grading` keys of a lab file. They do
 //! not affect runs.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
 use serde::de::{Deserializer, Error};
 use serde::{Deserialize, Serialize};
 
-use crate::oracle::RuleSet;
+use super::policy::{FailingRules, Offence, Percent, Preset, Statement};
 
 /// How one test is graded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -249,17 +250,10 @@ pub(super) struct PartGrading {
     unsafe_code: UnsafeCode,
     inspect: Inspection,
     pub(super) races: Races,
-    pub(super) rules: Option<CostingRules>,
-}
-
-/// The rules that cost points.
-#[derive(Clone, Copy)]
-pub(super) struct CostingRules(pub(super) RuleSet);
-
-impl<'de> Deserialize<'de> for CostingRules {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<CostingRules, D::Error> {
-        String::deserialize(deserializer)?.parse().map(CostingRules).map_err(D::Error::custom)
-    }
+    policy: Option<Preset>,
+    rules: Option<FailingRules>,
+    deductions: Option<BTreeMap<Offence, Percent>>,
+    max_deduction: Option<Percent>,
 }
 
 /// How to treat data races and changed commands in Go.
@@ -299,6 +293,17 @@ impl PartGrading {
     pub(super) fn conditions(&self) -> Conditions {
         let PartGrading { unsafe_code, inspect, .. } = *self;
         Conditions { dependencies: self.dependencies.clone(), unsafe_code, inspect }
+    }
+
+    /// Returns what the part states about the whole grade.
+    pub(super) fn statement(&self) -> Statement {
+        let PartGrading { policy, rules, max_deduction, .. } = *self;
+        Statement { policy, rules, deductions: self.deductions.clone(), max_deduction }
+    }
+
+    /// Returns whether a test has a credit of its own. Otherwise, the policy decides.
+    pub(super) fn states_credit(&self, test: &TestGrading) -> bool {
+        test.credit.or(self.credit).is_some()
     }
 
     /// Returns how a test is graded. The values of the test override those of the part.

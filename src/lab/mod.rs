@@ -11,6 +11,7 @@
 //! | `texts` | Labs as text, for other processes |
 //! | `edition` | The numbering of the course's labs |
 //! | `grading` | How tests are graded |
+//! | `policy` | What costs points |
 //! | `prospect` | What each test costs, and how often it finds a bug |
 //! | `select` | Finds the tests that a user names |
 //! | `handout` | The handout, split into its sections |
@@ -29,6 +30,7 @@ mod grading;
 mod handout;
 mod literal;
 mod mistakes;
+mod policy;
 mod prospect;
 mod select;
 mod sign;
@@ -45,6 +47,8 @@ pub(crate) use handout::handout_of;
 pub use handout::{Chapter, Section, handout};
 pub(crate) use mistakes::mistakes_in;
 pub use mistakes::{Mistake, mistakes};
+#[cfg(feature = "grade")]
+pub(crate) use policy::{Charge, FailingRules, Offence, Percent, Policy, Preset, Statement};
 pub(crate) use prospect::Prospect;
 pub use select::SelectError;
 pub use sign::Sign;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::file::{self, Author, LabError, Source};
+use super::file::{self, Author, LabError, Source, Stated};
 use super::{Edition, Lab, Services};
 use crate::oracle::RuleSet;
 
@@ -55,8 +55,14 @@ impl LabTexts {
     /// # Errors
     /// If a text is invalid.
     pub fn rules(&self) -> Result<Vec<(String, RuleSet)>, LabError> {
-        let named = |source: Source| Ok(file::rules(&source)?.map(|rules| (source.name, rules)));
-        self.sources().map(named).filter_map(Result::transpose).collect()
+        let named = |stated: Stated| Some((stated.file, stated.statement.rules?.0));
+        Ok(self.stated()?.into_iter().filter_map(named).collect())
+    }
+
+    /// Returns what each file says about grading.
+    pub(crate) fn stated(&self) -> Result<Vec<Stated>, LabError> {
+        let sources: Vec<Source> = self.sources().collect();
+        Ok(Lab::with_statements(&sources, Author::User(self.services), self.edition)?.1)
     }
 
     /// Returns the names and texts of the files, with only the tests whose names `is_kept` accepts. Files without such

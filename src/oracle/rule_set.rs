@@ -35,7 +35,7 @@ impl RuleSet {
     /// No rule.
     pub const NONE: RuleSet = RuleSet { bits: 0 };
 
-    fn of(is_wanted: impl Fn(&Rule) -> bool) -> RuleSet {
+    pub(crate) fn of(is_wanted: impl Fn(&Rule) -> bool) -> RuleSet {
         let bits = rules().enumerate().filter(|(_, rule)| is_wanted(rule)).map(|(place, _)| 1 << place);
         RuleSet { bits: bits.sum() }
     }
@@ -60,12 +60,21 @@ impl RuleSet {
         RuleSet { bits: self.bits | other.bits }
     }
 
+    /// Returns the rules in this set that are not in the other.
+    pub(crate) fn except(self, other: RuleSet) -> RuleSet {
+        RuleSet { bits: self.bits & !other.bits }
+    }
+
+    pub(crate) fn iter(self) -> impl Iterator<Item = Rule> {
+        rules().enumerate().filter(move |(place, _)| self.bits & 1 << place != 0).map(|(_, rule)| rule)
+    }
+
     /// Returns the rules that the user has turned off, as in `all,-heartbeat-rate`. A choice of a few rules has none.
     pub(crate) fn turned_off(self) -> RuleSet {
         if self == RuleSet::ALL {
             return RuleSet::NONE;
         }
-        RuleSet { bits: self.nearest_group().1.bits & !self.bits }
+        self.nearest_group().1.except(self)
     }
 
     /// Returns the named set that differs least from this one.

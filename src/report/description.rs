@@ -10,7 +10,7 @@ use super::snippet::{other_location, position, snippet};
 use super::units::{count, percent};
 use crate::cluster::Circumstances;
 use crate::fact::{Fact, sentences};
-use crate::lab::Mistake;
+use crate::lab::{Edition, Mistake};
 use crate::oracle::rule_named;
 use crate::runner::{Explanation, Finding, Found, Location, RunResult, Search, failure_rate_upper_95, loss_behind};
 
@@ -63,6 +63,10 @@ pub(super) struct Description<'a> {
     pub(super) explanation: Option<&'a Explanation>,
     /// The mistakes that can cause it, the most likely one first.
     pub(super) mistakes: Vec<&'a Mistake>,
+    /// Whether the reader must not learn the run's seed.
+    pub(super) is_secret: bool,
+    /// How the reader numbers the labs.
+    pub(super) numbering: Edition,
 }
 
 impl<'a> Description<'a> {
@@ -81,11 +85,16 @@ impl<'a> Description<'a> {
             others: vec![],
             explanation: None,
             mistakes: vec![],
+            is_secret: false,
+            numbering: Edition::To2023,
         }
     }
 
     /// Returns the first line, such as `VIOLATED 2C/persist1  iteration 7, seed 0x000000000005eed0`.
     pub(super) fn head(&self) -> String {
+        if self.is_secret {
+            return self.title();
+        }
         let RunResult { iteration, seed, .. } = self.result;
         // The iteration is 0 if only the run's seed is known.
         let iteration = if *iteration > 0 { format!("iteration {iteration}, ") } else { String::new() };
@@ -161,10 +170,10 @@ impl<'a> Description<'a> {
         lines.labelled(
             Need::Third,
             "paper",
-            rule_named(&finding.rule).map(|rule| format!("{}: {}", rule.source, rule.says)),
+            rule_named(&finding.rule).map(|rule| format!("{}: {}", self.numbering.renumber(rule.source), rule.says)),
         );
         lines.labelled(Need::Third, "trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
-        lines.labelled(Need::Always, "repeat", Some(replay.of(result)));
+        lines.labelled(Need::Always, "repeat", (!self.is_secret).then(|| replay.of(result)));
         lines.0
     }
 

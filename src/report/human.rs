@@ -93,7 +93,7 @@ impl Human {
     pub fn line(&self, text: &str) {
         // If stderr is closed, the line is lost.
         self.progress.suspend(|| {
-            let _ = writeln!(io::stderr(), "{text}");
+            let _ = writeln!(io::stderr(), "{}", super::without_commands(text));
         });
     }
 

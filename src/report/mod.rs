@@ -58,6 +58,8 @@ pub(crate) mod watch;
 
 pub use account::Account;
 pub use comparison::comparison_text;
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};
 pub use failure::{
     explained_block, failure_block, failure_line, group_block, group_line, located_block, warning_block,
@@ -71,14 +73,14 @@ pub use grades::{
     grade_markdown, gradescope,
 };
 #[cfg(feature = "grade")]
-pub(crate) use grades::{Gradebook, Row, Verdicts, first_of_each_cause};
+pub(crate) use grades::{Gradebook, Row, Verdicts, feedback_html};
 pub use html::{html, shown_failures};
 pub use human::Human;
 pub use json::Json;
 pub use junit::junit;
 pub use likely::{likely, supported};
 pub use markdown::markdown;
-pub(crate) use plain::link;
+pub(crate) use plain::{link, without_commands};
 pub use problems::vet_text;
 pub(crate) use problems::{first_text, run_text};
 pub use replay::{ReplayCommand, quoted};

@@ -1,5 +1,9 @@
 //! Turns texts of implementations into plain text of a limited length.
 
+use std::sync::LazyLock;
+
+use regex::Regex;
+
 /// Maximum number of characters in a rule's name. For panics, the name comes from the implementation.
 const RULE_MAX: usize = 200;
 
@@ -26,6 +30,16 @@ pub(super) fn clipped(text: &str, max: usize) -> String {
     }
 }
 
+/// Changes what GitHub's runner would execute if it appeared in the log of a job: `::` at the start of a line, even after
+/// white space, and `##[` anywhere. Implementations control parts of many messages.
+pub(crate) fn without_commands(text: &str) -> String {
+    static COMMAND: LazyLock<Regex> = LazyLock::new(|| {
+        // The runner ignores invisible characters when it compares the start.
+        Regex::new(r"(?mR)^((?:[\s\p{C}\p{M}]|\x1b\[[0-9;]*m)*:)([\p{C}\p{M}--\r\n]*:)").expect("it is a pattern")
+    });
+    COMMAND.replace_all(text, "$1 $2").replace("##[", "## [")
+}
+
 /// Encodes a relative path for a link.
 pub(crate) fn link(path: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./".contains(&byte);
@@ -48,6 +62,19 @@ mod tests {
     fn long_texts_say_how_much_is_left_out() {
         assert_eq!(clipped("εεε", 3), "εεε");
         assert_eq!(clipped("εεεεε", 3), "εεε … (2 more characters)\n");
+    }
+
+    #[test]
+    fn no_line_is_a_command_of_github() {
+        for (text, safe) in [
+            ("a\n::warning::b", "a\n: :warning::b"),
+            ("a\r \t\u{a0}::error::b\n::x::", "a\r \t\u{a0}: :error::b\n: :x::"),
+            ("\u{200b}:\u{200b}:x::", "\u{200b}: \u{200b}:x::"),
+            ("it said ##[error]b", "it said ## [error]b"),
+            ("in Raft::start:\n:\n:", "in Raft::start:\n:\n:"),
+        ] {
+            assert_eq!(without_commands(text), safe);
+        }
     }
 
     #[test]

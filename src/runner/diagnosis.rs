@@ -148,8 +148,9 @@ impl Summary {
     }
 
     fn always_follows(&self, symptom: &Symptom) -> bool {
-        let explained = symptom.parents.iter().filter(|(parent, _)| !self.is_coincidence(parent, symptom));
-        explained.map(|(_, runs)| runs).sum::<u64>() == symptom.count()
+        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
+        let explained = known.filter(|(parent, _)| !self.is_coincidence(parent, symptom));
+        explained.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
     }
 
     /// Returns whether a failed check or a standstill only follows a broken rule because most runs break it. Almost any

@@ -10,7 +10,6 @@ use crate::cluster::{Action, Actions, Concurrency, Observation, Stalling};
 use crate::fact::Fact;
 use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
-use crate::scenario::Variant;
 
 fn stalling(test: &Test) -> Stalling {
     if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
@@ -51,10 +50,7 @@ pub(super) fn deadlock(run: &Concurrency, noticed: &Finding) -> Option<Finding> 
 pub(super) fn conclude(run: &Concurrency, test: &Test, rules: Rules, outcome: &mut Outcome, also: &mut Vec<Finding>) {
     let mut found: Vec<Finding> = run.observations.take().into_iter().map(Finding::from).collect();
     found.sort_by_key(Finding::severity);
-    if outcome.passed()
-        && found.first().is_some_and(|worst| rules.fail_for(&worst.rule))
-        && !Variant::RacesAreFree.is_in(&test.parameters)
-    {
+    if outcome.passed() && found.first().is_some_and(|worst| rules.fail_for(&worst.rule)) {
         *outcome = Outcome::Violated(found.remove(0));
     }
     let warnings =

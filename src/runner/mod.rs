@@ -26,6 +26,7 @@
 //! | `store` | a campaign's folder with its manifest and results |
 //! | `merge` | merges the slices of a campaign |
 //! | `ending` | why a campaign ended |
+//! | `scoring` | judges the runs of a graded submission by a policy |
 //! | `rate` | the confidence bound of a failure rate |
 //! | `histogram` | a compact histogram |
 //! | `progress` | which runs of a campaign were played, and which come first |
@@ -76,6 +77,7 @@ mod rate;
 mod record;
 mod referee;
 mod schedule;
+mod scoring;
 mod search;
 mod session;
 mod shrink;
@@ -129,3 +131,5 @@ pub(crate) use symptoms::Symptom;
 pub use traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};
 pub use watch::Watch;
 pub use watched::play_watched;
+#[cfg(feature = "grade")]
+pub(crate) use {explain::cited_lines, scoring::Scoring};

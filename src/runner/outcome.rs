@@ -9,6 +9,9 @@ use crate::oracle::{Rank, Severity, Violation, rule_named, severity};
 /// The name of the finding for runs that ended at a `todo!`.
 pub const NOT_WRITTEN: &str = "not written yet";
 
+/// The name of the finding for a history whose check has reached its limit.
+pub(super) const UNDECIDED: &str = "limit linearizability_search";
+
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Outcome {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::deployed::Groups;
 use super::finding_line::finding_line;
 use super::member::{Member, Members};
-use super::outcome::{Finding, NOT_WRITTEN, Outcome, server_of_group};
+use super::outcome::{Finding, NOT_WRITTEN, Outcome, UNDECIDED, server_of_group};
 use super::panics::{self, Panic};
 use super::referee::{Referee, Rules};
 use super::{blocked, goroutines, verdict};
@@ -559,7 +559,7 @@ impl RunParts {
     /// Describes a run whose correctness could not be decided.
     fn undecided(&self, keys: Vec<Fact>) -> Finding {
         let evidence = std::iter::once(Fact::LinearizabilityUndecided { keys: keys.len() }).chain(keys).collect();
-        self.finding("limit linearizability_search", None, evidence)
+        self.finding(UNDECIDED, None, evidence)
     }
 
     fn over(&self, limit: Limit, culprit: &str) -> Finding {

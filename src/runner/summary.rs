@@ -42,6 +42,9 @@ pub struct Summary {
     causes: Causes,
     broken: BrokenRules,
     pub(super) symptoms: Symptoms,
+    /// How the runs earn points, if they are those of a graded submission.
+    #[cfg(feature = "grade")]
+    pub(crate) scoring: Option<super::Scoring>,
 }
 
 /// The summary of one test.
@@ -97,17 +100,34 @@ impl Summary {
             causes: Causes::default(),
             broken: BrokenRules::default(),
             symptoms: Symptoms::default(),
+            #[cfg(feature = "grade")]
+            scoring: None,
         }
     }
 
     /// Adds a run. It must belong to one of the tests, and must not have been added before.
     pub fn add(&mut self, result: &RunResult) {
-        self.shown = self.shown.or(result.run.shown);
         let place = self.place_of(result);
+        self.count(place, result);
+        self.symptoms.add(place, result, 0);
+    }
+
+    /// Adds a run to everything except the symptoms.
+    pub(super) fn count(&mut self, place: usize, result: &RunResult) {
+        self.shown = self.shown.or(result.run.shown);
         self.tests[place].add(result);
         self.causes.add(place, result);
         self.broken.add(place, result);
-        self.symptoms.add(place, result);
+    }
+
+    /// Returns a summary that only has the [problems](Summary::problems) of some tests, and names no traces.
+    #[cfg(feature = "grade")]
+    pub(crate) fn problems_of(&self, is_kept: impl Fn(usize) -> bool) -> Summary {
+        let mut part = Summary::new(self.seed, self.tests.iter().map(|test| (test.test.clone(), test.planned)));
+        for (own, all) in part.tests.iter_mut().zip(&self.tests) {
+            own.played = all.played;
+        }
+        Summary { locations: self.locations.clone(), symptoms: self.symptoms.of_tests(is_kept), ..part }
     }
 
     /// Returns the failures grouped by cause, the most serious cause first.

@@ -21,7 +21,7 @@ pub(super) struct Kind {
 }
 
 /// All findings of one kind.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Symptom {
     /// The run that shows it best, and the finding in that run.
     pub(crate) result: RunResult,
@@ -38,8 +38,9 @@ pub(crate) struct Symptom {
 
 /// Orders the runs that show a symptom, the best one first. Test and iteration break ties, so that the order in which
 /// runs end does not matter.
-#[derive(PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Clarity {
+    secrecy: u8,
     has_parent: bool,
     passes_course: bool,
     at: Option<Instant>,
@@ -70,14 +71,28 @@ impl Symptoms {
         self.0.get(&Kind::of(finding, result))
     }
 
-    /// Adds a run of the test with this index in the plan.
-    pub(super) fn add(&mut self, test: usize, result: &RunResult) {
+    /// Returns what is known from some tests.
+    #[cfg(feature = "grade")]
+    pub(super) fn of_tests(&self, is_kept: impl Fn(usize) -> bool) -> Symptoms {
+        let mut kept = self.0.clone();
+        kept.retain(|_, symptom| is_kept(symptom.clarity.test));
+        for symptom in kept.values_mut() {
+            symptom.runs.retain(|test, _| is_kept(*test));
+            symptom.failed_tests.retain(|test| is_kept(*test));
+            symptom.result.trace = None;
+        }
+        Symptoms(kept)
+    }
+
+    /// Adds a run of the test with this index in the plan. Runs with less `secrecy` are preferred as examples.
+    pub(super) fn add(&mut self, test: usize, result: &RunResult, secrecy: u8) {
         let findings: Vec<&Finding> = result.run.findings().collect();
         let has_failed = result.test.is_of_course() && result.run.checks_met == Some(false);
         for (place, finding) in findings.iter().copied().enumerate() {
             let parent = parent(&findings, place, &result.test).map(|parent| Kind::of(findings[parent], result));
             let fails_course = has_failed && properties(&finding.rule).is_none_or(|rule| rule.is_linearizability);
             let clarity = || Clarity {
+                secrecy,
                 has_parent: parent.is_some(),
                 passes_course: !fails_course,
                 at: finding.at,

@@ -29,8 +29,6 @@ pub(crate) enum Variant {
     FewHistories,
     /// The lab file says that data races and changed commands cost points.
     RacesCost,
-    /// They do not fail this run, because it is graded without that.
-    RacesAreFree,
 }
 
 impl Variant {

@@ -184,3 +184,17 @@ fn voter_that_never_campaigns_is_shown_where_it_takes_a_term() {
     solution.0.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
     solution.test("mine.toml").says(1, &[", in seeTerm, at ", "terms in a row, and never campaigned"]);
 }
+
+#[test]
+fn panic_sends_no_command_to_github() {
+    let panic = "lead() {\n\tpanic(\"first\\n::warning::second\\n  ::error::third ##[error]fourth\")\n";
+    let solution = Solution::new().with("raft/replication.go", "lead() {\n", panic);
+    let ended = solution.run(&[&["test", "3A/initial-election", "--github", "--verbose"], &ONCE[..]].concat());
+    ended.says(1, &[":warning::second"]);
+    assert!(
+        !ended.stderr.lines().any(|line| line.trim_start().starts_with("::") || line.contains("##[")),
+        "{}",
+        ended.stderr
+    );
+    assert_eq!(ended.text().lines().filter(|line| !line.starts_with("::error title=")).count(), 0, "{}", ended.text());
+}

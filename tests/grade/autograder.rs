@@ -55,7 +55,10 @@ fn missing_crate_is_reported_to_the_student() {
     let school = autograder(School::new());
     school.bench.write("submission/raft.txt", "I forgot my crate");
     let results = results(&school);
-    assert_eq!(scores(&results), [0.0; 6]);
+    assert!(
+        results["tests"].as_array().into_iter().flatten().all(|test| test["visibility"] == "hidden"),
+        "there is no total"
+    );
     let told = results["output"].as_str().expect("it is text");
     assert!(told.contains("there are no sources") && told.contains("the crate's folder"), "{told}");
 }

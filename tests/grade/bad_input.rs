@@ -48,7 +48,7 @@ fn invalid_arguments_are_rejected() {
 #[test]
 fn harmful_and_reserved_names_are_replaced() {
     let school = school(&["turned\u{202e}", "grades.csv"]);
-    school.graded("turned\u{202e} grades.csv").says(0, &["turned_  0 of ", "_grades.csv  0 of "]);
+    school.graded("turned\u{202e} grades.csv").says(3, &["turned_  not graded", "_grades.csv  not graded"]);
 }
 
 #[test]
@@ -62,11 +62,11 @@ fn missing_submissions_are_reported() {
 fn file_among_submissions_is_skipped() {
     let school = school(&["alice"]);
     school.bench.write("notes.txt", "");
-    school.graded("alice notes.txt").says(0, &["warning: notes.txt is not a folder, and is skipped"]);
+    school
+        .graded("alice notes.txt")
+        .says(3, &["warning: notes.txt is not a folder, and is skipped", "there are no sources: "]);
     let graded = school.class("raftlab-grades");
     assert_eq!(graded["submissions"].as_array().map(Vec::len), Some(1));
-    let said = school.text("raftlab-grades/alice/build.log");
-    assert!(said.contains("there are no sources: "), "{said}");
 }
 
 #[test]
@@ -77,6 +77,9 @@ fn lab_file_mistakes_are_reported_with_their_line() {
         ("visibility = \"hidden\"", "visibility = \"never\"", "unknown variant `never`"),
         ("iterations = 12", "iterations = 0", "at least 1 iteration"),
         ("iterations = 12", "iterashuns = 12", "unknown field `iterashuns`"),
+        ("policy = \"strict\"", "policy = \"fair\"", "expected one of `standard`"),
+        ("iterations = 12", "deductions = { race = 5 }", "there is no rule `race`"),
+        ("iterations = 12", "deductions = { races = 500 }", "a percentage from 0 to 100"),
         ("[grading]", "[grading", "["),
     ] {
         let line = 1 + LAB.lines().position(|line| line.contains(right)).expect("it is in the lab");
@@ -98,7 +101,7 @@ fn short_or_missing_secrets_are_rejected() {
 fn different_gradings_are_not_mixed() {
     let school = school(&["alice"]);
     let how = "alice --test 2A/initial-election";
-    school.graded(&format!("{how} -n 2")).says(0, &[]);
+    school.graded(&format!("{how} -n 2")).says(3, &["no sources"]);
     school.graded(&format!("{how} -n 2")).says(2, &["already contains grades", "continue with --resume"]);
     for (other, difference) in [
         ("-n 3", "is played 3 times here"),
@@ -107,13 +110,13 @@ fn different_gradings_are_not_mixed() {
     ] {
         school.graded(&format!("{how} {other} --resume")).says(2, &["raftlab-grades/alice", difference]);
     }
-    school.graded(&format!("{how} -n 2 --resume")).says(0, &[]);
+    school.graded(&format!("{how} -n 2 --resume")).says(3, &["no sources"]);
 }
 
 /// Otherwise, one student could prevent the grades of all others.
 #[test]
 fn submission_that_cannot_be_compiled_does_not_affect_others() {
-    let school = school(&["bob", "folder/src/main.rs", "folder/src/raft", "raftlab-grades/alice"]);
+    let school = school(&["folder/src/main.rs", "folder/src/raft", "raftlab-grades/alice"]);
     for name in ["alice", "carol", "long-name"] {
         school.hand_in(name);
     }
@@ -123,17 +126,15 @@ fn submission_that_cannot_be_compiled_does_not_affect_others() {
     school.bench.write("folder/src/raft/mod.rs", "");
     // There is a file in the place of the folder that the compiler needs.
     school.bench.write("raftlab-grades/alice/build", "");
-    let ended = school.graded("alice bob long-name folder carol --test 2A/initial-election -n 1");
+    let ended = school.graded("alice long-name folder carol --test 2A/initial-election -n 1");
     ended.says(3, &["alice cannot be graded: ", "carol  5 of 5", "long-name  5 of 5", "src/main.rs is a folder"]);
     let class = school.class("raftlab-grades");
     let states: Vec<&str> =
         class["submissions"].as_array().into_iter().flatten().filter_map(|one| one["state"].as_str()).collect();
-    assert_eq!(states, ["not graded", "not built", "graded", "not built", "graded"]);
+    assert_eq!(states, ["not graded", "graded", "not built", "graded"]);
     // The command can be repeated when the reason is gone.
     fs::remove_file(school.bench.path("raftlab-grades/alice/build")).expect("it is there");
-    school
-        .graded("alice bob long-name folder carol --test 2A/initial-election -n 1 --resume")
-        .says(0, &["alice  5 of 5"]);
+    school.graded("alice long-name folder carol --test 2A/initial-election -n 1 --resume").says(0, &["alice  5 of 5"]);
 }
 
 #[test]

@@ -204,7 +204,8 @@ fn runs_of_a_submission_share_a_time_quota() {
     let school = School::new();
     school.hand_in("alice");
     hand_in(&school, "dawdles");
-    let ended = school.graded("dawdles alice --test 2A/initial-election -n 200 --submission-time 5s -j 1");
+    let ended =
+        school.graded("dawdles alice --test 2A/initial-election -n 200 --submission-time 5s -j 1 --policy strict");
     ended.says(0, &["alice  5 of 5", "dawdles  0 of 5"]);
     let dawdles = school.submission("raftlab-grades", "dawdles");
     assert!(dawdles["played"].as_u64().is_some_and(|played| (2..200).contains(&played)), "{dawdles:#}");

@@ -76,20 +76,20 @@ fn every_student_has_a_row_and_a_zero_is_the_students() {
         "Jane Doe|15|graded||",
         "Sam Loe||not graded||",
         "Kim Moe||not graded||",
-        "Pat Poe|0|not built||",
-        "'=1+1 <b>Roe</b>|0|graded|heartbeat rate|late",
+        "Pat Poe||not graded||",
+        "'=1+1 <b>Roe</b>|14.25|graded|heartbeat rate, idle traffic|late",
         "Absent Noe||no hand-in||",
     ];
     assert_eq!(rows, expected);
     let reasons = columns(school, "grades/students.csv", &["reason"]);
     assert!(reasons[1].contains("1.99") && reasons[2].contains("cannot be unpacked"), "{reasons:?}");
-    assert_eq!(columns(school, "grades/grades.csv", &["score"]), ["15", "", "", "0", "0", ""]);
+    assert_eq!(columns(school, "grades/grades.csv", &["score"]), ["15", "", "", "", "14.25", ""]);
 }
 
 #[test]
 fn canvas_only_gets_final_scores() {
     let rows = columns(&class().0, "grades/canvas.csv", &["Student", "ID", "Lab 3A"]);
-    assert_eq!(rows, ["Points Possible||15", "Jane Doe|11|15", "Pat Poe|13|0", "'=1+1 <b>Roe</b>|12|0"]);
+    assert_eq!(rows, ["Points Possible||15", "Jane Doe|11|15", "'=1+1 <b>Roe</b>|12|14.25"]);
 }
 
 #[test]
@@ -118,9 +118,26 @@ fn page_shows_the_class_and_its_links_work() {
     let links = page.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
     let files: Vec<&str> = links.filter(|link| !link.starts_with('#')).collect();
     assert!(files.iter().all(|file| school.bench.path("grades").join(file).is_file()), "{files:?}");
-    let diagram = files.iter().find(|file| file.ends_with(".html")).expect("there is a diagram");
+    let (feedback, console) = load(&browser, &school.bench.path("grades/roerick/feedback.html"), &[]);
+    let place = |text| feedback.find(text).unwrap_or_else(|| panic!("{text} is not in:\n{feedback}"));
+    let order = [
+        "14.25 of 15 points",
+        "Less 5 % for heartbeat rate",
+        "What to fix first",
+        "in beat",
+        "<iframe",
+        "runs passed<",
+    ];
+    assert!(order.map(place).is_sorted() && console.is_empty(), "{console:?}");
+    let diagram = files
+        .iter()
+        .find(|file| file.ends_with(".html") && !file.ends_with("feedback.html"))
+        .expect("there is a diagram");
     let (diagram, console) = load(&browser, &school.bench.path("grades").join(diagram), &[]);
-    assert!(diagram.contains("heartbeat rate") && console.is_empty(), "{console:?}");
+    assert!(
+        diagram.contains("heartbeat rate") && diagram.contains("replication.go:") && console.is_empty(),
+        "{console:?}"
+    );
 }
 
 #[test]
@@ -136,8 +153,9 @@ fn late_student_adds_a_row() {
         })
     };
     late("--test 3B -n 2").says(2, &["has been graded in another way", "3B/basic-agree"]);
+    late("--test 3A -n 2 --policy strict").says(2, &["the points or the policy differ"]);
     late("--test 3A -n 2").says(0, &["Absent Noe  15 of 15"]);
-    assert_eq!(columns(&school, "grades/students.csv", &["score"]), ["15", "", "", "0", "0", "15"]);
+    assert_eq!(columns(&school, "grades/students.csv", &["score"]), ["15", "", "", "", "14.25", "15"]);
 }
 
 #[test]
@@ -149,7 +167,40 @@ fn points_change_without_the_hand_ins() {
     school.graded("--resume --lab points.toml --out grades").says(3, &["loesam is not graded"]);
     assert_eq!(columns(&school, "grades/grades.csv", &["score", "max"])[0], "12.5|12.5");
     assert!(school.text("grades/doejane/feedback.md").contains("12.5 of 12.5 points"));
-    school.graded("--resume --rules none --out grades").says(2, &["has runs with --rules all"]);
+    school.bench.write("points.toml", &school.text("points.toml").replace("iterations = 2", "iterations = 200"));
+    school.graded("--resume --lab points.toml --out grades").says(3, &["has 2 iterations, and not 200"]);
+    school.bench.write("points.toml", "[[test]]\nname = \"\"\npoints = 5\n");
+    school.graded("--resume --lab points.toml --out grades").says(2, &["points.toml:2", "it is empty"]);
+}
+
+#[test]
+fn any_policy_is_computed_without_the_hand_ins() {
+    let school = graded_school();
+    school
+        .bench
+        .write("own.toml", "[grading]\ndeductions = { heartbeat-rate = 20 }\n[[test]]\nname = \"initial-election\"\n");
+    for (options, score) in [
+        ("--rules none", 15.0),
+        ("--policy strict", 0.0),
+        // The folder keeps its policy.
+        ("--quiet", 0.0),
+        ("--policy tests", 15.0),
+        ("--policy standard --deduct heartbeat-rate=50,safety=10", 7.5),
+        ("--max-deduction 10", 13.5),
+        ("--policy standard --lab own.toml", 12.0),
+        ("--policy standard", 14.25),
+    ] {
+        school.graded(&format!("--resume {options} --out grades")).says(3, &["loesam is not graded"]);
+        let [correct, beats] = ["doejane", "roerick"].map(|name| school.submission("grades", name));
+        assert_eq!((correct["score"].as_f64(), beats["score"].as_f64()), (Some(15.0), Some(score)), "{options}");
+        assert_eq!(beats["score_under"], serde_json::json!({ "standard": 14.25, "tests": 15, "strict": 0 }));
+        let results: serde_json::Value =
+            serde_json::from_str(&school.text("grades/roerick/results.json")).expect("it is JSON");
+        let sum: f64 =
+            results["tests"].as_array().into_iter().flatten().filter_map(|test| test["score"].as_f64()).sum();
+        assert!((sum - score).abs() < 0.001, "{options}: Gradescope adds up to {sum}");
+    }
+    assert_eq!(school.text("grades/roerick/feedback.html"), class().0.text("grades/roerick/feedback.html"));
 }
 
 /// Without `--edition`, the hand-in decides what 3A means.

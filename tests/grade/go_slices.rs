@@ -20,7 +20,7 @@ fn three_slices_give_the_files_of_one_machine_despite_a_kill() {
         std::thread::sleep(Duration::from_millis(1));
     }
     killed.kill().and_then(|()| killed.wait()).expect("it can be killed");
-    school.graded(&slice(1)).says(0, &["doejane  15 of 15"]);
+    school.graded(&slice(1)).says(3, &["doejane  15 of 15"]);
     let merge = ["merge", "1", "2", "3", "--out", "grades"];
     school.bench.run(&merge).says(3, &["moekim is not graded: its slice is missing"]);
     for number in [2, 3] {

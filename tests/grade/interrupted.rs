@@ -13,7 +13,7 @@ use crate::common::Ended;
 use crate::rules::{LAB, UNLUCKY};
 use crate::school::{Files, NOT_ENFORCED, School, assert_same_files, hostile, skipped};
 
-/// Enough runs to interrupt the grading in the middle. The first test ends early if runs fail.
+/// Enough runs to interrupt the grading in the middle.
 const HOW: &str = "--lab lab.toml --test every-run,share-of-runs,few-are-enough -n 400";
 
 /// Hands in an honest submission, and one with failures and traces.
@@ -60,7 +60,7 @@ fn killed_and_resumed_grading_gives_the_same_grades() {
     school.graded(&format!("alice unlucky {HOW} -j 1 --resume")).says(0, &[]);
     assert_same_files(whole(), &school.kept("raftlab-grades"));
     let tests = school.submission("raftlab-grades", "unlucky")["tests"].clone();
-    assert_eq!((&tests[0]["state"], &tests[1]["state"]), (&"lost".into(), &"complete".into()));
+    assert_eq!((&tests[0]["state"], &tests[1]["state"]), (&"complete".into(), &"complete".into()));
     let played = tests.as_array().into_iter().flatten().filter_map(|test| test["played"].as_u64()).sum::<u64>();
     assert_eq!(school.played("raftlab-grades", "unlucky") as u64, played, "only runs that count are kept");
 }
@@ -94,7 +94,7 @@ fn interrupted_grading_can_be_resumed() {
     let child = school.start(&format!("unlucky {HOW} -j 2"), "unlucky", 100);
     signal(&child, Signal::INT);
     let ended = Ended::from(child.wait_with_output().expect("it ends"));
-    ended.says(130, &["interrupted: --resume continues", "2 tests not graded yet"]);
+    ended.says(130, &["interrupted: --resume continues", "3 tests not graded yet"]);
     school.assert_all_processes_end("raftlab-grades");
     let graded = school.submission("raftlab-grades", "unlucky");
     assert_eq!((&graded["state"], &graded["ending"]), (&"partial".into(), &"interrupted".into()));

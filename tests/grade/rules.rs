@@ -17,6 +17,7 @@ time_limit_s = 120
 latency_us = [50, 500]
 
 [grading]
+policy = "strict"
 iterations = 12
 
 [[test]]
@@ -126,12 +127,7 @@ fn passed_runs_determine_the_points() {
         let test = tested(&submission, name);
         let [played, passed] = ["played", "passed"].map(|key| test[key].as_u64().expect("it is a number"));
         assert_eq!(test["planned"], planned, "{name}");
-        if test["state"] == "lost" {
-            // The test ended after its fifth failure.
-            assert_eq!((played - passed, earned(passed, planned)), (5, 0), "{name}");
-        } else {
-            assert_eq!((&test["state"], played), (&"complete".into(), planned), "{name}");
-        }
+        assert_eq!((&test["state"], played), (&"complete".into(), planned), "{name}");
         // About two thirds of the runs pass: neither all of them nor hardly any.
         assert!(planned / 6 < passed && passed * 20 < planned * 19, "{name}: {passed} of {planned}");
         let score = earned(passed, planned) as f64 / 100.0;
@@ -144,7 +140,8 @@ fn passed_runs_determine_the_points() {
 
 #[track_caller]
 fn students_learn_what_they_may(school: &School) {
-    let feedback = school.text("raftlab-grades/unlucky/feedback.md");
+    let feedback =
+        school.text("raftlab-grades/unlucky/feedback.md") + &school.text("raftlab-grades/unlucky/feedback.html");
     let results: Value = serde_json::from_str(&school.text("raftlab-grades/unlucky/results.json")).expect("it is JSON");
     let (hidden, shown): (Vec<&Value>, Vec<&Value>) =
         results["tests"].as_array().into_iter().flatten().partition(|test| test["visibility"] == "hidden");
@@ -210,7 +207,9 @@ fn known_bug_only_loses_points_where_it_is_caught() {
     let school = School::new();
     school.hand_in("right");
     patch(&school, "wrong", "001-commit-prior-term-by-counting.patch");
-    school.graded("right wrong --test 2C/figure8 --test 2A/initial-election -n 10").says(0, &["wrong  5 of "]);
+    school
+        .graded("right wrong --test 2C/figure8 --test 2A/initial-election -n 10 --policy strict")
+        .says(0, &["wrong  5 of "]);
     let [right, wrong] = ["right", "wrong"].map(|name| school.submission("raftlab-grades", name));
     assert_eq!(right["score"], right["max"]);
     assert_eq!(tested(&wrong, "initial-election")["score"], 5);

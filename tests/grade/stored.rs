@@ -36,3 +36,24 @@ fn points_can_be_changed() {
     school.graded("--resume --lab points.toml --out grades").says(0, &[]);
     assert_eq!(school.submission("grades", "alice")["score"], 7.5);
 }
+
+#[test]
+fn other_policy_needs_runs_that_tell_the_score() {
+    let school = school();
+    let table = school.text("grades/grades.csv");
+    school.graded("--resume --policy standard --out grades").says(2, &["beats has been graded by an earlier release"]);
+    assert_eq!(school.text("grades/grades.csv"), table);
+}
+
+#[test]
+fn grades_of_format_1_keep_their_policy_until_another_is_named() {
+    let school = School::for_go();
+    common::copy_all(&Path::new(ROOT).join("tests/stored/grades-format-1"), &school.bench.path("grades"));
+    let (table, before) = (school.text("grades/grades.csv"), school.submission("grades", "forgets-vote"));
+    school.graded("--resume --out grades").says(0, &["policy: strict"]);
+    assert_eq!(school.text("grades/grades.csv"), table);
+    school.graded("--resume --policy standard --out grades").says(0, &["a deduction can be missing"]);
+    assert_eq!(school.submission("grades", "forgets-vote")["score"], before["max"]);
+    school.graded("--resume --policy strict --out grades").says(0, &[]);
+    assert_eq!(school.text("grades/grades.csv"), table);
+}

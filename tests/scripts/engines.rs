@@ -418,6 +418,26 @@ exit "${CODE:-0}"
             assert_eq!(bench.path("ada/release-body.md").exists(), code == 0);
         }
     }
+
+    #[test]
+    fn classroom_50_installs_a_wheel_and_needs_no_time_in_the_tag() {
+        if !installed("python3", "Python") {
+            return;
+        }
+        let bench = grader();
+        bench.write("raftlab", "#!/bin/sh\necho \"from the wheel at $SOURCE_DATE_EPOCH\"\n");
+        let (wheel, script, machine) = (ci("wheel.py"), ci("engines/autograder.py"), std::env::consts::ARCH);
+        let bundle = format!(
+            "mkdir -p ada grades/ada && touch grades/ada/feedback.md && echo 'exit(9)' >ada/pip.py && cp '{}' . && \
+             python3 '{}' raftlab 9.9.9 {machine}-unknown-linux-musl .",
+            script.display(),
+            wheel.display()
+        );
+        shell(&bench, &bundle).says(0, &[]);
+        let ended = shell(&bench, "cd ada && PIP_NO_INDEX=1 SUBMISSION_TAG=submit/final python3 ../autograder.py");
+        let time = ended.text().strip_prefix("from the wheel at ").map(|time| time.trim().parse::<u64>().is_ok());
+        assert_eq!(time, Some(true), "{}{}", ended.text(), ended.stderr);
+    }
 }
 
 mod releases {

@@ -1,15 +1,18 @@
 //! The grades that earlier commands have left in the folder. They stay in the reports of the class.
 
+use std::path::Path;
 use std::sync::Arc;
 
-use super::super::args::GradeArgs;
+use super::super::args::{GradeArgs, SeedChoice};
 use super::super::error::{Exit, Failed};
 use super::super::merge::wrong;
+use super::super::output;
 use super::files::Files;
 use super::intake::Intake;
-use super::labs::{self, Labs};
+use super::labs::{self, Labs, Precedent};
+use super::policy;
 use crate::grade::{Class, ClassFolder, Details, Grade, read_roster};
-use crate::lab::{Services, Test};
+use crate::lab::{Policy, Test};
 use crate::report::count;
 use crate::runner::Manifest;
 
@@ -19,7 +22,7 @@ pub(super) struct Earlier {
     pub(super) grades: Vec<(Grade, Details)>,
     /// Whether their points have changed, so that their files have to be written again.
     pub(super) is_rescored: bool,
-    pub(super) services: Option<Services>,
+    pub(super) precedent: Precedent,
 }
 
 impl Earlier {
@@ -34,31 +37,37 @@ impl Earlier {
             .collect::<Result<Vec<_>, _>>()
             .map_err(wrong)?;
         let services = grades.first().map(|(grade, _)| grade.manifest.services());
-        Ok(Earlier { grades, is_rescored: false, services })
+        let policy = grades.iter().find_map(|(grade, _)| policy_of(grade)).unwrap_or_default();
+        Ok(Earlier { grades, is_rescored: false, precedent: Precedent { services, policy } })
     }
 
     /// Reads the grades of the other submissions than those of this command.
     pub(super) fn read(folder: &ClassFolder, intake: &Intake, args: &GradeArgs) -> Result<Earlier, Failed> {
         let is_again = |name: &String| intake.hand_ins.iter().any(|(upload, _)| upload.name == *name);
         let (again, others): (Vec<String>, Vec<String>) = folder.graded().into_iter().partition(is_again);
-        match again.first() {
-            Some(name) if !args.resume => Err(super::taken(&folder.path.join(name))),
-            _ => Earlier::named(folder, &others),
+        if let Some(name) = again.first().filter(|_| !args.resume) {
+            return Err(super::taken(&folder.path.join(name)));
         }
+        let mut earlier = Earlier::named(folder, &others)?;
+        if others.is_empty() {
+            // Damaged grades are reported when they are continued.
+            let stored = again.iter().find_map(|name| policy_of(&Grade::open(&folder.path.join(name)).ok()?.0));
+            earlier.precedent.policy = stored.unwrap_or_default();
+        }
+        Ok(earlier)
     }
 
-    /// Checks that the class is graded like the earlier submissions. If `may_rescore` is set, these get its points.
+    /// Checks that the class is graded like the earlier submissions. If `may_rescore` is set, these get its points and its policy.
     pub(super) fn join(&mut self, class: &Class, labs: &Labs, may_rescore: bool) -> Result<(), Failed> {
         let tests: Vec<Arc<Test>> = labs.lab.tests().cloned().collect();
         let own = Terms {
             seed: class.seed.to_string(),
-            rules: labs.rules.to_string(),
             tests: class.tests.iter().map(|(test, iterations)| (test.path(), Some(*iterations))).collect(),
         };
         for (grade, _) in &mut self.grades {
-            let rescored = grade.rescore(&tests);
+            let rescored = rescore(grade, &class.out, &tests, &labs.policy)?;
             let points = (rescored && !may_rescore)
-                .then(|| "the points or the credit differ, which --resume would change for everybody".to_owned());
+                .then(|| "the points or the policy differ, which --resume would change for everybody".to_owned());
             if let Some(difference) = own.difference(&Terms::of(&grade.manifest)).or(points) {
                 return Err(Failed::usage(format!(
                     "{} has been graded in another way: {difference}. Use the same options as then, or another --out",
@@ -71,17 +80,36 @@ impl Earlier {
     }
 }
 
+/// Returns the policy of a grade, unless that is the default. A grading that was killed early seems to have this one.
+fn policy_of(grade: &Grade) -> Option<Policy> {
+    grade.policy().filter(|policy| **policy != Policy::default()).cloned()
+}
+
+/// Computes a grade in the folder `out` again. Returns whether it has changed.
+fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy: &Policy) -> Result<bool, Failed> {
+    let folder = out.join(&grade.name);
+    let earlier = "has been graded by an earlier release, which ended a run at its first error";
+    if !grade.can_be_scored_by(policy) {
+        let remedy = "so its runs do not tell the score under this policy; name its hand-in, too";
+        return Err(Failed::usage(format!("{} {earlier}, {remedy}", folder.display())));
+    }
+    if grade.has_short_runs() && grade.summary.broken_rules().next().is_some() && !policy.deductions().is_empty() {
+        let remedy = "so a deduction can be missing; name its hand-in, too, to play its runs again";
+        output::warning(&format!("{} {earlier}, {remedy}", folder.display()));
+    }
+    grade.rescore(&folder, tests, policy).map_err(wrong)
+}
+
 /// What has to be equal for all submissions of a class.
 pub(super) struct Terms {
     seed: String,
-    rules: String,
     tests: Vec<(String, Option<u64>)>,
 }
 
 impl Terms {
     pub(super) fn of(manifest: &Manifest) -> Terms {
         let tests = manifest.tests.iter().map(|test| (test.info.path(), test.iterations)).collect();
-        Terms { seed: manifest.seed.clone(), rules: manifest.rules.clone(), tests }
+        Terms { seed: manifest.seed.clone(), tests }
     }
 
     pub(super) fn difference(&self, other: &Terms) -> Option<String> {
@@ -96,9 +124,7 @@ impl Terms {
             (0..self.tests.len().max(other.tests.len()))
                 .find_map(|place| differs(&format!("test {}", place + 1), &test(self, place), &test(other, place)))
         };
-        differs("the seed", &self.seed, &other.seed)
-            .or_else(|| differs("--rules", &self.rules, &other.rules))
-            .or_else(tests)
+        differs("the seed", &self.seed, &other.seed).or_else(tests)
     }
 }
 
@@ -123,25 +149,40 @@ pub(super) fn recompute(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut folder = super::open(&args.out)?;
     describe_class(args, &mut folder)?;
     let mut earlier = Earlier::all(&folder)?;
-    let labs = (!args.lab.labs.is_empty()).then(|| labs::select(args, &[], earlier.services)).transpose()?;
-    let rules = args
-        .rules
-        .or(labs.as_ref().filter(|labs| labs.texts.rules().is_ok_and(|all| !all.is_empty())).map(|labs| labs.rules));
+    let labs = (!args.lab.labs.is_empty()).then(|| labs::select(args, &[], &earlier.precedent)).transpose()?;
+    let policy = match &labs {
+        Some(labs) => labs.policy.clone(),
+        None => policy::stated(args, &earlier.precedent.policy, None)?,
+    };
     let tests: Vec<Arc<Test>> = labs.iter().flat_map(|labs| labs.lab.tests().cloned()).collect();
+    if let Some(wanted) = earlier.grades.first().and_then(|(grade, _)| other_runs(args, &tests, &grade.manifest)) {
+        output::warning(&format!("{wanted}. The stored runs count; for others, grade the hand-ins into another --out"));
+    }
     for (grade, _) in &mut earlier.grades {
-        let played = &grade.manifest;
-        let is_played = |test: &&Arc<Test>| played.tests.iter().any(|plan| plan.info.name == test.info.name);
-        let lacks = tests.iter().find(|test| !is_played(test)).map(|test| format!("no runs of {}", test.path()));
-        let other_rules = rules
-            .filter(|rules| rules.to_string() != played.rules)
-            .map(|_| format!("runs with --rules {}", played.rules));
-        if let Some(has) = lacks.or(other_rules) {
+        let is_played = |test: &&Arc<Test>| grade.manifest.tests.iter().any(|plan| plan.info.name == test.info.name);
+        if let Some(test) = tests.iter().find(|test| !is_played(test)) {
+            let (name, test) = (&grade.name, test.path());
             return Err(Failed::usage(format!(
-                "{out}/{} has {has}; grade the hand-ins into another --out",
-                grade.name
+                "{out}/{name} has no runs of {test}; grade the hand-ins into another --out"
             )));
         }
-        grade.rescore(&tests);
+        rescore(grade, &args.out, &tests, &policy)?;
+    }
+    if !args.quiet {
+        output::say(&format!("policy: {policy}"));
     }
     super::merge::write_all(Files::of_stored(folder, earlier))
+}
+
+/// Says which other runs than the stored ones the arguments or the lab files ask for.
+fn other_runs(args: &GradeArgs, tests: &[Arc<Test>], played: &Manifest) -> Option<String> {
+    if args.seed.is_some_and(|seed| !matches!(seed, SeedChoice::Given(seed) if seed == played.seed())) {
+        return Some(format!("the runs have the seed {}, and not that of --seed", played.seed));
+    }
+    played.tests.iter().find_map(|plan| {
+        let stated =
+            tests.iter().find(|test| test.info.name == plan.info.name).and_then(|test| test.grading.iterations);
+        let (wanted, stored) = (args.iterations.or(stated)?, plan.iterations?);
+        (wanted != stored).then(|| format!("{} has {}, and not {wanted}", plan.info.path(), count(stored, "iteration")))
+    })
 }

@@ -7,25 +7,26 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use super::super::args::GradeArgs;
-use super::super::diagram::stored;
 use super::super::error::Failed;
 use super::super::merge::wrong;
 use super::super::report::write_one;
+use super::diagrams::Diagrams;
 use super::earlier::Earlier;
 use super::intake::Intake;
 use super::labs::{Labs, PUBLISHED};
 use crate::fact::about_go;
-use crate::grade::{ClassFolder, Details, Grade, Language, MODULE};
+use crate::grade::{ClassFolder, Details, Grade, Language, MODULE, diagram_of};
 use crate::report::{
-    ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_markdown, first_of_each_cause, grade_junit,
+    ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_html, feedback_markdown, grade_junit,
     grade_markdown, gradescope,
 };
+use crate::runner::Problem;
 
 /// Minimum time between two updates of the class's files during grading.
 const CLASS_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Maximum number of diagrams of a submission.
-const DIAGRAMS: usize = 3;
+/// Maximum size of a diagram inside of a page of feedback, in bytes. Gradebooks and mail limit the size of a file.
+const EMBEDDED_MAX: u64 = 3 << 20;
 
 /// Writes all files of `raftlab grade`.
 pub(super) struct Files {
@@ -104,13 +105,9 @@ impl Files {
         self.folder.save().map_err(wrong)
     }
 
-    /// Returns the command that the submission's author uses to repeat a run.
-    fn at_home(&self, grade: &Grade) -> ReplayCommand {
-        let Details { is_go, options_at_home, .. } = &self.details[&grade.name];
-        let version =
-            grade.manifest.go_version().into_iter().flat_map(|version| ["--go-version", version].map(str::to_owned));
-        let options: Vec<String> = version.chain(options_at_home.clone()).collect();
-        ReplayCommand::new(if *is_go { "raftlab" } else { "cargo run --release --" }, &options)
+    /// Returns what writes the diagrams.
+    pub(super) fn diagrams(&self, has_progress: bool) -> Diagrams {
+        Diagrams { details: self.details.clone(), has_progress, bar: Default::default() }
     }
 
     /// Returns the command that an instructor uses to repeat a run. It plays what was graded.
@@ -128,8 +125,12 @@ impl Files {
 
     /// Writes the reports about a submission. Returns an error for each file that cannot be written.
     pub(super) fn submission(&self, grade: &Grade) -> Vec<String> {
-        let (folder, home, here) = (self.folder.path.join(&grade.name), self.at_home(grade), self.here(grade));
         let details = &self.details[&grade.name];
+        let (folder, home, here) = (self.folder.path.join(&grade.name), at_home(grade, details), self.here(grade));
+        let diagram = |path: &Path| {
+            let file = folder.join(path);
+            file.metadata().ok().filter(|found| found.len() <= EMBEDDED_MAX).and_then(|_| fs::read_to_string(file).ok())
+        };
         let mut errors = about_go(details.is_go, || {
             let results = gradescope(grade, &home);
             let own = [
@@ -137,6 +138,7 @@ impl Files {
                 ("junit.xml", grade_junit(grade, &here).map_err(|error| error.to_string())),
                 ("grade.md", Ok(grade_markdown(grade, &here))),
                 ("feedback.md", Ok(feedback_markdown(grade, &home))),
+                ("feedback.html", feedback_html(grade, &home, diagram).map_err(|error| error.to_string())),
             ];
             let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
             let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
@@ -167,11 +169,6 @@ impl Files {
             self.earlier.iter().filter(|grade| self.rewrites_earlier && self.folder.path.join(&grade.name).exists());
         for grade in grades.iter().chain(earlier) {
             errors.extend(self.submission(grade));
-            // The page of the class is useful without a diagram of a damaged trace.
-            let drawn = diagrams(grade).filter_map(|(_, trace)| {
-                Some((trace.with_extension("html"), Ok(stored(trace.to_str()?).ok()?.html())))
-            });
-            errors.extend(about_go(self.details[&grade.name].is_go, || all(drawn)));
         }
         for folder in
             grades.iter().map(|grade| self.folder.path.join(&grade.name)).filter(|_| !self.published.is_empty())
@@ -221,16 +218,20 @@ impl Files {
 
     fn row<'a>(&self, grade: &'a Grade) -> Row<'a> {
         let (Details { is_go, origin, .. }, folder) = (&self.details[&grade.name], self.folder.path.join(&grade.name));
-        let link = |(rule, trace): (&str, &Path)| {
-            let page = Some(trace.with_extension("html")).filter(|page| page.exists())?;
-            Some((rule.to_owned(), page.strip_prefix(&folder).ok()?.to_str()?.to_owned()))
+        // Earlier releases drew the stored traces.
+        let link = |problem: &Problem<'_>| {
+            let earlier = problem.lead().result.trace.as_ref().map(|trace| trace.with_extension("html"));
+            let page =
+                [folder.join(diagram_of(problem.lead()))].into_iter().chain(earlier).find(|page| page.exists())?;
+            Some(page.strip_prefix(&folder).ok()?.to_str()?.to_owned())
         };
+        let problems = grade.summary.problems();
         Row {
             grade,
             students: origin.students.clone(),
             is_late: origin.is_late,
             is_go: *is_go,
-            diagrams: diagrams(grade).filter_map(link).collect(),
+            diagrams: grade.mistakes(&problems).iter().filter_map(|(place, _)| link(&problems[*place])).collect(),
         }
     }
 
@@ -243,12 +244,12 @@ impl Files {
     }
 }
 
-/// Returns the rule and the trace of the failures that get a diagram.
-fn diagrams(grade: &Grade) -> impl Iterator<Item = (&str, &Path)> {
-    let causes = first_of_each_cause(grade.tests()).into_iter();
-    causes
-        .filter_map(|(result, ..)| Some((&*result.run.outcome.finding()?.rule, result.trace.as_deref()?)))
-        .take(DIAGRAMS)
+/// Returns the command that the submission's author uses to repeat a run.
+pub(super) fn at_home(grade: &Grade, details: &Details) -> ReplayCommand {
+    let version =
+        grade.manifest.go_version().into_iter().flat_map(|version| ["--go-version", version].map(str::to_owned));
+    let options: Vec<String> = version.chain(details.options_at_home.clone()).collect();
+    ReplayCommand::new(if details.is_go { "raftlab" } else { "cargo run --release --" }, &options)
 }
 
 /// Writes all files. Returns the errors.

@@ -11,8 +11,7 @@ use super::super::error::Failed;
 use super::super::{output, partition};
 use super::place;
 use crate::grade::{Content, HandIn, IntakeError, Setup, Unpacker, Upload, uploads};
-use crate::lab::Services;
-use crate::oracle::RuleSet;
+use crate::lab::{Policy, Services};
 use crate::runner::Slice;
 
 /// The hand-ins of a command.
@@ -102,9 +101,9 @@ impl Intake {
         Ok(Intake { names, slice, hand_ins, editions, _work: work })
     }
 
-    pub(super) fn setup(&self, rules: RuleSet) -> Setup {
+    pub(super) fn setup(&self, policy: &Policy) -> Setup {
         let hand_ins: BTreeMap<String, HandIn> =
             self.hand_ins.iter().map(|(upload, hand_in)| (upload.name.clone(), hand_in.clone())).collect();
-        Setup { rules, hand_ins }
+        Setup { policy: policy.clone(), hand_ins }
     }
 }

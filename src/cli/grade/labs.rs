@@ -1,13 +1,15 @@
-//! Decides which tests are graded, how their parts are numbered, and which rules cost points.
+//! Decides which tests are graded, how their parts are numbered, and what costs points.
 
 use std::path::Path;
 use std::sync::Arc;
 
 use super::super::args::{self, GradeArgs};
 use super::super::error::Failed;
+use super::policy;
 use crate::golang::Solution;
-use crate::lab::{Conditions, Edition, Inspection, Lab, LabTexts, Part, Seeds, Services, Test, UnsafeCode, Visibility};
-use crate::oracle::{LINEARIZABILITY, RuleSet};
+use crate::lab::{
+    Conditions, Edition, Inspection, Lab, LabTexts, Part, Policy, Seeds, Services, Test, UnsafeCode, Visibility,
+};
 
 /// Parts that are graded by default: the course's Raft.
 const PARTS: [&str; 4] = ["2A", "2B", "2C", "2D"];
@@ -26,23 +28,28 @@ pub(super) struct Labs {
     /// Only with the tests that are graded.
     pub(super) lab: Lab,
     pub(super) conditions: Conditions,
-    /// The rules that cost points.
-    pub(super) rules: RuleSet,
+    pub(super) policy: Policy,
 }
 
-/// Returns the tests that the user selects. `of_hand_ins` are the editions of the hand-ins, and `stored` is that of the
-/// grades that are already there.
-pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: Option<Services>) -> Result<Labs, Failed> {
-    if let Some(services) = args.lab.edition.map(args::Edition::services).or(stored) {
-        return Labs::of(args, services);
+/// How the grades that are already in the folder were made.
+#[derive(Clone, Default)]
+pub(super) struct Precedent {
+    pub(super) services: Option<Services>,
+    pub(super) policy: Policy,
+}
+
+/// Returns the tests that the user selects. `of_hand_ins` are the editions of the hand-ins.
+pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: &Precedent) -> Result<Labs, Failed> {
+    if let Some(services) = args.lab.edition.map(args::Edition::services).or(stored.services) {
+        return Labs::of(args, services, stored);
     }
     let count = |services: Services| of_hand_ins.iter().filter(|own| **own == services).count();
     let here = of_hand_ins.is_empty().then(|| Solution::find(Path::new("."))).flatten();
     let here = here.map(|solution| Services::of_year(solution.edition.year()));
     let mut editions = Services::ALL;
     editions.sort_by_key(|services| (Some(*services) != here, std::cmp::Reverse(count(*services))));
-    let mut fitting = editions.into_iter().filter_map(|services| Labs::of(args, services).ok());
-    let Some(usual) = fitting.next() else { return Labs::of(args, editions[0]) };
+    let mut fitting = editions.into_iter().filter_map(|services| Labs::of(args, services, stored).ok());
+    let Some(usual) = fitting.next() else { return Labs::of(args, editions[0], stored) };
     match fitting.find(|other| count(other.services) > 0 && !usual.names().eq(other.names())) {
         Some(other) => Err(Failed::usage(format!(
             "--test {} is ambiguous: {} of the hand-ins number the labs as {}, and {} as {}. Add\n  \
@@ -62,7 +69,7 @@ pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: Option<
 }
 
 impl Labs {
-    fn of(args: &GradeArgs, services: Services) -> Result<Labs, Failed> {
+    fn of(args: &GradeArgs, services: Services, stored: &Precedent) -> Result<Labs, Failed> {
         let numbering = services.numbering();
         let texts = LabTexts::read(&args.lab.labs, numbering).map_err(Failed::usage)?.with(services);
         let mut lab = texts.lab().map_err(Failed::usage)?;
@@ -79,11 +86,12 @@ impl Labs {
             .iter_mut()
             .for_each(|part| part.tests.retain(|test| tests.iter().any(|other| Arc::ptr_eq(other, test))));
         lab.parts.retain(|part| !part.tests.is_empty());
-        let mut rules = args.rules.map_or_else(|| rules_of(&texts), Ok)?;
-        if rules.is_empty() && tests.iter().any(|test| test.service().is_some()) {
-            rules = RuleSet::ALL.only(&LINEARIZABILITY);
+        let conditions = conditions(&lab.parts);
+        let policy = policy::stated(args, &stored.policy, Some((&texts, &lab, &conditions)))?;
+        for test in lab.parts.iter_mut().flat_map(|part| &mut part.tests) {
+            Arc::make_mut(test).grading.credit = policy.credit(&test.info.name);
         }
-        Ok(Labs { numbering, services, texts, conditions: conditions(&lab.parts), lab, rules })
+        Ok(Labs { numbering, services, texts, conditions, lab, policy })
     }
 
     fn names(&self) -> impl Iterator<Item = &str> {
@@ -126,19 +134,7 @@ impl Labs {
     fn options_with(&self, numbering: Edition, is_stated: bool, files: impl Iterator<Item = String>) -> Vec<String> {
         let year = if numbering == self.numbering { self.services.year() } else { numbering.year() };
         let edition = (is_stated || numbering != Edition::default()).then(|| ["--edition".to_owned(), year.to_owned()]);
-        let rules = (self.rules != RuleSet::ALL).then(|| format!("--rules={}", self.rules));
-        edition.into_iter().chain(files.map(|file| ["--lab".to_owned(), file])).flatten().chain(rules).collect()
-    }
-}
-
-fn rules_of(texts: &LabTexts) -> Result<RuleSet, Failed> {
-    let all = texts.rules().map_err(Failed::usage)?;
-    let Some((file, rules)) = all.first() else { return Ok(RuleSet::ALL) };
-    match all.iter().find(|(_, others)| others != rules) {
-        Some((other, _)) => Err(Failed::usage(format!(
-            "{file} and {other} have different `rules`; make them equal, or choose with --rules"
-        ))),
-        None => Ok(*rules),
+        edition.into_iter().chain(files.map(|file| ["--lab".to_owned(), file])).flatten().collect()
     }
 }
 

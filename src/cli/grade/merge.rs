@@ -107,8 +107,11 @@ fn difference(grade: &Grade, other: &Grade) -> Option<String> {
     let is_marked = |grade: &Grade| grade.final_score().is_some();
     let terms = |grade: &Grade| grade.marks.iter().map(|mark| (mark.max, mark.grading.credit)).collect::<Vec<_>>();
     let points = is_marked(grade) && is_marked(other) && terms(grade) != terms(other);
+    let policies = grade.policy().zip(other.policy()).filter(|_| is_marked(grade) && is_marked(other));
+    let policies = policies.filter(|(own, theirs)| !own.charges_like(theirs));
     Terms::of(&grade.manifest)
         .difference(&Terms::of(&other.manifest))
+        .or(policies.map(|(own, theirs)| format!("the policy is `{own}` here and `{theirs}` there")))
         .or(points.then(|| "their points differ".to_owned()))
 }
 

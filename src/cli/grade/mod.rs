@@ -4,20 +4,25 @@
 //! |---|---|
 //! | `intake` | the hand-ins |
 //! | `labs`, `starter` | what is graded; `--write-lab` |
+//! | `policy` | what costs points |
+//! | `libraries` | `--download-libraries` |
 //! | `plan` | from the arguments to a class |
 //! | `tools`, `place`, `self_check` | the compilers, and whether they work |
 //! | `secret` | the seed of secret runs |
 //! | `earlier` | grades that are already in the folder |
 //! | `merge` | `raftlab merge` for grades |
-//! | `show`, `files` | progress and results |
+//! | `show`, `files`, `diagrams` | progress and results |
 
+mod diagrams;
 mod earlier;
 mod files;
 mod intake;
 mod labs;
+mod libraries;
 mod merge;
 mod place;
 mod plan;
+mod policy;
 mod secret;
 mod self_check;
 mod show;
@@ -50,11 +55,14 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
         return earlier::recompute(args);
     }
     intake::check(args)?;
+    if args.download_libraries {
+        return libraries::download(args);
+    }
     let mut folder = open(&args.out)?;
     earlier::describe_class(args, &mut folder)?;
     let mut intake = Intake::read(args, &folder.path)?;
     let mut earlier = Earlier::read(&folder, &intake, args)?;
-    let labs = labs::select(args, &intake.editions, earlier.services)?;
+    let labs = labs::select(args, &intake.editions, &earlier.precedent)?;
     let mut class = plan::class(args, &labs, &intake, &folder.path)?;
     earlier.join(&class, &labs, args.resume)?;
     let mut files = Files::of_class(args, folder, &labs, &intake, earlier)?;
@@ -64,8 +72,10 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     }
     files.begin(&intake)?;
     let (class, interrupted) = (Arc::new(class), stop_on_ctrl_c()?);
+    let diagrams = files.diagrams(show::has_progress(args));
     let mut show = Show::new(args, &class, &labs, files);
-    let graded = grade_with(&class, &intake.setup(labs.rules), &interrupted, &mut show);
+    let graded = grade_with(&class, &intake.setup(&labs.policy), &interrupted, &mut show, Some(&diagrams));
+    drop(diagrams);
     let (grades, ending) = graded.map_err(|error| failed(&error, &class.out))?;
     show.end(&grades, ending);
     Ok(exit(&grades, ending, show.lost_something()))

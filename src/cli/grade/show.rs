@@ -37,13 +37,27 @@ pub(super) struct Show {
     tells_all: bool,
 }
 
+pub(super) fn has_progress(args: &GradeArgs) -> bool {
+    !args.no_progress && !args.quiet && std::io::stderr().is_terminal()
+}
+
+pub(super) fn bar(is_shown: bool, length: u64, what: &'static str) -> ProgressBar {
+    let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
+    let bar = ProgressBar::with_draw_target(Some(length), target);
+    let template = "{elapsed_precise} {wide_bar} {human_pos}/{human_len} {msg}, {eta} left";
+    if let Ok(style) = ProgressStyle::with_template(template) {
+        bar.set_style(style);
+    }
+    bar.set_message(what);
+    bar
+}
+
 impl Show {
     pub(super) fn new(args: &GradeArgs, class: &Class, labs: &Labs, files: Files) -> Show {
-        let shown = !args.no_progress && !args.quiet && std::io::stderr().is_terminal();
         let show = Show {
             files,
             bar: ProgressBar::hidden(),
-            shown,
+            shown: has_progress(args),
             quiet: args.quiet,
             lost_something: false,
             told: BTreeSet::new(),
@@ -54,21 +68,11 @@ impl Show {
         let runs: u64 = class.tests.iter().map(|(_, often)| *often).fold(0, u64::saturating_add);
         if show.tells_all {
             let max: Points = labs.lab.tests().map(|test| test.points()).sum();
-            show.say(&format!("grading {} for {max} points; rules that cost points: {}", labs.titles(), labs.rules));
+            show.say(&format!("grading {} for {max} points", labs.titles()));
+            show.say(&format!("policy: {}", labs.policy));
         }
         show.say(&format!("{submissions}, {} and {} each", count(tests, "test"), count(runs, "run")));
-        Show { bar: show.bar_for(class.submissions.len() as u64, "submissions built"), ..show }
-    }
-
-    fn bar_for(&self, length: u64, what: &'static str) -> ProgressBar {
-        let target = if self.shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
-        let bar = ProgressBar::with_draw_target(Some(length), target);
-        let template = "{elapsed_precise} {wide_bar} {human_pos}/{human_len} {msg}, {eta} left";
-        if let Ok(style) = ProgressStyle::with_template(template) {
-            bar.set_style(style);
-        }
-        bar.set_message(what);
-        bar
+        Show { bar: bar(show.shown, class.submissions.len() as u64, "submissions built"), ..show }
     }
 
     fn say(&self, text: &str) {
@@ -112,7 +116,12 @@ impl Show {
     /// Formats a grade, such as `alice  35 of 40  2C/figure8 0 of 5; 2 remarks`.
     fn line(&self, grade: &Grade) -> String {
         if let Some(reason) = grade.not_graded() {
-            return format!("{}  {}: {}", grade.name, "not graded".yellow(), reason.lines().next().unwrap_or_default());
+            return format!(
+                "{}  {}: {}",
+                grade.name,
+                "not graded".yellow(),
+                reason.lines().next().unwrap_or_default().trim_end_matches(':')
+            );
         }
         let is_told = |mark: &Mark| self.tells_all || mark.grading.visibility == Visibility::Visible;
         let tests = || grade.tests().filter(|(_, mark)| is_told(mark));
@@ -121,6 +130,9 @@ impl Show {
         let mut detail: Vec<String> = lost().take(LOST).map(told).collect();
         let more = lost().skip(LOST).count() as u64;
         detail.extend((more > 0).then(|| format!("points lost in {more} more")));
+        let charge = grade.charge_in(is_told);
+        detail.extend(charge.items.iter().map(|(offence, percent)| format!("less {percent} for {offence}")));
+        detail.extend(charge.is_capped.then(|| format!("together at most {}", charge.total)));
         if grade.build_error.is_some() {
             detail = vec!["is not built".red().to_string()];
         }
@@ -129,8 +141,9 @@ impl Show {
         let remarks = grade.remarks.len() as u64;
         detail.extend((remarks > 0).then(|| count(remarks, "remark")));
         detail.extend(Verdicts::of(grade, is_told).text());
-        let [score, max] = [|mark: &Mark| mark.score, |mark: &Mark| mark.max]
+        let [earned, max] = [|mark: &Mark| mark.score, |mark: &Mark| mark.max]
             .map(|points| tests().map(|(_, mark)| points(mark)).sum::<Points>());
+        let score = charge.applied_to(earned);
         format!("{}  {score} of {max}  {}", grade.name, detail.join("; ")).trim_end().to_owned()
     }
 }
@@ -145,7 +158,7 @@ impl Listener for Show {
 
     fn begins(&mut self, runs: u64) {
         self.bar.finish_and_clear();
-        self.bar = self.bar_for(runs, "runs");
+        self.bar = bar(self.shown, runs, "runs");
     }
 
     fn run_finished(&mut self, _name: &str, _result: &RunResult) {

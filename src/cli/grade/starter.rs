@@ -1,5 +1,6 @@
 //! `raftlab grade --write-lab`: writes a lab file in which a teacher changes the points of built-in tests.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{self, Write as _};
@@ -13,8 +14,8 @@ use super::plan::ITERATIONS;
 use crate::report::quoted;
 
 pub(super) fn write(args: &GradeArgs, file: &Path) -> Result<Exit, Failed> {
-    let (labs, name) = (labs::select(args, &[], None)?, quoted(&file.to_string_lossy()));
-    let text = text(&labs, args.iterations.unwrap_or(ITERATIONS));
+    let (labs, name) = (labs::select(args, &[], &Default::default())?, quoted(&file.to_string_lossy()));
+    let text = text(&labs, args);
     File::create_new(file).and_then(|mut new| new.write_all(text.as_bytes())).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => Failed::usage(format!("{name} already exists; name a new file")),
         _ => Failed::trouble(format!("cannot write {name}: {error}")),
@@ -23,18 +24,34 @@ pub(super) fn write(args: &GradeArgs, file: &Path) -> Result<Exit, Failed> {
     Ok(Exit::Passed)
 }
 
-fn text(labs: &Labs, iterations: u64) -> String {
+fn text(labs: &Labs, args: &GradeArgs) -> String {
+    let iterations = args.iterations.unwrap_or(ITERATIONS);
+    let rules =
+        args.rules.map(|rules| format!("# The rules that fail a run.\nrules = \"{rules}\"\n")).unwrap_or_default();
+    let stated: BTreeMap<&str, f64> =
+        args.deduct.iter().map(|(offence, percent)| (offence.key(), percent.number())).collect();
+    let stated: Vec<String> = stated.iter().map(|(key, percent)| format!("{key} = {percent}")).collect();
+    let deductions = if stated.is_empty() {
+        "# deductions = { heartbeat-rate = 5, re-election = 5, safety = 10, races = 5 }".to_owned()
+    } else {
+        format!("deductions = {{ {} }}", stated.join(", "))
+    };
+    let cap = args
+        .max_deduction
+        .map_or("# max_deduction = 20".to_owned(), |most| format!("max_deduction = {}", most.number()));
     let mut text = format!(
         r#"# The built-in tests that `raftlab grade --lab FILE` plays. Remove a test to leave it out. Points can have two decimals.
 
 [grading]
-# The rules that cost points: "all", "course" for the course's requirements, or "none" for its tests alone.
-rules = "{}"
-# "all": every run must pass. "share": points in proportion to the runs that pass. "19 of 20": at least this share must pass.
-credit = "all"
-iterations = {iterations}
+# "standard": points in proportion to the runs that pass the course's checks, less 5 % for each of the handout's two limits.
+# "tests": the same without deductions. "strict": a test only earns points if no run fails a check or breaks a rule.
+policy = "{}"
+# Percentages that are deducted once if a rule is broken, or one of a group, and the limit of their sum.
+{deductions}
+{cap}
+{rules}iterations = {iterations}
 "#,
-        labs.rules
+        labs.policy.preset().name()
     );
     for part in &labs.lab.parts {
         let _ = writeln!(text, "\n# {}: {}", part.name, part.title);

@@ -47,7 +47,7 @@ pub(super) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
         std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
             .any(|folder| folder.join(program).is_file())
     };
-    let mut class = plan::empty(args, &labs::select(args, &[], None)?, &place::cache(args)?)?;
+    let mut class = plan::empty(args, &labs::select(args, &[], &Default::default())?, &place::cache(args)?)?;
     let has_go = is_installed("go");
     if !has_go || is_installed("cargo") {
         add(args, &mut class, Language::Rust)?;

@@ -115,6 +115,7 @@ impl Build<'_> {
                 advice()
             )));
         }
+        let language = self.go.at_most_own(language);
         // Go would try to download all listed libraries, also those that only the course's tester needs.
         let reduced = format!("module {}\n\ngo {language}\n", paths.module);
         if module.is_none() {
@@ -123,6 +124,7 @@ impl Build<'_> {
         let needed = module.filter(|_| !self.sources.libraries.is_empty());
         for (extension, default) in [("mod", reduced), ("sum", String::new())] {
             let own = needed.as_ref().and_then(|module| std::fs::read(module.file.with_extension(extension)).ok());
+            let own = own.map(|text| if extension == "mod" { with_language(&text, &language) } else { text });
             let copy = self.folder.join(self.part.name()).with_extension(extension);
             write_once(&copy, &own.unwrap_or(default.into())).map_err(|error| Trouble::Cache(copy, error))?;
         }
@@ -191,7 +193,10 @@ impl Build<'_> {
             && errors_of(self.for_wasm(self.in_module("list"), &mut overlay)?.args(["-deps", "--"]).args(libraries))?
                 .is_some()
         {
-            return not_the_students("Go cannot get the solution's libraries for WebAssembly; try `go mod download`");
+            return not_the_students(
+                "Go cannot get the solution's libraries for WebAssembly; try `go mod download`, or for a class \
+                 `raftlab grade --download-libraries`",
+            );
         }
         let in_program = pattern!(r"(?m)^raftlab.cmd.\w+.main\.go:\d+:\d+");
         if !in_program.is_match(&errors)
@@ -217,6 +222,12 @@ impl Build<'_> {
         build.args(["build", "-o", "guest.wasm"]);
         errors_of(self.for_wasm(build, &mut overlay)?.arg(self.program()))
     }
+}
+
+/// Returns a `go.mod` with another version in its `go` line.
+pub(super) fn with_language(module: &[u8], language: &str) -> Vec<u8> {
+    let text = String::from_utf8_lossy(&crate::lab::utf8(module)).into_owned();
+    pattern!(r"(?m)^[ \t]*go[ \t]+\S+").replace(&text, regex::NoExpand(&format!("go {language}"))).as_bytes().to_vec()
 }
 
 /// Runs a command of Go. Returns none if it succeeds.

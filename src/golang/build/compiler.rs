@@ -6,7 +6,7 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use super::overlay::{Overlay, hash};
+use super::overlay::{Overlay, hash, write_once};
 use super::runtime::{apply, expand};
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
@@ -24,6 +24,23 @@ fn path(go: &Toolchain) -> PathBuf {
     go.cache.join(format!("raftlab/{}-{}/compile{}", go.version, revision(), std::env::consts::EXE_SUFFIX))
 }
 
+/// Returns whether the compiler is there, and is what was installed. A full disk or a copy can have damaged it.
+fn is_sound(program: &Path) -> bool {
+    let stored = fs::read_to_string(program.with_extension("sum"));
+    stored.is_ok_and(|stored| checksum(program).is_ok_and(|sum| sum == stored))
+}
+
+fn checksum(program: &Path) -> std::io::Result<String> {
+    fs::read(program).map(|bytes| format!("{} {:016x}", bytes.len(), hash(&bytes)))
+}
+
+/// Moves a finished compiler to its place.
+fn install(built: &Path, program: &Path) -> std::io::Result<()> {
+    let sum = checksum(built)?;
+    fs::rename(built, program)?;
+    write_once(&program.with_extension("sum"), sum.as_bytes())
+}
+
 /// Returns the compiler. The first call for a version of Go builds it in Go's cache, and keeps the result of
 /// `announce` meanwhile.
 pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Result<PathBuf, Trouble> {
@@ -34,15 +51,15 @@ pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> 
     }
     let program = path(go);
     let folder = program.parent().unwrap_or(&go.cache);
-    if !program.exists() {
+    if !is_sound(&program) {
         let _progress = announce();
         let unwritable = |error| Trouble::Cache(folder.to_owned(), error);
         let lock = fs::create_dir_all(folder).and_then(|()| File::create(folder.join("lock"))).map_err(unwritable)?;
         // Without locks, several processes only do the same work.
         let _ = lock.lock();
-        if !program.exists() {
+        if !is_sound(&program) {
             let work = tempfile::tempdir_in(folder).map_err(unwritable)?;
-            fs::rename(build(go, work.path())?, &program).map_err(unwritable)?;
+            install(&build(go, work.path())?, &program).map_err(unwritable)?;
         }
     }
     Ok(program)
@@ -87,10 +104,10 @@ pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl Fn
         let folder = target.parent().unwrap_or(&confined.cache);
         let unfinished = fs::create_dir_all(folder).and_then(|()| tempfile::tempdir_in(folder))?;
         fs::copy(built, unfinished.path().join("copy"))?;
-        fs::rename(unfinished.path().join("copy"), &target)
+        install(&unfinished.path().join("copy"), &target)
     };
     // `raftlab test` uses the one in the user's own cache, so it is built only once. That cache can be unusable.
-    if target.exists() || compiler(&own, &announce).is_ok_and(|built| copy(built).is_ok()) {
+    if is_sound(&target) || compiler(&own, &announce).is_ok_and(|built| copy(built).is_ok()) {
         return Ok(());
     }
     compiler(&confined, announce).map(drop)

@@ -3,6 +3,8 @@
 //! | File | Content |
 //! |---|---|
 //! | `compile` | runs `go build`, and finds out whose fault an error is |
+//! | `proof` | shows with the unmodified Go that a solution does not compile |
+//! | `libraries` | downloads what a module requires |
 //! | `toolchain`, `runtime` | the version of Go, and the patches for it |
 //! | `compiler` | Go's compiler with `-race` |
 //! | `sources` | all files of a build, from `guest` and from the solution |
@@ -22,9 +24,11 @@ pub(super) mod guest;
 mod hooks;
 mod jumps;
 pub(super) mod leftovers;
+pub(super) mod libraries;
 mod overlay;
 mod paths;
 mod persister;
+pub(super) mod proof;
 mod runtime;
 pub(super) mod settings;
 mod sources;

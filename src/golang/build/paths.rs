@@ -67,6 +67,20 @@ impl<'a> Paths<'a> {
         folder.is_dir().then_some(folder)
     }
 
+    /// Returns whether an import that is no [`target`](Paths::target) belongs to another module. One that `go.mod` replaces by a
+    /// folder needs no host in its name.
+    pub(super) fn is_library(&self, import: &str) -> bool {
+        let has_host = import.split('/').next().is_some_and(|host| host.find('.') > Some(0));
+        let is_required = || {
+            let text = std::fs::read(self.folder.join("go.mod")).unwrap_or_default();
+            let mut names = text.split(u8::is_ascii_whitespace).filter_map(|word| std::str::from_utf8(word).ok());
+            names.any(|name| !name.is_empty() && Path::new(import).starts_with(name))
+        };
+        !Path::new(import).starts_with(&self.module)
+            && !self.library.join(import).is_dir()
+            && (has_host || is_required())
+    }
+
     /// Returns whether an import is the course's `labrpc` under another name.
     fn is_renamed_network(&self, import: &str) -> bool {
         let name = self.solution.interface.network;

@@ -61,11 +61,7 @@ impl Sources {
                     all.files.insert(paths.import(file)[paths.module.len() + 1..].to_owned(), source.text.clone());
                 }
                 let foreign = source.imports.iter().filter(|import| paths.target(&import.path, folder).is_none());
-                let is_library = |path: &String| {
-                    !path.starts_with(&paths.module)
-                        && path.split('/').next().is_some_and(|host| host.find('.') > Some(0))
-                };
-                all.libraries.extend(foreign.map(|import| import.path.clone()).filter(is_library));
+                all.libraries.extend(foreign.map(|import| import.path.clone()).filter(|path| paths.is_library(path)));
             }
             package.added.iter().for_each(|(file, source)| all.add_guest(paths, file.clone(), source));
         }

@@ -89,6 +89,14 @@ impl Toolchain {
         number(&format!("go{language}")).is_none_or(|number| number <= (1, self.minor))
     }
 
+    /// Lowers a version of the language that is a later patch release of this Go. These only fix bugs, but Go refuses them.
+    pub(super) fn at_most_own(&self, language: String) -> String {
+        let patch = |version: &str| version.split('.').nth(2).and_then(|patch| patch.parse::<u32>().ok());
+        let is_later =
+            number(&format!("go{language}")) == Some((1, self.minor)) && patch(&language) > patch(&self.version);
+        if is_later { self.version.trim_start_matches("go").to_owned() } else { language }
+    }
+
     /// Returns a command that runs exactly this version in `folder`, whatever the user's settings are. It can write to
     /// `cache`.
     pub(super) fn command(&self, folder: &Path, cache: &Path) -> Command {

@@ -26,7 +26,7 @@ pub(in crate::golang) struct Module {
 const UNSAID: &str = "1.16";
 
 impl Module {
-    fn in_folder(folder: &Path) -> Option<Module> {
+    pub(in crate::golang) fn in_folder(folder: &Path) -> Option<Module> {
         let file = folder.join("go.mod");
         let text = String::from_utf8_lossy(&crate::lab::utf8(&std::fs::read(&file).ok()?)).into_owned();
         let value = |word: &str| {

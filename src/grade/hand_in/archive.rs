@@ -16,7 +16,7 @@ const OTHER_ENDINGS: [&str; 6] = [".tar.bz2", ".tar.xz", ".tar.zst", ".7z", ".ra
 pub(super) const SKIPPED: [&str; 4] = [".git", "__MACOSX", "target", "node_modules"];
 
 /// Other files than sources and archives are only unpacked up to this size, because repositories contain large logs.
-const OTHER_FILE_MAX: u64 = 64 << 10;
+const OTHER_FILE_MAX: u64 = 256 << 10;
 
 /// Maximum number of nested folders.
 const DEPTH_MAX: usize = 40;
@@ -25,17 +25,34 @@ const DEPTH_MAX: usize = 40;
 #[derive(Clone, Copy)]
 pub(super) struct Budget {
     entries: u64,
+    /// The size of the files that are written.
     bytes: u64,
+    /// The size of the archives, or of their whole content if that has to be decompressed.
+    read: u64,
     says: &'static str,
 }
 
 impl Budget {
-    pub(super) const STUDENT: Budget = Budget { entries: 50_000, bytes: 512 << 20, says: "50,000 entries and 512 MiB" };
-    pub(super) const CLASS: Budget =
-        Budget { entries: 5_000_000, bytes: 32 << 30, says: "5 million entries and 32 GiB" };
+    pub(super) const STUDENT: Budget = Budget {
+        entries: 50_000,
+        bytes: 512 << 20,
+        read: 2 << 30,
+        says: "50,000 entries, 512 MiB of sources, and 2 GiB in all",
+    };
+    pub(super) const CLASS: Budget = Budget {
+        entries: 5_000_000,
+        bytes: 32 << 30,
+        read: 128 << 30,
+        says: "5 million entries, 32 GiB of sources, and 128 GiB in all",
+    };
 
     fn exceeded(self) -> io::Error {
         io::Error::other(format!("it is too large: the limit is {}, unpacked", self.says))
+    }
+
+    /// Like [`Budget::exceeded`], for the file that has reached the limit.
+    fn exceeded_by(self, file: &Path) -> io::Error {
+        io::Error::other(format!("{}; {} exceeds it", self.exceeded(), file.display()))
     }
 
     fn take(&mut self, entries: u64, bytes: u64) -> io::Result<()> {
@@ -60,7 +77,7 @@ pub(super) fn stem(name: &str) -> Option<&str> {
 /// # Errors
 /// If the archive is damaged, of an unknown kind or too large, or if the disk is full.
 pub(super) fn unpack(mut archive: File, folder: &Path, budget: &mut Budget) -> io::Result<u64> {
-    if archive.metadata()?.len() > budget.bytes {
+    if archive.metadata()?.len() > budget.read {
         return Err(budget.exceeded());
     }
     fs::create_dir_all(folder)?;
@@ -98,9 +115,7 @@ impl Target<'_> {
                 self.folder(Path::new(&name))?;
             } else {
                 // The size in the header can be a lie.
-                let most = self.budget.bytes.min(size).saturating_add(1);
-                let written = self.file(Path::new(&name), size, &mut entry.take(most))?;
-                self.budget.take(0, written)?;
+                self.file(Path::new(&name), size, &mut entry.take(size.saturating_add(1)))?;
             }
         }
         Ok(())
@@ -108,11 +123,14 @@ impl Target<'_> {
 
     fn tar(&mut self, archive: impl Read) -> io::Result<()> {
         // Entries that are skipped are decompressed, too, so the limit is on the whole stream.
-        let mut archive = tar::Archive::new(archive.take(self.budget.bytes + 1));
+        let mut archive = tar::Archive::new(archive.take(self.budget.read + 1));
         let unpacked = archive.entries()?.try_for_each(|entry| {
             let mut entry = entry?;
             self.budget.take(1, 0)?;
             let (path, kind) = (entry.path()?.into_owned(), entry.header().entry_type());
+            if entry.raw_file_position().saturating_add(entry.size()) > self.budget.read {
+                return Err(self.budget.exceeded_by(&path));
+            }
             if kind.is_file() {
                 self.file(&path, entry.size(), &mut entry)?;
             } else if kind.is_dir() {
@@ -122,7 +140,7 @@ impl Target<'_> {
             }
             Ok(())
         });
-        self.budget.take(0, self.budget.bytes + 1 - archive.into_inner().limit())?;
+        self.budget.read = archive.into_inner().limit().checked_sub(1).ok_or_else(|| self.budget.exceeded())?;
         unpacked
     }
 
@@ -142,20 +160,21 @@ impl Target<'_> {
         self.unless_misplaced(fs::create_dir_all(place)).map(drop)
     }
 
-    /// Returns the number of bytes that were written.
-    fn file(&mut self, path: &Path, size: u64, content: &mut impl Read) -> io::Result<u64> {
-        let Some(place) = self.place(path) else { return Ok(0) };
-        let create = || place.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| File::create(&place));
-        let Some(mut file) = self.unless_misplaced(create())? else { return Ok(0) };
+    fn file(&mut self, path: &Path, size: u64, content: &mut impl Read) -> io::Result<()> {
+        let Some(mut place) = self.place(path) else { return Ok(()) };
         let name = place.file_name().unwrap_or_default().to_string_lossy();
         let is_source =
             [".go", ".rs", ".toml", ".mod", ".sum", ".yml", "modules.txt"].iter().any(|end| name.ends_with(end));
-        if size > OTHER_FILE_MAX && !is_source && stem(&name).is_none() {
-            // The empty file shows that its student has handed in something.
-            return Ok(0);
+        let is_skipped = size > OTHER_FILE_MAX && !is_source && stem(&name).is_none();
+        if is_skipped {
+            // An empty file shows that its student has handed in something. With the same name, code could embed it.
+            place.as_mut_os_string().push(".too-large");
         }
+        let create = || place.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| File::create(&place));
+        let Some(mut file) = self.unless_misplaced(create())?.filter(|_| !is_skipped) else { return Ok(()) };
         // One student's file must not use up the budget of the class. Its own hand-in then exceeds the limit.
-        io::copy(&mut content.take(Budget::STUDENT.bytes + 1), &mut file)
+        let written = io::copy(&mut content.take(self.budget.bytes.min(Budget::STUDENT.read) + 1), &mut file)?;
+        self.budget.take(0, written).map_err(|_| self.budget.exceeded_by(path))
     }
 
     /// Ignores an entry whose name the file system refuses, for example because a file has the name of its folder.

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::archive::{self, Budget, SKIPPED};
 use super::upload::{Files, Upload, file_name};
-use super::{Content, HandIn, IntakeError};
+use super::{Completeness, Content, HandIn, IntakeError};
 use crate::golang::assemble::{self, into_packages, is_of_lab, on_skeleton};
 use crate::grade::gather::{BYTES_MAX, Gathered, Wanted, gather, open_file, read_bytes, write_all};
 use crate::grade::go::{has_go, is_base};
@@ -133,6 +133,7 @@ impl Unpacker {
             made: 0,
             budget: Budget::STUDENT,
             remarks: upload.remarks.clone(),
+            completeness: Completeness::default(),
         };
         let found = match &upload.files {
             Files::Folder(folder) => search.folder(folder, 0),
@@ -148,7 +149,7 @@ impl Unpacker {
             }
             Err(Problem::DiskFull(error)) => return Err(IntakeError::Disk(work, error)),
         };
-        Ok(HandIn { path, content, remarks: search.remarks })
+        Ok(HandIn { path, content, remarks: search.remarks, completeness: search.completeness })
     }
 }
 
@@ -166,6 +167,7 @@ struct Search<'a> {
     made: usize,
     budget: Budget,
     remarks: Vec<String>,
+    completeness: Completeness,
 }
 
 impl Search<'_> {
@@ -235,6 +237,7 @@ impl Search<'_> {
             let unpacked = open_file(path).and_then(|file| archive::unpack(file, &folder, &mut self.budget));
             let left_out = unpacked.map_err(|error| problem(&format!("{name} cannot be unpacked"), error))?;
             if left_out > 0 {
+                self.completeness.has_lost_files = true;
                 self.remarks.push(format!("{name} has links, or paths outside of its folder; {left_out} were ignored"));
             }
             if let Some(found) = self.folder(&folder, nesting + 1)? {
@@ -259,11 +262,15 @@ impl Search<'_> {
     }
 
     fn completed(&mut self, folder: &Path) -> Result<Found, Problem> {
-        let Gathered { files, remarks } = gather(folder, Path::new(""), Wanted::Go)?;
+        let Gathered { files, remarks, lacks_code } = gather(folder, Path::new(""), Wanted::Go)?;
         self.remarks.extend(remarks);
         let none = assemble::Files::new();
         let skeleton = self.skeleton.unwrap_or(&none);
-        let root = self.write(&on_skeleton(into_packages(files, skeleton), skeleton))?;
+        let own = into_packages(files, skeleton);
+        self.completeness.has_lost_files |= lacks_code;
+        // A student can hand in a file of the skeleton, too.
+        self.completeness.added = skeleton.keys().filter(|path| !own.contains_key(*path)).cloned().collect();
+        let root = self.write(&on_skeleton(own, skeleton))?;
         if !is_base(&root) {
             return Err("it has no package `raft`; --skeleton can provide one".to_owned().into());
         }

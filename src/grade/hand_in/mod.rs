@@ -14,6 +14,7 @@ mod gradescope;
 mod layout;
 mod upload;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
@@ -31,6 +32,16 @@ pub(crate) struct HandIn {
     pub(crate) content: Content,
     /// For the grader, one sentence each.
     pub(crate) remarks: Vec<String>,
+    pub(crate) completeness: Completeness,
+}
+
+/// How the folder with the sources differs from what the student has handed in.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Completeness {
+    /// The files of the skeleton, by their paths below that folder.
+    pub(crate) added: BTreeSet<PathBuf>,
+    /// Whether links, or files that could be code, were left out.
+    pub(crate) has_lost_files: bool,
 }
 
 /// What a hand-in contains.
@@ -43,7 +54,7 @@ pub(crate) enum Content {
         /// Whether it consists of single files, and no skeleton has completed them.
         lacks_skeleton: bool,
     },
-    /// No sources. This earns no points.
+    /// No sources.
     Nothing,
     /// raftlab cannot grade it, for this reason. A person has to decide.
     Unusable(String),

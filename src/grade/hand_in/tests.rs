@@ -38,6 +38,20 @@ fn tar(entries: &[(&str, tar::EntryType, &[u8])]) -> Vec<u8> {
     archive.into_inner().and_then(flate2::write::GzEncoder::finish).expect("it is in memory")
 }
 
+/// Returns the start of an archive: a log that claims to have `size` bytes, and so many MiB of it.
+fn log(size: u64, mebibytes: usize) -> Vec<u8> {
+    let mut header = tar::Header::new_gnu();
+    header.set_path("log.txt").expect("it is short");
+    header.set_size(size);
+    header.set_cksum();
+    // A gzip stream can consist of many members.
+    let member = |bytes: &[u8]| {
+        let mut member = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        member.write_all(bytes).and_then(|()| member.finish()).expect("it is in memory")
+    };
+    [member(header.as_bytes()), member(&vec![0; 1 << 20]).repeat(mebibytes)].concat()
+}
+
 struct Downloads(TempDir);
 
 impl Downloads {
@@ -190,25 +204,24 @@ fn nothing_leaves_its_folder() {
 fn limits_only_stop_their_own_hand_in() {
     let deep = (0..3).fold(zip(&WHOLE), |inner, _| zip(&[("a.zip", &inner)]));
     let many = tar(&vec![(".git/x", tar::EntryType::Regular, &b""[..]); 50_001]);
-    // A gzip stream can consist of many members.
-    let mut header = tar::Header::new_gnu();
-    header.set_path("log.txt").expect("it is short");
-    header.set_size(1 << 40);
-    header.set_cksum();
-    let member = |bytes: &[u8]| {
-        let mut member = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-        member.write_all(bytes).and_then(|()| member.finish()).expect("it is in memory")
-    };
-    let large = [member(header.as_bytes()), member(&vec![0; 1 << 20]).repeat(513)].concat();
+    let large = log(1 << 40, 1);
     let downloads =
         Downloads::of(&[("deep.zip", &deep), ("large.tgz", &large), ("many.tgz", &many), ("sound.zip", &zip(&WHOLE))]);
     let contents = downloads.contents(&["deep.zip", "large.tgz", "many.tgz", "sound.zip"]);
     assert!(reason(&contents[0].1).contains("inside of 3 other archives"));
     assert!(
-        contents[1..3].iter().all(|(_, content)| reason(content).contains("50,000 entries and 512 MiB")),
+        contents[1..3].iter().all(|(_, content)| reason(content).contains("50,000 entries, 512 MiB of sources")),
         "{contents:?}"
     );
+    assert!(reason(&contents[1].1).ends_with("log.txt exceeds it"));
     assert_eq!(contents[3].1, IN_GO);
+}
+
+#[test]
+fn large_log_does_not_count_against_the_sources() {
+    let sources: Vec<_> = WHOLE.iter().map(|(name, bytes)| (*name, tar::EntryType::Regular, *bytes)).collect();
+    let archive = [log(600 << 20, 600), tar(&sources)].concat();
+    assert_eq!(Downloads::of(&[("ada.tgz", &archive)]).contents(&["ada.tgz"]), named([("ada", IN_GO)]));
 }
 
 #[test]

@@ -106,6 +106,12 @@ impl About {
         }
     }
 
+    /// Sets the trace lines of the events that the evidence refers to.
+    #[cfg(all(unix, feature = "grade"))]
+    pub(super) fn citing(self, lines: Vec<String>) -> About {
+        About { failure: self.failure.map(|failure| Failure { lines, ..failure }), ..self }
+    }
+
     /// Describes the run of a stored trace. Campaigns name their traces `<test>/<iteration>-<seed>.log`.
     pub(super) fn stored(path: &Path, trace: &str) -> About {
         let name = path.file_name().unwrap_or_default().to_string_lossy();

@@ -7,6 +7,7 @@
 //! | `about` | the description of the run |
 //! | `states` | the states of all servers |
 //! | `sources` | the statement behind each event |
+//! | `drawing` | the same from another process |
 //! | `packed` | gzip and base64 |
 //!
 //! The scripts are used as they are, without a build step. `SCRIPTS` lists them.
@@ -15,6 +16,7 @@
 //! which uses D3, needs 9 s to draw a run with 15,000 events. This page needs less than 1 s.
 
 mod about;
+pub(super) mod drawing;
 mod packed;
 mod sources;
 mod states;

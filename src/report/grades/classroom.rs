@@ -15,6 +15,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use serde_json::{Value, json};
 
+use super::arithmetic::{self, Share};
 use super::feedback::{self, Feedback};
 use super::mark;
 use crate::grade::{Grade, Mark};
@@ -114,11 +115,12 @@ fn time_of(tag: &str) -> Option<String> {
 
 /// Returns the `result.json` of a submission. `replay` is the command with which its author repeats runs at home.
 ///
-/// The format only supports whole points. The points of each visible test are rounded down. The points of hidden
-/// tests are added up before they are rounded down.
+/// The format only supports whole points. The score is rounded down, and the entries are rounded so that they add up to it.
 pub fn classroom(grade: &Grade, context: &ClassroomContext, replay: &ReplayCommand) -> String {
     let entries = entries(grade, replay);
-    let sum = |of: fn(&Entry) -> u64| entries.iter().map(of).sum::<u64>();
+    let shares: Vec<Share> =
+        entries.iter().map(|entry| Share { exact: entry.score.0, most: entry.max.floor() }).collect();
+    let scores = arithmetic::rounded(&shares, 100, grade.score().floor());
     let ClassroomContext { classroom, assignment, assignment_type, owner, .. } = context;
     let ClassroomContext { submission, commit, release, review, datetime, .. } = context;
     let result = json!({
@@ -132,9 +134,9 @@ pub fn classroom(grade: &Grade, context: &ClassroomContext, replay: &ReplayComma
         "release": release,
         "review": review,
         "datetime": datetime,
-        "score": sum(|entry| entry.score.floor()),
-        "max-score": sum(|entry| entry.max.floor()),
-        "tests": entries.iter().map(Entry::object).collect::<Vec<Value>>(),
+        "score": scores.iter().sum::<u64>(),
+        "max-score": entries.iter().map(|entry| entry.max.floor()).sum::<u64>(),
+        "tests": entries.iter().zip(&scores).map(|(entry, score)| entry.object(*score)).collect::<Vec<Value>>(),
     });
     format!("{result:#}\n")
 }
@@ -152,31 +154,31 @@ struct Entry {
 }
 
 impl Entry {
-    fn of(test: &TestSummary, mark: &Mark, feedback: &mut Feedback<'_>) -> Entry {
+    fn of(test: &TestSummary, mark: &Mark, net: Points, feedback: &mut Feedback<'_>) -> Entry {
         let is_public = mark.grading.seeds == Seeds::Public;
         let seed = test.failures.first().filter(|_| is_public).map(|result| result.seed.to_string());
-        let (passed, output) = (mark::is_met(test, mark), Some(feedback.of_test(test, mark)));
-        Entry { name: mark::title(test), passed, score: mark.score, max: mark.max, output, seed }
+        let (passed, output) = (mark::is_met(test, mark), Some(feedback.of_test(test, mark, net)));
+        Entry { name: mark::title(test), passed, score: net, max: mark.max, output, seed }
     }
 
     /// Combines the tests that students do not see. Returns none if there are none.
-    fn hidden(grade: &Grade) -> Option<Entry> {
+    fn hidden(grade: &Grade, net: &[Points]) -> Option<Entry> {
         let hidden: Vec<(&TestSummary, &Mark)> = grade.tests().filter(|(_, mark)| !mark::is_shown(mark)).collect();
         (!hidden.is_empty()).then(|| Entry {
             name: "hidden tests".to_owned(),
             passed: hidden.iter().all(|(test, mark)| mark::is_met(test, mark)),
-            score: hidden.iter().map(|(_, mark)| mark.score).sum(),
+            score: grade.marks.iter().zip(net).filter(|(mark, _)| !mark::is_shown(mark)).map(|(_, net)| *net).sum(),
             max: hidden.iter().map(|(_, mark)| mark.max).sum(),
             output: None,
             seed: None,
         })
     }
 
-    fn object(&self) -> Value {
+    fn object(&self, score: u64) -> Value {
         let mut object = json!({
             "test-name": self.name,
             "passed": self.passed,
-            "score": self.score.floor(),
+            "score": score,
             "max-score": self.max.floor(),
         });
         for (key, value) in [("output", &self.output), ("seed", &self.seed)] {
@@ -189,13 +191,14 @@ impl Entry {
 }
 
 fn entries(grade: &Grade, replay: &ReplayCommand) -> Vec<Entry> {
-    let shown = grade.tests().filter(|(_, mark)| mark::is_shown(mark));
+    let net = arithmetic::net_scores(grade);
+    let shown = grade.tests().zip(&net).filter(|((_, mark), _)| mark::is_shown(mark));
     let mut feedback = Feedback::new(grade, replay);
-    let mut entries: Vec<Entry> = shown.map(|(test, mark)| Entry::of(test, mark, &mut feedback)).collect();
-    entries.extend(Entry::hidden(grade));
+    let mut entries: Vec<Entry> = shown.map(|((test, mark), net)| Entry::of(test, mark, *net, &mut feedback)).collect();
+    entries.extend(Entry::hidden(grade, &net));
     // The format has no text for the submission as a whole.
     if let (Some(first), Some(_)) = (entries.first_mut(), &grade.build_error) {
-        first.output = Some(feedback::of_submission(grade));
+        first.output = Some(feedback::of_submission(grade, replay));
     }
     entries
 }

@@ -4,23 +4,22 @@
 //! contains anything that reveals a run's seed: the seed itself, the iteration, or the command that repeats the run.
 //! The caller decides which tests students may see. No text here names a test that students do not see immediately.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use super::mark;
+use super::advice::advice;
 use super::mistakes::Mistakes;
 use super::verdicts::Verdicts;
-use crate::grade::{Grade, Mark, State};
-use crate::lab::{Edition, Seeds};
+use super::{arithmetic, mark};
+use crate::grade::{Cost, Grade, Mark, State};
+use crate::lab::{Edition, Points, Seeds};
 use crate::report::ReplayCommand;
 use crate::report::account::BLOCK_MAX;
 use crate::report::description::{Description, usual_mistakes};
-use crate::report::finding::contradiction;
 use crate::report::plain::{clipped, plain, rule_name};
-use crate::report::units::count;
 use crate::runner::{Cause, RunResult, Summary, TestSummary};
 
-/// Maximum number of causes per test, and of findings that cost no points.
+/// Maximum number of causes per test, and of other errors.
 const SHOWN: usize = 3;
 /// Maximum number of characters of compiler output. The first error matters most.
 const BUILD_ERROR_MAX: usize = 8_000;
@@ -32,26 +31,10 @@ fn key(result: &RunResult) -> Option<Key> {
     Cause::of(result).map(|Cause { outcome, rule, place, .. }| (outcome, rule, place))
 }
 
-/// Returns the first failure of each cause in these tests, with the paths of all tests that it has failed.
-pub(crate) fn first_of_each_cause<'a>(
-    tests: impl Iterator<Item = (&'a TestSummary, &'a Mark)>,
-) -> Vec<(&'a RunResult, &'a Mark, Vec<String>)> {
-    let mut causes: Vec<(&RunResult, &Mark, Vec<String>)> = Vec::new();
-    for (result, mark) in tests.flat_map(|(test, mark)| test.failures.iter().map(move |result| (result, mark))) {
-        let path = result.test.path();
-        match causes.iter_mut().find(|(first, ..)| key(first) == key(result)) {
-            Some((.., paths)) if paths.contains(&path) => {}
-            Some(cause) => {
-                cause.2.push(path);
-                // Only a public run can be repeated at home.
-                if (cause.1.grading.seeds, mark.grading.seeds) == (Seeds::Secret, Seeds::Public) {
-                    (cause.0, cause.1) = (result, mark);
-                }
-            }
-            None => causes.push((result, mark, vec![path])),
-        }
-    }
-    causes
+/// Returns the first failure of each cause in a test.
+fn first_of_each_cause(test: &TestSummary) -> impl Iterator<Item = &RunResult> {
+    let mut seen = BTreeSet::new();
+    test.failures.iter().filter(move |result| seen.insert(key(result)))
 }
 
 /// Writes the feedback for one student, which describes each cause once.
@@ -75,36 +58,37 @@ impl<'a> Feedback<'a> {
         }
     }
 
-    /// Returns the feedback on a test, as plain text.
-    pub(super) fn of_test(&mut self, test: &TestSummary, mark: &Mark) -> String {
-        let mut text = format!("{} {}\n", mark::runs(test, mark), mark::credit(mark));
+    /// Returns the feedback on a test, as plain text. `net` is its score after the deductions.
+    pub(super) fn of_test(&mut self, test: &TestSummary, mark: &Mark, net: Points) -> String {
+        let less = if net < mark.score {
+            format!(" After the submission's deductions, that is {net}.")
+        } else {
+            String::new()
+        };
+        let mut text = format!("{} {}{less}\n", mark::runs(test, mark), mark::credit(mark));
         // Students must not depend on a test that they do not see.
         let mut hidden = Feedback { mistakes: Mistakes::default(), described: self.described.clone(), ..*self };
         let feedback = if mark::is_shown(mark) { self } else { &mut hidden };
-        for (result, ..) in first_of_each_cause([(test, mark)].into_iter()).into_iter().take(SHOWN) {
+        for result in first_of_each_cause(test).take(SHOWN) {
             let block = match key(result).and_then(|key| feedback.described.get(&key)) {
                 Some(first) => {
                     let rule =
                         result.run.outcome.finding().map_or_else(String::new, |finding| rule_name(&finding.rule));
                     feedback.framed(result, mark, &format!("  {rule}, as described for {first}\n"))
                 }
-                None => feedback.block(result, mark, &[]),
+                None => feedback.block(result, mark),
             };
             let _ = write!(text, "\n{block}");
         }
         text
     }
 
-    /// Describes a failed run. `tests` have failed for the same cause. Long evidence is shortened, so that the advice and
-    /// the command below it are never lost.
-    pub(super) fn block(&mut self, result: &RunResult, mark: &Mark, tests: &[String]) -> String {
+    /// Describes a failed run. Long evidence is shortened, so that the advice and the command below it are never lost.
+    fn block(&mut self, result: &RunResult, mark: &Mark) -> String {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         self.described.extend(key(result).map(|key| (key, result.test.path())));
         let description = Description::of(result, finding, self.summary.locations_of(result));
         let mut told = clipped(&plain(&description.body()), BLOCK_MAX);
-        if tests.len() > 1 {
-            let _ = writeln!(told, "  seen in {}: {}", count(tests.len() as u64, "test"), tests.join(", "));
-        }
         told.push_str(&self.numbering.renumber(&usual_mistakes(&self.mistakes.new_ones(result))));
         self.framed(result, mark, &told)
     }
@@ -121,8 +105,11 @@ impl<'a> Feedback<'a> {
 }
 
 /// Returns the feedback on the whole submission, as plain text.
-pub(super) fn of_submission(grade: &Grade) -> String {
+pub(super) fn of_submission(grade: &Grade, replay: &ReplayCommand) -> String {
     let mut text = format!("{}\n", progress(grade));
+    if let Some(sentence) = arithmetic::sentence_for_student(grade) {
+        let _ = writeln!(text, "{sentence}");
+    }
     if let Some(verdicts) = Verdicts::of(grade, mark::is_shown).text() {
         let _ = writeln!(text, "{verdicts}");
     }
@@ -132,25 +119,16 @@ pub(super) fn of_submission(grade: &Grade) -> String {
     for line in unfinished(grade) {
         let _ = write!(text, "\n{line}");
     }
-    for finding in free_findings(grade) {
-        let _ = write!(text, "\n{finding}");
+    for error in other_errors(grade, replay) {
+        let _ = write!(text, "\n{error}");
     }
     text
 }
 
-/// Describes the errors in passed runs of the visible tests, as plain text: data races, and rules that cost no points.
-pub(super) fn free_findings(grade: &Grade) -> Vec<String> {
-    let is_shown =
-        |run: &RunResult| grade.tests().any(|(test, mark)| test.test.path() == run.test.path() && mark::is_shown(mark));
-    let errors = grade
-        .summary
-        .broken_rules()
-        .filter(|rule| rule.severity.is_error() && rule.failed == 0 && !rule.finding.is_race());
-    let free =
-        errors.chain(grade.summary.races()).filter(|rule| rule.first.run.outcome.passed() && is_shown(&rule.first));
-    free.take(SHOWN)
-        .map(|rule| format!("This costs no points:\n{}", clipped(&plain(&contradiction(&rule.finding)), BLOCK_MAX)))
-        .collect()
+/// Describes the mistakes in the visible tests that fail no run, as plain text.
+pub(super) fn other_errors(grade: &Grade, replay: &ReplayCommand) -> Vec<String> {
+    let others = advice(grade, replay).into_iter().filter(|advice| advice.cost != Cost::FailsRuns);
+    others.take(SHOWN).map(|advice| format!("{}:\n{}", advice.cost.text(), advice.block)).collect()
 }
 
 /// Says whether the submission builds, and how far it has been graded.

@@ -1,6 +1,6 @@
 //! Gradescope's `results.json`.
 //!
-//! Gradescope adds up the scores of the tests. A test's `visibility` determines when students see it. Instructors
+//! Gradescope adds up the scores of the tests, so each one bears its share of the deductions. A test's `visibility` determines when students see it. Instructors
 //! always see all tests. The numbers of tests group them by part. All texts have the format `text`, because with
 //! `ansi`, evidence could colour the text around it.
 //!
@@ -11,9 +11,9 @@
 use serde_json::{Value, json};
 
 use super::feedback::{self, Feedback};
-use super::mark;
+use super::{arithmetic, mark};
 use crate::grade::{Grade, Mark};
-use crate::lab::Seeds;
+use crate::lab::{Points, Seeds};
 use crate::report::ReplayCommand;
 use crate::runner::TestSummary;
 
@@ -23,7 +23,7 @@ use crate::runner::TestSummary;
 /// reason is that later submissions of the same student can read earlier results while they are graded.
 pub fn gradescope(grade: &Grade, replay: &ReplayCommand) -> String {
     let mut results = json!({
-        "output": feedback::of_submission(grade),
+        "output": feedback::of_submission(grade, replay),
         "output_format": "text",
         "visibility": "visible",
         // Instructors know what the command prints. Hiding all of it is easier than keeping it fit for students.
@@ -45,8 +45,9 @@ fn tests(grade: &Grade, replay: &ReplayCommand) -> Vec<Value> {
         tests.iter().enumerate().map(move |(place, tested)| (format!("{}.{}", part + 1, place + 1), tested))
     });
     let mut feedback = Feedback::new(grade, replay);
-    let graded = numbered.filter(|(_, (_, mark))| mark::cell(grade, mark).is_some());
-    let graded = graded.map(|(number, (test, mark))| one(test, mark, &number, &mut feedback));
+    let scored = numbered.zip(arithmetic::net_scores(grade));
+    let graded = scored.filter(|((_, (_, mark)), _)| mark::cell(grade, mark).is_some());
+    let graded = graded.map(|((number, (test, mark)), net)| one(test, mark, net, &number, &mut feedback));
     graded.chain(grade.not_graded().map(not_graded)).collect()
 }
 
@@ -56,16 +57,16 @@ fn not_graded(reason: &str) -> Value {
     json!({ "name": "not graded", "score": 0, "max_score": 0, "status": "failed", "visibility": "hidden", "output": output, "output_format": "text" })
 }
 
-fn one(test: &TestSummary, mark: &Mark, number: &str, feedback: &mut Feedback<'_>) -> Value {
+fn one(test: &TestSummary, mark: &Mark, net: Points, number: &str, feedback: &mut Feedback<'_>) -> Value {
     json!({
         "name": mark::title(test),
         "name_format": "text",
         "number": number,
-        "score": mark::number(mark.score),
+        "score": mark::number(net),
         "max_score": mark::number(mark.max),
         "status": if mark::is_met(test, mark) { "passed" } else { "failed" },
         "visibility": mark.grading.visibility.name(),
-        "output": feedback.of_test(test, mark),
+        "output": feedback.of_test(test, mark, net),
         "output_format": "text",
         "tags": [test.test.part],
         "extra_data": {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
 use super::verdicts::Verdicts;
-use super::{account, feedback, mark};
+use super::{account, arithmetic, feedback, mark};
 use crate::grade::{Grade, Mark, State};
 use crate::report::junit::{case, failure, skipped};
 use crate::report::plain::{line, rule_name};
@@ -49,6 +49,7 @@ pub(super) fn suite(name: &str, grade: &Grade, cases: impl Iterator<Item = TestC
         ("raftlab", grade.manifest.raftlab.clone()),
     ];
     suite.add_properties(figures.map(|(name, value)| Property::new(name, line(&value))));
+    suite.add_properties(arithmetic::deductions(&grade.charge()).map(|text| Property::new("deductions", text)));
     suite.add_properties(Verdicts::of(grade, |_| true).text().map(|text| Property::new("verdicts", text)));
     suite.add_properties(grade.remarks.iter().map(|remark| Property::new("remark", line(remark))));
     suite.add_test_cases(cases);

@@ -63,15 +63,18 @@ pub(super) fn is_met(test: &TestSummary, mark: &Mark) -> bool {
     match mark.state {
         State::Open | State::NotBuilt => false,
         _ if mark.max > Points::default() => mark.is_full(),
-        _ => mark.grading.credit.earned(1, test.passed, counted(test, mark)) == Points::whole(1),
+        _ => mark.grading.credit.earned(1, test.passed, mark.counted(test)) == Points::whole(1),
     }
 }
 
-/// Returns the number of runs on which the credit is based.
-fn counted(test: &TestSummary, mark: &Mark) -> u64 {
+/// Returns the name of a test's style: whether it has all its points, and if not, whether its own checks have failed.
+pub(super) fn kind(test: &TestSummary, mark: &Mark) -> &'static str {
     match mark.state {
-        State::GivenUp | State::Lost => test.planned.unwrap_or(0).max(test.played),
-        _ => test.played,
+        State::Open => "open",
+        _ if is_met(test, mark) => "full",
+        _ if test.played > 0 && test.checks_met == mark.counted(test) => "rule",
+        _ if mark.score == Points::default() => "none",
+        _ => "some",
     }
 }
 

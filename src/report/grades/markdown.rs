@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use super::feedback::{self, Feedback, first_of_each_cause};
+use super::advice::advice;
 use super::mistakes::Mistakes;
 use super::verdicts::Verdicts;
-use super::{account, mark};
+use super::{account, arithmetic, feedback, mark};
 use crate::grade::{Grade, Mark};
 use crate::lab::Points;
 use crate::oracle::Rule;
@@ -32,7 +32,9 @@ pub fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let account = account(grade, replay);
     let mut page = format!("## {}{}\n\n", escaped(&grade.name), total(grade));
     let _ = writeln!(page, "**{}**; {}\n", mark::state_of(grade), verdict(&grade.summary));
-    page.push_str(&verdicts(&Verdicts::of(grade, |_| true)));
+    page.push_str(&paragraph(grade.policy().map(|policy| format!("Policy: {policy}"))));
+    page.push_str(&paragraph(arithmetic::sentence(grade)));
+    page.push_str(&paragraph(Verdicts::of(grade, |_| true).text()));
     page.push_str(&build_error(grade));
     page.push_str(&table(HEAD, grade.tests().map(|(test, mark)| row(grade, test, mark)).collect()));
     page.push_str(&list("Remarks", &grade.remarks));
@@ -42,7 +44,7 @@ pub fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let blocks: Vec<String> =
         shown.map(|result| account.block_with_mistakes(result, &mistakes.new_ones(result))).collect();
     page.push_str(&failures(&blocks, grade.summary.failed()));
-    page.push_str(&free_findings(grade));
+    page.push_str(&other_errors(grade, replay));
     let _ = writeln!(page, "\n{}", escaped(&account.origin()));
     page
 }
@@ -66,28 +68,30 @@ pub fn feedback_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let shown = || grade.tests().filter(|(_, mark)| mark::is_shown(mark));
     let total = if grade.marks.iter().all(mark::is_shown) { total(grade) } else { String::new() };
     let mut page = format!("## {}{total}\n\n{}\n\n", escaped(&grade.name), feedback::progress(grade));
-    page.push_str(&verdicts(&Verdicts::of(grade, mark::is_shown)));
+    page.push_str(&paragraph(arithmetic::sentence_for_student(grade)));
+    page.push_str(&paragraph(Verdicts::of(grade, mark::is_shown).text()));
     page.push_str(&build_error(grade));
     page.push_str(&table(STUDENT_HEAD, shown().map(|(test, mark)| student_row(grade, test, mark)).collect()));
     if shown().count() < grade.marks.len() {
         page.push_str("\nThere are other tests, which are not shown here.\n");
     }
     page.push_str(&list("Not all runs were played", &feedback::unfinished(grade)));
-    let (causes, mut feedback) = (first_of_each_cause(shown()), Feedback::new(grade, replay));
-    let blocks: Vec<String> =
-        causes.iter().take(SHOWN).map(|(result, mark, tests)| feedback.block(result, mark, tests)).collect();
-    page.push_str(&failures(&blocks, causes.len() as u64));
-    page.push_str(&free_findings(grade));
+    for (place, advice) in advice(grade, replay).iter().enumerate() {
+        let heading = if place == 0 { "\n### What to fix first\n" } else { "" };
+        let (title, cost, block) = (escaped(&advice.title), advice.cost.text(), fenced(&advice.block));
+        let _ = write!(page, "{heading}\n**{}. {title}.** {cost}.\n\n{block}", place + 1);
+    }
     page
 }
 
-fn free_findings(grade: &Grade) -> String {
-    let blocks: String = feedback::free_findings(grade).iter().map(|block| format!("\n{}", fenced(block))).collect();
+fn other_errors(grade: &Grade, replay: &ReplayCommand) -> String {
+    let blocks: String =
+        feedback::other_errors(grade, replay).iter().map(|block| format!("\n{}", fenced(block))).collect();
     if blocks.is_empty() { blocks } else { format!("\n### Other errors\n{blocks}") }
 }
 
-fn verdicts(verdicts: &Verdicts) -> String {
-    verdicts.text().map_or_else(String::new, |text| format!("{}\n\n", escaped(&text)))
+fn paragraph(text: Option<String>) -> String {
+    text.map_or_else(String::new, |text| format!("{}\n\n", escaped(&text)))
 }
 
 fn total(grade: &Grade) -> String {

@@ -4,26 +4,32 @@
 //! |---|---|---|
 //! | `gradescope`, `classroom` | services that courses use, and students there | see these files |
 //! | `markdown` | instructors; another form is for the student | everything; what the student may know |
+//! | `html` | the student | what the student may know, with diagrams |
 //! | `junit`, `class` | instructors | everything |
-//! | `feedback`, `mark`, `mistakes`, `verdicts` | the other files | parts of their texts |
+//! | `advice`, `arithmetic`, `feedback`, `mark`, `mistakes`, `names`, `verdicts` | the other files | parts of their texts |
+//! | `pages` | browsers | the templates of both pages |
 //!
 //! The same grades always result in the same bytes. A file only contains a time if that time is part of the input.
 
+mod advice;
+mod arithmetic;
 mod class;
 mod classroom;
 mod feedback;
 mod gradescope;
+mod html;
 mod junit;
 mod mark;
 mod markdown;
 mod mistakes;
+mod names;
 mod verdicts;
 
 pub(crate) use class::{Gradebook, Row};
 pub use class::{class_csv, class_json, class_junit, class_markdown};
 pub use classroom::{ClassroomContext, classroom};
-pub(crate) use feedback::first_of_each_cause;
 pub use gradescope::gradescope;
+pub(crate) use html::feedback_html;
 pub use junit::grade_junit;
 pub use markdown::{feedback_markdown, grade_markdown};
 pub(crate) use verdicts::Verdicts;

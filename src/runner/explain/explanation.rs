@@ -93,6 +93,24 @@ pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience
     Some(Explanation { inevitable, later, ..explained })
 }
 
+/// Plays a failed run again on this thread, and returns [`Explanation::cited`].
+#[cfg(feature = "grade")]
+pub(crate) fn cited_lines(attempt: &crate::runner::Attempt<'_>, run: &Run) -> Vec<String> {
+    let Some((finding, at)) = run.outcome.finding().and_then(|finding| Some((finding, finding.at?))) else {
+        return vec![];
+    };
+    let witness = Rc::new(RefCell::new(Witness::of(finding, at)));
+    crate::runner::play::play_until(
+        attempt.test,
+        attempt.player,
+        attempt.seed,
+        at,
+        witness.clone(),
+        attempt.pulse.clone(),
+    );
+    witness.take().cited
+}
+
 fn replay(test: &Test, player: Player, seed: Seed, first: &Run) -> Option<Explanation> {
     let finding = first.outcome.finding()?;
     let at = finding.at?;

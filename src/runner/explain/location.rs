@@ -160,13 +160,6 @@ impl Locations {
         self.0.extend(other.0);
     }
 
-    /// Removes the locations of all other runs.
-    #[cfg(feature = "grade")]
-    pub(crate) fn retain(&mut self, seeds: impl Iterator<Item = Seed>) {
-        let seeds: std::collections::BTreeSet<String> = seeds.map(|seed| seed.to_string()).collect();
-        self.0.retain(|key, _| seeds.contains(&key.seed));
-    }
-
     /// Returns whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

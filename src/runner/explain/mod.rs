@@ -28,6 +28,8 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
+#[cfg(feature = "grade")]
+pub(crate) use explanation::cited_lines;
 pub use explanation::{Explanation, LastLines, Later, explain};
 pub use inevitable::Inevitable;
 pub(crate) use locate::loss_behind;

@@ -35,7 +35,7 @@ fn students_see_points_and_failures() {
     let page = feedback_markdown(&partial(), &replay());
     assert!(page.starts_with("## alice: 12.75 of 14 points\n\nThe submission builds, and all tests are graded."));
     assert!(page.contains("| 2B/basic-agree | 4 | 4 | 19 of 20 runs | 19/20 |"), "{page}");
-    assert!(page.contains("\n  seen in 2 tests: 2A/re-election, 2B/basic-agree\n"), "{page}");
+    assert!(page.contains(" 51 of 220 runs of 2A/re-election, 2B/basic-agree\n"), "{page}");
     assert!(page.contains("  repeat  cargo run --release -- replay 2A/re-election --seed 0x"), "{page}");
     assert!(!page.contains("traces/") && !page.contains("Other tests"), "{page}");
 }
@@ -46,7 +46,7 @@ fn students_see_no_hidden_tests_or_total() {
     assert!(page.starts_with("## bob\n\n") && !page.contains("17.25"), "{page}");
     assert!(page.contains("\nThere are other tests, which are not shown here.\n"), "{page}");
     assert!(page.contains("\n### Not all runs were played\n\n- 2B/basic-agree: 120 of 120 runs passed. The"), "{page}");
-    assert!(page.contains(", 2C/unreliable-agree\n") && page.matches("VIOLATED").count() == 1, "{page}");
+    assert!(page.contains(" 65 of 232 runs of ") && page.matches("VIOLATED").count() == 1, "{page}");
     assert!(!page.contains("unsafe"), "remarks are for whoever grades");
     assert_eq!(NOT_FOR_STUDENTS.into_iter().filter(|words| page.contains(words)).collect::<Vec<_>>(), [""; 0]);
 }

@@ -4,8 +4,8 @@ use super::causes::most_frequent;
 use super::gradebook::{ABSENT, Gradebook, Row};
 use super::tests_of::tests_of;
 use crate::grade::{Grade, Student};
-use crate::report::grades::mark;
 use crate::report::grades::verdicts::Verdicts;
+use crate::report::grades::{arithmetic, mark};
 use crate::report::plain::{line, rule_name};
 
 /// Characters that start a formula in spreadsheets.
@@ -20,7 +20,7 @@ pub fn class_csv(grades: &[Grade]) -> String {
 
 const BEFORE: [&str; 4] = ["submission", "score", "max", "state"];
 const AFTER: [&str; 5] = ["played", "passed", "failed", "cause", "remarks"];
-const VERDICTS: [&str; 4] = ["passed course tests", "broken rules", "reason", "late"];
+const VERDICTS: [&str; 5] = ["passed course tests", "broken rules", "reason", "late", "deductions"];
 type Field = fn(&Student) -> &str;
 const STUDENT: [(&str, Field); 4] =
     [("student", Student::label), ("id", |one| &one.id), ("login", |one| &one.login), ("email", |one| &one.email)];
@@ -37,7 +37,7 @@ impl Gradebook<'_> {
     /// Returns the same table with the students before it, and both verdicts after it.
     pub(crate) fn students_csv(&self) -> String {
         let tests = self.test_paths();
-        let joined = |student: [String; 4], middle, verdicts: [String; 4]| {
+        let joined = |student: [String; 4], middle, verdicts: [String; VERDICTS.len()]| {
             [student.to_vec(), middle, verdicts.to_vec()].concat()
         };
         let head = joined(STUDENT.map(|(name, _)| name.to_owned()), head(&tests), VERDICTS.map(str::to_owned));
@@ -72,6 +72,7 @@ fn verdicts(row: &Row<'_>) -> [String; VERDICTS.len()] {
         verdicts.broken.join(", "),
         row.grade.not_graded().map(rule_name).unwrap_or_default(),
         if row.is_late { "late" } else { "" }.to_owned(),
+        arithmetic::deductions(&row.grade.charge()).unwrap_or_default(),
     ]
 }
 

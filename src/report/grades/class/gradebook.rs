@@ -14,8 +14,8 @@ pub(crate) struct Row<'a> {
     pub(crate) students: Vec<Student>,
     pub(crate) is_late: bool,
     pub(crate) is_go: bool,
-    /// The rule of each failure that has a diagram, and the path of its file below the submission's folder.
-    pub(crate) diagrams: Vec<(String, String)>,
+    /// The paths of its diagrams, below the submission's folder.
+    pub(crate) diagrams: Vec<String>,
 }
 
 impl Row<'_> {
@@ -86,13 +86,28 @@ impl<'a> Gradebook<'a> {
         let mut states = ["graded", "partial", "not built"].map(|state| format!("{} {state}", number(state))).to_vec();
         let rare = [(number("not graded"), "not graded"), (self.absent.len(), "without a hand-in")];
         states.extend(rare.iter().filter(|(number, _)| *number > 0).map(|(number, state)| format!("{number} {state}")));
-        let mut scores: Vec<u64> =
-            self.rows.iter().filter_map(|row| mark::score_of(row.grade)).map(|score| score.0).collect();
-        scores.sort_unstable();
-        let (Some(least), Some(most)) = (scores.first(), scores.last()) else { return Some(states.join(", ") + ".") };
-        let (sum, len) = (scores.iter().sum::<u64>(), scores.len());
-        let median = u64::midpoint(scores[(len - 1) / 2], scores[len / 2]);
-        let [mean, median, least, most] = [sum / len as u64, median, *least, *most].map(Points);
+        let scores = self.rows.iter().filter_map(|row| mark::score_of(row.grade));
+        let Some(Spread { least, most, mean, median }) = Spread::of(scores.collect()) else {
+            return Some(states.join(", ") + ".");
+        };
         Some(format!("{}; scores from {least} to {most}, mean {mean}, median {median}.", states.join(", ")))
+    }
+}
+
+/// The figures of some scores.
+pub(super) struct Spread {
+    pub(super) least: Points,
+    pub(super) most: Points,
+    pub(super) mean: Points,
+    pub(super) median: Points,
+}
+
+impl Spread {
+    /// Returns none if there are no scores.
+    pub(super) fn of(mut scores: Vec<Points>) -> Option<Spread> {
+        scores.sort_unstable();
+        let (least, most, len) = (*scores.first()?, *scores.last()?, scores.len());
+        let mean = Points(scores.iter().copied().sum::<Points>().0 / len as u64);
+        Some(Spread { least, most, mean, median: Points(u64::midpoint(scores[(len - 1) / 2].0, scores[len / 2].0)) })
     }
 }

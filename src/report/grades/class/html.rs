@@ -1,23 +1,24 @@
 //! A class as one page that needs no network and no scripts. askama escapes all values.
 
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
 use askama::Template;
 
-use super::causes::causes;
-use super::gradebook::{ABSENT, Gradebook, Row};
+use super::gradebook::{ABSENT, Gradebook, Row, Spread};
 use super::tests_of::tests_of;
-use crate::fact::about_go;
-use crate::grade::{Grade, Mark, State};
-use crate::lab::Points;
-use crate::report::grades::mark;
+use crate::grade::{Cost, Grade, Mark, State};
+use crate::lab::{Points, Preset};
 use crate::report::grades::verdicts::Verdicts;
+use crate::report::grades::{mark, names};
+use crate::report::link;
 use crate::report::plain::{line, rule_name};
-use crate::report::{likely, link};
 use crate::runner::TestSummary;
 
 /// Number of ranges in the distribution of the scores. Full marks have one more.
 const RANGES: u64 = 10;
 
-/// Maximum number of causes, and of the submissions that are named for each.
+/// Maximum number of mistakes, and of the submissions that are named for each.
 const SHOWN: usize = 10;
 
 #[derive(Template)]
@@ -25,6 +26,10 @@ const SHOWN: usize = 10;
 struct Page<'a> {
     title: &'a str,
     overview: String,
+    policy: Option<String>,
+    max: Points,
+    /// What the class would get under each named policy, as far as the runs tell.
+    presets: Vec<Alternative>,
     /// The submissions that are not graded, each with the reason.
     not_graded: Vec<(String, String)>,
     bars: Vec<Bar>,
@@ -43,22 +48,39 @@ struct Bar {
     height: usize,
 }
 
-/// A cause of failures in the class.
+struct Alternative {
+    name: &'static str,
+    means: String,
+    /// The number of graded submissions whose runs do not tell this score.
+    unknown: usize,
+    spread: Option<Spread>,
+}
+
+/// A kind of mistake in the class.
 struct Common {
-    rule: String,
+    title: String,
+    demand: &'static str,
+    /// The most that it costs anybody.
+    cost: Cost,
     submissions: usize,
-    /// The mistake that most of them have probably made.
-    usually: String,
     /// Rows and their names.
     who: Vec<(usize, String)>,
 }
 
 struct Line {
+    /// The student, or else the submission.
     name: String,
-    student: String,
+    /// The submission, if that is not the name.
+    submission: String,
+    feedback: String,
     score: String,
+    /// The points that the tests have lost, unless there are none.
+    lost: Option<Points>,
+    deductions: Vec<String>,
     /// What is unusual.
     notes: String,
+    /// The score under each named policy.
+    alternatives: [String; Preset::ALL.len()],
     verdicts: Verdicts,
     cells: Vec<Cell>,
     /// Texts and their targets.
@@ -81,6 +103,9 @@ impl Gradebook<'_> {
         let page = Page {
             title,
             overview: self.overview().unwrap_or_default(),
+            policy: grades.iter().find_map(|grade| grade.policy()).map(ToString::to_string),
+            max: grades.iter().map(|grade| grade.max()).max().unwrap_or_default(),
+            presets: Preset::ALL.into_iter().map(|preset| Alternative::of(preset, &grades)).collect(),
             not_graded: grades
                 .iter()
                 .filter_map(|grade| Some((line(&grade.name), rule_name(grade.not_graded()?))))
@@ -94,30 +119,41 @@ impl Gradebook<'_> {
         page.render()
     }
 
+    /// Returns the errors that are no consequence of others, the most common first.
     fn common(&self) -> Vec<Common> {
-        let common = causes(&self.grades()).into_iter().take(SHOWN).map(|cause| {
-            let mistake = |place: &usize| {
-                let row = &self.rows[*place];
-                let group =
-                    row.grade.summary.groups().into_iter().find(|group| rule_name(&group.cause.rule) == cause.rule)?;
-                let first = likely(group.shortest.run.outcome.finding()?, &group.shortest.test).into_iter().next()?;
-                Some(about_go(row.is_go, || first.title.to_string()))
-            };
-            let mistakes: Vec<String> = cause.submissions.iter().filter_map(mistake).collect();
-            let usually = mistakes.iter().rev().max_by_key(|one| mistakes.iter().filter(|other| other == one).count());
-            Common {
-                submissions: cause.submissions.len(),
-                usually: usually.cloned().unwrap_or_default(),
-                who: cause
-                    .submissions
-                    .iter()
-                    .take(SHOWN)
-                    .map(|place| (*place, line(&self.rows[*place].grade.name)))
-                    .collect(),
-                rule: cause.rule,
+        let mut kinds: BTreeMap<String, (Cost, BTreeSet<usize>)> = BTreeMap::new();
+        for (place, row) in self.rows.iter().enumerate() {
+            let problems = row.grade.summary.problems();
+            for (mistake, cost) in row.grade.mistakes(&problems) {
+                let rule = rule_name(&problems[mistake].lead().finding.rule);
+                let (most, rows) = kinds.entry(rule).or_insert((cost, BTreeSet::new()));
+                *most = cost.min(*most);
+                rows.insert(place);
             }
+        }
+        let common = kinds.into_iter().map(|(rule, (cost, rows))| Common {
+            title: names::title(&rule),
+            demand: names::demand(&rule),
+            cost,
+            submissions: rows.len(),
+            who: rows.into_iter().take(SHOWN).map(|place| (place, name(&self.rows[place]))).collect(),
         });
-        common.collect()
+        let mut common: Vec<Common> = common.collect();
+        common.sort_by_key(|kind| (Reverse(kind.submissions), kind.cost));
+        common.truncate(SHOWN);
+        common
+    }
+}
+
+fn name(row: &Row<'_>) -> String {
+    Some(row.all(|student| student.label())).filter(|name| !name.is_empty()).unwrap_or_else(|| line(&row.grade.name))
+}
+
+impl Alternative {
+    fn of(preset: Preset, grades: &[&Grade]) -> Alternative {
+        let scores: Vec<Points> = grades.iter().filter_map(|grade| grade.score_under(preset)).collect();
+        let unknown = grades.iter().filter(|grade| grade.final_score().is_some()).count() - scores.len();
+        Alternative { name: preset.name(), means: preset.means(), unknown, spread: Spread::of(scores) }
     }
 }
 
@@ -128,7 +164,7 @@ fn bars(grades: &[&Grade]) -> Vec<Bar> {
     let Some(most) = (0..=RANGES).map(number).max().filter(|most| *most > 0) else { return vec![] };
     let bar = |range: u64| {
         let from = range * 100 / RANGES;
-        let name = if range == RANGES { "100".to_owned() } else { format!("{from}–{}", from + 100 / RANGES - 1) };
+        let name = if range == RANGES { "100".to_owned() } else { format!("{from}+") };
         Bar { range: name, submissions: number(range), height: number(range) * 100 / most }
     };
     (0..=RANGES).map(bar).collect()
@@ -138,10 +174,8 @@ impl Line {
     fn of(row: &Row<'_>, tests: &[(String, Points)]) -> Line {
         let grade = row.grade;
         let cell = |(path, _): &(String, _)| Cell::of(grade, grade.tests().find(|(test, _)| test.test.path() == *path));
-        let files = [("feedback", "feedback.md"), ("details", "grade.md")]
-            .map(|(text, file)| (text.to_owned(), file.to_owned()));
-        let diagrams =
-            row.diagrams.iter().map(|(rule, file)| (format!("diagram of {}", rule_name(rule)), file.clone()));
+        let files = [("details".to_owned(), "grade.md".to_owned())];
+        let diagrams = (1..).zip(&row.diagrams).map(|(number, file)| (format!("diagram {number}"), file.clone()));
         let links =
             files.into_iter().chain(diagrams).map(|(text, file)| (text, link(&format!("{}/{file}", grade.name))));
         let state = Some(mark::state_of(grade)).filter(|state| *state != "graded");
@@ -150,10 +184,20 @@ impl Line {
             .chain(row.is_late.then_some("late"))
             .chain((!grade.remarks.is_empty()).then_some("remarks"))
             .collect();
+        let (name, charge) = (name(row), grade.charge());
+        let deductions = charge.items.iter().map(|(offence, percent)| format!("\u{2212}{percent} {offence}"));
+        let cap = charge.is_capped.then(|| format!("together \u{2212}{}", charge.total));
         Line {
-            name: line(&grade.name),
-            student: row.all(|student| student.label()),
+            submission: Some(line(&grade.name)).filter(|submission| *submission != name).unwrap_or_default(),
+            name,
+            feedback: link(&format!("{}/feedback.html", grade.name)),
             score: mark::or(grade.final_score(), "–"),
+            lost: grade
+                .final_score()
+                .map(|_| Points(grade.max().0 - grade.earned().0))
+                .filter(|lost| lost.0 > 0 && grade.build_error.is_none()),
+            deductions: deductions.chain(cap).collect(),
+            alternatives: Preset::ALL.map(|preset| mark::or(grade.score_under(preset), "–")),
             notes: notes.join(", "),
             verdicts: Verdicts::of(grade, |_| true),
             cells: tests.iter().map(cell).collect(),
@@ -167,11 +211,7 @@ impl Cell {
         match tested.filter(|(_, mark)| mark.state != State::Open && mark::cell(grade, mark).is_some()) {
             None => Cell { kind: "open", score: "–".to_owned(), runs: String::new() },
             Some((test, mark)) => {
-                let kind = match (mark::is_met(test, mark), mark.score.0) {
-                    (true, _) => "full",
-                    (false, 0) => "none",
-                    (false, _) => "some",
-                };
+                let kind = mark::kind(test, mark);
                 Cell { kind, score: mark.score.to_string(), runs: mark::runs(test, mark) }
             }
         }

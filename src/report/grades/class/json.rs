@@ -7,6 +7,7 @@ use super::gradebook::{Gradebook, Row};
 use super::tests_of::tests_of;
 use crate::fact::about_go;
 use crate::grade::{Grade, Mark};
+use crate::lab::Preset;
 use crate::report::ReplayCommand;
 use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{feedback, mark};
@@ -34,6 +35,7 @@ impl Gradebook<'_> {
 
 fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
     let (grade, summary, verdicts) = (row.grade, &row.grade.summary, Verdicts::of(row.grade, |_| true));
+    let charge = grade.charge();
     json!({
         "students": row.students,
         "late": row.is_late,
@@ -43,6 +45,11 @@ fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
         "name": grade.name,
         "state": mark::state_of(grade),
         "score": mark::score_of(grade).map(mark::number),
+        "earned": mark::score_of(grade).map(|_| mark::number(grade.earned())),
+        "policy": grade.policy().map(|policy| policy.preset().name()),
+        "deductions": charge.items.iter().map(|(offence, percent)| json!({ "for": offence, "percent": percent })).collect::<Vec<Value>>(),
+        "deducted_percent": charge.total,
+        "score_under": Preset::ALL.iter().map(|preset| (preset.name(), grade.score_under(*preset).map(mark::number))).collect::<Value>(),
         "max": mark::number(grade.max()),
         "build_error": grade.build_error.as_deref().map(feedback::build_error),
         "remarks": grade.remarks,

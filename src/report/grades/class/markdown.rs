@@ -6,8 +6,8 @@ use super::causes::{ClassCause, causes, most_frequent};
 use super::gradebook::{Gradebook, Row};
 use super::tests_of::{ClassTest, tests_of};
 use crate::grade::Grade;
-use crate::report::grades::mark;
 use crate::report::grades::verdicts::Verdicts;
+use crate::report::grades::{arithmetic, mark};
 use crate::report::markdown::{escaped, table};
 use crate::report::plain::rule_name;
 use crate::report::units::count;
@@ -41,6 +41,8 @@ impl Gradebook<'_> {
         let mut page = format!("## Grades of {}\n\n{overview}\n", count(grades.len() as u64, "submission"));
         page.push_str(&table(HEAD, self.rows.iter().map(submission).collect()));
         let reason = |grade: &&Grade| Some(format!("{}: {}", grade.name, rule_name(grade.not_graded()?)));
+        let deductions = |grade: &&Grade| Some(format!("{}: {}", grade.name, arithmetic::deductions(&grade.charge())?));
+        page.push_str(&list("Deductions", grades.iter().filter_map(deductions)));
         page.push_str(&list("Not graded", grades.iter().filter_map(reason)));
         page.push_str(&list("Without a hand-in", self.absent.iter().map(|student| student.label().to_owned())));
         let tests = tests_of(grades);

@@ -1,0 +1,113 @@
+//! Proves that a solution does not compile. Only that justifies a zero.
+//!
+//! Neither compiler is enough. raftlab's build has changed files, another tester and another system. Go's own compiler gets the
+//! files as they were handed in, which often lack those of the course. An error that both report is the student's.
+#![cfg(all(unix, feature = "grade"))]
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+
+use serde::Deserialize;
+
+use super::compile::with_language;
+use super::tester;
+use super::toolchain::Toolchain;
+use super::trouble::Trouble;
+use crate::golang::find::source::{Source, pattern};
+use crate::golang::{Solution, Target};
+
+/// What `go list` says about a package.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct Package {
+    import_path: String,
+    dir: PathBuf,
+    go_files: Vec<String>,
+    /// The compiled package, unless it or one of its imports has an error.
+    export: String,
+}
+
+/// A file by its path without links, a line, and a message.
+type Error = (PathBuf, String, String);
+
+/// Returns whether the unmodified compiler confirms one of raftlab's `errors`, in a file that `is_own` accepts and that is not of
+/// the tester. Files are named by their paths without links. Go can write to `out`.
+///
+/// # Errors
+/// If Go fails, or `out` cannot be written.
+pub(crate) fn is_confirmed(
+    errors: &str,
+    solution: &Solution,
+    part: Target,
+    out: &Path,
+    is_own: impl Fn(&Path) -> bool,
+) -> Result<bool, Trouble> {
+    let is_students = |file: &Path| {
+        let text = std::fs::read(file).map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+        is_own(file) && text.is_ok_and(|text| !tester::contains(file, &Source::new(text)))
+    };
+    let mut suspected = parsed(errors, &solution.root);
+    suspected.retain(|(file, ..)| is_students(file));
+    if suspected.is_empty() {
+        return Ok(false);
+    }
+    let go = Toolchain::find(&solution.root)?;
+    let packages = packages(solution, part, &go, out)?;
+    let (imports, mut list) = (out.join("proof.imports"), String::new());
+    for Package { import_path, export, .. } in packages.iter().filter(|package| !package.export.is_empty()) {
+        let _ = writeln!(list, "packagefile {import_path}={export}");
+    }
+    std::fs::write(&imports, list).map_err(|error| Trouble::Cache(imports.clone(), error))?;
+    let is_suspected = |package: &&Package| {
+        package.dir.canonicalize().is_ok_and(|folder| suspected.iter().any(|(file, ..)| file.parent() == Some(&folder)))
+    };
+    for package in packages.iter().filter(is_suspected) {
+        // Unlike `go build`, the compiler goes on if an import is missing, and ignores what depends on it.
+        let mut compile = go.command(&package.dir, out);
+        compile
+            .args(["tool", "compile", "-e", "-p", "proof", "-importcfg"])
+            .arg(&imports)
+            .arg("-o")
+            .arg(out.join("proof.a"));
+        let minor = |language: String| language.split('.').take(2).collect::<Vec<_>>().join(".");
+        compile.args(solution.module().map(|module| format!("-lang=go{}", minor(module.language))));
+        let output = compile.arg("--").args(&package.go_files).output().map_err(Trouble::CannotStart)?;
+        if !parsed(&String::from_utf8_lossy(&output.stdout), &package.dir).is_disjoint(&suspected) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Reads the compiler's errors. Their paths start at `folder`. Columns are left out, because raftlab adds calls to lines.
+fn parsed(errors: &str, folder: &Path) -> BTreeSet<Error> {
+    let all = pattern!(r"(?m)^(\S[^:\n]*\.go):(\d+):\d+: (.*)$").captures_iter(errors);
+    all.filter_map(|found| {
+        Some((folder.join(&found[1]).canonicalize().ok()?, found[2].to_owned(), found[3].to_owned()))
+    })
+    .collect()
+}
+
+/// Returns the packages of a part and those that they import, as far as Go finds them.
+fn packages(solution: &Solution, part: Target, go: &Toolchain, out: &Path) -> Result<Vec<Package>, Trouble> {
+    let mut list = go.command(&solution.root, out);
+    list.args(["list", "-e", "-deps", "-export", "-json=ImportPath,Dir,GoFiles,Export"]).env("CGO_ENABLED", "0");
+    if let Some(module) = solution.module() {
+        // Go would change the student's `go.mod`.
+        let copy = out.join("proof.mod");
+        let language = go.at_most_own(module.language);
+        let sums = std::fs::read(module.file.with_extension("sum")).unwrap_or_default();
+        std::fs::read(&module.file)
+            .and_then(|text| std::fs::write(&copy, with_language(&text, &language)))
+            .and_then(|()| std::fs::write(copy.with_extension("sum"), sums))
+            .map_err(|error| Trouble::Cache(copy.clone(), error))?;
+        let has_vendor = module.file.with_file_name("vendor").is_dir();
+        list.arg(if has_vendor { "-mod=vendor" } else { "-mod=mod" }).arg("-modfile").arg(copy);
+    } else {
+        list.env("GO111MODULE", "off").env("GOPATH", solution.root.parent().unwrap_or(out));
+    }
+    let relative = |package: PathBuf| Path::new(".").join(package.strip_prefix(&solution.root).unwrap_or(&package));
+    let output = list.args(solution.packages(part).into_iter().map(relative)).output().map_err(Trouble::CannotStart)?;
+    Ok(serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok).collect())
+}

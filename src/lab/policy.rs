@@ -1,0 +1,405 @@
+//! What costs points: a named policy, and what the teacher has stated besides.
+#![cfg_attr(
+    not(all(unix, feature = "grade")),
+    expect(dead_code, reason = "without grading, lab files are only checked")
+)]
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::str::FromStr;
+
+use serde::de::{Deserializer, Error};
+use serde::{Deserialize, Serialize, Serializer};
+
+use super::{Conditions, Credit, Inspection, Points, Test};
+use crate::oracle::{LINEARIZABILITY, Rank, RuleSet, Stage};
+use crate::scenario::Variant;
+
+/// A policy with a name. It provides what the teacher does not state.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize, clap::ValueEnum)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Preset {
+    /// Points in proportion to the runs that pass the course's checks, less 5 % for each of the handout's two limits
+    #[default]
+    Standard,
+    /// Points in proportion to the runs that pass the course's checks, without deductions
+    Tests,
+    /// A test only earns points if no run fails a check or breaks a rule
+    Strict,
+}
+
+impl Preset {
+    pub(crate) const ALL: [Preset; 3] = [Preset::Standard, Preset::Tests, Preset::Strict];
+
+    /// Returns the sentence that describes it.
+    pub(crate) fn means(self) -> String {
+        let help =
+            clap::ValueEnum::to_possible_value(&self).and_then(|value| value.get_help().map(ToString::to_string));
+        help.unwrap_or_default()
+    }
+
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Preset::Standard => "standard",
+            Preset::Tests => "tests",
+            Preset::Strict => "strict",
+        }
+    }
+}
+
+/// The rules for the two limits in the course's handout, and what each costs by default.
+const LIMITS: [&str; 2] = ["heartbeat-rate", "re-election"];
+const PER_LIMIT: Percent = Percent(Points::whole(5));
+
+/// A share from 0 to 100 %, with two decimals.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub(crate) struct Percent(Points);
+
+impl Percent {
+    const WHOLE: Percent = Percent(Points::whole(100));
+
+    /// Returns this share of the points, rounded down.
+    pub(crate) fn of(self, points: Points) -> Points {
+        Credit::Share.share_of(points, self.0.0, Percent::WHOLE.0.0)
+    }
+
+    /// Returns what is left of the whole, in ten thousandths.
+    pub(crate) fn rest(self) -> u64 {
+        Percent::WHOLE.0.0 - self.0.0
+    }
+
+    pub(crate) fn number(self) -> f64 {
+        self.0.number()
+    }
+}
+
+impl fmt::Display for Percent {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} %", self.0)
+    }
+}
+
+const NO_PERCENT: &str = "expected a percentage from 0 to 100, such as 5 or 2.5";
+
+impl<'de> Deserialize<'de> for Percent {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Percent, D::Error> {
+        let percent = Points::deserialize(deserializer).ok().map(Percent);
+        percent.filter(|percent| *percent <= Percent::WHOLE).ok_or_else(|| D::Error::custom(NO_PERCENT))
+    }
+}
+
+impl Serialize for Percent {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_f64(self.number())
+    }
+}
+
+impl FromStr for Percent {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Percent, &'static str> {
+        serde_json::from_str(text.trim().trim_end_matches('%')).map_err(|_| NO_PERCENT)
+    }
+}
+
+/// What a deduction is for: a rule, or a group of rules.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct Offence(String);
+
+fn of_rank(rank: Rank) -> RuleSet {
+    RuleSet::of(|rule| rule.rank_in(Stage::default()) == rank)
+}
+
+impl Offence {
+    /// Returns its name in a lab file.
+    pub(crate) fn key(&self) -> &str {
+        &self.0
+    }
+
+    /// Returns the rules that it stands for. Warnings only count if it names nothing else.
+    pub(crate) fn rules(&self) -> RuleSet {
+        let named = match self.0.as_str() {
+            "safety" => of_rank(Rank::Safety),
+            "races" => of_rank(Rank::Race),
+            names => names.parse().unwrap_or(RuleSet::NONE),
+        };
+        let errors = named.except(of_rank(Rank::Warning));
+        if errors.is_empty() { named } else { errors }
+    }
+}
+
+impl TryFrom<String> for Offence {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Offence, String> {
+        let name = text.trim().to_lowercase();
+        if ["safety", "races"].contains(&name.as_str()) {
+            return Ok(Offence(name));
+        }
+        match name.parse::<RuleSet>() {
+            Ok(rules) if rules.is_empty() => Err(format!("`{text}` names no rule")),
+            Ok(rules) => Ok(Offence(rules.to_string())),
+            Err(error) => Err(format!("{error}; a deduction can also be for `safety` or `races`")),
+        }
+    }
+}
+
+/// Writes the name as reports spell it, such as `heartbeat rate`.
+impl fmt::Display for Offence {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.rules().iter().collect::<Vec<_>>()[..] {
+            [rule] => f.write_str(rule.name),
+            _ => f.write_str(&self.0),
+        }
+    }
+}
+
+/// The rules that fail a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct FailingRules(pub(crate) RuleSet);
+
+impl<'de> Deserialize<'de> for FailingRules {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<FailingRules, D::Error> {
+        String::deserialize(deserializer)?.parse().map(FailingRules).map_err(D::Error::custom)
+    }
+}
+
+impl Serialize for FailingRules {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&self.0)
+    }
+}
+
+/// What a lab file or a command line states about all tests.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Statement {
+    pub(crate) policy: Option<Preset>,
+    pub(crate) rules: Option<FailingRules>,
+    pub(crate) deductions: Option<BTreeMap<Offence, Percent>>,
+    pub(crate) max_deduction: Option<Percent>,
+}
+
+/// What costs points. It keeps what is stated apart from the defaults, so that another preset can replace these.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Policy {
+    preset: Preset,
+    rules: Option<FailingRules>,
+    deductions: BTreeMap<Offence, Percent>,
+    max_deduction: Option<Percent>,
+    /// By the name of the test.
+    credits: BTreeMap<String, StatedCredit>,
+    /// The names of the tests in which a race fails a run.
+    racing: BTreeSet<String>,
+    /// Whether a run only passes if the servers show their state.
+    needs_state: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+struct StatedCredit(Credit);
+
+impl Serialize for StatedCredit {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&self.0)
+    }
+}
+
+impl Policy {
+    pub(crate) fn named(preset: Preset) -> Policy {
+        Policy { preset, ..Policy::default() }
+    }
+
+    /// Applies a statement. One that names a policy discards the rules and the deductions of earlier ones.
+    pub(crate) fn state(&mut self, statement: &Statement) {
+        if let Some(preset) = statement.policy {
+            (self.preset, self.rules, self.max_deduction) = (preset, None, None);
+            self.deductions.clear();
+        }
+        self.rules = statement.rules.or(self.rules);
+        self.max_deduction = statement.max_deduction.or(self.max_deduction);
+        if let Some(deductions) = &statement.deductions {
+            self.deductions.clone_from(deductions);
+        }
+    }
+
+    pub(crate) fn deduct(&mut self, offence: Offence, percent: Percent) {
+        self.deductions.insert(offence, percent);
+    }
+
+    /// Gives a test its own credit, or that of the preset.
+    pub(crate) fn set_credit(&mut self, test: &str, credit: Option<Credit>) {
+        match credit {
+            Some(credit) => self.credits.insert(test.to_owned(), StatedCredit(credit)),
+            None => self.credits.remove(test),
+        };
+    }
+
+    /// Takes over what a lab file says about one of its tests.
+    pub(crate) fn adopt(&mut self, test: &Test, states_credit: bool, conditions: &Conditions) {
+        let name = &test.info.name;
+        self.set_credit(name, states_credit.then_some(test.grading.credit));
+        if Variant::RacesCost.is_in(&test.parameters) {
+            self.racing.insert(name.clone());
+        } else {
+            self.racing.remove(name);
+        }
+        self.needs_state = conditions.inspect == Inspection::Required;
+    }
+
+    pub(crate) fn preset(&self) -> Preset {
+        self.preset
+    }
+
+    pub(crate) fn needs_state(&self) -> bool {
+        self.needs_state
+    }
+
+    pub(crate) fn credit(&self, test: &str) -> Credit {
+        let usual = if self.preset == Preset::Strict { Credit::All } else { Credit::Share };
+        self.credits.get(test).map_or(usual, |stated| stated.0)
+    }
+
+    /// Returns the rules that are chosen to fail a run. [`Policy::failing`] has the exceptions.
+    pub(crate) fn rules(&self) -> RuleSet {
+        let usual = if self.preset == Preset::Strict { RuleSet::ALL } else { RuleSet::NONE };
+        self.rules.map_or(usual, |stated| stated.0)
+    }
+
+    /// Returns the rules whose errors fail a run of a test.
+    pub(crate) fn failing(&self, test: &str) -> RuleSet {
+        let races = of_rank(Rank::Race);
+        match self.rules {
+            Some(FailingRules(RuleSet::NONE)) => RuleSet::ALL.only(&LINEARIZABILITY),
+            _ if !self.racing.contains(test) => self.rules().except(races),
+            Some(stated) => stated.0,
+            None => self.rules().and(races),
+        }
+    }
+
+    /// Returns all deductions. A teacher who states which rules cost points gets none by default.
+    pub(crate) fn deductions(&self) -> BTreeMap<Offence, Percent> {
+        let mut all = BTreeMap::new();
+        if self.preset == Preset::Standard && self.rules.is_none() {
+            all.extend(LIMITS.map(|limit| (Offence(limit.to_owned()), PER_LIMIT)));
+        }
+        all.extend(self.deductions.clone());
+        all.retain(|_, percent| *percent > Percent::default());
+        all
+    }
+
+    /// Returns the deductions of a submission that has broken these rules.
+    pub(crate) fn charge(&self, broken: RuleSet) -> Charge {
+        let mut items = self.deductions();
+        items.retain(|offence, _| offence.rules().iter().any(|rule| broken.has(rule.name)));
+        let sum = Percent(items.values().map(|percent| percent.0).sum());
+        let total = sum.min(self.max_deduction.unwrap_or(Percent::WHOLE));
+        Charge { items, total, is_capped: total < sum }
+    }
+
+    /// Returns whether both have the same rules and deductions, however they came to them.
+    pub(crate) fn charges_like(&self, other: &Policy) -> bool {
+        let terms = |policy: &Policy| (policy.rules(), policy.deductions(), policy.max_deduction);
+        terms(self) == terms(other)
+    }
+}
+
+/// Writes one line, such as `standard; deductions: heartbeat rate 5 %, re-election 5 %`.
+impl fmt::Display for Policy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.preset.name())?;
+        if self.rules.is_some() || self.preset == Preset::Strict {
+            write!(f, "; rules that cost points: {}", self.rules())?;
+        }
+        let items: Vec<String> = self.deductions().iter().map(|(offence, cost)| format!("{offence} {cost}")).collect();
+        if !items.is_empty() {
+            write!(f, "; deductions: {}", items.join(", "))?;
+            if let Some(most) = self.max_deduction {
+                write!(f, ", together at most {most}")?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The deductions of one submission. They are shares of the points that its tests have earned.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Charge {
+    pub(crate) items: BTreeMap<Offence, Percent>,
+    pub(crate) total: Percent,
+    /// Whether the total is less than the sum.
+    pub(crate) is_capped: bool,
+}
+
+impl Charge {
+    /// Returns what is left of the points.
+    pub(crate) fn applied_to(&self, earned: Points) -> Points {
+        Points(earned.0 - self.total.of(earned).0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn rules(text: &str) -> RuleSet {
+        text.parse().expect("these are rules")
+    }
+
+    fn deducting(items: &[(&str, &str)]) -> Policy {
+        let mut policy = Policy::default();
+        for (name, percent) in items {
+            policy.deduct((*name).to_owned().try_into().expect("it exists"), percent.parse().expect("it is one"));
+        }
+        policy
+    }
+
+    #[test]
+    fn each_limit_costs_five_percent_by_default() {
+        let cost = |broken: &str| Policy::default().charge(rules(broken)).total.of(Points::whole(15));
+        assert_eq!(["heartbeat-rate", "all", "election-safety,data-race"].map(cost), [75, 150, 0].map(Points));
+    }
+
+    #[test]
+    fn group_is_charged_once_and_the_sum_is_capped() {
+        let mut policy = deducting(&[("Safety", "10"), ("races", "2.5%"), ("re-election", "0")]);
+        assert_eq!(policy.charge(rules("election-safety,log-matching")).total.to_string(), "10 %");
+        assert_eq!(policy.charge(rules("re-election,lock-order")), Charge::default());
+        assert_eq!(policy.charge(RuleSet::ALL).total.to_string(), "17.5 %");
+        policy.state(&Statement { max_deduction: "12".parse().ok(), ..Statement::default() });
+        let charge = policy.charge(RuleSet::ALL);
+        assert_eq!((charge.total.to_string().as_str(), charge.is_capped, charge.items.len()), ("12 %", true, 3));
+        assert_eq!(deducting(&[("safety", "90"), ("races", "90")]).charge(RuleSet::ALL).total, Percent::WHOLE);
+    }
+
+    #[test]
+    fn stated_rules_are_all_that_costs_points() {
+        for stated in ["none", "all", "all,-heartbeat-rate"] {
+            let mut policy = Policy::default();
+            policy.state(&Statement { rules: Some(FailingRules(rules(stated))), ..Statement::default() });
+            assert_eq!(policy.charge(RuleSet::ALL), Charge::default(), "{stated}");
+            assert!(!policy.failing("count").has("data race"), "{stated}");
+            policy.state(&Statement { policy: Some(Preset::Standard), ..Statement::default() });
+            assert_eq!(policy, Policy::default(), "naming a policy starts anew");
+        }
+    }
+
+    #[test]
+    fn wrong_deductions_are_refused() {
+        for name in ["", "none", "safe", "heartbeat"] {
+            assert!(Offence::try_from(name.to_owned()).is_err(), "{name}");
+        }
+        for percent in ["", "-5", "101", "five", "0.001"] {
+            assert_eq!(percent.parse::<Percent>(), Err(NO_PERCENT), "{percent}");
+        }
+    }
+
+    #[test]
+    fn stored_policy_is_read_back() {
+        let mut policy = deducting(&[("races", "2.5"), ("vote uniqueness", "1")]);
+        policy.set_credit("count", "19 of 20".parse().ok());
+        policy.state(&Statement { rules: Some(FailingRules(rules("course"))), ..Statement::default() });
+        let text = serde_json::to_string(&policy).expect("it has only text and numbers");
+        assert_eq!(serde_json::from_str::<Policy>(&text).ok(), Some(policy));
+    }
+}

@@ -1,0 +1,57 @@
+//! What a diagram shows, as data. The process that plays a graded submission sends this instead of a page, because nothing
+//! that it sends may become a script.
+#![cfg(all(unix, feature = "grade"))]
+
+use std::cell::RefCell;
+use std::io::Read as _;
+use std::rc::Rc;
+
+use serde::{Deserialize, Serialize};
+
+use super::about::About;
+use super::{Diagram, Recording, without_finding};
+use crate::report::ReplayCommand;
+use crate::runner::{Attempt, Location, Run, RunResult, cited_lines, play};
+use crate::sources::Listing;
+
+/// Maximum size of a drawing in bytes, unpacked.
+const SIZE_MAX: u64 = 64 << 20;
+
+#[derive(Serialize, Deserialize)]
+struct Drawing {
+    /// The trace lines of the events that the evidence refers to.
+    cited: Vec<String>,
+    trace: String,
+    states: String,
+    sources: String,
+}
+
+/// Plays a failed run again, and returns its drawing, compressed.
+pub(crate) fn drawing_of(attempt: &Attempt<'_>, run: &Run, listing: &Listing) -> Option<Vec<u8>> {
+    let sink = Rc::new(RefCell::new(Recording::default()));
+    play(attempt.test, attempt.player, attempt.seed, Some(sink.clone()), Some(attempt.pulse.clone()));
+    let mut recording = sink.take();
+    let trace = without_finding(&recording.trace.finish().ok()??);
+    let parts = [trace, recording.states.finish(), recording.sources.finish(listing)];
+    let [trace, states, sources] = parts.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    let drawing = serde_json::to_vec(&Drawing { cited: cited_lines(attempt, run), trace, states, sources }).ok()?;
+    zstd::encode_all(&drawing[..], 1).ok()
+}
+
+impl Diagram {
+    /// Like [`Diagram::with_sources`], for the result of [`drawing_of`]. Returns none if that is invalid or too large.
+    pub(crate) fn of_drawing(
+        result: &RunResult,
+        drawing: &[u8],
+        locations: &[Location],
+        replay: &ReplayCommand,
+    ) -> Option<Diagram> {
+        let mut unpacked = Vec::new();
+        zstd::Decoder::new(drawing).ok()?.take(SIZE_MAX).read_to_end(&mut unpacked).ok()?;
+        let Drawing { cited, trace, states, sources } = serde_json::from_slice(&unpacked).ok()?;
+        // Students get this page, but not the grader's traces.
+        let result = RunResult { trace: None, ..result.clone() };
+        let about = About::run(&result, None, locations, replay, &trace).citing(cited);
+        Some(Diagram { about, trace: trace.into(), states: states.into(), sources: sources.into() })
+    }
+}

@@ -1,0 +1,79 @@
+//! How a score follows from the tests and the deductions.
+
+use std::cmp::Reverse;
+
+use super::mark;
+use crate::grade::Grade;
+use crate::lab::{Charge, Points};
+
+/// Names the deductions, such as `5 % for heartbeat rate and 10 % for safety, together at most 12 %`.
+pub(super) fn deductions(charge: &Charge) -> Option<String> {
+    let items: Vec<String> = charge.items.iter().map(|(offence, percent)| format!("{percent} for {offence}")).collect();
+    let cap = if charge.is_capped { format!(", together at most {}", charge.total) } else { String::new() };
+    (!items.is_empty()).then(|| items.join(" and ") + &cap)
+}
+
+/// Explains the score to an instructor. Returns none if it is the sum of the tests.
+pub(super) fn sentence(grade: &Grade) -> Option<String> {
+    let deductions = deductions(&grade.charge()).filter(|_| grade.not_graded().is_none())?;
+    Some(format!(
+        "The tests earn {} points. Less {deductions}, that is {} of {}.",
+        grade.earned(),
+        grade.score(),
+        grade.max()
+    ))
+}
+
+/// Explains the score to its student. A total would reveal the scores of tests that they do not see.
+pub(super) fn sentence_for_student(grade: &Grade) -> Option<String> {
+    if grade.marks.iter().all(mark::is_shown) {
+        return sentence(grade);
+    }
+    let deductions = deductions(&grade.charge_in(mark::is_shown)).filter(|_| grade.not_graded().is_none())?;
+    Some(format!("The points of all tests are reduced by {deductions}."))
+}
+
+/// Returns the score of each test less its share of the deductions, for services that add up the tests and have no
+/// negative scores. Their sum is exactly the score.
+pub(super) fn net_scores(grade: &Grade) -> Vec<Points> {
+    let rest = grade.charge().total.rest();
+    let shares: Vec<Share> =
+        grade.marks.iter().map(|mark| Share { exact: mark.score.0 * rest, most: mark.max.0 }).collect();
+    rounded(&shares, 10_000, grade.score().0).into_iter().map(Points).collect()
+}
+
+/// A part of a sum.
+pub(super) struct Share {
+    /// Its value, in fractions of a unit.
+    pub(super) exact: u64,
+    /// The most units that it can have.
+    pub(super) most: u64,
+}
+
+/// Rounds to whole units so that they add up to `total`, as far as the limits allow. The largest fractions are rounded up.
+pub(super) fn rounded(shares: &[Share], unit: u64, total: u64) -> Vec<u64> {
+    let mut units: Vec<u64> = shares.iter().map(|share| share.exact / unit).collect();
+    let missing = total.saturating_sub(units.iter().sum());
+    let can_rise = |place: &usize| !shares[*place].exact.is_multiple_of(unit) && units[*place] < shares[*place].most;
+    let mut places: Vec<usize> = (0..shares.len()).filter(can_rise).collect();
+    places.sort_by_key(|place| Reverse(shares[*place].exact % unit));
+    for (place, _) in places.into_iter().zip(0..missing) {
+        units[place] += 1;
+    }
+    units
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rounding_keeps_the_sum_and_the_limits() {
+        let round = |all: &[(u64, u64)], total| {
+            rounded(&all.iter().map(|&(exact, most)| Share { exact, most }).collect::<Vec<_>>(), 100, total)
+        };
+        assert_eq!(round(&[(475, 5), (475, 5), (475, 5)], 14), [5, 5, 4]);
+        assert_eq!(round(&[(500, 5), (310, 5), (90, 5)], 9), [5, 3, 1]);
+        assert_eq!(round(&[(250, 2), (250, 2)], 5), [2, 2]);
+    }
+}

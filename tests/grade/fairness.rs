@@ -1,0 +1,77 @@
+//! Two properties of the default policy, over the gallery of bugs in Go. `ci/night.sh` sets `TEST_WHOLE_GALLERY`, and so checks
+//! all its bugs of Raft.
+
+use std::fs;
+use std::path::Path;
+
+use crate::common;
+use crate::school::{ROOT, School};
+
+/// The bugs that are always checked: one that costs a deduction, one that only breaks a rule, and one that fails tests.
+const SOME: [&str; 3] = ["beats-too-often", "votes-twice", "return-without-unlock"];
+
+fn patch(bug: &str) -> String {
+    fs::read_to_string(Path::new(ROOT).join(format!("labs/go/bugs/{bug}.patch"))).expect("it is there")
+}
+
+fn gallery() -> Vec<String> {
+    if std::env::var_os("TEST_WHOLE_GALLERY").is_none() {
+        return SOME.map(str::to_owned).to_vec();
+    }
+    let files = fs::read_dir(Path::new(ROOT).join("labs/go/bugs")).expect("it is there").flatten();
+    let mut bugs: Vec<String> = files.filter_map(|file| Some(file.path().file_stem()?.to_str()?.to_owned())).collect();
+    bugs.retain(|bug| patch(bug).lines().filter(|line| line.starts_with("+++ ")).all(|line| line.contains("/raft/")));
+    bugs.sort();
+    bugs
+}
+
+/// Removes all saving, as before part C.
+fn forget_persistence(school: &School, name: &str) {
+    let (file, begin) = (format!("{name}/src/raft/persist.go"), "func (rf *Raft) persist() {\n");
+    let text = school.text(&file);
+    assert!(text.contains(begin));
+    school.bench.write(&file, &text.replace(begin, &format!("{begin}\tif true {{\n\t\treturn\n\t}}\n")));
+}
+
+fn score(school: &School, name: &str) -> f64 {
+    school.submission("raftlab-grades", name)["score"].as_f64().expect("it is graded")
+}
+
+#[test]
+fn repairing_a_mistake_never_lowers_the_score() {
+    let (school, bugs) = (School::for_go(), gallery());
+    // Each bug appears alone, and together with the next one.
+    let pairs: Vec<(&String, &String)> = bugs.iter().zip(bugs.iter().cycle().skip(1)).collect();
+    for (bug, next) in &pairs {
+        school.hand_in_go(&format!("class/{bug}"), Some(bug));
+        school.hand_in_go(&format!("class/{bug}+{next}"), Some(bug));
+        common::patch(&school.bench.path(&format!("class/{bug}+{next}")), &patch(next));
+    }
+    school.graded("class --edition 2024 --test 3A -n 8").says(0, &[]);
+    // One run more that fails in each test.
+    let chance = 15.0 / 8.0;
+    for (bug, next) in pairs {
+        let both = score(&school, &format!("{bug}+{next}"));
+        for left in [bug, next] {
+            assert!(
+                score(&school, left) >= both - chance,
+                "{left}: {}, but {both} with {bug} and {next}",
+                score(&school, left)
+            );
+        }
+    }
+    assert_eq!(SOME.map(|bug| score(&school, bug) < 15.0), [true, false, true], "the bugs differ in their cost");
+}
+
+#[test]
+fn beginning_a_later_part_never_lowers_the_score_of_an_earlier_one() {
+    let school = School::for_go();
+    // Its persistence is half done.
+    school.hand_in_go("begun", Some("vote-not-saved"));
+    school.hand_in_go("before", None);
+    forget_persistence(&school, "before");
+    school.graded("begun before --edition 2024 --test 3A,3B/basic-agree,3B/rejoin -n 3").says(0, &[]);
+    let [begun, before] = ["begun", "before"].map(|name| school.submission("raftlab-grades", name));
+    assert_eq!(before["score"], before["max"]);
+    assert_eq!(begun["score_under"], before["score_under"], "under any policy");
+}
