@@ -45,3 +45,17 @@ fn collect(folder: &str, files: &mut BTreeSet<String>) {
         }
     }
 }
+
+/// Links would not survive a copy of the folder, or a checkout on Windows.
+#[test]
+fn both_references_in_go_have_the_same_raft() {
+    for name in ["election.go", "log.go", "persist.go", "replication.go", "snapshot.go"] {
+        let [original, copy] =
+            ["go/src/raft", "go2026/src/raft1"].map(|folder| Path::new(ROOT).join("labs").join(folder).join(name));
+        assert!(
+            !copy.is_symlink() && fs::read(&copy).ok() == fs::read(original).ok(),
+            "{} must be a copy",
+            copy.display()
+        );
+    }
+}
