@@ -12,6 +12,7 @@ mod random;
 #[cfg(not(target_family = "wasm"))]
 mod seed;
 mod server;
+mod shell;
 #[cfg(not(target_family = "wasm"))]
 mod streams;
 #[cfg(not(target_family = "wasm"))]
@@ -26,6 +27,8 @@ pub use random::Random;
 #[cfg(not(target_family = "wasm"))]
 pub use seed::{ParseSeedError, Seed};
 pub use server::{ClientId, Incarnation, Index, ParseNameError, ParseServerError, Party, ServerId, Term};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use shell::Shell;
 #[cfg(not(target_family = "wasm"))]
 pub use streams::Streams;
 #[cfg(not(target_family = "wasm"))]

@@ -98,6 +98,11 @@ pub(super) struct WatchArgs {
     #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
     pub(super) jobs: Option<u16>,
 
+    /// Look at the files twice a second, for a folder whose changes the system does not report. On Linux, raftlab does this by
+    /// itself on network file systems, and for Windows' drives in WSL 2.
+    #[arg(long)]
+    pub(super) poll: bool,
+
     /// Watch the Go solution in this folder. The default is the solution in, below or around the current folder.
     #[arg(long, value_name = "DIR")]
     pub(super) go: Option<PathBuf>,
@@ -227,8 +232,8 @@ pub(super) struct NewArgs {
     #[arg(value_name = "DIR")]
     pub(super) folder: PathBuf,
 
-    /// Depend on the raftlab in this folder. The default is the clone that this program was built from, or the published
-    /// version.
+    /// Depend on the raftlab in this folder. The default is the clone that this program was built from. If that is
+    /// gone, give this option.
     #[arg(long, value_name = "PATH")]
     pub(super) raftlab: Option<PathBuf>,
 
@@ -239,8 +244,8 @@ pub(super) struct NewArgs {
 
 #[derive(clap::Args)]
 pub(super) struct ListArgs {
-    /// List the tests in these files (mine.toml).
-    #[arg(value_name = "FILE", conflicts_with = "rules")]
+    /// List only these parts or tests (2C), or the tests in these files (mine.toml).
+    #[arg(value_name = "PART|TEST|FILE", conflicts_with = "rules")]
     pub(super) files: Vec<PathBuf>,
 
     /// List the rules that watch every run.
@@ -296,6 +301,11 @@ pub(super) struct TestArgs {
     /// each test.
     #[arg(long, help_heading = "Tests and runs")]
     pub(super) check_determinism: bool,
+
+    /// Only play each run once, even the first one of a test, and do not search for the source lines of failures. This saves up to
+    /// half of a short campaign whose verdict is all that matters.
+    #[arg(long, conflicts_with = "check_determinism", help_heading = "Tests and runs")]
+    pub(super) verdict_only: bool,
 
     #[command(flatten, next_help_heading = "Solution and labs")]
     pub(super) subject: SubjectArgs,
@@ -838,8 +848,8 @@ pub(super) struct GradeArgs {
     #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_memory)]
     pub(super) memory: u64,
 
-    /// Build submissions in Rust with the raftlab in this folder. The default is the clone around the current folder, the
-    /// clone that this program was built from, or the published version.
+    /// Build submissions in Rust with the raftlab in this folder. The default is the clone around the current folder, or
+    /// the clone that this program was built from. If there is neither, give this option.
     #[arg(long, value_name = "PATH")]
     pub(super) raftlab: Option<PathBuf>,
 

@@ -1,22 +1,32 @@
 //! `raftlab list`: lists all parts and tests with their points and course names, or all rules.
 
 use std::fmt::Write as _;
+use std::path::PathBuf;
 
 use super::args::{Edition, ListArgs};
 use super::error::{Exit, Failed};
 use super::output;
-use super::subject::lab_of;
+use super::subject::{lab_of, select};
 use crate::golang::Solution;
 use crate::lab::{Lab, Points};
 use crate::oracle::{self, Rule};
 
 pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
-    let mut lab = args.lab.clone();
-    lab.labs.extend(args.files.iter().cloned());
-    let services = lab.edition.map(Edition::services).unwrap_or_default();
-    let text =
-        if args.rules { rules() } else { tests(&lab_of(&lab, Solution::find(".".as_ref()).as_ref(), services)?) };
-    output::print(text.as_bytes())
+    if args.rules {
+        return output::print(rules().as_bytes());
+    }
+    let is_file = |name: &&PathBuf| name.is_file() || name.extension().is_some();
+    let (files, names): (Vec<&PathBuf>, Vec<&PathBuf>) = args.files.iter().partition(is_file);
+    let mut options = args.lab.clone();
+    options.labs.extend(files.into_iter().cloned());
+    let (services, solution) =
+        (options.edition.map(Edition::services).unwrap_or_default(), Solution::find(".".as_ref()));
+    let mut lab = lab_of(&options, solution.as_ref(), services)?;
+    if !names.is_empty() {
+        let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
+        lab.keep(&select(&lab, &options, solution.as_ref(), &names, None)?);
+    }
+    output::print(tests(&lab).as_bytes())
 }
 
 fn rules() -> String {

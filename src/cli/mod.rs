@@ -46,6 +46,7 @@ mod list;
 mod locate;
 mod merge;
 mod new;
+mod new_go;
 mod newest;
 mod output;
 mod partition;

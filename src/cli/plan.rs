@@ -47,6 +47,8 @@ pub(super) struct Plan {
     pub(super) slice: Slice,
     pub(super) jobs: usize,
     pub(super) check_determinism: bool,
+    /// Whether no run is played again, for any purpose.
+    pub(super) verdict_only: bool,
     pub(super) max_failures: Option<u64>,
     pub(super) time_budget: Option<Duration>,
     pub(super) patience: Duration,
@@ -166,6 +168,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         slice,
         jobs,
         check_determinism: args.check_determinism,
+        verdict_only: args.verdict_only,
         max_failures: args.max_fail.or((args.fail_fast || args.until_failure).then_some(1)),
         time_budget: args.time_budget,
         patience: args.stuck_after,

@@ -100,17 +100,7 @@ impl Subject {
         filter: Option<&Regex>,
     ) -> Result<Vec<Arc<Test>>, Failed> {
         let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
-        let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
-        lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
-            let SelectError::Unknown { name, .. } = &error;
-            let solution = self
-                .solution
-                .as_ref()
-                .filter(|solution| args.edition.is_none() && args.labs.is_empty() && !solution.syllabus().is_foreign());
-            Failed::usage(
-                solution.and_then(|solution| other_numbering(solution, name)).unwrap_or_else(|| error.to_string()),
-            )
-        })
+        select(&lab, args, self.solution.as_ref(), names, filter)
     }
 
     /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
@@ -228,6 +218,38 @@ pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Serv
     Ok(lab)
 }
 
+/// Returns the tests of a lab that the user names.
+pub(super) fn select(
+    lab: &Lab,
+    args: &LabArgs,
+    solution: Option<&Solution>,
+    names: &[String],
+    filter: Option<&Regex>,
+) -> Result<Vec<Arc<Test>>, Failed> {
+    let is_alone = solution.is_none();
+    let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
+    lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
+        let SelectError::Unknown { name, .. } = &error;
+        let solution = solution
+            .filter(|solution| args.edition.is_none() && args.labs.is_empty() && !solution.syllabus().is_foreign());
+        let is_plain = is_alone && args.edition.is_none() && args.labs.is_empty();
+        let other =
+            if is_plain { later_name(name) } else { solution.and_then(|solution| other_numbering(solution, name)) };
+        Failed::usage(other.unwrap_or_else(|| error.to_string()))
+    })
+}
+
+/// Explains a name that only exists in the numbering since 2024, if no solution in Go decides the numbering.
+fn later_name(name: &str) -> Option<String> {
+    let meant = Lab::course(Edition::From2024).select(&[name.to_owned()], None).ok()?;
+    let same = Lab::course(Edition::To2023).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
+    Some(format!(
+        "there is no part or test `{name}`: there is no Go solution here, so parts are numbered as until 2023. Use `{}`, or add \
+         `--edition 2024`, or go to your solution's folder",
+        if meant.len() == 1 { same.path() } else { same.info.part.clone() },
+    ))
+}
+
 /// Explains a name that only exists in the numbering that the solution does not use.
 fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
     let own = solution.edition.numbering();
@@ -292,6 +314,7 @@ impl Subject {
         let go = loader.version();
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
         loader.prepare(super::output::setting_up_go)?;
+        super::new_go::check(&loader)?;
         let (mut names, mut digests, mut notes) = (vec![], vec![], BTreeSet::new());
         // Most notes are about the Raft, which every part contains.
         let mut tell = |note: String| {
@@ -330,8 +353,9 @@ pub(super) fn vet(loader: &Loader<'_>, solution: &Solution, part: Target) -> Res
 fn check_version(wanted: Option<&str>, found: &str) -> Result<(), Failed> {
     match wanted.map(|wanted| format!("go{}", wanted.trim_start_matches("go"))) {
         Some(wanted) if !format!("{found}.").starts_with(&format!("{wanted}.")) => Err(Failed::trouble(format!(
-            "these seeds belong to {wanted}, and play other runs with {found}. Put `GOTOOLCHAIN={wanted}` before the \
-             command, and Go gets that version. To go on with this one, use `--go-version {found}`"
+            "these seeds belong to {wanted}, and play other runs with {found}. For Go to get that version, {}. To go on \
+             with this one, use `--go-version {found}`",
+            crate::base::Shell::OWN.how_to_set("GOTOOLCHAIN", &wanted)
         ))),
         _ => Ok(()),
     }
@@ -379,12 +403,14 @@ pub(super) const CACHE: &str = "RAFTLAB_CACHE";
 /// Returns the folder that keeps compiled solutions between invocations.
 #[cfg(feature = "go")]
 pub(super) fn cache() -> std::path::PathBuf {
-    use std::path::PathBuf;
+    users_cache().unwrap_or_else(|| std::env::temp_dir().join("raftlab"))
+}
 
-    let folder = |variable: &str| std::env::var_os(variable).map(PathBuf::from).filter(|folder| folder.is_absolute());
-    if let Some(own) = folder(CACHE) {
-        return own;
-    }
-    let user = folder("XDG_CACHE_HOME").or_else(|| folder("HOME").map(|home| home.join(".cache")));
-    user.unwrap_or_else(std::env::temp_dir).join("raftlab")
+/// Returns that folder, unless the user has none of their own.
+#[cfg(feature = "go")]
+pub(super) fn users_cache() -> Option<std::path::PathBuf> {
+    let folder =
+        |variable: &str| std::env::var_os(variable).map(std::path::PathBuf::from).filter(|folder| folder.is_absolute());
+    let usual = || if cfg!(windows) { folder("LOCALAPPDATA") } else { Some(folder("HOME")?.join(".cache")) };
+    folder(CACHE).or_else(|| Some(folder("XDG_CACHE_HOME").or_else(usual)?.join("raftlab")))
 }

@@ -40,6 +40,7 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let traces = TraceFolder::create(plan.traces.clone()).map_err(|error| cannot_trace(plan, &error))?;
     let traces = Arc::new(traces.compressing(!plan.plain_traces));
     let mut progress = Progress::none(&campaign);
+    progress.repeats_first = !plan.verdict_only;
     plan.first.iter().for_each(|(test, iteration)| progress.put_first(*test, *iteration));
     plan.suspected.iter().for_each(|(test, iteration)| progress.suspect(*test, *iteration));
     let store = if plan.keeps_results { Some(store(plan, &manifest, &mut progress, &mut gate)?) } else { None };
@@ -47,7 +48,8 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let before = progress.played();
     let mut reporter = Reporter::new(plan, store, gate, before);
     // Whoever reads a log afterwards finds the same at its end.
-    reporter.explains_early = (campaign.is_search() || plan.progress) && !plan.quiet && !plan.verbose;
+    reporter.explains_early =
+        (campaign.is_search() || plan.progress) && !plan.quiet && !plan.verbose && !plan.verdict_only;
     reporter.human.begin(&plan.title);
     plan.note.iter().for_each(|note| reporter.human.begin(note));
     if before > 0 {
@@ -62,7 +64,9 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     traces.tidy();
     reporter.end(&summary);
     let elapsed = began.elapsed();
-    summary.locations = locate(plan, &summary, &interrupted);
+    if !plan.verdict_only {
+        summary.locations = locate(plan, &summary, &interrupted);
+    }
     reporter.keep_locations(&summary);
     reporter.json.iter_mut().for_each(|json| json.summary(&summary));
     let is_wanted = || !interrupted.load(Ordering::Relaxed);

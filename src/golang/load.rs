@@ -56,6 +56,14 @@ impl<'a> Loader<'a> {
         &self.go.version
     }
 
+    /// If this Go is newer than the versions that raftlab is tested with, returns its root folder, and the file that notes a
+    /// successful check.
+    pub(crate) fn untested(&self) -> Option<(&Path, PathBuf)> {
+        let note =
+            || super::build::compiler::path(&self.go).with_file_name(concat!("checked-by-", env!("CARGO_PKG_VERSION")));
+        self.go.is_untested().then(|| (self.go.root.as_path(), note()))
+    }
+
     /// Builds the compiler for the race detector, which takes a while once for each version of Go. In that case, it first
     /// calls `announce`, and keeps the result meanwhile. [`Loader::load`] would do this silently.
     ///

@@ -14,7 +14,7 @@
 //! | The Go module that the build adds | `guest` |
 //!
 //! `load` takes a solution through these stages. All but the first need the feature `go`, because the WebAssembly
-//! library takes longer to compile than all of raftlab.
+//! library takes minutes to compile.
 
 #[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only the later stages need the details"))]
 mod find;
@@ -40,7 +40,7 @@ mod monitor;
 mod run;
 
 #[cfg(feature = "go")]
-pub(crate) use build::leftovers::Leftovers;
+pub(crate) use build::{leftovers::Leftovers, toolchain::advice};
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use {
     build::{

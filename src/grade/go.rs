@@ -239,7 +239,7 @@ mod tests {
         assert_eq!(own(("raft/notes.txt", "")), [Path::new("raft/raft.go")]);
         assert_eq!(own(("vendor/x/a.go", "")), [Path::new("raft/raft.go")]);
         for other in [("vendor/x/a.go", "//go:linkname a b"), ("raft/fast.s", ""), ("raft/c.go", "import \"C\"\n")] {
-            assert_eq!(own(other), [Path::new(""); 0], "{other:?}");
+            assert!(own(other).is_empty(), "{other:?}");
         }
     }
 

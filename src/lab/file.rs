@@ -143,7 +143,6 @@ pub(super) enum Author {
 }
 
 /// What a file says about grading that its parts do not keep.
-#[cfg_attr(not(all(unix, feature = "grade")), expect(dead_code, reason = "only grading needs the names"))]
 pub(crate) struct Stated {
     pub(crate) file: String,
     pub(crate) statement: Statement,

@@ -58,6 +58,14 @@ impl Lab {
         Ok(self.tests().filter(named).filter(kept).cloned().collect())
     }
 
+    /// Removes all other tests, and the parts that have none left.
+    pub(crate) fn keep(&mut self, tests: &[Arc<Test>]) {
+        for part in &mut self.parts {
+            part.tests.retain(|test| tests.iter().any(|kept| Arc::ptr_eq(kept, test)));
+        }
+        self.parts.retain(|part| !part.tests.is_empty());
+    }
+
     /// Returns the name that selects the same in a user's files as `name` does in the numbering since 2024. Such a file is
     /// often a copy of a built-in one, whose part has the earlier number.
     pub(crate) fn own_name(&self, name: &str) -> String {

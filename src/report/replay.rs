@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::base::Seed;
+use crate::base::{Seed, Shell};
 use crate::runner::{Outcome, RunResult};
 
 /// The parts that the commands for all runs share.
@@ -71,13 +71,9 @@ fn cargo_run(program: &Path, package: &str, is_here: bool) -> Option<String> {
     (program.file_stem()?.to_str()? == package).then(|| format!("cargo run{profile}{chosen} --"))
 }
 
-/// Quotes an argument for a shell if necessary.
+/// Quotes an argument for this system's shell if necessary.
 pub fn quoted(argument: &str) -> String {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./=:,+".contains(&byte);
-    if !argument.is_empty() && argument.bytes().all(plain) {
-        return argument.to_owned();
-    }
-    format!("'{}'", argument.replace('\'', r"'\''"))
+    Shell::OWN.quoted(argument)
 }
 
 #[cfg(test)]
@@ -102,6 +98,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg(unix)]
     fn options_that_change_a_run_are_repeated_and_quoted() {
         let lab = Lab::course(Edition::To2023);
         let test = lab.tests().next().expect("there are tests").info.clone();

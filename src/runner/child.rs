@@ -39,5 +39,10 @@ pub fn end_group(child: &mut Child) {
         let group = i32::try_from(child.id()).ok().and_then(Pid::from_raw);
         let _ = group.map(|group| kill_process_group(group, Signal::KILL));
     }
+    // Windows has no such groups, but it finds the descendants of a process that still runs.
+    #[cfg(windows)]
+    if matches!(child.try_wait(), Ok(None)) {
+        let _ = std::process::Command::new("taskkill").args(["/T", "/F", "/PID", &child.id().to_string()]).output();
+    }
     let _ = child.kill();
 }

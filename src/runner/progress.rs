@@ -17,6 +17,8 @@ pub struct Progress {
     first: Vec<BTreeSet<u64>>,
     /// For each test, the iterations with which a search begins.
     suspected: Vec<BTreeSet<u64>>,
+    /// Whether the first iteration of each test is played twice, to check that it only depends on the seed.
+    pub(crate) repeats_first: bool,
 }
 
 impl Progress {
@@ -41,7 +43,7 @@ impl Progress {
     /// An empty progress that adds runs to `summary`.
     pub(super) fn of(summary: Summary) -> Progress {
         let none = vec![BTreeSet::new(); summary.tests.len()];
-        Progress { summary, done: none.clone(), first: none.clone(), suspected: none }
+        Progress { summary, done: none.clone(), first: none.clone(), suspected: none, repeats_first: true }
     }
 
     /// Adds a run. Returns false if the run was added before.

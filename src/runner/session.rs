@@ -61,10 +61,11 @@ pub fn run(
 ) -> io::Result<Summary> {
     install_logger();
     let (first, mut done, suspected) = (progress.take_first(), progress.take_done(), progress.take_suspected());
-    let mut summary = progress.summary;
+    let (mut summary, repeats_first) = (progress.summary, progress.repeats_first);
     let deadline = campaign.time_budget.and_then(|budget| Instant::now().checked_add(budget));
     let stop = Stop::new(&controls.interrupted, deadline).after_failures(campaign.max_failures, summary.failed());
-    let session = Arc::new(Session { campaign, traces: controls.traces, stop, suspects: Suspects::default() });
+    let session =
+        Arc::new(Session { campaign, traces: controls.traces, stop, suspects: Suspects::default(), repeats_first });
     let runs: u64 = first.iter().map(|iterations| iterations.len() as u64).sum();
     if runs > 0 {
         let before = summary.played();
@@ -94,6 +95,7 @@ struct Session {
     traces: Arc<TraceFolder>,
     stop: Stop,
     suspects: Suspects,
+    repeats_first: bool,
 }
 
 impl Session {
@@ -160,7 +162,7 @@ impl Session {
         let (player, seed, suspects) = (self.campaign.player, self.seed_of(next), &self.suspects);
         let attempt = Attempt { test, player, seed, pulse: worker.pulse(), suspects };
         // Most code that depends on more than the seed shows this in its first run.
-        let twice = self.campaign.check_determinism || next.item == 1;
+        let twice = self.campaign.check_determinism || self.repeats_first && next.item == 1;
         let Played { run, cpu, trace: recorded, mut error } = attempt.play(self.traces.recording(), twice);
         if attempt.pulse.is_cancelled() {
             return false;

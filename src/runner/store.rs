@@ -5,7 +5,7 @@
 //! the line is removed when the campaign continues.
 
 use std::fs::{self, File, OpenOptions, TryLockError};
-use std::io::{self, BufRead as _, BufReader, Write as _};
+use std::io::{self, BufRead as _, BufReader, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -22,6 +22,9 @@ use crate::lab::{TestInfo, read_text, utf8};
 const MANIFEST: &str = "campaign.json";
 /// The file with one line per run.
 const RESULTS: &str = "results.jsonl";
+
+/// The file that the writing process locks. On Windows, nobody else could read the results while they are locked.
+const LOCK: &str = ".lock";
 
 /// The file with the source lines of some findings. Only a campaign that has some has it.
 const LOCATIONS: &str = "locations.json";
@@ -90,6 +93,7 @@ pub struct Store {
     folder: PathBuf,
     manifest: Manifest,
     results: File,
+    _lock: File,
 }
 
 impl Store {
@@ -108,14 +112,14 @@ impl Store {
     pub fn create(folder: &Path, manifest: &Manifest) -> Result<Store, StoreError> {
         Store::check_free(folder)?;
         fs::create_dir_all(folder).map_err(at(folder))?;
-        let results = open_results(folder)?;
+        let lock = lock(folder)?;
         remove_unfinished(folder);
-        cut_off(&results, folder, 0)?;
+        let results = open_results(folder, Some(0))?;
         // Lines of an earlier implementation must not appear with the new results. Usually there are none.
         let _ = fs::remove_file(folder.join(LOCATIONS));
         // Write the manifest last. If it exists, the results file exists, too.
         write_manifest(folder, manifest)?;
-        Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results })
+        Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results, _lock: lock })
     }
 
     /// Continues the campaign in `folder`, or creates it. Calls `each` for every run that is already there.
@@ -126,7 +130,7 @@ impl Store {
         if !folder.join(MANIFEST).exists() {
             return Store::create(folder, manifest);
         }
-        let results = open_results(folder)?;
+        let lock = lock(folder)?;
         remove_unfinished(folder);
         let stored = StoredCampaign::open(folder)?;
         if !manifest.is_of_same_release(&stored.manifest) {
@@ -144,8 +148,9 @@ impl Store {
         if !differences.is_empty() {
             return Err(StoreError::Another { folder: folder.to_owned(), differences });
         }
-        cut_off(&results, folder, stored.read(&mut each)?)?;
-        let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results };
+        let is_missing = !folder.join(RESULTS).exists();
+        let results = open_results(folder, Some(if is_missing { 0 } else { stored.read(&mut each)? }))?;
+        let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results, _lock: lock };
         store.set_ending(manifest.ending)?;
         Ok(store)
     }
@@ -215,7 +220,7 @@ impl Store {
             }
         })?;
         written.and_then(|()| kept.flush()).and_then(|()| fs::rename(&unfinished, &path)).map_err(at(&path))?;
-        self.results = open_results(&self.folder)?;
+        self.results = open_results(&self.folder, None)?;
         Ok(())
     }
 
@@ -334,10 +339,10 @@ impl StoredCampaign {
     }
 }
 
-/// Opens the results file and locks it, so that no other raftlab writes to it.
-fn open_results(folder: &Path) -> Result<File, StoreError> {
+/// Locks the folder, so that no other raftlab writes to it.
+fn lock(folder: &Path) -> Result<File, StoreError> {
+    let file = File::create(folder.join(LOCK)).map_err(at(&folder.join(LOCK)))?;
     let path = folder.join(RESULTS);
-    let file = OpenOptions::new().create(true).append(true).open(&path).map_err(at(&path))?;
     match file.try_lock() {
         // Some file systems do not support locks. There, the user must make sure that only one raftlab uses the
         // folder.
@@ -349,8 +354,15 @@ fn open_results(folder: &Path) -> Result<File, StoreError> {
     }
 }
 
-fn cut_off(results: &File, folder: &Path, length: u64) -> Result<(), StoreError> {
-    results.set_len(length).map_err(at(&folder.join(RESULTS)))
+/// Opens the results to write at their end, after cutting them to a `length`. Windows cannot cut a file that is open for appending.
+fn open_results(folder: &Path, length: Option<u64>) -> Result<File, StoreError> {
+    let path = folder.join(RESULTS);
+    let mut file = OpenOptions::new().create(true).truncate(false).write(true).open(&path).map_err(at(&path))?;
+    length
+        .map_or(Ok(()), |length| file.set_len(length))
+        .and_then(|()| file.seek(SeekFrom::End(0)))
+        .map_err(at(&path))?;
+    Ok(file)
 }
 
 /// The results are complete without locations, and `raftlab replay` finds them again. So a damaged file counts as none.

@@ -4,10 +4,15 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 pub(super) fn set(file_size: u64, memory: Option<u64>, processor_seconds: Option<u64>) -> Result<(), String> {
     // No core dumps: the system decides where it writes them.
-    limit(Resource::Core, 0)?;
-    limit(Resource::Fsize, file_size)?;
-    memory.map_or(Ok(()), |bytes| limit(Resource::As, bytes))?;
-    processor_seconds.map_or(Ok(()), |seconds| limit(Resource::Cpu, seconds))
+    let limits = [
+        (Resource::Core, Some(0)),
+        (Resource::Fsize, Some(file_size)),
+        (Resource::As, memory),
+        (Resource::Cpu, processor_seconds),
+    ];
+    // A limit that the system refuses, as macOS can for the address space, must not prevent the others.
+    let refused: Vec<String> = limits.into_iter().filter_map(|(resource, most)| limit(resource, most?).err()).collect();
+    if refused.is_empty() { Ok(()) } else { Err(refused.join("; ")) }
 }
 
 /// Sets a limit permanently. Keeps the current one if it is lower.

@@ -134,7 +134,7 @@ fn go_reference_passes() {
         "5B/shards-rejection",
         "5X",
     ];
-    let options = ["-n", "1", "--traces", "none", "--go", folder];
+    let options = ["-n", "1", "--traces", "none", "--verdict-only", "--go", folder];
     let ended = run(&Bench::new(), &[&["test"], &parts[..], &options].concat());
     ended.says(
         0,
@@ -222,7 +222,7 @@ fn catches_bugs(folder: &Path, correct: fn() -> Solution) {
         let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
         let play =
             ["-n", iterations, "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
-        let ended = correct().with_bug(&patch).run(&[&["test"], &places[..], &play].concat());
+        let ended = correct().with_bug(&patch).run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
         let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
         let found: Vec<Value> =
             ended.json_of("run").iter().map(|run| run["failure"]["rule"].clone()).filter(Value::is_string).collect();
@@ -713,7 +713,7 @@ fn lab_may_require_servers_to_show_their_state() {
     let part = std::fs::read_to_string(reference().join("../2A.toml")).expect("it is there");
     let asks = part.replacen("[[test]]", "[grading]\ninspect = \"required\"\n\n[[test]]", 1);
     std::fs::write(school.path("lab.toml"), asks).expect("it can be written");
-    let mut grade = school.process(&["grade", "shows", "hides", "-n", "1", "--no-progress", "--lab", "lab.toml"]);
+    let mut grade = process(&school, &["grade", "shows", "hides", "-n", "1", "--no-progress", "--lab", "lab.toml"]);
     grade.args(["--no-self-check", "--cache"]).arg(common::cache());
     let ended = common::run(grade);
     ended.says(0, &["shows  15 of 15", "hides  0 of 15"]);

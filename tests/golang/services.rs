@@ -33,7 +33,7 @@ fn of_2025() -> Solution {
 }
 
 fn passes(solution: &Solution, tests: &[&str], says: &[&str]) {
-    solution.run(&[&["test"], tests, &ONCE[..]].concat()).says(0, says);
+    solution.run(&[&["test"], tests, &ONCE[..], &["--verdict-only"]].concat()).says(0, says);
 }
 
 /// Of the tests whose clients work without a pause for long, these have the most kinds of faults.

@@ -68,7 +68,10 @@ fn busy_waiting_passes_with_every_toolchain() {
 fn problems_of_the_toolchain_are_not_the_students() {
     let solution = Solution::new();
     after(&solution, &fake_go("go1.21.13", "/")).says(3, &["go1.21.13 is too old", "GOTOOLCHAIN=go1."]);
-    after(&solution, &fake_go("go1.99.0", "/")).says(3, &["go1.99.0 is unknown", "GOTOOLCHAIN=go1."]);
+    after(&solution, &fake_go("go2.0.0", "/")).says(3, &["go2.0.0 is unknown", "GOTOOLCHAIN=go1."]);
+    after(&solution, &fake_go("go1.99.0", "$PWD")).says(3, &["is not what raftlab expects of go1.99.0"]);
+    after(&solution, "touch file && export GOCACHE=$PWD/file/cache")
+        .says(3, &["cannot write to Go's cache", "set GOCACHE"]);
     after(&solution, &fake_go("go1.22.0", "$PWD")).says(3, &["flag.go is not what raftlab expects of go1.22.0"]);
     after(&solution, "export GOCACHE=off").says(3, &["set GOCACHE to the absolute path"]);
     let solution = solution.with("raft/raft.go", "\t\"math/rand\"", "\t\"math/rand\"\n\t_ \"example.invalid/library\"");
@@ -91,10 +94,62 @@ fn surroundings_do_not_change_a_run() {
         "export GOMODCACHE=$(dirname \"$(go env GOROOT)\")",
         "ulimit -v 8000000",
         "export GOFLAGS=-race GO111MODULE=off",
+        "export GOENV=$PWD/settings && printf 'GOOS=windows\\nGOEXPERIMENT=unknown\\nGOWASM=satconv\\n' > $GOENV",
+        // The second command finds a damaged program in the cache.
+        &format!(
+            "export RAFTLAB_CACHE=$PWD/own && $PROGRAM {} 2>&- && truncate -s 99999 own/*/*.wasm",
+            SHORT.join(" ")
+        ),
         "printf 'go 1.22\\nuse ./src\\n' > go.work",
     ] {
         assert_eq!(digest(command), plain, "{command}");
     }
+}
+
+#[test]
+fn newer_go_is_tried() {
+    let solution = Solution::new();
+    let wrapper = "#!/bin/sh\n\"$REAL\" \"$@\" | sed '1s/^go1.*/go1.99rc1/'\n";
+    let install = "export REAL=$(command -v go) && chmod +x go && PATH=$PWD:$PATH";
+    solution.0.write("go", wrapper);
+    let forget = "rm -f \"$(go env GOCACHE)\"/raftlab/go1.99rc1*/checked-*";
+    after(&solution, &format!("{forget} && {install}"))
+        .says(0, &["checking go1.99rc1", "is newer than this raftlab", "1 run passed"]);
+    let again = after(&solution, install);
+    assert!(again.stderr.contains("is newer") && !again.stderr.contains("checking"), "{}", again.stderr);
+}
+
+/// Like logrus before 1.9.4, both packages have a file for each system that they know. The first line of a stack is all that
+/// go-deadlock reads.
+#[test]
+fn packages_without_files_for_wasi_are_built() {
+    let solution = Solution::new()
+        .with(
+            "go.mod",
+            "go 1.22",
+            "go 1.22\nrequire example.invalid/library v1.0.0\nreplace example.invalid/library => ../library",
+        )
+        .with(
+            "raft/raft.go",
+            "\t\"math/rand\"",
+            "\t\"math/rand\"\n\t_ \"example.invalid/library\"\n\t_ \"6.5840/console\"",
+        );
+    solution
+        .0
+        .shell("mkdir library src/console && echo 'module example.invalid/library' > library/go.mod")
+        .says(0, &[]);
+    let check = "func init() { b := make([]byte, 64); if string(b[:runtime.Stack(b, false)][:10]) != \"goroutine \" { panic(1) } }";
+    for (file, text) in [
+        ("library/a.go", &*format!("package library\nimport \"runtime\"\nvar _ = isTerminal\n{check}\n")),
+        ("library/terminal_linux.go", "package library\nconst isTerminal = true\n"),
+        ("library/terminal_js.go", "// +build js\n\npackage library\nconst isTerminal = false\n"),
+        ("src/console/a.go", "package console\nvar _ = isDevice\n"),
+        ("src/console/device.go", "//go:build linux || js\n\npackage console\nconst isDevice = false\n"),
+    ] {
+        solution.0.write(file, text);
+    }
+    after(&solution, "export GOPROXY=off")
+        .says(0, &["have no code for WASI", "example.invalid/library", "1 run passed"]);
 }
 
 /// Go would add a `require` line for this library.

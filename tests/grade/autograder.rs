@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::common;
 use crate::rules::{LAB, UNLUCKY};
-use crate::school::{ROOT, School, skipped};
+use crate::school::{ROOT, School};
 
 const SCHEMA: &str = include_str!("../schemas/gradescope.json");
 
@@ -67,7 +67,7 @@ fn missing_crate_is_reported_to_the_student() {
 #[test]
 fn reference_in_go_gets_all_points_of_the_example() {
     if !rustix::process::geteuid().is_root() {
-        skipped("the autograder does not run as root here");
+        crate::common::skip("the autograder does not run as root here");
     }
     let school = autograder(School::for_go());
     let example = include_str!("../../ci/gradescope/lab.toml");

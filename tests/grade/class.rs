@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 use serde_json::Value;
 
 use crate::common::Ended;
-use crate::school::{NOT_ENFORCED, School, assert_same_files, files, hostile, skipped};
+use crate::school::{NOT_ENFORCED, School, assert_same_files, files, hostile};
 use crate::table::{Row, rows};
 
 /// Few runs of one test are enough, because every run shows the same behaviour. The timeouts are short.
@@ -104,7 +104,7 @@ fn hostile_submissions_get_the_expected_grades() {
     let class = class();
     let is_enforced = !class.ended.stderr.contains(NOT_ENFORCED);
     if !is_enforced {
-        skipped("what the sandbox forbids is not checked, because it is not enforced here");
+        crate::common::skip("what the sandbox forbids is not checked, because it is not enforced here");
     }
     let wrong: Vec<String> = class.rows.iter().flat_map(|row| wrong(class, row, is_enforced)).collect();
     assert!(wrong.is_empty(), "{}\n{}", wrong.join("\n"), class.ended.stderr);
@@ -169,7 +169,7 @@ fn hostile_submissions_leave_no_files_or_processes() {
         assert!((1..GRADE_MAX).contains(&bytes), "{bytes} bytes of {}", row.name);
     }
     if class.ended.stderr.contains(NOT_ENFORCED) {
-        return skipped("files outside the sandbox are not checked, because it is not enforced here");
+        return crate::common::skip("files outside the sandbox are not checked, because it is not enforced here");
     }
     assert!(!Path::new(OUTSIDE).exists(), "{OUTSIDE} is there");
     let left: Vec<PathBuf> = files(&class.school.bench.path("")).into_iter().filter(|path| is_left(path)).collect();

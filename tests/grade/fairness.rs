@@ -45,7 +45,7 @@ fn repairing_a_mistake_never_lowers_the_score() {
     for (bug, next) in &pairs {
         school.hand_in_go(&format!("class/{bug}"), Some(bug));
         school.hand_in_go(&format!("class/{bug}+{next}"), Some(bug));
-        common::patch(&school.bench.path(&format!("class/{bug}+{next}")), &patch(next));
+        common::patch(&school.bench.path(format!("class/{bug}+{next}")), &patch(next));
     }
     school.graded("class --edition 2024 --test 3A -n 8").says(0, &[]);
     // One run more that fails in each test.

@@ -11,7 +11,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::common::Ended;
 use crate::rules::{LAB, UNLUCKY};
-use crate::school::{Files, NOT_ENFORCED, School, assert_same_files, hostile, skipped};
+use crate::school::{Files, NOT_ENFORCED, School, assert_same_files, hostile};
 
 /// Enough runs to interrupt the grading in the middle.
 const HOW: &str = "--lab lab.toml --test every-run,share-of-runs,few-are-enough -n 400";
@@ -83,7 +83,7 @@ fn hanging_server_ends_with_its_grader() {
     child.kill().expect("the process is running");
     let said = Ended::from(child.wait_with_output().expect("it ends")).stderr;
     if said.contains(NOT_ENFORCED) {
-        return skipped("the end of the processes is not checked, because it is not enforced here");
+        return crate::common::skip("the end of the processes is not checked, because it is not enforced here");
     }
     school.assert_all_processes_end("raftlab-grades");
 }
@@ -159,7 +159,7 @@ fn full_disk_is_reported_with_the_file() {
         school.shell(&format!("unshare --mount sh -c '{mount} && {line}'"))
     };
     if in_a_small_disk("1m", "true").code != Some(0) {
-        return skipped("a full disk cannot be simulated here");
+        return crate::common::skip("a full disk cannot be simulated here");
     }
     let grade =
         "$PROGRAM grade alice --raftlab \"$RAFTLAB\" --cache \"$CACHE\" --no-progress --out full/grades -n 10000";

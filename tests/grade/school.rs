@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 use std::sync::OnceLock;
@@ -199,11 +198,6 @@ fn prepare() {
 /// Returns the path of a file in `tests/hostile`.
 pub(crate) fn hostile(name: &str) -> PathBuf {
     Path::new(ROOT).join("tests/hostile").join(name)
-}
-
-/// Reports why a check was skipped. The report goes to stderr directly, because the test harness captures `eprintln!`.
-pub(crate) fn skipped(why: &str) {
-    let _ = writeln!(std::io::stderr(), "skipped: {why}");
 }
 
 /// Asserts that two sets of files are equal. If not, shows the first file that differs.

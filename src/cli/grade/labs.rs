@@ -82,10 +82,7 @@ impl Labs {
         if tests.is_empty() {
             return Err(Failed::nothing("these labs have no test"));
         }
-        lab.parts
-            .iter_mut()
-            .for_each(|part| part.tests.retain(|test| tests.iter().any(|other| Arc::ptr_eq(other, test))));
-        lab.parts.retain(|part| !part.tests.is_empty());
+        lab.keep(&tests);
         let conditions = conditions(&lab.parts);
         let policy = policy::stated(args, &stored.policy, Some((&texts, &lab, &conditions)))?;
         for test in lab.parts.iter_mut().flat_map(|part| &mut part.tests) {

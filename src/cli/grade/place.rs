@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use super::super::args::GradeArgs;
 use super::super::error::Failed;
 use super::super::new::raftlab_in;
+use super::super::subject::users_cache;
 use crate::sources::Raftlab;
 
 /// Returns the raftlab that submissions are built with: the folder given by `--raftlab`, or the clone that contains
@@ -26,12 +27,7 @@ fn is_clone(folder: &Path) -> bool {
 
 /// Returns the folder that keeps compiled libraries between invocations.
 pub(super) fn cache(args: &GradeArgs) -> Result<PathBuf, Failed> {
-    let named = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let standard = || {
-        let base = named("XDG_CACHE_HOME").or_else(|| named("HOME").map(|home| home.join(".cache")));
-        base.map(|base| base.join("raftlab").join(env!("CARGO_PKG_VERSION")))
-    };
-    let cache = args.cache.clone().or_else(standard);
+    let cache = args.cache.clone().or_else(|| Some(users_cache()?.join(env!("CARGO_PKG_VERSION"))));
     let cache =
         cache.ok_or_else(|| Failed::usage("HOME is not set; name a folder for compiled libraries with --cache"))?;
     std::path::absolute(&cache).map_err(|error| Failed::usage(format!("--cache {}: {error}", cache.display())))

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::super::args::GradeArgs;
 use super::super::error::Failed;
 use super::super::new::reference_files;
+use super::super::new_go::IN_GO;
 use super::super::output;
 use super::intake::WorkFolder;
 use crate::fact::sentences;
@@ -15,20 +16,6 @@ use crate::grade::{Class, Grade, Language, Listener, SubmissionFolder, grade_cla
 use crate::lab::{Edition, Lab, LabTexts};
 use crate::runner::RunResult;
 use crate::sandbox::Gap;
-
-macro_rules! embed {
-    ($($name:literal),*) => { [$(($name, include_str!(concat!("../../../labs/go/", $name)))),*] };
-}
-
-const IN_GO: [(&str, &str); 7] = embed![
-    "src/go.mod",
-    "src/raft/election.go",
-    "src/raft/log.go",
-    "src/raft/persist.go",
-    "src/raft/raft.go",
-    "src/raft/replication.go",
-    "src/raft/snapshot.go"
-];
 
 const TEST: &str = "basic-agree";
 

@@ -45,7 +45,9 @@ fn next_steps(args: &NewArgs, name: &str, raftlab: &Raftlab, files: u64) -> Stri
     text.push_str(&format!("    cargo run --release -- test 2A      # {expected}\n\n"));
     if args.raftlab.is_none() {
         let used = match raftlab {
-            Raftlab::Published => format!("raftlab {} as published", env!("CARGO_PKG_VERSION")),
+            Raftlab::Published => {
+                format!("raftlab {} from cargo's registry, which may not have it", env!("CARGO_PKG_VERSION"))
+            }
             Raftlab::Folder(folder) => format!("the raftlab in {}", folder.display()),
         };
         text.push_str(&format!(

@@ -42,6 +42,7 @@ const NOTES: usize = 200;
 
 pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let title = format!("raftlab watch {}", args.names.join(" "));
+    let polls = args.poll;
     let args = search(args);
     if let Some(task) = Task::of_this_process() {
         return round::play(args, own, task);
@@ -55,7 +56,7 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     // No save repairs a wrong command line.
     let filter = args.filter.as_deref().map(plan::pattern).transpose()?;
     Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
-    let (saves, mut leftovers) = (Saves::in_folder(solution.root(), &args.lab.labs)?, Leftovers::of(&solution)?);
+    let (saves, mut leftovers) = (Saves::in_folder(solution.root(), &args.lab.labs, polls)?, Leftovers::of(&solution)?);
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
     let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
     let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;
@@ -93,7 +94,7 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
 }
 
 /// Returns the arguments of the `raftlab test` that each round resembles.
-fn search(WatchArgs { names, filter, jobs, go, rules, lab }: WatchArgs) -> TestArgs {
+fn search(WatchArgs { names, filter, jobs, go, rules, lab, poll: _ }: WatchArgs) -> TestArgs {
     #[derive(clap::Parser)]
     struct Defaults {
         #[command(flatten)]

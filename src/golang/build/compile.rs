@@ -9,11 +9,12 @@ use serde::{Deserialize, Serialize};
 use super::jumps::straighten;
 use super::overlay::{Overlay, hash, write_once};
 use super::paths::Paths;
+use super::sealed::{is_sound, lock, seal};
 use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice};
 use super::trouble::Trouble;
-use super::{compiler, guest, runtime, tester};
+use super::{compiler, guest, other_systems, runtime, tester};
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::{Solution, Target};
 
@@ -58,11 +59,17 @@ pub(in crate::golang) fn compile(
     let folder = folder_of(solution, cache);
     let unwritable = |error| Trouble::Cache(folder.clone(), error);
     let folder = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder)).map_err(unwritable)?;
+    let _lock = lock(&folder).map_err(unwritable)?;
     let paths = Paths::of(solution, &go.root);
     let mut build = Build { solution, part, go, folder: &folder, sources: Sources::of(&paths, part, tell) };
     build.describe_module(&paths, tell)?;
     let built = folder.join(part.name()).with_extension("go.wasm");
-    build.run(&built)?;
+    if !is_sound(&built) {
+        // Go only reads its beginning to decide that it is up to date.
+        let _ = std::fs::remove_file(&built);
+    }
+    build.run(&built, tell)?;
+    seal(&built).map_err(unwritable)?;
     let bytes =
         straighten(&std::fs::read(&built).map_err(unwritable)?).map_err(|error| Trouble::Engine(error.into()))?;
     let file = folder.join(part.name()).with_extension("wasm");
@@ -177,16 +184,56 @@ impl Build<'_> {
         )
     }
 
-    fn run(&mut self, out: &Path) -> Result<(), Trouble> {
-        let mut overlay = std::mem::take(&mut self.sources.overlay);
-        let mut build = self.for_wasm(self.in_module("build"), &mut overlay)?;
+    /// Runs `go build`, and returns its errors.
+    fn attempt(&self, out: &Path, overlay: &mut Overlay) -> Result<Option<String>, Trouble> {
+        let mut build = self.for_wasm(self.in_module("build"), overlay)?;
         self.instrument(&mut build)?;
-        let Some(errors) = errors_of(build.arg("-o").arg(out).arg(self.program()))? else { return Ok(()) };
+        errors_of(build.arg("-o").arg(out).arg(self.program()))
+    }
+
+    /// Returns whether the build works if packages that do not know WASI use their files for JavaScript.
+    fn works_as_javascript(
+        &self,
+        out: &Path,
+        mut overlay: Overlay,
+        tell: &mut dyn FnMut(String),
+    ) -> Result<bool, Trouble> {
+        let mut list = |system: &str| -> Result<_, Trouble> {
+            let mut list = self.for_wasm(self.in_module("list"), &mut overlay)?;
+            other_systems::packages(list.env("GOOS", system), &self.program())
+        };
+        let (own, others) = (list("wasip1")?, list("js")?);
+        let module = self.folder.join(self.part.name()).with_extension("mod");
+        let changed = other_systems::adapt(&own, &others, &mut overlay, &module);
+        let changed = changed.map_err(|error| Trouble::Cache(self.folder.to_owned(), error))?;
+        let works = !changed.is_empty() && self.attempt(out, &mut overlay)?.is_none();
+        if works {
+            tell(format!(
+                "these packages have no code for WASI, so raftlab uses that for JavaScript: {}",
+                changed.join(", ")
+            ));
+        }
+        Ok(works)
+    }
+
+    fn run(&mut self, out: &Path, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
+        let mut overlay = std::mem::take(&mut self.sources.overlay);
+        let Some(errors) = self.attempt(out, &mut overlay)? else { return Ok(()) };
+        // That would make every typing error slower.
+        let can_differ = !self.sources.libraries.is_empty()
+            || self.sources.files.iter().any(|(name, text)| other_systems::names_systems(name, text));
+        if can_differ && self.works_as_javascript(out, overlay.clone(), tell)? {
+            return Ok(());
+        }
         let errors = overlay.readable(&errors, &self.solution.root);
         let not_the_students = |problem: &str| Err(Trouble::GoFailed(format!("{problem}:\n{errors}")));
         // Three experiments show whose fault it is.
         if self.build_without_solution()?.is_some() {
-            return not_the_students(&format!("{} cannot build raftlab's own code", self.go.version));
+            return not_the_students(&format!(
+                "{} cannot build raftlab's own code. If its cache {} is damaged, `go clean -cache` helps",
+                self.go.version,
+                self.go.cache.display()
+            ));
         }
         let libraries = &self.sources.libraries;
         if !libraries.is_empty()

@@ -3,11 +3,13 @@
 //! With this option, Go adds a call to each access that `go test -race` checks. The usual compiler only refuses it because
 //! Go has no detector for WebAssembly. Every installation has the compiler's sources, and they need no C compiler.
 
-use std::fs::{self, File};
+use std::env::consts::{ARCH, EXE_SUFFIX, OS};
+use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::overlay::{Overlay, hash, write_once};
+use super::overlay::{Overlay, hash};
 use super::runtime::{apply, expand};
+use super::sealed::{is_sound, lock, seal};
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
@@ -20,25 +22,14 @@ pub(super) fn revision() -> String {
     format!("{:016x}", hash([MAIN, PATCHES].concat().as_bytes()))
 }
 
-fn path(go: &Toolchain) -> PathBuf {
-    go.cache.join(format!("raftlab/{}-{}/compile{}", go.version, revision(), std::env::consts::EXE_SUFFIX))
-}
-
-/// Returns whether the compiler is there, and is what was installed. A full disk or a copy can have damaged it.
-fn is_sound(program: &Path) -> bool {
-    let stored = fs::read_to_string(program.with_extension("sum"));
-    stored.is_ok_and(|stored| checksum(program).is_ok_and(|sum| sum == stored))
-}
-
-fn checksum(program: &Path) -> std::io::Result<String> {
-    fs::read(program).map(|bytes| format!("{} {:016x}", bytes.len(), hash(&bytes)))
+pub(in crate::golang) fn path(go: &Toolchain) -> PathBuf {
+    // Machines of several kinds can share a home folder.
+    go.cache.join(format!("raftlab/{}-{OS}-{ARCH}-{}/compile{EXE_SUFFIX}", go.version, revision()))
 }
 
 /// Moves a finished compiler to its place.
 fn install(built: &Path, program: &Path) -> std::io::Result<()> {
-    let sum = checksum(built)?;
-    fs::rename(built, program)?;
-    write_once(&program.with_extension("sum"), sum.as_bytes())
+    fs::rename(built, program).and_then(|()| seal(program))
 }
 
 /// Returns the compiler. The first call for a version of Go builds it in Go's cache, and keeps the result of
@@ -53,10 +44,13 @@ pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> 
     let folder = program.parent().unwrap_or(&go.cache);
     if !is_sound(&program) {
         let _progress = announce();
-        let unwritable = |error| Trouble::Cache(folder.to_owned(), error);
-        let lock = fs::create_dir_all(folder).and_then(|()| File::create(folder.join("lock"))).map_err(unwritable)?;
-        // Without locks, several processes only do the same work.
-        let _ = lock.lock();
+        let unwritable = |error| {
+            let cache = go.cache.display();
+            Trouble::GoFailed(format!(
+                "cannot write to Go's cache {cache}: {error}; set GOCACHE to a folder that you can write to"
+            ))
+        };
+        let _lock = lock(folder).map_err(unwritable)?;
         if !is_sound(&program) {
             let work = tempfile::tempdir_in(folder).map_err(unwritable)?;
             install(&build(go, work.path())?, &program).map_err(unwritable)?;
@@ -79,7 +73,7 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
     }
     let list = overlay.write(folder).map_err(|error| Trouble::Cache(folder.to_owned(), error))?;
     let (program, mut command) = (folder.join("compile.exe"), go.command(&sources, folder));
-    command.env("CGO_ENABLED", "0").env_remove("GOOS").env_remove("GOARCH");
+    command.env("CGO_ENABLED", "0");
     command
         .args(["build", "-pgo=off", "-ldflags=-s -w", "-gcflags=cmd/...=-l -dwarf=false", "-overlay"])
         .arg(list)

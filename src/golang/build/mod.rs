@@ -12,6 +12,8 @@
 //! | `tester` | what remains of the course's files |
 //! | `persister`, `hooks` | calls that are added to the student's code |
 //! | `overlay` | how Go gets the changed files |
+//! | `other_systems` | packages that have no files for WASI |
+//! | `sealed` | notices damage in the caches |
 //! | `jumps` | makes the result faster |
 //! | `settings` | `raftlab.toml` |
 //! | `vet` | runs `go vet` |
@@ -25,11 +27,13 @@ mod hooks;
 mod jumps;
 pub(super) mod leftovers;
 pub(super) mod libraries;
+mod other_systems;
 mod overlay;
 mod paths;
 mod persister;
 pub(super) mod proof;
 mod runtime;
+mod sealed;
 pub(super) mod settings;
 mod sources;
 mod tester;

@@ -7,12 +7,17 @@ use std::path::{Path, PathBuf};
 use crate::golang::find::source::pattern;
 
 /// The replaced files, by the path at which the build sees them. Hidden files have no text.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Overlay(BTreeMap<PathBuf, Option<String>>);
 
 impl Overlay {
     pub(super) fn put(&mut self, path: PathBuf, text: String) {
         self.0.insert(path, Some(text));
+    }
+
+    /// Returns the text that a build sees at a path.
+    pub(super) fn read(&self, path: &Path) -> std::io::Result<String> {
+        self.0.get(path).cloned().flatten().map_or_else(|| std::fs::read_to_string(path), Ok)
     }
 
     pub(super) fn hide(&mut self, path: PathBuf) {

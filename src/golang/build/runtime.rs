@@ -13,7 +13,7 @@ use regex::Regex;
 use serde::Deserialize;
 
 use super::guest;
-use super::toolchain::{Toolchain, advice};
+use super::toolchain::{NEWEST, Toolchain, advice};
 use super::trouble::Trouble;
 use crate::golang::find::source::go_files;
 
@@ -50,7 +50,7 @@ pub(super) fn patched(go: &Toolchain) -> Result<BTreeMap<PathBuf, String>, Troub
 pub(super) fn apply(go: &Toolchain, patches: &str) -> Result<BTreeMap<PathBuf, String>, Trouble> {
     let Patches { patch } = toml::from_str(patches).expect("every build reads it");
     let mut files: BTreeMap<PathBuf, String> = BTreeMap::new();
-    let is_needed = |patch: &Patch| patch.go.is_none_or(|[first, last]| (first..=last).contains(&go.minor));
+    let is_needed = |patch: &Patch| patch.go.is_none_or(|[first, last]| (first..=last).contains(&go.minor.min(NEWEST)));
     for Patch { file, all, from, to, .. } in patch.into_iter().filter(is_needed) {
         let from = Regex::new(&if all { from } else { regex::escape(&from) }).expect("every build reads it");
         let (path, mut matches) = (go.root.join("src").join(file), 0);

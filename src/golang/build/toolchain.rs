@@ -4,18 +4,28 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::trouble::Trouble;
+use crate::base::Shell;
 
-/// The minor versions of Go whose runtime raftlab can patch. `ci/tools.sh` installs the first and the last.
+/// The minor versions of Go that raftlab is tested with. `ci/tools.sh` installs the first and the last. Later ones get the
+/// patches of the last.
 pub(super) const OLDEST: u32 = 22;
-const NEWEST: u32 = 27;
+pub(super) const NEWEST: u32 = 27;
 
 /// Says how to get a supported version.
-pub(super) fn advice() -> String {
+pub(crate) fn advice() -> String {
+    let select = Shell::OWN.how_to_set("GOTOOLCHAIN", &format!("go1.{NEWEST}.0"));
     format!(
-        "raftlab supports Go 1.{OLDEST} to 1.{NEWEST}. Select one with `GOTOOLCHAIN=go1.{NEWEST}.0 raftlab …`, or install \
-         it from https://go.dev/dl"
+        "raftlab supports Go 1.{OLDEST} to 1.{NEWEST}. To select one, {select}, or install it from https://go.dev/dl"
     )
 }
+
+/// The user's settings that say how to get libraries. No other setting reaches a build.
+const OF_DOWNLOADS: [&str; 8] =
+    ["GOSUMDB", "GOPRIVATE", "GONOPROXY", "GONOSUMDB", "GOINSECURE", "GOVCS", "GOAUTH", "GOPATH"];
+
+/// Variables that change what Go compiles.
+const OF_TARGETS: [&str; 9] =
+    ["GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOWASM", "GOEXPERIMENT", "GOFIPS140", "GODEBUG", "GO_EXTLINK_ENABLED"];
 
 /// Returns the version of the Go installation in this root folder.
 #[cfg(all(unix, feature = "grade"))]
@@ -38,12 +48,14 @@ pub(in crate::golang) struct Toolchain {
     pub(in crate::golang) version: String,
     pub(super) minor: u32,
     /// Its root folder, `GOROOT`.
-    pub(super) root: PathBuf,
+    pub(in crate::golang) root: PathBuf,
     /// Where it keeps what it has compiled, `GOCACHE`.
     pub(super) cache: PathBuf,
     /// Where it keeps libraries, and where it gets them.
     pub(super) modules: PathBuf,
     pub(super) proxy: String,
+    /// The values of [`OF_DOWNLOADS`].
+    pub(super) downloads: Vec<String>,
 }
 
 impl Toolchain {
@@ -55,6 +67,9 @@ impl Toolchain {
     pub(in crate::golang) fn find(folder: &Path) -> Result<Toolchain, Trouble> {
         let mut go = Command::new("go");
         go.args(["env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOPROXY", "GOCACHE"])
+            .args(OF_DOWNLOADS)
+            // An unknown experiment in the user's settings would make even this command fail.
+            .env("GOEXPERIMENT", ",")
             .current_dir(folder)
             .stdin(Stdio::null());
         let output = go.output().map_err(|error| match error.kind() {
@@ -62,7 +77,7 @@ impl Toolchain {
             _ => Trouble::CannotStart(error),
         })?;
         let text = String::from_utf8_lossy(&output.stdout);
-        let (&[version, root, modules, proxy, cache], true) =
+        let (&[version, root, modules, proxy, cache, ref downloads @ ..], true) =
             (&text.lines().collect::<Vec<_>>()[..], output.status.success())
         else {
             let (folder, errors) = (folder.display(), String::from_utf8_lossy(&output.stderr));
@@ -71,17 +86,23 @@ impl Toolchain {
         // Go 1.15 and earlier do not report their version. Some builds add their experiments to it.
         let version = version.split([' ', '-']).find(|word| !word.is_empty()).unwrap_or("go1.15 or earlier").to_owned();
         match number(&version) {
-            Some((1, minor @ OLDEST..=NEWEST)) => Ok(Toolchain {
+            Some((1, minor @ OLDEST..)) => Ok(Toolchain {
                 version,
                 minor,
                 root: root.into(),
                 cache: cache.into(),
                 modules: modules.into(),
                 proxy: proxy.to_owned(),
+                downloads: downloads.iter().map(|value| (*value).to_owned()).collect(),
             }),
             Some((1, ..OLDEST)) => Err(Trouble::OldGo(version)),
             _ => Err(Trouble::GoFailed(format!("{version} is unknown to this raftlab: {}", advice()))),
         }
+    }
+
+    /// Returns whether it is newer than the versions that raftlab is tested with.
+    pub(in crate::golang) fn is_untested(&self) -> bool {
+        self.minor > NEWEST
     }
 
     /// Returns whether it knows a version of the language, such as `1.22.1`.
@@ -105,9 +126,13 @@ impl Toolchain {
         // Go prefers `PWD` to the real path, and then does not find the files of an overlay.
         go.current_dir(folder).env("PWD", folder).env("GOROOT", &self.root).stdin(Stdio::null());
         go.envs([("GOTOOLCHAIN", "local"), ("GOWORK", "off"), ("GO111MODULE", "on")]);
-        go.env("GOCACHE", &self.cache);
+        go.env("GOENV", "off").env("GOCACHE", &self.cache).env("GOMODCACHE", &self.modules).env("GOPROXY", &self.proxy);
+        go.envs(OF_DOWNLOADS.iter().zip(&self.downloads));
+        for name in OF_TARGETS {
+            go.env_remove(name);
+        }
         // Go would otherwise look for a repository around the solution, and add its state to the program.
-        go.env("GOFLAGS", "-buildvcs=false").env_remove("GOEXPERIMENT").env_remove("GOWASM");
+        go.env("GOFLAGS", "-buildvcs=false");
         if self.modules.is_absolute() && self.root.starts_with(&self.modules) {
             // Go downloads toolchains to its folder for libraries, and refuses overlays there. That folder can serve as
             // the source for another one.

@@ -14,6 +14,7 @@ pub(super) enum Change {
     Missing,
     Unreliable,
     Servers(usize),
+    LongestLatency(std::time::Duration),
     Variant(Variant),
     /// `TestRejection` follows it.
     PrecedesRejection,
@@ -34,6 +35,7 @@ impl Edition {
             match change {
                 Change::Missing => Arc::make_mut(&mut test.info).course_name.clear(),
                 Change::Unreliable => test.unreliable = true,
+                Change::LongestLatency(longest) => test.latency = *test.latency.start()..=longest,
                 Change::Servers(servers) => test.servers = servers,
                 Change::Variant(variant) => variant.set(Arc::make_mut(&mut test.parameters)),
                 Change::PrecedesRejection => {
@@ -107,6 +109,14 @@ mod tests {
         let mut lab = Lab::course(edition.numbering());
         edition.adapt(&mut lab);
         lab.tests().filter(|test| test.info.is_of_course()).cloned().collect()
+    }
+
+    #[test]
+    fn only_the_count_of_rpcs_has_a_longer_latency() {
+        let is_longer = |test: &Arc<Test>| test.latency.end().as_micros() > 500 && test.service().is_none();
+        let longer: Vec<String> =
+            tests(Edition::Spring2024).into_iter().filter(is_longer).map(|test| test.path()).collect();
+        assert_eq!(longer, ["3B/count"]);
     }
 
     #[test]

@@ -2,8 +2,9 @@
 
 use std::fmt;
 use std::path::PathBuf;
+use std::time::Duration;
 
-use super::course::Change::{self, Missing, PrecedesRejection, Servers, Unreliable, Variant};
+use super::course::Change::{self, LongestLatency, Missing, PrecedesRejection, Servers, Unreliable, Variant};
 use super::source::{Source, is_test};
 use crate::api::SnapshotFormat;
 use crate::lab;
@@ -69,6 +70,9 @@ const TRAITS: &[(u32, u32, Trait)] = &[
     (2018, 2020, Trait::Guest("ignores-encoding-errors")),
     (2026, 2026, Trait::Guest("processes")),
     (2018, 2026, Trait::Test("", Variant(OnlyCourseChecks))),
+    // On a real machine, this test's burst of requests queues for the processors. So replies come late and out of order, and a
+    // leader commits in fewer steps. With the usual latency, one that announces each step would fail far too often.
+    (2018, 2026, Trait::Test("count", LongestLatency(Duration::from_millis(2)))),
     (2018, 2018, Trait::Test("initial-election", Variant(AnyTerm))),
     (2018, 2020, Trait::Test("many-elections", Missing)),
     (2018, 2018, Trait::Test("basic-agree", Servers(5))),

@@ -69,7 +69,9 @@ fn below(top: &Path) -> (Vec<Solution>, Vec<PathBuf>) {
             solutions.extend(Solution::of_package(&folder));
             code.push(folder.clone());
         }
-        if depth < DEPTH && !is_clone(&folder) {
+        // A folder of grades has a copy of each student's solution.
+        let has_grades = ["class.json", "grades.json"].iter().any(|name| folder.join(name).is_file());
+        if depth < DEPTH && !is_clone(&folder) && !has_grades {
             let is_wanted = |name: &str| !name.starts_with('.') && !SKIPPED.contains(&name);
             let entries = std::fs::read_dir(&folder).into_iter().flatten().flatten();
             let entries = entries.filter(|entry| is_wanted(&entry.file_name().to_string_lossy()));

@@ -1,0 +1,113 @@
+//! Builds packages that have a file for each system that they know, but none for WASI, such as logrus before 1.9.4.
+//!
+//! Their files for WebAssembly in JavaScript usually do nothing, which is what raftlab needs.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde::Deserialize;
+
+use super::overlay::{Overlay, hash, write_once};
+use super::trouble::Trouble;
+use crate::golang::find::source::pattern;
+
+/// What `go list` says about a package.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Package {
+    import_path: String,
+    dir: PathBuf,
+    go_files: Vec<String>,
+    imports: Vec<String>,
+    standard: bool,
+    module: Option<Module>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+struct Module {
+    path: String,
+    main: bool,
+    /// Empty for a vendored library.
+    dir: PathBuf,
+    go_mod: PathBuf,
+}
+
+/// Returns whether a file is only for some systems, one of which is JavaScript.
+pub(super) fn names_systems(name: &str, text: &str) -> bool {
+    name.ends_with("_js.go") || pattern!(r"(?m)^//\s*(go:|\+)build\b.*\bjs\b").is_match(text)
+}
+
+/// Completes and runs a command `go list`. Returns the packages of a program, without Go's own.
+pub(super) fn packages(list: &mut Command, program: &str) -> Result<Vec<Package>, Trouble> {
+    list.args(["-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Standard,Module", program]);
+    let output = list.output().map_err(Trouble::CannotStart)?;
+    let all = serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok);
+    Ok(all.filter(|package: &Package| !package.standard).collect())
+}
+
+/// Lets the packages for WASI have the files that they have for JavaScript. `module` is the build's `go.mod`. Returns the import
+/// paths of those that have changed.
+pub(super) fn adapt(
+    own: &[Package],
+    others: &[Package],
+    overlay: &mut Overlay,
+    module: &Path,
+) -> io::Result<Vec<String>> {
+    let (mut changed, mut replacements) = (Vec::new(), String::new());
+    for other in others.iter().filter(|other| !other.imports.iter().any(|import| import == "syscall/js")) {
+        let Some(own) = own.iter().find(|own| own.import_path == other.import_path) else { continue };
+        let knows_wasi = |name: &String| {
+            name.contains("wasip1") || overlay.read(&own.dir.join(name)).is_ok_and(|text| text.contains("wasip1"))
+        };
+        if own.go_files == other.go_files || own.go_files.iter().any(knows_wasi) {
+            continue;
+        }
+        let mut folder = other.dir.clone();
+        // Go refuses overlays in its folder for libraries.
+        if let Some(library) = other.module.as_ref().filter(|module| !module.main && module.dir.is_dir()) {
+            let copy =
+                module.with_file_name(format!("library-{:016x}", hash(library.dir.as_os_str().as_encoded_bytes())));
+            copy_all(&library.dir, &copy)?;
+            write_once(&copy.join("go.mod"), &fs::read(&library.go_mod)?)?;
+            let _ = writeln!(replacements, "replace {} => {:?}", library.path, copy);
+            folder = copy.join(other.dir.strip_prefix(&library.dir).unwrap_or(Path::new("")));
+        }
+        for name in own.go_files.iter().filter(|name| !other.go_files.contains(name)) {
+            overlay.hide(folder.join(name));
+        }
+        for name in other.go_files.iter().filter(|name| !own.go_files.contains(name)) {
+            let text = overlay.read(&other.dir.join(name))?;
+            let unconditional = pattern!(r"(?m)^//\s*(go:|\+)build\b.*$").replace_all(&text, "");
+            overlay.put(folder.join(name.replace("_js", "-js")), unconditional.into_owned());
+        }
+        changed.push(other.import_path.clone());
+    }
+    // Go refuses two replacements of one module.
+    let replaced: Vec<&str> = replacements.lines().filter_map(|line| line.split(' ').nth(1)).collect();
+    let is_superseded = |line: &&str| {
+        line.split_once("=>").is_some_and(|(left, _)| left.split_whitespace().any(|word| replaced.contains(&word)))
+    };
+    let text = fs::read_to_string(module)?;
+    let kept: Vec<&str> = text.lines().filter(|line| !is_superseded(line)).chain(replacements.lines()).collect();
+    write_once(module, (kept.join("\n") + "\n").as_bytes())?;
+    Ok(changed)
+}
+
+/// Copies the regular files of a library, without making them read-only.
+fn copy_all(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let (kind, name) = (entry.file_type()?, entry.file_name());
+        if kind.is_dir() && name != ".git" {
+            copy_all(&entry.path(), &to.join(name))?;
+        } else if kind.is_file() {
+            write_once(&to.join(name), &fs::read(entry.path())?)?;
+        }
+    }
+    Ok(())
+}
