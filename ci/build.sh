@@ -15,7 +15,7 @@ tools=$(rustc --print target-libdir)/../bin
 profdata=${LLVM_PROFDATA:-$tools/llvm-profdata}
 [ -n "$(command -v "$profdata")" ] || { echo "$profdata is missing: rustup component add llvm-tools" >&2; exit 1; }
 
-build() { CARGO_PROFILE_RELEASE_LTO=thin RUSTFLAGS=$1 cargo build --locked --release --target "$target" "${@:2}"; }
+build() { CARGO_PROFILE_RELEASE_CODEGEN_UNITS=1 CARGO_PROFILE_RELEASE_LTO=thin RUSTFLAGS=$1 cargo build --locked --release --target "$target" "${@:2}"; }
 
 # Git Bash on Windows prints paths that only its own programs understand, except with -W.
 profile=$(pwd -W 2>/dev/null || pwd)/target/profile

@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
-# Runs all checks, on a developer's machine and in CI. Needs Rust and a C compiler; ci/tools.sh fetches the rest.
+# Runs raftlab's own checks.
+#
+#   ci/check.sh           The tests that only need Rust, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
+#   ci/check.sh --full    All other tests, and the lints. ci/tools.sh fetches what they need.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -10,16 +13,47 @@ target=${CARGO_TARGET_DIR:-target}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Two things run at a time where one alone would leave a core idle: downloads, and compilers of a single crate.
-step "tools, and the programs of the tests"
-cargo test --locked --features grade --no-run --quiet &
-source ci/tools.sh
-wait $!
+# The tests in tests/golang and tests/grade that belong to the first command.
+first=(
+    go_reference_passes
+    services::reference_passes
+    concurrency::race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict
+    deadlock_is_reported_with_the_waiting_goroutines
+    lines::omission_shows_the_write_that_is_not_saved
+    go_class::course_tests_alone_can_decide
+)
+
+# Test programs only print the time of each test with this variable. It names no crate, so no compiler is affected.
+unstable=RUSTC_BOOTSTRAP=libtest
+
+# Runs the programs of tests that come before `--`, with the arguments after it.
+tests() {
+    cargo test --locked --features grade --no-fail-fast --config "target.'cfg(all())'.runner = ['env', '$unstable']" \
+        "$@" -Zunstable-options --report-time
+}
+
+build() { cargo test --locked --features grade --no-run --quiet; }
+
+quick() {
+    step "Go, and the programs of the tests"
+    build &
+    command -v go >/dev/null || PATH=$(ci/go.sh 1.27 "${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools")/bin:$PATH
+    wait $!
+
+    step "tests that only need Rust"
+    tests --lib --test suite --
+    cargo test --locked --features grade --doc
+
+    step "solutions in Go"
+    tests --test golang --test grade -- --exact "${first[@]}" | tee "$work/go"
+    [ "$(grep -c ' \.\.\. ok' "$work/go")" = ${#first[@]} ] || { echo "a test that $0 names does not exist" >&2; exit 1; }
+}
 
 # The lints, the documentation and the package have the same features, so that they share the libraries.
 inspect() {
     step "format"
     cargo fmt --all -- --check
+    cargo fmt --manifest-path tests/fuzz/Cargo.toml -- --check
 
     step "lints"
     cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
@@ -38,37 +72,54 @@ inspect() {
         --manifest-path "$target"/package/raftlab-*/Cargo.toml
 }
 
-step "tests"
-# The tests go first, because they need the lock of cargo's folder for a moment.
-{ sleep 5; inspect; } >"$work/inspection" 2>&1 &
-failed=0
-cargo test --locked --features grade --no-fail-fast || failed=1
-wait $! || failed=1
-cat "$work/inspection"
-[ $failed = 0 ] || { echo "a test or a check has failed; see above" >&2; exit 1; }
+full() {
+    # Two things run at a time where one alone would leave a core idle: downloads, and compilers of a single crate.
+    step "tools, and the programs of the tests"
+    build &
+    source ci/tools.sh
+    wait $!
 
-# tests/suite/student.rs has already built and run raftlab without features, in the release profile.
-step "the main job, shortened"
-raftlab=$target/debug/raftlab
-"$raftlab" test all --iterations 20 --traces failed --out "$work/all"
-"$target/debug/examples/reference" test 2A --iterations 5 --traces none
+    step "tests"
+    # The tests need the lock of cargo's folder for a moment. Those that start later may have to wait for the lints.
+    { sleep 5; inspect; } >"$work/inspection" 2>&1 &
+    failed=0
+    tests --test golang --test grade --test scripts -- --exact "${first[@]/#/--skip=}" || failed=1
+    tests --lib --test suite -- --ignored || failed=1
+    wait $! || failed=1
+    cat "$work/inspection"
+    [ $failed = 0 ] || { echo "a test or a check has failed; see above" >&2; exit 1; }
 
-# The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
-# raftlab test all --iterations 20 --save-baseline ci/baseline.json
-step "the reference is not worse than its baseline"
-"$raftlab" compare ci/baseline.json "$work/all"
+    # tests/suite/student.rs has already built and run raftlab without features, in the release profile.
+    step "the main job, shortened"
+    raftlab=$target/debug/raftlab
+    "$raftlab" test all --iterations 20 --traces failed --out "$work/all"
+    "$target/debug/examples/reference" test 2A --iterations 5 --traces none
 
-# A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
-# for the service. They use the libraries that tests/suite/student.rs has already compiled.
-step "known bugs are caught"
-CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_LTO=off "$raftlab" \
-    bugs commit-prior-term-by-counting no-duplicate-detection --iterations 5 --cache "$target/tmp/grade"
+    # The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
+    # raftlab test all --iterations 20 --save-baseline ci/baseline.json
+    step "the reference is not worse than its baseline"
+    "$raftlab" compare ci/baseline.json "$work/all"
 
-# The same seeds give the same runs, with any number of workers.
-step "one worker and two give the same digest"
-digest() { "$raftlab" test all --iterations 2 --traces none --jobs "$1" 2>&1 | grep -o 'digest.*'; }
-one=$(digest 1)
-two=$(digest 2)
-[ "$one" = "$two" ] || { echo "one worker: $one, two: $two"; exit 1; }
+    # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
+    # for the service. They use the libraries that tests/suite/student.rs has already compiled.
+    step "known bugs are caught"
+    env "$unstable" CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_LTO=off "$raftlab" \
+        bugs commit-prior-term-by-counting no-duplicate-detection --iterations 5 --cache "$target/tmp/grade"
 
+    # The same seeds give the same runs, with any number of workers.
+    step "one worker and two give the same digest"
+    digest() { "$raftlab" test all --iterations 2 --traces none --verdict-only --jobs "$1" 2>&1 | grep -o 'digest.*'; }
+    one=$(digest 1)
+    two=$(digest 2)
+    [ "$one" = "$two" ] || { echo "one worker: $one, two: $two"; exit 1; }
+
+    step "the digests that releases compare are up to date"
+    XDG_CACHE_HOME=$(realpath "$target")/tmp/go ci/smoke.sh --any-go "$raftlab"
+}
+
+case "$*" in
+    "") quick ;;
+    --full) full ;;
+    *) echo "usage: $0 [--full]" >&2; exit 2 ;;
+esac
 step "everything is green"

@@ -1,22 +1,52 @@
 #!/usr/bin/env bash
-# Plays the reference with new seeds every night. A run that fails shows a bug in the reference or in raftlab, so the
-# script adds its seed to tests/pinned.toml. `cargo test` then plays it, too.
+# What takes too long for CI.
 #
-#   ci/night.sh                      every test 2000 times
-#   ci/night.sh 2C -n 20000          any other arguments of `raftlab test`
+#   ci/night.sh                      all stages
+#   ci/night.sh bugs                 all known bugs in Rust
+#   ci/night.sh go                   all tests of both references in Go, and the fairness of grades over their gallery
+#   ci/night.sh platforms            ci/platforms.sh
+#   ci/night.sh fuzz                 ci/fuzz.sh
+#   ci/night.sh seeds                every test 2000 times, with the reference and new seeds
+#   ci/night.sh 2C -n 20000          the same with any other arguments of `raftlab test`
+#
+# A run of the reference that fails shows a bug in it or in raftlab, so the script adds its seed to tests/pinned.toml. `cargo test`
+# then plays it, too.
 #
 # Needs jq. RAFTLAB is the program; by default, the script builds it. PINNED is the file for seeds. NIGHT is the
 # campaign's folder, which contains a trace of every failure.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-pinned=${PINNED:-tests/pinned.toml}
-night=${NIGHT:-raftlab-runs/night-$(date +%Y%m%d-%H%M%S)}
-[ $# -gt 0 ] || set -- all -n 2000
+case "$*" in
+    "")
+        failed=()
+        for stage in bugs go platforms fuzz seeds; do
+            ci/night.sh $stage || failed+=("$stage")
+        done
+        [ ${#failed[@]} = 0 ] || { echo "these stages have failed: ${failed[*]}" >&2; exit 1; }
+        exit 0
+        ;;
+    platforms | fuzz) exec "ci/$1.sh" ;;
+esac
+
 if [ -z "${RAFTLAB:-}" ]; then
-    cargo build --locked --release
+    cargo build --locked --release --features go
     RAFTLAB=$(cargo metadata --format-version 1 --no-deps | jq -r .target_directory)/release/raftlab
 fi
+
+case "$*" in
+    bugs) exec "$RAFTLAB" bugs ;;
+    go)
+        source ci/tools.sh
+        "$RAFTLAB" test all -n 5 --traces failed --go labs/go
+        "$RAFTLAB" test all -n 5 --traces failed --go labs/go2026
+        TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test grade -- fairness::
+        ;;
+    seeds) set -- all -n 2000 ;;
+esac
+
+pinned=${PINNED:-tests/pinned.toml}
+night=${NIGHT:-raftlab-runs/night-$(date +%Y%m%d-%H%M%S)}
 
 # Maximum number of new seeds. If there are more failures, most have the same cause.
 code=0

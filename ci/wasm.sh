@@ -13,25 +13,16 @@ if [ -d "$sysroot/lib/rustlib/$target/lib" ] || timeout 300 rustup target add "$
     exit 0
 fi
 
+scripts=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "$1" && cd "$1"
 compiler=$PWD/rustc
 if [ -x "$compiler" ]; then
     echo "$compiler"
     exit 0
 fi
-apt-get update -qq >&2
-version=$(apt-cache show rustc-web | sed -n 's/^Version: \([0-9]*\.[0-9]*\.[0-9]*\).*/\1/p' | sort -V | tail -1)
-llvm=$(apt-cache depends rustc-web libstd-rust-web-"${version%.*}" | sed -n 's/.*Depends: \(libllvm[0-9]*\)$/\1/p' | head -1)
-apt-get download -qq rustc-web "libstd-rust-web-${version%.*}" libstd-rust-web-dev rust-web-src "$llvm" >&2
-for package in *.deb; do
-    dpkg-deb -x "$package" .
-done
-rm ./*.deb
+debian=$("$scripts/debian-rust.sh" .)
 
 host=x86_64-unknown-linux-gnu
-libraries=$PWD/usr/lib/x86_64-linux-gnu
-printf '#!/bin/sh\nLD_LIBRARY_PATH=%s exec %s "$@"\n' "$libraries" "$PWD/usr/bin/rustc" > unfinished
-chmod +x unfinished
 # Debian's linker is too old.
 mkdir -p "usr/lib/rustlib/$host/bin" "usr/lib/rustlib/$target/lib"
 ln -sf "$sysroot/lib/rustlib/$host/bin/rust-lld" "usr/lib/rustlib/$host/bin/"
@@ -40,9 +31,9 @@ ln -sf "$sysroot/lib/rustlib/$host/bin/rust-lld" "usr/lib/rustlib/$host/bin/"
 mkdir -p empty/src
 : > empty/src/lib.rs
 printf '[package]\nname = "empty"\nedition = "2024"\n[workspace]\n[profile.release]\npanic = "abort"\n' > empty/Cargo.toml
-(cd empty && RUSTC_BOOTSTRAP=1 RUSTFLAGS=-Cembed-bitcode=yes RUSTC=$PWD/../unfinished CARGO_TARGET_DIR=target \
+(cd empty && RUSTC_BOOTSTRAP=1 RUSTFLAGS=-Cembed-bitcode=yes RUSTC=$debian CARGO_TARGET_DIR=target \
     cargo build --quiet --release --target "$target" -Zbuild-std=std,panic_abort >&2)
 cp empty/target/"$target"/release/deps/*.rlib "usr/lib/rustlib/$target/lib/"
 rm -r empty "usr/lib/rustlib/$target"/lib/libempty*
-mv unfinished rustc
+cp "$debian" rustc
 echo "$compiler"

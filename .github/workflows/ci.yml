@@ -9,16 +9,31 @@ permissions:
 
 jobs:
   check:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: rust, command: cargo test --locked }
+          - { name: quick, command: ci/check.sh }
+          # Some tests check what raftlab does as root.
+          - { name: full, command: 'sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" ci/check.sh --full' }
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    env:
+      RAFTLAB_HISTORIES: ${{ github.workspace }}/../histories
     steps:
       - uses: actions/checkout@v4
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
+      - name: Get the public histories
+        run: |
+          git clone --quiet --depth 1 https://github.com/anishathalye/porcupine "$RUNNER_TEMP/porcupine"
+          cp -R "$RUNNER_TEMP/porcupine/test_data" "$RAFTLAB_HISTORIES"
       - uses: actions/cache@v4
         with:
           path: |
             ~/.cargo/registry
             ~/.cargo/git
             target
-          key: cargo-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
-      - run: ci/check.sh
+          key: cargo-${{ matrix.name }}-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
+      - run: ${{ matrix.command }}

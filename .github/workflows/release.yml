@@ -20,11 +20,12 @@ jobs:
           - { os: macos-15-intel, target: x86_64-apple-darwin }
           - { os: macos-latest, target: aarch64-apple-darwin }
           - { os: windows-latest, target: x86_64-pc-windows-msvc }
-          - { os: windows-11-arm, target: aarch64-pc-windows-msvc }
+          - { os: windows-11-arm, target: aarch64-pc-windows-msvc, unprofiled: true }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 120
     env:
       CARGO_PROFILE_RELEASE_STRIP: symbols
+      CARGO_PROFILE_RELEASE_CODEGEN_UNITS: 1
     defaults:
       run:
         shell: bash
@@ -33,11 +34,22 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component llvm-tools --target ${{ matrix.target }}
       - if: contains(matrix.target, 'musl')
         run: sudo apt-get update && sudo apt-get install -y musl-tools
-      # Not every platform can record a profile.
-      - run: ci/build.sh ${{ matrix.target }} --features grade || cargo build --locked --release --target ${{ matrix.target }} --features grade
+      - if: ${{ !matrix.unprofiled }}
+        run: ci/build.sh ${{ matrix.target }} --features grade
+      # This platform cannot be relied on to record a profile.
+      - if: matrix.unprofiled
+        run: cargo build --locked --release --target ${{ matrix.target }} --features grade
+      - id: pinned
+        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-go@v5
+        with:
+          go-version: ${{ steps.pinned.outputs.go }}
+          cache: false
+      # A platform that plays other runs than the pinned ones uploads nothing, so nothing of it is published.
       - run: |
           program=target/${{ matrix.target }}/release/raftlab
           [ "$RUNNER_OS" != Windows ] || program=$program.exe
+          ci/smoke.sh "$program"
           ci/release.sh "$program" ${{ matrix.target }} dist
       - uses: actions/upload-artifact@v4
         with:

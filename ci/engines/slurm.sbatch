@@ -11,6 +11,12 @@
 # stopped. (`--partition` below is raftlab's option, and selects the runs. Slurm's own option is SBATCH_PARTITION.)
 set -uo pipefail
 
+# Go's cache must not be shared between machines, and home folders often are.
+cache=${TMPDIR:-/tmp}/raftlab-$(id -u)
+if { [ -d "$cache" ] || mkdir -m 700 "$cache"; } && [ -O "$cache" ] && [ ! -L "$cache" ]; then
+    export GOCACHE=${GOCACHE:-$cache/go} RAFTLAB_CACHE=${RAFTLAB_CACHE:-$cache}
+fi
+
 folder=$1
 shift
 [ "$1" = grade ] || set -- test "$@"

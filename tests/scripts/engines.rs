@@ -264,14 +264,14 @@ mod kubernetes {
         let documents = yaml("engines/kubernetes-grade.yaml");
         let command =
             |name| job(&documents, name)["template"]["spec"]["containers"][0]["args"][0].as_str().expect("it is text");
-        // Hand-ins without sources need no compiler.
+        // Hand-ins without sources need no compiler. They are not graded, which the exit code says.
         shell(&bench, "mkdir class && cd class && touch ann_1_7_notes.txt ben_2_8_notes.txt").says(0, &[]);
         for index in 0..2 {
             let slice = command("raftlab-grade").replace("submissions.zip", "class");
-            shell(&bench, &format!("export JOB_COMPLETIONS=2 JOB_COMPLETION_INDEX={index}\n{slice}")).says(0, &[]);
+            shell(&bench, &format!("export JOB_COMPLETIONS=2 JOB_COMPLETION_INDEX={index}\n{slice}")).says(3, &[]);
         }
-        shell(&bench, command("raftlab-grade-merge")).says(0, &[]);
-        assert_eq!(read(&bench, "grades/grades.csv").matches(",not built,").count(), 2);
+        shell(&bench, command("raftlab-grade-merge")).says(3, &[]);
+        assert_eq!(read(&bench, "grades/grades.csv").matches(",not graded,").count(), 2);
     }
 
     #[test]

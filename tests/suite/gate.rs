@@ -113,6 +113,7 @@ mod unchanged {
     use super::*;
 
     #[test]
+    #[ignore = "slow: ci/check.sh --full runs it"]
     fn speed_of_the_machine_does_not_matter() {
         let bench = baseline_of(Bench::new());
         let ended = against_base(&bench, &["--message-format", "json"]);
@@ -190,6 +191,7 @@ mod unchanged {
     }
 
     #[test]
+    #[ignore = "slow: ci/check.sh --full runs it"]
     fn identical_implementations_are_the_same_for_every_seed() {
         let fixture = Fixture::set();
         for seed in 0..100 {
@@ -201,6 +203,7 @@ mod unchanged {
     /// Compares implementations whose runs only differ by chance. In a hundred comparisons, none is called better or
     /// worse. The same comparison recognises a worse implementation every time.
     #[test]
+    #[ignore = "slow: ci/check.sh --full runs it"]
     fn random_differences_are_not_a_change() {
         let fixture = Fixture::set();
         for seed in 0..100 {

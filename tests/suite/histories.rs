@@ -5,7 +5,6 @@
 //! repository, or from the folder in the environment variable `RAFTLAB_HISTORIES`. The files are `kv/*.txt` and
 //! `jepsen/etcd_*.log`.
 
-use std::io::Write;
 use std::path::PathBuf;
 
 use raftlab::base::{Instant, Random, Seed};
@@ -25,15 +24,11 @@ const LINEARIZABLE: [u32; 23] =
 const BUSY: Workload =
     Workload { clients: 15, operations: 5_000, random_keys: Some(15), duration_max: 2_000, stalls: true };
 
-/// Returns the folder of the public histories. If there is none, reports that tests are skipped. The report goes to
-/// stderr directly, because the test harness captures `eprintln!`.
+/// Returns the folder of the public histories. If there is none, reports that tests are skipped.
 fn public() -> Option<PathBuf> {
     let folder = folder();
     if folder.is_none() {
-        let _ = writeln!(
-            std::io::stderr(),
-            "skipped: there are no public histories; set {FOLDER_VARIABLE} to their folder"
-        );
+        crate::common::skip(&format!("there are no public histories; set {FOLDER_VARIABLE} to their folder"));
     }
     folder
 }

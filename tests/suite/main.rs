@@ -16,6 +16,9 @@ mod reference_shardkv;
 #[path = "../variants/student/mod.rs"]
 mod variant;
 
+// The reader of gob in `parsers` expects this name.
+use raftlab::base;
+
 mod bugs;
 mod campaigns;
 mod cli;
@@ -33,6 +36,7 @@ mod layers;
 mod likely;
 mod outcomes;
 mod package;
+mod parsers;
 mod pinned;
 mod reference;
 mod reports;

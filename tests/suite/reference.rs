@@ -46,6 +46,7 @@ const OPS: [(&str, u64); 22] = [
 ];
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn reference_passes_every_test() {
     for test in Lab::course(Edition::To2023).tests() {
         for run in runs(test) {

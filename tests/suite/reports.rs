@@ -587,6 +587,7 @@ mod html {
     }
 
     #[test]
+    #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn browser_shows_the_page_without_errors() {
         let Some(browser) = browser() else { return };
         let bench = failed_with(HOSTILE);
@@ -604,6 +605,7 @@ mod html {
     }
 
     #[test]
+    #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn browser_shows_the_comparison() {
         let Some(browser) = browser() else { return };
         let (bench, _) = baseline::worse();
@@ -618,6 +620,7 @@ mod html {
     }
 
     #[test]
+    #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn text_from_a_baseline_is_escaped() {
         let Some(browser) = browser() else { return };
         let bench = failed_with(HOSTILE);
@@ -634,6 +637,7 @@ mod html {
 
     /// Without this check, the tests above might never notice that a page loads something.
     #[test]
+    #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn browser_reports_a_page_that_loads_resources() {
         let Some(browser) = browser() else { return };
         let bench = failed();

@@ -87,6 +87,7 @@ impl Crate {
 }
 
 #[test]
+#[ignore = "builds a crate: ci/check.sh --full runs it"]
 fn new_crate_says_what_to_write_first() {
     let student = Crate::new("my-raft", &[]);
     student.is_tidy();
@@ -138,6 +139,7 @@ fn shows_what_is_printed(readme: &str, printed: &str) {
 }
 
 #[test]
+#[ignore = "builds a crate: ci/check.sh --full runs it"]
 fn each_part_passes_once_it_is_written() {
     let student = Crate::new("step-by-step", &[]);
     for (number, (part, patch)) in PARTS.iter().enumerate() {
@@ -180,13 +182,14 @@ fn every_command_works(student: &Crate) {
             continue;
         }
         // A few iterations are enough to show that the command works.
-        let command = command.split(" -n ").next().expect("there is something before");
+        let command = command.split(" -n ").next().expect("there is something before").replace(" --open", "");
         let shortened = if command.contains(" test ") && command.contains(" -- ") { " -n 1" } else { "" };
         student.types(&format!("{command}{shortened}")).says(0, &[]);
     }
 }
 
 #[test]
+#[ignore = "builds a crate: ci/check.sh --full runs it"]
 fn solution_passes_and_its_readme_commands_work() {
     let solution = Crate::new("solution", &["--solution"]);
     solution.is_tidy();
@@ -195,6 +198,7 @@ fn solution_passes_and_its_readme_commands_work() {
 }
 
 #[test]
+#[ignore = "builds a crate: ci/check.sh --full runs it"]
 fn submission_for_an_earlier_release_passes() {
     let student = Crate::new("earlier", &[]);
     fs::remove_dir_all(student.bench.path("earlier/src")).expect("it is there");

@@ -77,116 +77,139 @@ fn passes(variant: &str) {
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn plain() {
     passes("plain");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn pre_vote() {
     passes("pre-vote");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn one_entry() {
     passes("one-entry");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn slow() {
     passes("slow");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn pipelined() {
     passes("pipelined");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn hesitant() {
     passes("hesitant");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn check_quorum() {
     passes("check-quorum");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn sends_first() {
     passes("sends-first");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn slow_elections() {
     passes("slow-elections");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn sends_twice() {
     passes("sends-twice");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn clockwork() {
     passes("clockwork");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn answers() {
     passes("answers");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn asks_again() {
     passes("asks-again");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn reinstalls() {
     passes("reinstalls");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn pieces() {
     passes("pieces");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn patient_clerk() {
     passes("patient-clerk");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn thrifty_controller() {
     passes("thrifty-controller");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn pulls_shards() {
     passes("pulls-shards");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn pushes_shards() {
     passes("pushes-shards");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn stops_shards_early() {
     passes("stops-shards-early");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn waits_for_controller() {
     passes("waits-for-controller");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn saves_commit() {
     passes("saves-commit");
 }
 
 #[test]
+#[ignore = "slow: ci/check.sh --full runs it"]
 fn variants_pass_all_pinned_runs() {
     let lab = Lab::course(Edition::To2023);
     for (variant, path, seed, what) in PINNED {

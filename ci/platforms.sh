@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Builds raftlab for other platforms on Debian for x86-64, and runs ci/smoke.sh there: natively, under qemu, or under Wine.
+#
+# Usage: ci/platforms.sh [musl] [arm] [windows]
+# Needs the packages musl-tools, qemu-user, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, wine, wine64 and gcc-mingw-w64-x86-64,
+# and micromamba for Windows' Go.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+[ $# -gt 0 ] || set -- musl arm windows
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
+version=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' ci/digests.txt)
+PATH=$(ci/go.sh "$version" "$tools")/bin:$PATH
+export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-target}/platforms CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
+
+build() {
+    if timeout 300 rustup target add "$1" 2>/dev/null; then
+        cargo build --locked --features go --target "$1"
+    else
+        RUSTC_BOOTSTRAP=1 RUSTC=$(ci/debian-rust.sh "$tools/rust") cargo build --locked --features go --target "$1" -Zbuild-std
+    fi
+}
+
+musl() {
+    # Only rustup's target comes with the files for a static program.
+    export CARGO_TARGET_X86_64_UNKNOWN_LINUX_MUSL_LINKER=musl-gcc CC_x86_64_unknown_linux_musl=musl-gcc
+    mkdir -p "$tools/musl"
+    ln -sf "$(gcc -print-file-name=libgcc_eh.a)" "$tools/musl/libunwind.a"
+    # gcc's unwinder calls this function of glibc, and does without it if it fails.
+    echo 'int _dl_find_object(void *address, void *result) { return -1; }' | musl-gcc -x c -c -o "$tools/musl/stub.o" -
+    export CARGO_TARGET_X86_64_UNKNOWN_LINUX_MUSL_RUSTFLAGS="-Clink-self-contained=no -Crelocation-model=static -L$tools/musl -Clink-arg=$tools/musl/stub.o"
+    build x86_64-unknown-linux-musl
+    ci/smoke.sh "$CARGO_TARGET_DIR/x86_64-unknown-linux-musl/debug/raftlab"
+}
+
+arm() {
+    export CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER=aarch64-linux-gnu-gcc
+    build aarch64-unknown-linux-gnu
+    # qemu takes too long to reserve the large pool of instances. With this limit, raftlab does without it.
+    (ulimit -v 16000000 && ci/smoke.sh qemu-aarch64 -L /usr/aarch64-linux-gnu "$CARGO_TARGET_DIR/aarch64-unknown-linux-gnu/debug/raftlab")
+}
+
+windows() {
+    build x86_64-pc-windows-gnu
+    export WINEPREFIX=$tools/wine WINEDEBUG=-all WINEPATH=Z:$tools/windows/go/bin
+    [ -d "$tools/windows/go" ] ||
+        micromamba create --quiet --yes --platform win-64 --no-deps --prefix "$tools/windows" --channel conda-forge "go=$version=*nocgo*"
+    wineboot --init
+    # Wine 8 lacks the library from which Rust and Go get random numbers.
+    x86_64-w64-mingw32-gcc -x c -shared -o "$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll" - -ladvapi32 <<'C'
+unsigned char SystemFunction036(void *buffer, unsigned long size);
+__declspec(dllexport) int ProcessPrng(void *buffer, unsigned long long size) { return SystemFunction036(buffer, size); }
+C
+    ci/smoke.sh wine "$CARGO_TARGET_DIR/x86_64-pc-windows-gnu/debug/raftlab.exe"
+}
+
+for platform; do
+    case $platform in
+        musl) musl ;;
+        arm) arm ;;
+        windows) windows ;;
+        *) echo "usage: $0 [musl] [arm] [windows]" >&2; exit 2 ;;
+    esac
+done

@@ -1,0 +1,5 @@
+#![no_main]
+
+use raftlab_fuzz::steps;
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| _ = steps(bytes));
