@@ -2,8 +2,7 @@
 # Builds raftlab for other platforms on Debian for x86-64, and runs ci/smoke.sh there: natively, under qemu, or under Wine.
 #
 # Usage: ci/platforms.sh [musl] [arm] [windows]
-# Needs the packages musl-tools, qemu-user, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, wine, wine64 and gcc-mingw-w64-x86-64,
-# and micromamba for Windows' Go.
+# Needs the packages musl-tools, qemu-user, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, wine, wine64 and gcc-mingw-w64-x86-64.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -40,11 +39,21 @@ arm() {
     (ulimit -v 16000000 && ci/smoke.sh qemu-aarch64 -L /usr/aarch64-linux-gnu "$CARGO_TARGET_DIR/aarch64-unknown-linux-gnu/debug/raftlab")
 }
 
+# Builds the pinned Go for Windows in a folder. Package registries often lack its version for that system.
+windows_go() {
+    [ ! -f "$1/bin/go.exe" ] || return 0
+    mkdir -p "$1/bin" "$1/pkg/tool/windows_amd64"
+    root=$(go env GOROOT)
+    cp -RL "$root"/{VERSION,go.env,lib,src} "$1"
+    cp -RL "$root/pkg/include" "$1/pkg"
+    GOOS=windows go build -o "$1/pkg/tool/windows_amd64" cmd/{asm,compile,link,vet}
+    GOOS=windows go build -o "$1/bin" cmd/go
+}
+
 windows() {
     build x86_64-pc-windows-gnu
-    export WINEPREFIX=$tools/wine WINEDEBUG=-all WINEPATH=Z:$tools/windows/go/bin
-    [ -d "$tools/windows/go" ] ||
-        micromamba create --quiet --yes --platform win-64 --no-deps --prefix "$tools/windows" --channel conda-forge "go=$version=*nocgo*"
+    export WINEPREFIX=$tools/wine WINEDEBUG=-all WINEPATH=Z:$tools/windows-$version/bin
+    windows_go "$tools/windows-$version"
     wineboot --init
     # Wine 8 lacks the library from which Rust and Go get random numbers.
     x86_64-w64-mingw32-gcc -x c -shared -o "$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll" - -ladvapi32 <<'C'
