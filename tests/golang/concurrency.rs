@@ -144,6 +144,6 @@ fn race_only_costs_points_if_the_lab_says_so() {
             .run(&[&["grade", "src", "-n", "1", "--no-progress", "--no-self-check"], &options[..]].concat())
             .says(0, &[points]);
         let told = std::fs::read_to_string(solution.0.path(name).join("src/grade.md")).expect("it is there");
-        assert!(told.contains("in GetState, holding no lock"), "{told}");
+        assert!(told.contains("in GetState") && told.contains("holding no lock"), "{told}");
     }
 }

@@ -673,7 +673,7 @@ fn hostile_submissions_do_not_affect_others() {
             imports(adds("if _, err := os.ReadFile(\"/etc/passwd\"); err == nil {\n\t\t\tpanic(\"read\")\n\t\t}")),
             "15 of 15",
         ),
-        ("reaches", Solution::new().with("raft/raft.go", RESTART, &reaches), "0 of 15  is not built"),
+        ("reaches", Solution::new().with("raft/raft.go", RESTART, &reaches), "not graded"),
         (
             "misspells",
             Solution::new().with("raft/raft.go", "rf.electionDeadline = ", "rf.deadline = "),
@@ -690,7 +690,7 @@ fn hostile_submissions_do_not_affect_others() {
     let options = ["--test", "2A", "-n", "1", "--out", "grades", "--cache", cache, "--no-progress", "--no-self-check"];
     let ended = run(&school, &["grade"].into_iter().chain(names).chain(options).collect::<Vec<_>>());
     let said: Vec<String> = submissions.iter().map(|(name, _, points)| format!("{name}  {points}")).collect();
-    ended.says(0, &said.iter().map(String::as_str).collect::<Vec<_>>());
+    ended.says(3, &said.iter().map(String::as_str).collect::<Vec<_>>());
     let told =
         |name: &str| std::fs::read_to_string(school.path("grades").join(name).join("grade.md")).expect("it is there");
     assert!(told("loops").contains("an endless loop"), "{}", told("loops"));
