@@ -5,7 +5,7 @@ use crate::lab::Percent;
 use crate::oracle::Rank;
 use crate::runner::{Problem, Symptom};
 
-/// The highest cost comes first.
+/// Failed runs come first, then deductions from the smallest to the largest, then what is free.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Cost {
     FailsRuns,

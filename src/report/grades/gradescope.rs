@@ -1,6 +1,7 @@
 //! Gradescope's `results.json`.
 //!
-//! Gradescope adds up the scores of the tests, so each one bears its share of the deductions. A test's `visibility` determines when students see it. Instructors
+//! Gradescope adds up the scores of the tests, so each one bears its share of the deductions.
+//! A test's `visibility` determines when students see it. Instructors
 //! always see all tests. The numbers of tests group them by part. All texts have the format `text`, because with
 //! `ansi`, evidence could colour the text around it.
 //!
