@@ -1,13 +1,14 @@
 //! Compiles and loads a solution, so that raftlab can run it.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::build::compile::{Compiled, compile, folder_of};
+use super::build::compile::{Build, Compiled};
 use super::build::compiler::compiler;
+use super::build::runtime::precompile;
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
-use super::build::vet::vet;
 use super::inspect::{Mapping, infer};
 use super::run::calibration::calibrate;
 use super::run::engine::Program;
@@ -70,7 +71,8 @@ impl<'a> Loader<'a> {
     /// # Errors
     /// If Go cannot build it.
     pub fn prepare<T>(&self, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
-        compiler(&self.go, announce).map(drop)
+        // Most of the compiler is one package, which leaves the other cores to Go's library.
+        std::thread::scope(|scope| compiler(&self.go, || (announce(), scope.spawn(|| precompile(&self.go)))).map(drop))
     }
 
     /// Compiles and loads a part, or replaces it. `tell` receives notes for the user.
@@ -78,8 +80,13 @@ impl<'a> Loader<'a> {
     /// # Errors
     /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
     pub fn load(&self, part: impl Into<Target>, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
-        let (part, usage) = (part.into(), Usage { runs: self.runs, is_confined: false });
-        start(self.solution, part, compile(self.solution, part, &self.go, self.cache, tell)?, self.cache, usage)
+        self.read(part.into(), tell)?.load(tell)
+    }
+
+    /// Reads the files of a part, so that it can be loaded later.
+    pub(crate) fn read(&self, part: Target, tell: &mut dyn FnMut(String)) -> Result<Prepared, Trouble> {
+        let build = Build::read(self.solution, part, &self.go, self.cache, tell)?;
+        Ok(Prepared { build, cache: self.cache.to_owned(), runs: self.runs })
     }
 
     /// Returns the loop variables that goroutines of a loaded part capture, and the locks that it copies: each place with
@@ -88,7 +95,33 @@ impl<'a> Loader<'a> {
     /// # Errors
     /// If `go vet` fails.
     pub fn vet(&self, part: impl Into<Target>) -> Result<Vec<(String, String)>, Trouble> {
-        vet(self.solution, part.into(), &self.go, &folder_of(self.solution, self.cache))
+        self.read(part.into(), &mut drop)?.vet(&mut BTreeSet::new())
+    }
+}
+
+/// A part of a solution as it was when it was read.
+pub(crate) struct Prepared {
+    build: Build,
+    cache: PathBuf,
+    runs: usize,
+}
+
+impl Prepared {
+    /// Returns a hash that changes with the program, or none if only its compiled code can tell.
+    pub(crate) fn digest(&self) -> Option<String> {
+        self.build.digest()
+    }
+
+    /// See [`Loader::load`].
+    pub(crate) fn load(&mut self, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
+        let compiled = self.build.compile(tell)?;
+        let usage = Usage { runs: self.runs, is_confined: false };
+        start(&self.build.solution, self.build.part, compiled, &self.cache, usage)
+    }
+
+    /// Like [`Loader::vet`], but leaves out the packages that are `done`, and adds the others.
+    pub(crate) fn vet(&mut self, done: &mut BTreeSet<String>) -> Result<Vec<(String, String)>, Trouble> {
+        self.build.vet(done)
     }
 }
 
@@ -135,7 +168,8 @@ fn description(part: Target, out: &Path) -> PathBuf {
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
 pub fn compile_into(solution: &Solution, part: impl Into<Target>, out: &Path) -> Result<(), Trouble> {
     let part = part.into();
-    let compiled = compile(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?;
+    let compiled =
+        Build::read(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?.compile(&mut drop)?;
     // Go's own output only speeds up another build in the same place. A class would keep one for each student.
     let _ = std::fs::remove_file(compiled.file.with_extension("go.wasm"));
     let compiled = serde_json::to_string(&compiled).expect("texts and paths become JSON");

@@ -39,8 +39,6 @@ mod monitor;
 #[cfg(feature = "go")]
 mod run;
 
-#[cfg(feature = "go")]
-pub(crate) use build::{leftovers::Leftovers, toolchain::advice};
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use {
     build::{
@@ -50,6 +48,11 @@ pub(crate) use {
     find::{assemble, course::Tester},
     load::is_compiled,
     run::names::are_many as names_are_many,
+};
+#[cfg(feature = "go")]
+pub(crate) use {
+    build::{leftovers::Leftovers, toolchain::advice},
+    load::Prepared,
 };
 #[cfg(feature = "go")]
 pub use {

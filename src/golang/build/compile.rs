@@ -1,12 +1,11 @@
 //! Compiles a solution to a WebAssembly module with `go build`, which only recompiles what has changed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde::{Deserialize, Serialize};
 
-use super::jumps::straighten;
 use super::overlay::{Overlay, hash, write_once};
 use super::paths::Paths;
 use super::sealed::{is_sound, lock, seal};
@@ -14,7 +13,7 @@ use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice};
 use super::trouble::Trouble;
-use super::{compiler, guest, other_systems, runtime, tester};
+use super::{compiler, guest, list, other_systems, runtime, tester, vet};
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::{Solution, Target};
 
@@ -43,53 +42,19 @@ pub(in crate::golang) struct Compiled {
     pub(in crate::golang) names: BTreeMap<String, String>,
 }
 
-/// Compiles a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
-///
-/// # Errors
-/// If Go reports an error, or if the files cannot be written.
-pub(in crate::golang) fn compile(
-    solution: &Solution,
-    part: Target,
-    go: &Toolchain,
-    cache: &Path,
-    tell: &mut dyn FnMut(String),
-) -> Result<Compiled, Trouble> {
-    let environment = vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))];
-    let names = Settings::of(solution)?.names;
-    let folder = folder_of(solution, cache);
-    let unwritable = |error| Trouble::Cache(folder.clone(), error);
-    let folder = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder)).map_err(unwritable)?;
-    let _lock = lock(&folder).map_err(unwritable)?;
-    let paths = Paths::of(solution, &go.root);
-    let mut build = Build { solution, part, go, folder: &folder, sources: Sources::of(&paths, part, tell) };
-    build.describe_module(&paths, tell)?;
-    let built = folder.join(part.name()).with_extension("go.wasm");
-    if !is_sound(&built) {
-        // Go only reads its beginning to decide that it is up to date.
-        let _ = std::fs::remove_file(&built);
-    }
-    build.run(&built, tell)?;
-    seal(&built).map_err(unwritable)?;
-    let bytes =
-        straighten(&std::fs::read(&built).map_err(unwritable)?).map_err(|error| Trouble::Engine(error.into()))?;
-    let file = folder.join(part.name()).with_extension("wasm");
-    write_once(&file, &bytes).map_err(unwritable)?;
-    let digest = format!("{:016x}", hash(&bytes) ^ hash(format!("{environment:?}{names:?}").as_bytes()));
-    Ok(Compiled {
-        file,
-        module: paths.module,
-        folder: paths.folder,
-        names,
-        digest,
-        version: go.version.clone(),
-        environment,
-        files: build.sources.files,
-    })
-}
-
-/// Returns the folder in `cache` that belongs to a solution.
-pub(in crate::golang) fn folder_of(solution: &Solution, cache: &Path) -> PathBuf {
-    cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())))
+/// A part of a solution that has been read, and can be compiled. Later edits of its files do not change it.
+pub(in crate::golang) struct Build {
+    pub(in crate::golang) solution: Solution,
+    pub(in crate::golang) part: Target,
+    go: Toolchain,
+    /// Where it can write.
+    folder: PathBuf,
+    sources: Sources,
+    /// The name and the folder of the module.
+    module: String,
+    module_folder: PathBuf,
+    environment: Vec<String>,
+    names: BTreeMap<String, String>,
 }
 
 fn guest_traits(solution: &Solution) -> Vec<&'static str> {
@@ -101,18 +66,110 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
     solution.edition.guest_traits().into_iter().chain(own.into_iter().flatten()).collect()
 }
 
-struct Build<'a> {
-    solution: &'a Solution,
-    part: Target,
-    go: &'a Toolchain,
-    /// Where it can write.
-    folder: &'a Path,
-    sources: Sources,
-}
+impl Build {
+    /// Reads a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
+    ///
+    /// # Errors
+    /// If `raftlab.toml` is invalid, or if `cache` cannot be written.
+    pub(in crate::golang) fn read(
+        solution: &Solution,
+        part: Target,
+        go: &Toolchain,
+        cache: &Path,
+        tell: &mut dyn FnMut(String),
+    ) -> Result<Build, Trouble> {
+        let names = Settings::of(solution)?.names;
+        let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
+        let created = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder));
+        let paths = Paths::of(solution, &go.root);
+        Ok(Build {
+            solution: solution.clone(),
+            part,
+            go: go.clone(),
+            folder: created.map_err(|error| Trouble::Cache(folder, error))?,
+            sources: Sources::of(&paths, part, tell),
+            module: paths.module,
+            module_folder: paths.folder,
+            environment: vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))],
+            names,
+        })
+    }
 
-impl Build<'_> {
+    /// Returns a hash of everything that decides the program. Returns none if Go will read further files.
+    pub(in crate::golang) fn digest(&self) -> Option<String> {
+        let embeds = self.sources.files.values().any(|text| text.contains("//go:embed"));
+        if embeds || !self.sources.libraries.is_empty() {
+            return None;
+        }
+        let language = self.solution.module().map(|module| module.language);
+        let settings = format!("{:?}", (&self.go.version, &self.module, language, &self.environment, &self.names));
+        Some(format!("{:016x}", self.sources.overlay.digest(&self.module_folder) ^ hash(settings.as_bytes())))
+    }
+
+    /// Compiles the part.
+    ///
+    /// # Errors
+    /// If Go reports an error, or if the files cannot be written.
+    pub(in crate::golang) fn compile(&mut self, tell: &mut dyn FnMut(String)) -> Result<Compiled, Trouble> {
+        let folder = self.folder.clone();
+        let unwritable = |error| Trouble::Cache(folder.clone(), error);
+        let _lock = lock(&folder).map_err(unwritable)?;
+        self.describe_module(tell)?;
+        let built = folder.join(self.part.name()).with_extension("go.wasm");
+        if !is_sound(&built) {
+            // Go only reads its beginning to decide that it is up to date.
+            let _ = std::fs::remove_file(&built);
+        }
+        self.run(&built, tell)?;
+        seal(&built).map_err(unwritable)?;
+        // The next build can replace Go's file while another process loads this one.
+        let bytes = std::fs::read(&built).map_err(unwritable)?;
+        let file = folder.join(self.part.name()).with_extension("wasm");
+        write_once(&file, &bytes).map_err(unwritable)?;
+        let settings = format!("{:?}{:?}", self.environment, self.names);
+        Ok(Compiled {
+            file,
+            module: self.module.clone(),
+            folder: self.module_folder.clone(),
+            names: self.names.clone(),
+            digest: format!("{:016x}", hash(&bytes) ^ hash(settings.as_bytes())),
+            version: self.go.version.clone(),
+            environment: self.environment.clone(),
+            files: self.sources.files.clone(),
+        })
+    }
+
+    /// Returns the place and the message of each remark of `go vet` about the student's packages. It leaves out those that are
+    /// `done`, and adds the others.
+    ///
+    /// # Errors
+    /// If Go fails, or if the files cannot be written.
+    pub(in crate::golang) fn vet(&mut self, done: &mut BTreeSet<String>) -> Result<Vec<(String, String)>, Trouble> {
+        if self.sources.packages.is_subset(done) {
+            return Ok(vec![]);
+        }
+        let _lock = lock(&self.folder).map_err(|error| Trouble::Cache(self.folder.clone(), error))?;
+        self.describe_module(&mut drop)?;
+        // With the options of the build, Go finds all packages in its cache.
+        let mut overlay = self.sources.overlay.clone();
+        let mut list = self.for_wasm(self.in_module("list"), &mut overlay)?;
+        self.instrument(&mut list)?;
+        let all = list::packages(list.arg("-export"), [self.program().into()])?;
+        let mut remarks = Vec::new();
+        for package in all.iter().filter(|package| self.sources.packages.contains(&package.import_path)) {
+            if !done.insert(package.import_path.clone()) {
+                continue;
+            }
+            for (place, message) in vet::vet(package, &all, &overlay, &self.go, &self.folder)? {
+                let path = format!("{}/{place}", package.import_path);
+                remarks.push((path[self.module.len() + 1..].to_owned(), message));
+            }
+        }
+        Ok(remarks)
+    }
+
     /// Writes the `go.mod` and `go.sum` that Go reads and updates instead of the student's.
-    fn describe_module(&mut self, paths: &Paths<'_>, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
+    fn describe_module(&mut self, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
         let module = self.solution.module();
         let language = module.as_ref().map_or_else(|| self.assume_language(tell), |module| module.language.clone());
         if !self.go.knows(&language) {
@@ -124,7 +181,7 @@ impl Build<'_> {
         }
         let language = self.go.at_most_own(language);
         // Go would try to download all listed libraries, also those that only the course's tester needs.
-        let reduced = format!("module {}\n\ngo {language}\n", paths.module);
+        let reduced = format!("module {}\n\ngo {language}\n", self.module);
         if module.is_none() {
             self.sources.overlay.put(self.solution.root.join("go.mod"), reduced.clone());
         }
@@ -152,24 +209,19 @@ impl Build<'_> {
     /// Returns a command of Go for the solution's module.
     fn in_module(&self, subcommand: &str) -> Command {
         let has_vendor = self.solution.module().is_some_and(|module| module.file.with_file_name("vendor").is_dir());
-        let mut command = self.go.command(&self.solution.root, self.folder);
+        let mut command = self.go.command(&self.solution.root, &self.folder);
         command.arg(subcommand).arg("-modfile").arg(self.folder.join(self.part.name()).with_extension("mod"));
         command.arg(if has_vendor && !self.sources.libraries.is_empty() { "-mod=vendor" } else { "-mod=mod" });
         command
     }
 
-    /// Adds the patches for Go's library to an overlay, and lets a command use it for WebAssembly.
-    fn for_wasm(&self, mut command: Command, overlay: &mut Overlay) -> Result<Command, Trouble> {
-        runtime::patched(self.go)?.into_iter().for_each(|(path, text)| overlay.put(path, text));
-        let list = overlay.write(self.folder).map_err(|error| Trouble::Cache(self.folder.to_owned(), error))?;
-        command.envs([("GOOS", "wasip1"), ("GOARCH", "wasm"), ("CGO_ENABLED", "0")]);
-        command.args(["-trimpath", "-ldflags=-w", "-overlay"]).arg(list);
-        Ok(command)
+    fn for_wasm(&self, command: Command, overlay: &mut Overlay) -> Result<Command, Trouble> {
+        runtime::for_wasm(command, &self.go, overlay, &self.folder)
     }
 
     /// Lets the student's packages report their accesses, and the libraries whose objects students share without a lock.
     fn instrument(&self, build: &mut Command) -> Result<(), Trouble> {
-        build.arg(format!("-toolexec=\"{}\"", compiler::compiler(self.go, || ())?.display()));
+        build.arg(format!("-toolexec=\"{}\"", compiler::compiler(&self.go, || ())?.display()));
         for package in self.sources.packages.iter().map(String::as_str).chain(["container/list", "math/rand"]) {
             // The revision keeps Go from reusing what another raftlab has compiled.
             build.arg(format!("-gcflags={package}=-race -dwarf=false -env=RAFTLAB={}", compiler::revision()));
@@ -200,12 +252,12 @@ impl Build<'_> {
     ) -> Result<bool, Trouble> {
         let mut list = |system: &str| -> Result<_, Trouble> {
             let mut list = self.for_wasm(self.in_module("list"), &mut overlay)?;
-            other_systems::packages(list.env("GOOS", system), &self.program())
+            list::packages(list.env("GOOS", system), [self.program().into()])
         };
         let (own, others) = (list("wasip1")?, list("js")?);
         let module = self.folder.join(self.part.name()).with_extension("mod");
         let changed = other_systems::adapt(&own, &others, &mut overlay, &module);
-        let changed = changed.map_err(|error| Trouble::Cache(self.folder.to_owned(), error))?;
+        let changed = changed.map_err(|error| Trouble::Cache(self.folder.clone(), error))?;
         let works = !changed.is_empty() && self.attempt(out, &mut overlay)?.is_none();
         if works {
             tell(format!(
@@ -216,8 +268,8 @@ impl Build<'_> {
         Ok(works)
     }
 
-    fn run(&mut self, out: &Path, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
-        let mut overlay = std::mem::take(&mut self.sources.overlay);
+    fn run(&self, out: &Path, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
+        let mut overlay = self.sources.overlay.clone();
         let Some(errors) = self.attempt(out, &mut overlay)? else { return Ok(()) };
         // That would make every typing error slower.
         let can_differ = !self.sources.libraries.is_empty()
@@ -265,7 +317,7 @@ impl Build<'_> {
         let mut overlay = Overlay::default();
         guest::files("").for_each(|(name, text)| overlay.put(self.folder.join(name), text.to_owned()));
         overlay.put(self.folder.join("go.mod"), format!("module guest\n\ngo 1.{OLDEST}\n"));
-        let mut build = self.go.command(self.folder, self.folder);
+        let mut build = self.go.command(&self.folder, &self.folder);
         build.args(["build", "-o", "guest.wasm"]);
         errors_of(self.for_wasm(build, &mut overlay)?.arg(self.program()))
     }

@@ -30,32 +30,19 @@
 
 use std::ops::Range;
 
-use wasm_encoder::{CodeSection, Encode as _, Instruction, Module, RawSection};
-use wasmparser::{BinaryReaderError, BlockType, FunctionBody, Operator, Parser, Payload};
+use wasm_encoder::Instruction;
+use wasmparser::{BinaryReaderError, BlockType, FunctionBody, Operator};
 
-/// Returns the module with direct jumps. It does the same in less time.
-///
-/// # Errors
-/// If this is not a WebAssembly module.
-pub(super) fn straighten(module: &[u8]) -> Result<Vec<u8>, BinaryReaderError> {
-    let (mut straight, mut code, mut functions) = (Module::new(), CodeSection::new(), 0);
-    for payload in Parser::new(0).parse_all(module) {
-        match payload? {
-            Payload::CodeSectionStart { count, .. } => functions = count,
-            Payload::CodeSectionEntry(body) => {
-                code.raw(&Function::read(&body)?.write(module, body.range()));
-                if code.len() == functions {
-                    straight.section(&code);
-                }
-            }
-            other => {
-                if let Some((id, range)) = other.as_section() {
-                    straight.section(&RawSection { id, data: &module[range] });
-                }
-            }
-        }
+use super::rewrite::{Change, encoded};
+
+/// Returns the changes that make the jumps of a function direct.
+pub(super) fn changes(body: &FunctionBody<'_>) -> Result<Vec<Change>, BinaryReaderError> {
+    let mut function = Function::read(body)?;
+    if let Some(Switch { at, is_used: false, .. }) = function.switch {
+        // Each start of a loop takes time, because wasmtime counts instructions there.
+        function.changes.push((at..at + 1, vec![BLOCK]));
     }
-    Ok(straight.finish())
+    Ok(function.changes)
 }
 
 /// The number of a block or loop, in the order of the code.
@@ -83,8 +70,7 @@ struct Function {
     /// The last loop and its place, if only blocks have followed.
     last_loop: Option<(Label, usize)>,
     switch: Option<Switch>,
-    /// The parts of the module to replace.
-    changes: Vec<(Range<usize>, Vec<u8>)>,
+    changes: Vec<Change>,
 }
 
 impl Function {
@@ -183,23 +169,6 @@ impl Function {
         let place = self.open.binary_search(target).ok()?;
         Some((self.open.len() - 1 - place) as u32)
     }
-
-    /// Returns the new body. `old` is where the module contains the old one.
-    fn write(mut self, module: &[u8], old: Range<usize>) -> Vec<u8> {
-        if let Some(Switch { at, is_used: false, .. }) = self.switch {
-            // Each start of a loop takes time, because wasmtime counts instructions there.
-            self.changes.push((at..at + 1, vec![BLOCK]));
-        }
-        self.changes.sort_unstable_by_key(|(bytes, _)| bytes.start);
-        let (mut body, mut done) = (Vec::with_capacity(old.len() + 16), old.start);
-        for (bytes, new) in self.changes {
-            body.extend_from_slice(&module[done..bytes.start]);
-            body.extend(new);
-            done = bytes.end;
-        }
-        body.extend_from_slice(&module[done..old.end]);
-        body
-    }
 }
 
 /// The first byte of a block, which is otherwise the same as that of a loop.
@@ -210,20 +179,15 @@ fn skip_table(variable: u32, depth: u32) -> Vec<u8> {
     encoded(&[Instruction::LocalGet(variable), Instruction::I32Eqz, Instruction::BrIf(depth)])
 }
 
-fn encoded(instructions: &[Instruction<'_>]) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    instructions.iter().for_each(|instruction| instruction.encode(&mut bytes));
-    bytes
-}
-
 #[cfg(test)]
 mod tests {
     use wasm_encoder::{
-        BlockType, ExportKind, ExportSection, Function, FunctionSection, Instruction as I, TypeSection, ValType,
+        BlockType, CodeSection, ExportKind, ExportSection, Function, FunctionSection, Instruction as I, Module,
+        TypeSection, ValType,
     };
     use wasmtime::{Config, Engine, Instance, Store};
 
-    use super::*;
+    use super::super::rewrite::{Calls, rewrite};
 
     const TARGET: u32 = 0;
     const SUM: u32 = 1;
@@ -285,7 +249,7 @@ mod tests {
     fn a_function_returns_the_same_wherever_it_starts() {
         for repeats in [0, 5] {
             let old = module(repeats);
-            let new = straighten(&old).expect("it is a module");
+            let new = rewrite(&old, Calls::Table).expect("it is a module");
             for (target, sum) in [(0, repeats + 1), (1, 100), (2, 0), (7, 0)] {
                 assert_eq!(run(&old, target).0, sum, "{repeats} repeats, target {target}");
                 assert_eq!(run(&new, target).0, sum, "{repeats} repeats, target {target}");
@@ -297,14 +261,14 @@ mod tests {
     fn only_jumps_backwards_need_the_loop() {
         let loops = |module: &[u8]| module.iter().filter(|byte| **byte == 0x03).count();
         let (without, with) = (module(0), module(5));
-        assert_eq!(loops(&straighten(&without).expect("it is a module")), loops(&without) - 1);
-        assert_eq!(loops(&straighten(&with).expect("it is a module")), loops(&with));
+        assert_eq!(loops(&rewrite(&without, Calls::Table).expect("it is a module")), loops(&without) - 1);
+        assert_eq!(loops(&rewrite(&with, Calls::Table).expect("it is a module")), loops(&with));
     }
 
     #[test]
     fn a_jump_forwards_skips_the_table() {
         let old = module(0);
-        let new = straighten(&old).expect("it is a module");
+        let new = rewrite(&old, Calls::Table).expect("it is a module");
         let (new, old) = (run(&new, 0).1, run(&old, 0).1);
         assert!(new < old, "{new} instructions instead of {old}");
     }

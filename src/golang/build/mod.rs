@@ -14,29 +14,33 @@
 //! | `overlay` | how Go gets the changed files |
 //! | `other_systems` | packages that have no files for WASI |
 //! | `sealed` | notices damage in the caches |
-//! | `jumps` | makes the result faster |
+//! | `rewrite` | makes the result faster when it is loaded, with `jumps`, `dispatcher` and `detector` |
 //! | `settings` | `raftlab.toml` |
-//! | `vet` | runs `go vet` |
+//! | `list`, `vet` | run `go list` and `go vet` |
 //! | `leftovers` | keeps Go's cache small over many edits |
 //! | `trouble` | errors |
 
 pub(super) mod compile;
 pub(super) mod compiler;
+pub(super) mod detector;
+mod dispatcher;
 pub(super) mod guest;
 mod hooks;
 mod jumps;
 pub(super) mod leftovers;
 pub(super) mod libraries;
+mod list;
 mod other_systems;
 mod overlay;
 mod paths;
 mod persister;
 pub(super) mod proof;
-mod runtime;
+pub(super) mod rewrite;
+pub(super) mod runtime;
 mod sealed;
 pub(super) mod settings;
 mod sources;
 mod tester;
 pub(super) mod toolchain;
 pub(super) mod trouble;
-pub(super) mod vet;
+mod vet;

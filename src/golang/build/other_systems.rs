@@ -5,48 +5,15 @@
 use std::fmt::Write as _;
 use std::fs;
 use std::io;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
-use serde::Deserialize;
-
+use super::list::Package;
 use super::overlay::{Overlay, hash, write_once};
-use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
-
-/// What `go list` says about a package.
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "PascalCase", default)]
-pub(super) struct Package {
-    import_path: String,
-    dir: PathBuf,
-    go_files: Vec<String>,
-    imports: Vec<String>,
-    standard: bool,
-    module: Option<Module>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "PascalCase", default)]
-struct Module {
-    path: String,
-    main: bool,
-    /// Empty for a vendored library.
-    dir: PathBuf,
-    go_mod: PathBuf,
-}
 
 /// Returns whether a file is only for some systems, one of which is JavaScript.
 pub(super) fn names_systems(name: &str, text: &str) -> bool {
     name.ends_with("_js.go") || pattern!(r"(?m)^//\s*(go:|\+)build\b.*\bjs\b").is_match(text)
-}
-
-/// Completes and runs a command `go list`. Returns the packages of a program, without Go's own.
-pub(super) fn packages(list: &mut Command, program: &str) -> Result<Vec<Package>, Trouble> {
-    list.args(["-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Standard,Module", program]);
-    let output = list.output().map_err(Trouble::CannotStart)?;
-    let all = serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok);
-    Ok(all.filter(|package: &Package| !package.standard).collect())
 }
 
 /// Lets the packages for WASI have the files that they have for JavaScript. `module` is the build's `go.mod`. Returns the import
@@ -58,7 +25,9 @@ pub(super) fn adapt(
     module: &Path,
 ) -> io::Result<Vec<String>> {
     let (mut changed, mut replacements) = (Vec::new(), String::new());
-    for other in others.iter().filter(|other| !other.imports.iter().any(|import| import == "syscall/js")) {
+    for other in
+        others.iter().filter(|other| !other.standard && !other.imports.iter().any(|import| import == "syscall/js"))
+    {
         let Some(own) = own.iter().find(|own| own.import_path == other.import_path) else { continue };
         let knows_wasi = |name: &String| {
             name.contains("wasip1") || overlay.read(&own.dir.join(name)).is_ok_and(|text| text.contains("wasip1"))

@@ -43,15 +43,16 @@ impl Overlay {
         Ok(list)
     }
 
-    /// Writes the files that are below `root` to the same paths below `folder`.
-    pub(super) fn copy(&self, root: &Path, folder: &Path) -> std::io::Result<()> {
+    /// Returns a hash of the files that does not depend on where `root` is.
+    pub(super) fn digest(&self, root: &Path) -> u64 {
+        let mut hasher = rustc_hash::FxHasher::default();
         for (path, text) in &self.0 {
-            if let (Ok(path), Some(text)) = (path.strip_prefix(root), text) {
-                std::fs::create_dir_all(folder.join(path.parent().unwrap_or(Path::new(""))))?;
-                std::fs::write(folder.join(path), text)?;
+            for part in path.strip_prefix(root).unwrap_or(path) {
+                hasher.write(part.as_encoded_bytes());
             }
+            hasher.write_u64(text.as_ref().map_or(0, |text| hash(text.as_bytes())));
         }
-        Ok(())
+        hasher.finish()
     }
 
     /// Replaces the names of the written files in Go's errors by their paths below `root`. Removes the lines that only

@@ -8,25 +8,13 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
-use serde::Deserialize;
-
 use super::compile::with_language;
+use super::list::{self, Package};
 use super::tester;
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
 use crate::golang::find::source::{Source, pattern};
 use crate::golang::{Solution, Target};
-
-/// What `go list` says about a package.
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "PascalCase", default)]
-struct Package {
-    import_path: String,
-    dir: PathBuf,
-    go_files: Vec<String>,
-    /// The compiled package, unless it or one of its imports has an error.
-    export: String,
-}
 
 /// A file by its path without links, a line, and a message.
 type Error = (PathBuf, String, String);
@@ -92,7 +80,7 @@ fn parsed(errors: &str, folder: &Path) -> BTreeSet<Error> {
 /// Returns the packages of a part and those that they import, as far as Go finds them.
 fn packages(solution: &Solution, part: Target, go: &Toolchain, out: &Path) -> Result<Vec<Package>, Trouble> {
     let mut list = go.command(&solution.root, out);
-    list.args(["list", "-e", "-deps", "-export", "-json=ImportPath,Dir,GoFiles,Export"]).env("CGO_ENABLED", "0");
+    list.args(["list", "-export"]).env("CGO_ENABLED", "0");
     if let Some(module) = solution.module() {
         // Go would change the student's `go.mod`.
         let copy = out.join("proof.mod");
@@ -108,6 +96,5 @@ fn packages(solution: &Solution, part: Target, go: &Toolchain, out: &Path) -> Re
         list.env("GO111MODULE", "off").env("GOPATH", solution.root.parent().unwrap_or(out));
     }
     let relative = |package: PathBuf| Path::new(".").join(package.strip_prefix(&solution.root).unwrap_or(&package));
-    let output = list.args(solution.packages(part).into_iter().map(relative)).output().map_err(Trouble::CannotStart)?;
-    Ok(serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok).collect())
+    list::packages(&mut list, solution.packages(part).into_iter().map(relative))
 }

@@ -8,11 +8,13 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use regex::Regex;
 use serde::Deserialize;
 
 use super::guest;
+use super::overlay::Overlay;
 use super::toolchain::{NEWEST, Toolchain, advice};
 use super::trouble::Trouble;
 use crate::golang::find::source::go_files;
@@ -36,11 +38,40 @@ struct Patch {
     to: String,
 }
 
+/// The packages of Go's library that every program needs, and that do not depend on one with the race detector.
+const LIBRARY: [&str; 7] = ["bufio", "encoding/binary", "fmt", "log", "sort", "strings", "sync"];
+
+/// Adds the patches to an overlay, writes it to `folder`, and lets a command of Go use it for WebAssembly.
+pub(super) fn for_wasm(
+    mut command: Command,
+    go: &Toolchain,
+    overlay: &mut Overlay,
+    folder: &Path,
+) -> Result<Command, Trouble> {
+    for (path, text) in patched(go)? {
+        overlay.put(path, text);
+    }
+    let list = overlay.write(folder).map_err(|error| Trouble::Cache(folder.to_owned(), error))?;
+    command.envs([("GOOS", "wasip1"), ("GOARCH", "wasm"), ("CGO_ENABLED", "0")]);
+    command.args(["-trimpath", "-ldflags=-w", "-overlay"]).arg(list);
+    Ok(command)
+}
+
+/// Compiles the patched library into Go's cache. Errors do not matter, because the first build would meet them, too.
+pub(in crate::golang) fn precompile(go: &Toolchain) {
+    let Ok(folder) = tempfile::tempdir() else { return };
+    let mut build = go.command(&go.root.join("src"), folder.path());
+    build.arg("build");
+    if let Ok(mut build) = for_wasm(build, go, &mut Overlay::default(), folder.path()) {
+        let _ = build.args(LIBRARY).output();
+    }
+}
+
 /// Returns the changed and added files of Go's library.
 ///
 /// # Errors
 /// If a patch does not apply. Without it, correct solutions would fail.
-pub(super) fn patched(go: &Toolchain) -> Result<BTreeMap<PathBuf, String>, Trouble> {
+fn patched(go: &Toolchain) -> Result<BTreeMap<PathBuf, String>, Trouble> {
     let mut files = apply(go, include_str!("../guest/_goroot/patches.toml"))?;
     files.extend(guest::files("_goroot/").map(|(name, text)| (go.root.join("src").join(name), text.to_owned())));
     Ok(files)

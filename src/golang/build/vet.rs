@@ -1,17 +1,19 @@
 //! Asks `go vet` about two mistakes that a run shows only by their consequences: loop variables that a goroutine
 //! captures, and locks that are copied.
+//!
+//! `go vet` would compile and check Go's whole library first. So this starts its tool for the student's packages alone, with
+//! the types that the build has produced. `golang.org/x/tools/go/analysis/unitchecker` describes the tool's input.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use serde::Deserialize;
 
-use super::paths::Paths;
-use super::sources::Sources;
+use super::list::Package;
+use super::overlay::Overlay;
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
-use crate::golang::{Solution, Target};
 
 #[derive(Deserialize)]
 struct Diagnostic {
@@ -19,56 +21,57 @@ struct Diagnostic {
     message: String,
 }
 
-/// Returns the places and messages for a part that has been compiled into `folder`.
-pub(in crate::golang) fn vet(
-    solution: &Solution,
-    part: Target,
+/// Returns the place and the message of each remark about a package. A place is a file's name and a line.
+/// `all` contains those that it imports. The tool
+/// can write to `folder`.
+pub(super) fn vet(
+    package: &Package,
+    all: &[Package],
+    overlay: &Overlay,
     go: &Toolchain,
     folder: &Path,
 ) -> Result<Vec<(String, String)>, Trouble> {
     let unwritable = |error| Trouble::Cache(folder.to_owned(), error);
-    let paths = Paths::of(solution, &go.root);
-    let sources = Sources::of(&paths, part, &mut drop);
-    // The `go vet` of Go 1.22 ignores `-overlay`.
     let copy = tempfile::tempdir_in(folder).map_err(unwritable)?;
-    sources.overlay.copy(&paths.folder, copy.path()).map_err(unwritable)?;
-    for extension in ["mod", "sum"] {
-        std::fs::copy(
-            folder.join(part.name()).with_extension(extension),
-            copy.path().join("go").with_extension(extension),
-        )
-        .map_err(unwritable)?;
+    let mut files = Vec::new();
+    for name in &package.go_files {
+        let file = copy.path().join(name);
+        overlay.read(&package.dir.join(name)).and_then(|text| std::fs::write(&file, text)).map_err(unwritable)?;
+        files.push(file.to_string_lossy().into_owned());
     }
-    let mut command = go.command(copy.path(), folder);
-    command.envs([("GOOS", "wasip1"), ("GOARCH", "wasm"), ("CGO_ENABLED", "0")]);
-    command.args(["vet", "-mod=mod", "-json", "-copylocks", "-loopclosure"]).args(&sources.packages);
-    let output = command.output().map_err(Trouble::CannotStart)?;
-    // Newer versions write to stdout.
-    let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-    let found = diagnostics(&text, |file| {
-        sources.files.keys().filter(|name| file.ends_with(&format!("/{name}"))).max_by_key(|name| name.len()).cloned()
+    let mut imports: BTreeMap<&String, &String> = package.imports.iter().map(|path| (path, path)).collect();
+    imports.extend(&package.import_map);
+    let types: BTreeMap<&String, &String> = all.iter().map(|other| (&other.import_path, &other.export)).collect();
+    let language = package.module.as_ref().map(|module| format!("go{}", module.go_version));
+    let input = serde_json::json!({
+        "ID": package.import_path,
+        "ImportPath": package.import_path,
+        "Compiler": "gc",
+        "GoVersion": language.unwrap_or_default(),
+        "GoFiles": files,
+        "ImportMap": imports,
+        "PackageFile": types,
+        "VetxOutput": "facts",
     });
-    if found.is_empty() && !output.status.success() {
-        return Err(Trouble::GoFailed(format!("`go vet` fails:\n{}", text.trim())));
+    std::fs::write(copy.path().join("vet.cfg"), input.to_string()).map_err(unwritable)?;
+
+    let mut command = go.command(copy.path(), folder);
+    command.args(["tool", "vet", "-json", "-copylocks", "-loopclosure", "vet.cfg"]);
+    let output = command.output().map_err(Trouble::CannotStart)?;
+    if !output.status.success() {
+        return Err(Trouble::GoFailed(format!("`go vet` fails:\n{}", String::from_utf8_lossy(&output.stderr).trim())));
     }
-    Ok(found)
+    Ok(diagnostics(&String::from_utf8_lossy(&output.stdout)))
 }
 
-/// Reads the output. `name` returns the name of a file if it is the student's.
-fn diagnostics(text: &str, name: impl Fn(&str) -> Option<String>) -> Vec<(String, String)> {
-    let json: String = text.lines().filter(|line| line.starts_with(['{', '}', '\t', ' '])).collect();
-    let packages =
-        serde_json::Deserializer::from_str(&json).into_iter::<BTreeMap<String, BTreeMap<String, Vec<Diagnostic>>>>();
+/// Reads the output.
+fn diagnostics(text: &str) -> Vec<(String, String)> {
+    let packages: BTreeMap<String, BTreeMap<String, Vec<Diagnostic>>> = serde_json::from_str(text).unwrap_or_default();
     // In reverse, captured variables come first. They are nearly always bugs.
-    let all = packages
-        .map_while(Result::ok)
-        .flat_map(BTreeMap::into_values)
-        .flat_map(|checks| checks.into_values().rev())
-        .flatten();
+    let all = packages.into_values().flat_map(|checks| checks.into_values().rev()).flatten();
     let place = |Diagnostic { posn, message }| {
-        let posn = posn.replace('\\', "/");
-        let (_, [file, line]) = pattern!(r"^(.*\.go):(\d+)").captures(&posn)?.extract();
-        Some((format!("{}:{line}", name(file)?), message))
+        let (_, [place]) = pattern!(r"([^/\\]*\.go:\d+):\d+$").captures(&posn)?.extract();
+        Some((place.to_owned(), message))
     };
     all.filter_map(place).collect()
 }
@@ -78,20 +81,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn captured_variables_come_first_and_foreign_files_are_left_out() {
-        let text = r#"# 6.5840/raft
-{
+    fn captured_variables_come_first() {
+        let text = r#"{
 	"6.5840/raft": {
-		"copylocks": [
-			{"posn": "/copy/raft/raft.go:7:2", "message": "copies"},
-			{"posn": "/copy/labgob/labgob.go:1:1", "message": "foreign"}
-		],
+		"copylocks": [{"posn": "/copy/raft/raft.go:7:2", "message": "copies"}],
 		"loopclosure": [{"posn": "C:\\copy\\raft\\raft.go:9:14", "message": "captures"}]
 	}
-}
-{}"#;
-        let found = diagnostics(text, |file| file.ends_with("/raft/raft.go").then(|| "raft/raft.go".to_owned()));
+}"#;
+        let found = diagnostics(text);
         let pair = |place: &str, message: &str| (place.to_owned(), message.to_owned());
-        assert_eq!(found, [pair("raft/raft.go:9", "captures"), pair("raft/raft.go:7", "copies")]);
+        assert_eq!(found, [pair("raft.go:9", "captures"), pair("raft.go:7", "copies")]);
     }
 }

@@ -89,6 +89,11 @@ impl Monitor {
         }
     }
 
+    /// Returns whether the program has to report its accesses and what orders them.
+    pub(super) fn wants_accesses(&self) -> bool {
+        self.detector.is_some() || self.journal.is_some()
+    }
+
     /// Returns the new findings. Call it at the end of a step.
     pub(super) fn findings(&mut self) -> Vec<Found> {
         self.describe_races();

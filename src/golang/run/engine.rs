@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use wasmtime::{InstancePre, ResourceLimiter, Store};
+use wasmtime::{InstancePre, ResourceLimiter, Store, Val};
 
 use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
 use crate::cluster::GoLab;
 use crate::golang::build::compile::Compiled;
+use crate::golang::build::detector::SWITCH;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
@@ -100,12 +101,18 @@ impl Machine {
         store.set_fuel(FUEL)?;
         store.fuel_async_yield_interval(Some(SLICE))?;
         store.data_mut().memory = instance.get_memory(&mut *store, "memory");
+        if !store.data().open().monitor.wants_accesses()
+            && let Some(switch) = instance.get_global(&mut *store, SWITCH)
+        {
+            switch.set(&mut *store, Val::I32(0))?;
+        }
         instance.get_typed_func::<(), ()>(&mut *store, "_start")?.call_async(store, ()).await
     }
 }
 
 impl ResourceLimiter for Guest {
     fn memory_growing(&mut self, _: usize, desired: usize, _: Option<usize>) -> wasmtime::Result<bool> {
+        self.bytes = None;
         // Near the limit, the garbage collector may use up the fuel before an allocation fails.
         self.open().lacks_memory |= desired >= SCARCE;
         Ok(desired <= MEMORY)

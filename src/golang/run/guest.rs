@@ -1,19 +1,22 @@
 //! The state that raftlab shares with one server: frames for the server, its actions, and its clock.
 //!
-//! The server's code runs on a fiber. Wasmtime requires that a fiber can move to another thread, so a lock guards
-//! this state. Only one of the two sides runs at a time.
+//! The server's code runs on a fiber. Wasmtime requires that a fiber can move to another thread, but a run stays on its
+//! own. Only one of the two sides runs at a time.
 
+use std::cell::RefMut;
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use wasmtime::Memory;
 
 use super::clock::Clock;
 use super::frame::{Call, Deed, Frame, Kind};
+use super::memory::Extent;
 use super::output::Output;
 use super::questions::Questions;
 use super::shared::Shared;
+use super::thread_cell::ThreadCell;
 use crate::api::ServerState;
 use crate::base::{Index, Instant, Random};
 use crate::golang::inspect::record::Recorder;
@@ -293,9 +296,11 @@ fn nanos(instant: Instant) -> u64 {
 /// A handle to one server's mailbox. Raftlab and the server each have one.
 #[derive(Clone)]
 pub(in crate::golang) struct Guest {
-    mailbox: Arc<Mutex<Mailbox>>,
+    mailbox: Arc<ThreadCell<Mailbox>>,
     /// The server's memory, once it has been created.
     pub(in crate::golang) memory: Option<Memory>,
+    /// Where the bytes of that memory are. None until they are needed, and after the memory has grown.
+    pub(super) bytes: Option<Extent>,
     /// Its environment variables.
     pub(super) environment: Arc<[String]>,
     pub(in crate::golang) code: Arc<Code>,
@@ -304,15 +309,16 @@ pub(in crate::golang) struct Guest {
 impl Guest {
     pub(in crate::golang) fn new(mailbox: Mailbox) -> Guest {
         Guest {
-            mailbox: Arc::new(Mutex::new(mailbox)),
+            mailbox: Arc::new(ThreadCell::new(mailbox)),
             memory: None,
+            bytes: None,
             environment: Arc::default(),
             code: Arc::default(),
         }
     }
 
-    /// Locks the mailbox.
-    pub(in crate::golang) fn open(&self) -> MutexGuard<'_, Mailbox> {
-        self.mailbox.lock().unwrap_or_else(PoisonError::into_inner)
+    #[inline]
+    pub(in crate::golang) fn open(&self) -> RefMut<'_, Mailbox> {
+        self.mailbox.borrow_mut()
     }
 }

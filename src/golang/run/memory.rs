@@ -12,11 +12,33 @@ pub(super) fn memory(call: &Call<'_>) -> Result<Memory> {
     call.data().memory.ok_or_else(|| Error::msg("the program has no memory"))
 }
 
+/// The address and the size of a server's memory.
+#[derive(Clone, Copy)]
+pub(super) struct Extent {
+    address: usize,
+    size: usize,
+}
+
 /// Returns the bytes of the server's memory, and the state that it shares with raftlab.
+#[inline]
+#[expect(unsafe_code, reason = "looking up the memory is a large part of each call from WebAssembly")]
 pub(in crate::golang) fn open<'a>(call: &'a mut Call<'_>) -> Result<(&'a mut [u8], &'a Guest)> {
+    let Extent { address, size } = match call.data().bytes {
+        Some(extent) => extent,
+        None => locate(call)?,
+    };
+    // SAFETY: A memory only moves or changes its size when it grows. The store's limiter is asked before that, and forgets
+    // the extent. While `call` is borrowed, the program does not run, and nothing else can reach its memory.
+    let bytes = unsafe { std::slice::from_raw_parts_mut(std::ptr::with_exposed_provenance_mut(address), size) };
+    Ok((bytes, call.data()))
+}
+
+#[cold]
+fn locate(call: &mut Call<'_>) -> Result<Extent> {
     let memory = memory(call)?;
-    let (bytes, guest) = memory.data_and_store_mut(call);
-    Ok((bytes, guest))
+    let extent = Extent { address: memory.data_ptr(&*call).expose_provenance(), size: memory.data_size(&*call) };
+    call.data_mut().bytes = Some(extent);
+    Ok(extent)
 }
 
 /// The error for an invalid address.

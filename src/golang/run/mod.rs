@@ -4,7 +4,7 @@
 //! |---|---|
 //! | Native code, and the loaded programs | `native`, `engine`, `programs` |
 //! | One instance of a program | `instance`, with `output`, `reporter` and `death` |
-//! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions` and `shared` |
+//! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions`, `shared` and `thread_cell` |
 //! | Functions that it calls | `wasi` and `door`, with `memory` |
 //! | Its messages | `messages`, with `names` and `words` |
 //! | What raftlab reads from its memory, and the run that shows how | `observed`; `calibration` |
@@ -39,5 +39,6 @@ mod server;
 mod service;
 mod shards;
 mod shared;
+mod thread_cell;
 mod wasi;
 mod words;

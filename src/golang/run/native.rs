@@ -14,6 +14,7 @@ use wasmtime::{
 
 use super::guest::Guest;
 use super::{door, wasi};
+use crate::golang::build::rewrite::{Calls, rewrite};
 use crate::trace::Digest;
 
 /// Number of instances of a program for each run that is played at the same time. The largest run has three groups of
@@ -107,7 +108,8 @@ impl Source {
     fn compile(&self, compiler: Strategy) -> Result<InstancePre<Guest>> {
         let config = config(&self.cache, compiler);
         let engine = Engine::new(&pooled(config.clone(), self.usage)).or_else(|_| Engine::new(&compact(config)))?;
-        let module = Module::new(&engine, &self.module)?;
+        let calls = if compiler == Strategy::Winch { Calls::Dispatcher } else { Calls::Table };
+        let module = Module::new(&engine, rewrite(&self.module, calls)?)?;
         let mut linker = Linker::new(&engine);
         // Later definitions replace earlier ones.
         linker.allow_shadowing(true);
