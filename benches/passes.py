@@ -45,7 +45,7 @@ def main() -> None:
     raftlab, folder, tests, *other = sys.argv[1:]
     # The tester of 2026 kills its servers without waiting for them. This way, their time still arrives here.
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    # The first iteration is played twice, to check that it is deterministic.
+    # The first iteration can be played twice, to check that it is deterministic.
     once = f"{shlex.quote(raftlab)} test {tests} -n 2 --partition 2/2 --quiet --traces none"
     measure(once, folder)
     own = measure(once, folder)

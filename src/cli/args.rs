@@ -47,6 +47,11 @@ pub(super) enum ColorChoice {
 pub(super) enum Command {
     /// Create a crate with a skeleton of the labs.
     New(NewArgs),
+    /// Find out in minutes whether a solution passes, and what is wrong with it.
+    ///
+    /// Runs each of the course's tests once, the cheapest first. Then it spends a fixed amount of work on more seeds and on
+    /// raftlab's own tests. The same solution always gets the same runs.
+    Check(Box<CheckArgs>),
     /// Run tests many times.
     Test(Box<TestArgs>),
     /// Test a Go solution whenever a file is saved, and show the first failure.
@@ -298,7 +303,7 @@ pub(super) struct TestArgs {
     pub(super) failed: Option<Option<PathBuf>>,
 
     /// Play every run twice to check that it only depends on the seed. Without this option, raftlab checks the first run of
-    /// each test.
+    /// each test, unless it is an expensive one in Go.
     #[arg(long, help_heading = "Tests and runs")]
     pub(super) check_determinism: bool,
 
@@ -376,6 +381,71 @@ pub(super) struct TestArgs {
     #[command(flatten, next_help_heading = "Reports")]
     pub(super) reports: Reports,
 
+    #[command(flatten)]
+    pub(super) output: OutputArgs,
+
+    /// Whether each test gets an equal share of work, and the course's tests come first.
+    #[arg(skip)]
+    pub(super) is_check: bool,
+}
+
+impl TestArgs {
+    /// Returns the arguments of a plain `raftlab test`.
+    pub(super) fn defaults() -> TestArgs {
+        #[derive(Parser)]
+        struct Defaults {
+            #[command(flatten)]
+            test: TestArgs,
+        }
+        Defaults::parse_from(["raftlab"]).test
+    }
+}
+
+#[derive(clap::Args)]
+pub(super) struct CheckArgs {
+    /// Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started.
+    #[arg(value_name = "PART|TEST|FILE")]
+    pub(super) names: Vec<String>,
+
+    /// Run only tests whose name matches this regular expression.
+    #[arg(short = 'k', long = "filter", value_name = "REGEX")]
+    pub(super) filter: Option<String>,
+
+    /// The seed of the campaign: a number, or `random`. The default is 0x5eed.
+    #[arg(long, value_name = "SEED", value_parser = parse_seed)]
+    pub(super) seed: Option<SeedChoice>,
+
+    /// Number of threads. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(super) jobs: Option<u16>,
+
+    /// Stop after the first failure.
+    #[arg(long)]
+    pub(super) fail_fast: bool,
+
+    /// Write results to this folder instead of a new one in raftlab-runs.
+    #[arg(long, value_name = "DIR")]
+    pub(super) out: Option<PathBuf>,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(super) subject: SubjectArgs,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(super) lab: LabArgs,
+
+    #[command(flatten, next_help_heading = "Rules")]
+    pub(super) rules: RulesArgs,
+
+    #[command(flatten, next_help_heading = "Reports")]
+    pub(super) reports: Reports,
+
+    #[command(flatten)]
+    pub(super) output: OutputArgs,
+}
+
+/// How a campaign is shown.
+#[derive(clap::Args)]
+pub(super) struct OutputArgs {
     /// `json` prints one JSON object per event to stdout.
     #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Output")]
     pub(super) message_format: MessageFormat,

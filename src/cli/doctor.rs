@@ -7,7 +7,7 @@ use comfy_table::{Table, presets};
 use super::args::DoctorArgs;
 use super::error::{Exit, Failed};
 use super::output;
-use super::subject::{cache, vet};
+use super::subject::{cache, located};
 use crate::golang::{Loader, Mapping, Part, Solution, Target, go_root};
 use crate::report::vet_text;
 
@@ -49,8 +49,8 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
                 if part == Target::RAFT { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
             ))?;
         }
-        match vet(&loader, &solution, part) {
-            Ok(remarks) => notes.push(vet_text(&remarks)),
+        match loader.vet(part) {
+            Ok(remarks) => notes.push(vet_text(&located(&solution, &remarks))),
             Err(trouble) => notes.push(format!("note: {trouble}\n")),
         }
     }

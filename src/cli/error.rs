@@ -28,7 +28,7 @@ impl From<Exit> for ExitCode {
 }
 
 /// An error that ends a command: the message for the user, and the exit code.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Failed {
     pub(super) exit: Exit,
     pub(super) message: String,

@@ -22,8 +22,8 @@ pub(super) fn note(plan: &Plan, played: u64) -> Option<String> {
         events.sum::<f64>() * each * (1.0 - played as f64 / runs) / plan.jobs.min(super::plan::cores()) as f64;
     (seconds >= LONG.as_secs_f64()).then(|| {
         format!(
-            "this takes about {} at the pace of raftlab's own solution. To shorten it, name fewer tests, lower -n, or let \
-             `--time-budget 1m` play the most promising runs",
+            "this takes about {} at the pace of raftlab's own solution. To shorten it, use `raftlab check`, name fewer \
+             tests, lower -n, or let `--time-budget 1m` play the most promising runs",
             rounded(seconds)
         )
     })

@@ -18,15 +18,11 @@ const REPLAYED: usize = 16;
 /// How long the search goes on after Ctrl-C.
 const GRACE: Duration = Duration::from_secs(1);
 
-/// Returns the lines of the symptoms that are no consequence of others, and the remarks of `go vet` after a failure.
+/// Returns the lines of the symptoms that are no consequence of others.
 pub(super) fn locate(plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -> Locations {
     let noticed = OnceLock::new();
     let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
-    let mut all = lines_in_plan(plan, summary, REPLAYED, &gives_up);
-    if summary.failed() > 0 && !interrupted.load(Ordering::Relaxed) {
-        all.set_vet(plan.subject.vet());
-    }
-    all
+    lines_in_plan(plan, summary, REPLAYED, &gives_up)
 }
 
 /// Describes the most urgent mistake of a failed run, with its source lines.

@@ -11,6 +11,7 @@
 //! | `output` | writing to stdout and stderr |
 //! | `plan` | from the arguments of `raftlab test` to a plan |
 //! | `subject`, `solution` | the implementation under test |
+//! | `builds` | compiling the labs of a solution in Go when they are due |
 //! | `partition` | `--partition auto` |
 //! | `failed` | `--failed` |
 //! | `estimate` | how long a campaign will take |
@@ -28,6 +29,9 @@
 
 mod args;
 mod bugs;
+#[cfg(feature = "go")]
+mod builds;
+mod check;
 mod compare;
 mod diagram;
 #[cfg(feature = "go")]
@@ -136,6 +140,7 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
     output::decide_colour(color);
     match command {
         Command::New(args) => new::run(&args),
+        Command::Check(args) => check::run(*args, own),
         Command::Test(args) => test::run(&plan::resolve(*args, own)?),
         #[cfg(feature = "go")]
         Command::Doctor(args) => doctor::run(args),

@@ -44,6 +44,10 @@ pub(super) struct Plan {
     /// A note for the user about these runs.
     pub(super) note: Option<String>,
     pub(super) seed: Seed,
+    /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
+    pub(super) is_check: bool,
+    /// The arguments that select the same tests, solution and rules, without a version of Go that the user has not typed.
+    pub(super) selection: Vec<String>,
     pub(super) slice: Slice,
     pub(super) jobs: usize,
     pub(super) check_determinism: bool,
@@ -89,8 +93,25 @@ impl Plan {
         }
     }
 
-    /// Returns the number of runs, or none if the campaign continues until a run fails.
+    /// Compiles the labs that the campaign needs at once. If it can end early or shows its first results, that is only one lab.
+    /// `urgent` are tests that it plays before all others.
+    pub(super) fn build(&self, urgent: &[Arc<Test>]) -> Result<(), Failed> {
+        let mut all = self.tests.iter().map(|planned| &planned.test);
+        if !self.is_check && self.max_failures.is_none() && !self.campaign().is_search() {
+            return all.try_for_each(|test| self.subject.build(test));
+        }
+        let earlier = self.first.iter().chain(&self.suspected).map(|(test, _)| &self.tests[*test].test);
+        // Reports need the solution's names of Raft's variables.
+        let mut candidates = urgent.iter().chain(earlier).chain(all);
+        let first = candidates.find(|test| test.go_lab().is_none_or(|lab| lab.has_raft()));
+        self.subject.build(first.unwrap_or(&self.tests[0].test))
+    }
+
+    /// Returns the number of runs, or none if that is not known before the campaign.
     pub(super) fn runs(&self) -> Option<u64> {
+        if self.is_check {
+            return None;
+        }
         self.tests.iter().map(|planned| self.slice.count(planned.iterations)).sum()
     }
 }
@@ -129,6 +150,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     // More workers than runs would only waste threads.
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
     let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
+    let selection = selection(&args);
     subject.prepare(&tests, &mut args.subject, jobs)?;
     let title = title(&tests, &args, &subject.name, (seed, slice), jobs);
     let keep = match args.traces {
@@ -153,6 +175,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     // The order is only a help, so a damaged campaign is no error.
     if last.is_none()
         && (args.until_failure || args.time_budget.is_some())
+        && !args.is_check
         && let Ok(Some(last)) = Last::find(None)
     {
         suspected = last.suspected(&tests);
@@ -165,6 +188,8 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         suspected,
         note,
         seed,
+        is_check: args.is_check,
+        selection,
         slice,
         jobs,
         check_determinism: args.check_determinism,
@@ -181,20 +206,26 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         shrinks: args.shrink,
         reports: args.reports.clone(),
         gate: args.gate,
-        json: args.message_format == MessageFormat::Json,
-        quiet: args.quiet,
-        verbose: args.verbose,
-        progress: !args.no_progress && std::io::stderr().is_terminal(),
-        progress_lines: !args.no_progress && !std::io::stderr().is_terminal(),
+        json: args.output.message_format == MessageFormat::Json,
+        quiet: args.output.quiet,
+        verbose: args.output.verbose,
+        progress: !args.output.no_progress && std::io::stderr().is_terminal(),
+        progress_lines: !args.output.no_progress && !std::io::stderr().is_terminal(),
         replay: ReplayCommand::of_this_program(&options),
         options,
         tests,
     })
 }
 
+/// Returns the arguments that select the tests, the solution and the rules.
+fn selection(args: &TestArgs) -> Vec<String> {
+    let filter = args.filter.iter().map(|filter| format!("--filter={filter}")).collect();
+    [args.names.clone(), filter, args.subject.options(), args.lab.options(), args.rules.options()].concat()
+}
+
 /// Rejects two formats on stdout, which no program could parse.
 fn check_stdout(args: &TestArgs) -> Result<(), Failed> {
-    if args.reports.github && args.message_format == MessageFormat::Json {
+    if args.reports.github && args.output.message_format == MessageFormat::Json {
         return Err(Failed::usage(
             "--github with --message-format json: both write to stdout; use `raftlab report DIR --github` after the \
              campaign instead",
@@ -287,8 +318,11 @@ fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed,
         many => format!("{}: {} tests", parts(many).join(" "), many.len()),
     };
     let slice = if slice == Slice::WHOLE { String::new() } else { format!(", {slice}") };
-    let often =
-        iterations(args).map_or_else(|| " until a run fails,".to_owned(), |often| format!(" x {often} iterations"));
+    let often = match iterations(args) {
+        _ if args.is_check => String::new(),
+        Some(often) => format!(" x {often} iterations"),
+        None => " until a run fails,".to_owned(),
+    };
     let budget = args.time_budget.map(|budget| format!(", {} at most", humantime::format_duration(budget)));
     let budget = budget.unwrap_or_default();
     format!("{tests}{often} of {name}, seed {seed}{slice}, {jobs} workers{budget}")

@@ -42,6 +42,7 @@ impl SingleRun {
         let mut subject = Subject::find(&args.subject, own)?;
         let test = find_test(&args.lab, names.first().map_or("all", String::as_str), &subject)?;
         subject.prepare(std::slice::from_ref(&test), &mut args.subject, jobs)?;
+        subject.build(&test)?;
         let iteration = args.iteration.unwrap_or(0);
         Ok(SingleRun {
             player: Player { submission: subject.submission, rules: args.rules.into() },

@@ -1,4 +1,4 @@
-//! Other ways to type the arguments of `raftlab test`.
+//! Other ways to type the arguments of `raftlab test` and `raftlab check`.
 
 use std::ffi::OsString;
 
@@ -8,7 +8,9 @@ const OF_GO: [(&str, &str); 3] = [("-run", "--filter"), ("-count", "--iterations
 /// Returns the arguments of this process, with raftlab's options instead of those of `go test`.
 pub(super) fn arguments() -> Vec<OsString> {
     let mut all: Vec<OsString> = std::env::args_os().collect();
-    for argument in all.iter_mut().take_while(|argument| *argument != "--").skip_while(|argument| *argument != "test") {
+    let is_command = |argument: &OsString| argument == "test" || argument == "check";
+    for argument in all.iter_mut().take_while(|argument| *argument != "--").skip_while(|argument| !is_command(argument))
+    {
         let text = argument.to_str().unwrap_or_default();
         let (name, value) = text.split_at(text.find('=').unwrap_or(text.len()));
         if let Some((_, own)) = OF_GO.iter().find(|(of_go, _)| *of_go == name) {
@@ -16,7 +18,7 @@ pub(super) fn arguments() -> Vec<OsString> {
         }
     }
     // The detector is always on.
-    if all.get(1).is_some_and(|command| command == "test") {
+    if all.get(1).is_some_and(is_command) {
         all.retain(|argument| argument != "-race");
     }
     all

@@ -9,14 +9,16 @@ use std::sync::Arc;
 use regex::Regex;
 
 use super::args::{LabArgs, SubjectArgs};
+#[cfg(feature = "go")]
+use super::builds::{Builds, name_of};
 use super::error::Failed;
 use super::solution::solution;
 use crate::api::{ServiceKind, Submission};
 #[cfg(feature = "go")]
-use crate::golang::{Loaded, Loader, Trouble};
+use crate::golang::{Loader, Trouble};
 use crate::golang::{Service, Solution, Target};
 use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test};
-use crate::runner::Location;
+use crate::runner::{Builder, Location};
 use crate::sources::{Listing, Package};
 
 /// The implementation that a program was built with.
@@ -37,11 +39,23 @@ pub(super) struct Subject {
     pub(super) program: Option<String>,
     /// The solution in Go, if it is one.
     solution: Option<Solution>,
-    /// Its parts that are compiled.
-    parts: Vec<Target>,
+    /// Its programs, once it is prepared.
+    #[cfg(feature = "go")]
+    builds: Option<Arc<Builds>>,
 }
 
 impl Subject {
+    fn new(name: String, submission: Submission) -> Subject {
+        Subject {
+            name,
+            submission,
+            program: None,
+            solution: None,
+            #[cfg(feature = "go")]
+            builds: None,
+        }
+    }
+
     /// Returns the solution that the user selects, or else the program's own implementation.
     pub(super) fn find(args: &SubjectArgs, own: Own<'_>) -> Result<Subject, Failed> {
         let Own { name, submission, is_raftlab } = own;
@@ -58,7 +72,7 @@ impl Subject {
             None if args.go_version.is_some() => Err(Failed::usage(
                 "--go-version is for a Go solution, and there is none here: name its folder with --go",
             )),
-            None => Ok(Subject { name: name.to_owned(), submission, program: None, solution: None, parts: vec![] }),
+            None => Ok(Subject::new(name.to_owned(), submission)),
         }
     }
 
@@ -66,7 +80,7 @@ impl Subject {
         self.solution.is_some()
     }
 
-    /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is prepared.
+    /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
     pub(super) fn listing(&self) -> Listing {
         #[cfg(feature = "go")]
         if let Some(solution) = &self.solution {
@@ -74,22 +88,6 @@ impl Subject {
         }
         let package = Package::of_this_program().filter(|_| self.program.is_none());
         package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
-    }
-
-    /// Returns what `go vet` finds in the compiled parts. That is an addition, so only `raftlab doctor` reports its errors.
-    pub(super) fn vet(&self) -> Vec<Location> {
-        let mut all: Vec<Location> = vec![];
-        for part in &self.parts {
-            #[cfg(feature = "go")]
-            if let Some(solution) = &self.solution {
-                let found = Loader::new(solution, &cache(), 1).and_then(|loader| vet(&loader, solution, *part));
-                let new: Vec<Location> = found.into_iter().flatten().filter(|one| !all.contains(one)).collect();
-                all.extend(new);
-            }
-            #[cfg(not(feature = "go"))]
-            let _ = (part, &mut all);
-        }
-        all
     }
 
     /// Returns the tests that the user selects, as the edition of a solution in Go plays them.
@@ -278,26 +276,37 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 
 #[cfg(feature = "go")]
 fn in_go(solution: Solution) -> Result<Subject, Failed> {
-    Ok(Subject {
-        name: String::new(),
-        submission: solution.submission_of_all_labs(),
-        program: None,
-        solution: Some(solution),
-        parts: vec![],
-    })
+    let submission = solution.submission_of_all_labs();
+    Ok(Subject { solution: Some(solution), ..Subject::new(String::new(), submission) })
 }
 
+/// Only a solution in Go has anything to compile.
 #[cfg(not(feature = "go"))]
 impl Subject {
-    /// Compiles what these tests need.
     pub(super) fn prepare(&mut self, _: &[Arc<Test>], _: &mut SubjectArgs, _: usize) -> Result<(), Failed> {
         Ok(())
+    }
+
+    pub(super) fn build(&self, _: &Test) -> Result<(), Failed> {
+        Ok(())
+    }
+
+    pub(super) fn builder(&self, _: Option<indicatif::ProgressBar>) -> Option<Arc<dyn Builder>> {
+        None
+    }
+
+    pub(super) fn failed_build(&self) -> Option<Failed> {
+        None
+    }
+
+    pub(super) fn vet(&self) -> Vec<Location> {
+        vec![]
     }
 }
 
 #[cfg(feature = "go")]
 impl Subject {
-    /// Compiles what these tests need, for this many workers. Adds the version of Go to `args`.
+    /// Reads what these tests need, for this many workers. Adds the version of Go to `args`.
     pub(super) fn prepare(&mut self, tests: &[Arc<Test>], args: &mut SubjectArgs, jobs: usize) -> Result<(), Failed> {
         let Some(solution) = &self.solution else { return Ok(()) };
         let parts: BTreeSet<Target> = tests.iter().flat_map(|test| Target::needed_by(test)).collect();
@@ -315,37 +324,45 @@ impl Subject {
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
         loader.prepare(super::output::setting_up_go)?;
         super::new_go::check(&loader)?;
-        let (mut names, mut digests, mut notes) = (vec![], vec![], BTreeSet::new());
-        // Most notes are about the Raft, which every part contains.
-        let mut tell = |note: String| {
-            if notes.insert(note.clone()) {
-                super::output::warning(&note);
-            }
-        };
-        for part in parts {
-            let name = format!("{} in {}", part.title(), solution.place_of(part).display());
-            super::output::say(&format!("Go {name} ({})", solution.origin()));
-            let Loaded { digest, missing, names: fields, .. } = loader.load(part, &mut tell)?;
-            // The first names stay, and a program without Raft has none.
-            if part.has_raft() || !has_raft {
-                crate::fact::speak_go(&fields);
-            }
-            unknown_fields(&missing).into_iter().for_each(&mut tell);
-            self.parts.push(part);
-            names.push(name);
-            digests.push(digest);
-        }
+        let builds = Builds::read(&loader, solution, &parts)?;
+        let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
-        self.program = Some(digests.join(" "));
+        self.program = Some(builds.digest()?);
+        self.builds = Some(Arc::new(builds));
         Ok(())
+    }
+
+    /// Compiles what one of the prepared tests needs.
+    pub(super) fn build(&self, test: &Test) -> Result<(), Failed> {
+        Ok(self.builds.as_ref().map_or(Ok(()), |builds| builds.load_for(test))?)
+    }
+
+    /// Returns what compiles the other labs during a campaign. It prints its notes above the `progress`.
+    pub(super) fn builder(&self, progress: Option<indicatif::ProgressBar>) -> Option<Arc<dyn Builder>> {
+        let builds = self.builds.clone()?;
+        if let Some(progress) = progress {
+            let _ = builds.progress.set(progress);
+        }
+        Some(builds)
+    }
+
+    /// Returns the error with which the builder has ended a campaign.
+    pub(super) fn failed_build(&self) -> Option<Failed> {
+        self.builds.as_ref()?.failure()
+    }
+
+    /// Returns what `go vet` finds in the compiled labs.
+    pub(super) fn vet(&self) -> Vec<Location> {
+        let (Some(solution), Some(builds)) = (&self.solution, &self.builds) else { return vec![] };
+        located(solution, &builds.vet())
     }
 }
 
-/// Returns what `go vet` finds in a loaded part.
+/// Adds their lines to the remarks of `go vet`. Leaves out those about files that are not the student's.
 #[cfg(feature = "go")]
-pub(super) fn vet(loader: &Loader<'_>, solution: &Solution, part: Target) -> Result<Vec<Location>, Trouble> {
+pub(super) fn located(solution: &Solution, remarks: &[(String, String)]) -> Vec<Location> {
     let listing = solution.listing();
-    Ok(loader.vet(part)?.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect())
+    remarks.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect()
 }
 
 /// Refuses another version of Go than the one that has played a run.
@@ -372,13 +389,6 @@ impl From<Trouble> for Failed {
     }
 }
 
-/// Says which variables of a loaded part raftlab does not find.
-#[cfg(feature = "go")]
-fn unknown_fields(missing: &[String]) -> Option<String> {
-    let advice = "rules that need these do not watch, and `raftlab doctor` says why";
-    (!missing.is_empty()).then(|| format!("not recognised: {}; {advice}", missing.join(", ")))
-}
-
 #[cfg(not(feature = "grade"))]
 fn load_module(_: &Path) -> Result<Subject, Failed> {
     Err(Failed::not_built_in("grade"))
@@ -393,7 +403,7 @@ fn load_module(module: &Path) -> Result<Subject, Failed> {
     digest.bytes(&std::fs::read(module).map_err(|error| failed(&error))?);
     let submission = crate::wasm::load(module, &cache()).map_err(|trouble| failed(&trouble))?;
     let name = format!("the submission in {}", module.display());
-    Ok(Subject { name, submission, program: Some(digest.to_string()), solution: None, parts: vec![] })
+    Ok(Subject { program: Some(digest.to_string()), ..Subject::new(name, submission) })
 }
 
 /// The variable that names another folder for compiled solutions.

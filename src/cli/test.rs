@@ -1,4 +1,4 @@
-//! `raftlab test`: runs a campaign and reports the results.
+//! `raftlab test` and `raftlab check`: runs a campaign and reports the results.
 #![expect(clippy::disallowed_types, reason = "a campaign measures real time, which no run sees")]
 
 use std::io;
@@ -16,10 +16,10 @@ use super::plan::Plan;
 use super::shrink::{Destination, FailedRun, shrink_to};
 use super::{estimate, output, report};
 use crate::gate::{Comparison, Verdict};
-use crate::report::{Account, Human, Json, comparison_text, count, fixes_text};
+use crate::report::{Account, Human, Json, comparison_text, count, fixes_text, vet_text};
 use crate::runner::{
-    self, Controls, Effort, Explanation, Listener, Manifest, Player, Progress, RunResult, Store, StoreError,
-    StoredCampaign, Summary, Symptom, TraceFolder, explain,
+    self, Controls, Effort, Ending, Explanation, Listener, Manifest, Options, Player, Progress, RunResult, Store,
+    StoreError, StoredCampaign, Summary, Symptom, TraceFolder, explain,
 };
 
 /// Real time that `--shrink` takes at most for each cause.
@@ -32,6 +32,7 @@ const SHRUNK: usize = 5;
 const SOON: f64 = 3.0;
 
 pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
+    plan.build(&[])?;
     let campaign = plan.campaign();
     let mut manifest = Manifest::of(&campaign, &plan.subject.name, &plan.options);
     manifest.program.extend(plan.subject.program.as_deref());
@@ -49,7 +50,7 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     let mut reporter = Reporter::new(plan, store, gate, before);
     // Whoever reads a log afterwards finds the same at its end.
     reporter.explains_early =
-        (campaign.is_search() || plan.progress) && !plan.quiet && !plan.verbose && !plan.verdict_only;
+        (campaign.is_search() || plan.is_check || plan.progress) && !plan.quiet && !plan.verbose && !plan.verdict_only;
     reporter.human.begin(&plan.title);
     plan.note.iter().for_each(|note| reporter.human.begin(note));
     if before > 0 {
@@ -59,8 +60,20 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     estimate::note(plan, before).iter().for_each(|note| reporter.human.begin(note));
     let began = Instant::now();
     let controls = Controls { interrupted: interrupted.clone(), traces: traces.clone() };
-    let mut summary = runner::run(campaign, progress, controls, &mut reporter).map_err(Failed::trouble)?;
+    let options = Options { has_budget: plan.is_check, builder: plan.subject.builder(Some(reporter.human.bar())) };
+    let mut summary =
+        runner::run_with(campaign, progress, controls, options, &mut reporter).map_err(Failed::trouble)?;
 
+    let is_wanted = || !interrupted.load(Ordering::Relaxed);
+    let failed_build = plan.subject.failed_build();
+    if failed_build.is_some() {
+        summary.ending = Some(Ending::Interrupted);
+    }
+    // Ctrl-C also ends Go's compiler, which is no error of the solution.
+    let failed_build = failed_build.filter(|_| is_wanted());
+    if plan.is_check {
+        manifest.set_iterations(&summary);
+    }
     traces.tidy();
     reporter.end(&summary);
     let elapsed = began.elapsed();
@@ -68,10 +81,18 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
         summary.locations = locate(plan, &summary, &interrupted);
     }
     reporter.keep_locations(&summary);
-    reporter.json.iter_mut().for_each(|json| json.summary(&summary));
-    let is_wanted = || !interrupted.load(Ordering::Relaxed);
     reporter.human.problems(&summary, |symptom| is_wanted().then(|| explain_symptom(plan, symptom))?);
-    reporter.human.summary(&summary, before, elapsed, &traces);
+    // The report does not wait for `go vet`. But a quiet one has to end with its summary.
+    if !plan.quiet {
+        reporter.human.summary(&summary, before, elapsed, &traces);
+    }
+    if !plan.verdict_only && summary.failed() > 0 && is_wanted() {
+        reporter.add_vet(&mut summary);
+    }
+    if plan.quiet {
+        reporter.human.summary(&summary, before, elapsed, &traces);
+    }
+    reporter.json.iter_mut().for_each(|json| json.summary(&summary));
     if let Some(store) = reporter.store.as_ref().filter(|_| traces.path().is_none() && !plan.quiet) {
         reporter.human.line(&format!("results in {}", store.folder().display()));
     }
@@ -88,6 +109,12 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     reporter.compared(comparison, plan);
     if (!plan.quiet || plan.shrinks) && comparison.is_none() {
         reporter.human.line(&format!("tested {}", plan.subject.name));
+    }
+    if let Some(failed) = failed_build {
+        return Err(failed);
+    }
+    if plan.is_check {
+        reporter.human.answers(&summary, &plan.selection);
     }
     Ok(reporter.exit(&summary, comparison, interrupted.load(Ordering::Relaxed)))
 }
@@ -177,6 +204,9 @@ impl<'a> Reporter<'a> {
         if plan.progress_lines {
             human = human.with_progress_lines();
         }
+        if plan.is_check {
+            human = human.with_checklist();
+        }
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
         Reporter { plan, explains_early: false, human, json, store, gate, lost_something: false }
     }
@@ -248,6 +278,16 @@ impl Reporter<'_> {
         })
     }
 
+    /// Asks `go vet`, and shows and stores its remarks.
+    fn add_vet(&mut self, summary: &mut Summary) {
+        let remarks = self.plan.subject.vet();
+        if !remarks.is_empty() {
+            self.human.line(&format!("\n{}", vet_text(&remarks).trim_end()));
+            summary.locations.set_vet(remarks);
+            self.keep_locations(summary);
+        }
+    }
+
     fn keep_locations(&mut self, summary: &Summary) {
         let Some(Err(error)) = self.store.as_ref().map(|store| store.add_locations(&summary.locations)) else { return };
         self.human.line(&format!("error: cannot store the source lines of the findings: {error}\n"));
@@ -273,6 +313,12 @@ impl Listener for Reporter<'_> {
         if !result.run.outcome.passed() && std::mem::take(&mut self.explains_early) && self.goes_on(summary) {
             self.human.line(&first_cause(self.plan, result));
         }
+    }
+
+    fn planned(&mut self, summary: &Summary) {
+        let Some(Err(error)) = self.store.as_mut().map(|store| store.set_iterations(summary)) else { return };
+        self.human.line(&format!("error: cannot store the number of runs: {error}\n"));
+        self.lost_something = true;
     }
 
     fn first_finished(&mut self, played: u64, failed: u64) {

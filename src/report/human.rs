@@ -10,6 +10,7 @@ use colored::Colorize as _;
 use comfy_table::{CellAlignment, Table, presets};
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
+use super::checklist::{first_pass_line, result_line};
 use super::limits::{disabled_rules, limits};
 use super::problems::{full_text, short_text, vet_text};
 use super::replay::{program, quoted};
@@ -43,6 +44,8 @@ pub struct Human {
     failed: u64,
     /// The name of the implementation.
     tested: Option<String>,
+    /// Whether results appear as they come, and the verdicts only with [`Human::answers`].
+    is_checklist: bool,
 }
 
 impl Human {
@@ -68,6 +71,7 @@ impl Human {
             last_progress: Cell::new(None),
             failed: 0,
             tested: None,
+            is_checklist: false,
         }
     }
 
@@ -87,6 +91,16 @@ impl Human {
     #[must_use]
     pub fn testing(self, name: &str) -> Human {
         Human { tested: Some(name.to_owned()), ..self }
+    }
+
+    /// Makes it the display of `raftlab check`.
+    pub(crate) fn with_checklist(self) -> Human {
+        Human { is_checklist: true, ..self }
+    }
+
+    /// Returns the progress bar, so that other threads can print above it.
+    pub(crate) fn bar(&self) -> ProgressBar {
+        self.progress.clone()
     }
 
     /// Prints a line above the progress bar.
@@ -114,6 +128,10 @@ impl Human {
         if self.verbose {
             let passed = result.run.outcome.passed();
             self.line(&if passed { passed_line(result) } else { failure_block(result, &self.replay) });
+        }
+        if self.is_checklist {
+            let lines = [result_line(result, summary), first_pass_line(result, summary)];
+            lines.iter().flatten().for_each(|line| self.begin(line));
         }
         self.log_progress();
     }
@@ -165,6 +183,17 @@ impl Human {
         self.traces(traces, summary);
     }
 
+    /// Ends a checklist with the verdicts, and with the command that searches longer among the same `selection` of tests.
+    pub(crate) fn answers(&self, summary: &Summary, selection: &[String]) {
+        let selection: String = selection.iter().map(|argument| format!(" {}", quoted(argument))).collect();
+        let mut lines = vec![String::new()];
+        lines.extend(verdicts(summary).map(|line| line.bold().to_string()));
+        lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
+        lines.extend(rates(summary));
+        lines.push(format!("to search longer: {} test{selection} --until-failure --seed random", program()));
+        self.begin(&lines.join("\n"));
+    }
+
     /// Shows a campaign that was merged from slices.
     pub fn merged(&self, summary: &Summary) {
         self.failures(summary, |_| None);
@@ -176,13 +205,18 @@ impl Human {
             let tested = self.tested.as_ref().map(|name| format!(" · tested {name}"));
             return coloured_verdict(summary, time) + &tested.unwrap_or_default();
         }
-        let is_crowded = !self.verbose && summary.tests.len() > FEW_ROWS && summary.problems().len() >= MANY_PROBLEMS;
-        let rows = if is_crowded { short_table(summary) } else { coloured_table(&Vec::from_iter(&summary.tests)) };
+        let has_many_problems = summary.problems().len() >= MANY_PROBLEMS;
+        let is_crowded = !self.verbose && summary.tests.len() > FEW_ROWS && (has_many_problems || self.is_checklist);
+        let rows = if is_crowded { short_table(summary) } else { full_table(summary) };
         let mut lines = vec![rows, String::new(), coloured_verdict(summary, time)];
-        lines.extend(verdicts(summary));
-        lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
-        lines.extend(limits(summary, self.rules));
-        lines.extend(rates(summary));
+        if self.is_checklist {
+            lines.extend(limits(summary, self.rules));
+        } else {
+            lines.extend(verdicts(summary));
+            lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
+            lines.extend(limits(summary, self.rules));
+            lines.extend(rates(summary));
+        }
         lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
         lines.extend(disabled_rules(summary, self.rules));
         lines.join("\n")
@@ -265,6 +299,15 @@ fn coloured_table(tests: &[&TestSummary]) -> String {
         }
     }
     lines.join("\n")
+}
+
+/// Returns a row for each test. A search that ends early would fill the screen with empty rows, so many of them are only counted.
+fn full_table(summary: &Summary) -> String {
+    let (played, others): (Vec<&TestSummary>, Vec<_>) = summary.tests.iter().partition(|test| test.played > 0);
+    if others.len() <= FEW_ROWS {
+        return coloured_table(&Vec::from_iter(&summary.tests));
+    }
+    format!("{}\n {} without a run", coloured_table(&played), count(others.len() as u64, "test"))
 }
 
 /// Returns the rows of the first tests that have not passed in every run, and counts the others.

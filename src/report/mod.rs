@@ -5,6 +5,7 @@
 //! | file | content |
 //! |---|---|
 //! | `human` | a campaign on the terminal |
+//! | `checklist` | the results of `raftlab check`, as they come |
 //! | `watch` | the screen of `raftlab watch` |
 //! | `json` | a campaign as JSON lines |
 //! | `junit`, `markdown`, `html`, `github` | reports of a finished campaign |
@@ -26,6 +27,7 @@
 //! | `diagram` | a run as an interactive page |
 
 mod account;
+mod checklist;
 mod comparison;
 mod description;
 mod diagram;

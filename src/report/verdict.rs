@@ -134,9 +134,16 @@ pub(super) fn rates(summary: &Summary) -> Option<String> {
     let is_sound = |test: &&TestSummary| test.checks_met == test.played;
     let failing = || played().filter(|test| !is_sound(test) && test.checks_met > 0);
     let told: Vec<String> = failing().take(TOLD).map(told).collect();
-    let sound = played().filter(is_sound).filter_map(bound).reduce(f64::max).map(|bound| {
+    let mut bounds: Vec<f64> = played().filter(is_sound).filter_map(bound).collect();
+    bounds.sort_by(f64::total_cmp);
+    let sound = bounds.last().map(|&highest| {
         let who = if played().all(|test| is_sound(&test)) { "each test" } else { "each other test" };
-        format!("{who} at most {}", percent(bound))
+        let which = if played().count() < summary.tests.len() { " with a run" } else { "" };
+        // If tests have had different numbers of runs, the most expensive one would hide what is known about the others.
+        let median = bounds[(bounds.len() - 1) / 2];
+        let half =
+            if median < highest { format!(", and half of them at most {}", percent(median)) } else { String::new() };
+        format!("{who}{which} at most {}{half}", percent(highest))
     });
     let more = failing().skip(TOLD).count() as u64;
     let more = (more > 0).then(|| format!("{} failed, too", count(more, "other test")));

@@ -44,6 +44,11 @@ pub struct Played {
 impl Attempt<'_> {
     /// Plays the run. If `twice` is set, plays it again and compares both runs.
     pub fn play(&self, recording: Recording, twice: bool) -> Played {
+        self.play_twice_if(recording, || twice)
+    }
+
+    /// Like [`Attempt::play`], but decides after the first play whether to repeat it.
+    pub(super) fn play_twice_if(&self, recording: Recording, twice: impl FnOnce() -> bool) -> Played {
         let began = ThreadTime::now();
         let (mut run, mut trace) = match recording {
             Recording::All => self.play_recorded(),
@@ -51,7 +56,7 @@ impl Attempt<'_> {
         };
         // Rounded as in the results file, so that a result that is read back is equal.
         let cpu = Duration::from_micros(u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX));
-        if twice {
+        if twice() {
             run = determinism::confirm(self.test, self.player, self.seed, run, &self.pulse, self.suspects);
         }
         if !run.outcome.passed() && recording == Recording::Failed {

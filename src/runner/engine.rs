@@ -131,6 +131,14 @@ impl<R> Worker<'_, R> {
         self.schedule.counted(next, events);
     }
 
+    /// Does something before the run of an item that can take any time, without counting as stuck.
+    pub(super) fn unwatched<T>(&self, next: Next, work: impl FnOnce() -> T) -> T {
+        self.board.end(self.number);
+        let result = work();
+        self.board.begin(self.number, next);
+        result
+    }
+
     /// Returns the pulse that runs in this process advance.
     pub(super) fn pulse(&self) -> Pulse {
         self.board.pulse(self.number)

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::campaign::Campaign;
 use super::ending::Ending;
 use super::slice::Slice;
+use super::summary::Summary;
 use crate::base::Seed;
 use crate::lab::TestInfo;
 #[cfg(feature = "grade")]
@@ -107,6 +108,13 @@ impl Manifest {
     /// Returns the slice, or the whole campaign if the text is not a slice.
     pub fn slice(&self) -> Slice {
         self.slice.parse().unwrap_or(Slice::WHOLE)
+    }
+
+    /// Takes the numbers of runs from the summary of a campaign with a budget of work, which has no slices.
+    pub(crate) fn set_iterations(&mut self, summary: &Summary) {
+        for (plan, test) in self.tests.iter_mut().zip(&summary.tests) {
+            plan.iterations = test.planned;
+        }
     }
 
     pub(crate) fn is_of_same_release(&self, other: &Manifest) -> bool {

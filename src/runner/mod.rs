@@ -14,6 +14,7 @@
 //! | `session` | plays the runs of a campaign in this process |
 //! | `engine` | plays items on all cores, also for `raftlab grade` and `raftlab bugs` |
 //! | `schedule`, `search` | choose the next item |
+//! | `budget` | gives each test an equal share of work |
 //! | `stop` | ends a campaign early |
 //! | `board`, `watch` | detect runs that are stuck |
 //! | `stopwatch` | measures real time while raftlab can run |
@@ -50,6 +51,7 @@ mod attempt;
 mod blocked;
 mod board;
 mod broken;
+mod budget;
 mod campaign;
 mod cause;
 mod child;
@@ -119,6 +121,7 @@ pub use rate::{failure_rate_upper_95, runs_to_confirm};
 pub use record::{FindingRecord, Record};
 pub use referee::Rules;
 pub use schedule::{Next, Order, Schedule, Todo};
+pub(crate) use session::{Builder, Options, run_with};
 pub use session::{Controls, Listener, run};
 pub use shrink::{Effort, FailedSteps, Milestone, Obstacle, Shrunk, Story, fails_alike, shrink, story};
 pub use slice::Slice;

@@ -52,12 +52,14 @@ struct Plan {
     cost: Option<Duration>,
     /// What decides the order in a search.
     claim: Option<Claim>,
+    /// In [`Order::OneByOne`], lists with a lower rank come first.
+    rank: u64,
 }
 
 impl Schedule {
     /// Creates a schedule from the items of each list.
     pub fn new(order: Order, lists: impl Iterator<Item = Todo>) -> Schedule {
-        let plans = lists.map(|todo| Plan { todo: todo.peekable(), first: None, cost: None, claim: None });
+        let plans = lists.map(|todo| Plan { todo: todo.peekable(), first: None, cost: None, claim: None, rank: 0 });
         Schedule { order, plans: Mutex::new(plans.collect()) }
     }
 
@@ -65,6 +67,13 @@ impl Schedule {
     pub(super) fn searching(lists: impl Iterator<Item = Todo>, claims: impl Iterator<Item = Claim>) -> Schedule {
         let schedule = Schedule::new(Order::InTurn, lists);
         schedule.plans().iter_mut().zip(claims).for_each(|(plan, claim)| plan.claim = Some(claim));
+        schedule
+    }
+
+    /// Creates a schedule that hands out one list after the other, the one with the lowest rank first.
+    pub(super) fn ranked(lists: impl Iterator<Item = Todo>, ranks: &[u64]) -> Schedule {
+        let schedule = Schedule::new(Order::OneByOne, lists);
+        schedule.plans().iter_mut().zip(ranks).for_each(|(plan, rank)| plan.rank = *rank);
         schedule
     }
 
@@ -86,7 +95,7 @@ impl Schedule {
             (Some(claim), _) => (plan.first.is_none() || plan.cost.is_some(), None, Reverse(claim.price())),
             (_, Order::LongestFirst) => (plan.first.is_none(), plan.cost, Reverse(0)),
             (_, Order::InTurn) => (plan.first.is_none(), plan.cost.map(|_| Duration::ZERO), Reverse((*next).into())),
-            (_, Order::OneByOne) => (false, None, Reverse(0)),
+            (_, Order::OneByOne) => (false, None, Reverse(plan.rank.into())),
         })?;
         plan.claim.iter_mut().for_each(Claim::start);
         let item = plan.todo.next()?;
@@ -196,6 +205,19 @@ mod tests {
     fn search_begins_with_earlier_failures_and_then_cheap_and_productive_tests() {
         let tests = [[3_000, 3_000, 1, 0], [2_000, 2_000, 1, 0], [3_000, 3_000, 2, 0], [900_000, 900_000, 1, 2]];
         assert_eq!(searched(&tests, 5), [3, 3, 2, 1, 0]);
+    }
+
+    #[test]
+    fn search_builds_a_lab_when_that_is_worth_it_or_has_failed_before() {
+        let first_run = |earlier| {
+            let prospect = crate::lab::Prospect { events: 0, weight: 1 };
+            let claims = [Claim::new(prospect, 0), Claim::new(prospect, earlier).unbuilt(1)];
+            let schedule = Schedule::searching((0..2).map(|_| Box::new(1u64..) as Todo), claims.into_iter());
+            let mut played =
+                std::iter::from_fn(|| schedule.next().inspect(|next| schedule.took(*next, Duration::ZERO)));
+            played.position(|next| next.list == 1)
+        };
+        assert_eq!([first_run(0), first_run(1)], [Some(7), Some(0)]);
     }
 
     #[test]

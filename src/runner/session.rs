@@ -8,19 +8,42 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use super::attempt::{Attempt, Played};
+use super::budget::{self, Budget, Work};
 use super::campaign::{Campaign, Planned, RunResult};
 use super::ending::Ending;
 use super::engine::{Event, Worker, Workers};
 use super::play::Run;
 use super::progress::Progress;
 use super::schedule::{Next, Order, Schedule, Todo};
-use super::search::Claim;
+use super::search::{BUILD, Claim};
 use super::stop::Stop;
 use super::summary::Summary;
 use super::suspects::Suspects;
 use super::traces::TraceFolder;
 use crate::api::install_logger;
 use crate::base::Seed;
+use crate::lab::Test;
+
+/// Number of instructions from which a first run is not repeated. A solution in Go has no way to depend on more than the seed,
+/// so this check is only worth a little time there. One in Rust counts no instructions.
+const EXPENSIVE: u64 = 50_000_000;
+
+/// Compiles the parts of an implementation while a campaign runs.
+pub(crate) trait Builder: Send + Sync {
+    /// Returns whether a test can be played at once.
+    fn is_built(&self, test: &Test) -> bool;
+    /// Compiles what a test needs. Returns false if the campaign has to end.
+    fn build(&self, test: &Test) -> bool;
+}
+
+/// How a campaign is played.
+#[derive(Clone, Default)]
+pub(crate) struct Options {
+    /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
+    pub(crate) has_budget: bool,
+    /// None if everything is compiled.
+    pub(crate) builder: Option<Arc<dyn Builder>>,
+}
 
 /// Things that a campaign shares with its surroundings.
 pub struct Controls {
@@ -37,14 +60,16 @@ pub trait Listener {
     /// All runs that had to be played first have finished. `played` is their number, and `failed` of them did not
     /// pass.
     fn first_finished(&mut self, _played: u64, _failed: u64) {}
+    /// A campaign with a budget of work has planned more runs. The summary has the new numbers.
+    fn planned(&mut self, _summary: &Summary) {}
     /// A trace could not be stored. No more traces will be written.
     fn trace_failed(&mut self, error: &io::Error);
     /// Nothing has happened for a moment. A progress display can redraw itself.
     fn tick(&mut self) {}
 }
 
-/// What a worker reports: the result of a run, and why its trace could not be stored.
-type Report = Box<(RunResult, Option<io::Error>)>;
+/// What a worker reports: the result of a run, its work, and why its trace could not be stored.
+type Report = Box<(RunResult, Work, Option<io::Error>)>;
 
 /// Plays the runs of a campaign that `progress` lacks, and reports them to `listener`. Returns the summary of all
 /// runs.
@@ -55,8 +80,19 @@ type Report = Box<(RunResult, Option<io::Error>)>;
 /// If the worker threads cannot be started.
 pub fn run(
     campaign: Campaign,
+    progress: Progress,
+    controls: Controls,
+    listener: &mut dyn Listener,
+) -> io::Result<Summary> {
+    run_with(campaign, progress, controls, Options::default(), listener)
+}
+
+/// Like [`run`], with options.
+pub(crate) fn run_with(
+    campaign: Campaign,
     mut progress: Progress,
     controls: Controls,
+    Options { has_budget, builder }: Options,
     listener: &mut dyn Listener,
 ) -> io::Result<Summary> {
     install_logger();
@@ -64,8 +100,18 @@ pub fn run(
     let (mut summary, repeats_first) = (progress.summary, progress.repeats_first);
     let deadline = campaign.time_budget.and_then(|budget| Instant::now().checked_add(budget));
     let stop = Stop::new(&controls.interrupted, deadline).after_failures(campaign.max_failures, summary.failed());
-    let session =
-        Arc::new(Session { campaign, traces: controls.traces, stop, suspects: Suspects::default(), repeats_first });
+    let session = Arc::new(Session {
+        campaign,
+        traces: controls.traces,
+        stop,
+        suspects: Suspects::default(),
+        repeats_first,
+        builder,
+    });
+    if has_budget {
+        session.perform_in_rounds(&mut summary, listener)?;
+        return Ok(summary);
+    }
     let runs: u64 = first.iter().map(|iterations| iterations.len() as u64).sum();
     if runs > 0 {
         let before = summary.played();
@@ -96,6 +142,7 @@ struct Session {
     stop: Stop,
     suspects: Suspects,
     repeats_first: bool,
+    builder: Option<Arc<dyn Builder>>,
 }
 
 impl Session {
@@ -105,7 +152,7 @@ impl Session {
         let todo = |((planned, mut done), mut suspected): ((&Planned, BTreeSet<u64>), BTreeSet<u64>)| {
             let planned_range = 1..=planned.iterations.unwrap_or(u64::MAX);
             suspected.retain(|one| planned_range.contains(one) && campaign.slice.has(*one) && done.insert(*one));
-            claims.push(Claim::new(planned.test.prospect(), suspected.len() as u64));
+            claims.push(self.claim(&planned.test, suspected.len() as u64));
             let others = campaign.slice.iterations(planned.iterations).filter(move |other| !done.contains(other));
             Box::new(suspected.into_iter().chain(others)) as Todo
         };
@@ -117,17 +164,59 @@ impl Session {
         }
     }
 
-    /// Plays the runs of a schedule. Returns when every worker has left or is stuck.
+    fn is_built(&self, test: &Test) -> bool {
+        self.builder.as_ref().is_none_or(|builder| builder.is_built(test))
+    }
+
+    /// Returns the claim of a test in a search. `earlier` of its runs have failed in the campaign before.
+    fn claim(&self, test: &Test, earlier: u64) -> Claim {
+        let claim = Claim::new(test.prospect(), earlier);
+        if self.is_built(test) {
+            return claim;
+        }
+        let tests = self.campaign.tests.iter().map(|planned| &planned.test);
+        let of_lab = tests.filter(|other| (other.service(), other.go_lab()) == (test.service(), test.go_lab()));
+        claim.unbuilt(of_lab.map(|other| other.prospect().weight).sum())
+    }
+
+    /// Plays the rounds of a [`Budget`], each with the cheapest test first.
+    fn perform_in_rounds(self: &Arc<Session>, summary: &mut Summary, listener: &mut dyn Listener) -> io::Result<()> {
+        let tests = &self.campaign.tests;
+        let cost = |test: &Test| test.prospect().events + if self.is_built(test) { 0 } else { BUILD };
+        let costs: Vec<u64> = tests.iter().map(|planned| cost(&planned.test)).collect();
+        let mut budget = Budget::new(tests);
+        while let Some(round) = budget.next_round() {
+            // A test that waits for a later round is still planned.
+            for (test, iterations) in summary.tests.iter_mut().zip(&round) {
+                test.planned = Some((*iterations.end()).max(1));
+            }
+            listener.planned(summary);
+            let runs: u64 = round.iter().map(|iterations| *iterations.end()).sum();
+            let schedule = Schedule::ranked(round.into_iter().map(|iterations| Box::new(iterations) as Todo), &costs);
+            for (test, work) in self.perform(schedule, summary, listener)?.into_iter().enumerate() {
+                budget.spend(test, work);
+            }
+            if summary.played() < runs {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Plays the runs of a schedule, until every worker has left or is stuck. Returns the work of each test.
     fn perform(
         self: &Arc<Session>,
         schedule: Schedule,
         summary: &mut Summary,
         listener: &mut dyn Listener,
-    ) -> io::Result<()> {
+    ) -> io::Result<Vec<Work>> {
         let Campaign { jobs, patience, .. } = self.campaign;
         let session = self.clone();
         let play = move |next, (): &mut (), worker: &Worker<'_, Report>| session.play(next, worker);
-        let mut finish = |result: &RunResult, listener: &mut dyn Listener| {
+        let mut spent: Vec<Work> = vec![0; summary.tests.len()];
+        let mut finish = |result: &RunResult, work: Work, listener: &mut dyn Listener| {
+            let test = summary.place_of(result);
+            spent[test] = spent[test].saturating_add(work);
             summary.add(result);
             listener.run_finished(result, summary);
         };
@@ -140,34 +229,43 @@ impl Session {
             }
             match event {
                 Event::Report(report) => {
-                    let (result, trace_error) = *report;
+                    let (result, work, trace_error) = *report;
                     if let Some(error) = trace_error.filter(|_| !trace_failed) {
                         trace_failed = true;
                         listener.trace_failed(&error);
                     }
-                    finish(&result, listener);
+                    finish(&result, work, listener);
                 }
-                Event::Stuck(next, run) => finish(&self.result(next, *run, patience), listener),
+                Event::Stuck(next, run) => finish(&self.result(next, *run, patience), Work::MAX, listener),
                 Event::Idle => listener.tick(),
             }
         }
         let ending = || self.stop.reason().unwrap_or(Ending::Stuck);
         summary.ending = Some(if summary.has_all() { Ending::Complete } else { ending() });
-        Ok(())
+        Ok(spent)
     }
 
     /// Plays a run in a worker. Returns false if nobody needs its result.
     fn play(&self, next: Next, worker: &Worker<'_, Report>) -> bool {
         let test = &self.campaign.tests[next.list].test;
+        if let Some(builder) = self.builder.as_ref().filter(|builder| !builder.is_built(test)) {
+            // On a thread outside of the workers' pool, the compilers can use all cores.
+            let build = || std::thread::scope(|scope| scope.spawn(|| builder.build(test)).join());
+            if !worker.unwatched(next, build).unwrap_or_else(|panic| std::panic::resume_unwind(panic)) {
+                return false;
+            }
+        }
         let (player, seed, suspects) = (self.campaign.player, self.seed_of(next), &self.suspects);
         let attempt = Attempt { test, player, seed, pulse: worker.pulse(), suspects };
         // Most code that depends on more than the seed shows this in its first run.
-        let twice = self.campaign.check_determinism || self.repeats_first && next.item == 1;
-        let Played { run, cpu, trace: recorded, mut error } = attempt.play(self.traces.recording(), twice);
+        let is_checked = self.repeats_first && next.item == 1;
+        let twice = || self.campaign.check_determinism || is_checked && attempt.pulse.instructions() < EXPENSIVE;
+        let Played { run, cpu, trace: recorded, mut error } = attempt.play_twice_if(self.traces.recording(), twice);
         if attempt.pulse.is_cancelled() {
             return false;
         }
         worker.counted(next, run.events);
+        let work = budget::work(&run, attempt.pulse.instructions());
         let (mut trace, passed) = (None, run.outcome.passed());
         match recorded.map(|recorded| self.traces.store(&test.info, next.item, seed, passed, recorded)) {
             Some(Ok(path)) => trace = Some(path),
@@ -175,7 +273,7 @@ impl Session {
             None => self.traces.note_unrecorded(passed),
         }
         // If the run was aborted, its result has been reported already.
-        !worker.finish() || worker.report(Box::new((RunResult { trace, ..self.result(next, run, cpu) }, error)))
+        !worker.finish() || worker.report(Box::new((RunResult { trace, ..self.result(next, run, cpu) }, work, error)))
     }
 
     /// Returns the result of a run without a trace. Counts it if it failed.

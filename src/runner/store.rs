@@ -16,6 +16,7 @@ use super::files::{remove_unfinished, write_whole};
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
+use super::summary::Summary;
 use crate::lab::{TestInfo, read_text, utf8};
 
 /// The file that describes the campaign.
@@ -165,6 +166,12 @@ impl Store {
             write_manifest(&self.folder, &self.manifest)?;
         }
         Ok(())
+    }
+
+    /// Stores how many runs of each test are planned now.
+    pub(crate) fn set_iterations(&mut self, summary: &Summary) -> Result<(), StoreError> {
+        self.manifest.set_iterations(summary);
+        write_manifest(&self.folder, &self.manifest)
     }
 
     /// Appends a run.

@@ -162,6 +162,9 @@ impl Sim {
     #[cfg(feature = "go")]
     pub fn count_instructions(&self, count: u64) {
         self.0.instructions.set(self.0.instructions.get() + count);
+        if let Some(pulse) = &self.0.pulse {
+            pulse.set_instructions(self.instructions());
+        }
     }
 
     /// Returns how many WebAssembly instructions were reported to [`Sim::count_instructions`].

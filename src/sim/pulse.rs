@@ -15,6 +15,8 @@ use crate::base::Instant;
 pub struct Pulse {
     steps: AtomicU64,
     now: AtomicU64,
+    /// Number of WebAssembly instructions of a solution in Go.
+    instructions: AtomicU64,
     /// A rule is evaluating, and no code of the simulation runs.
     judged: AtomicBool,
     /// Nobody needs the results of the simulations any more.
@@ -70,6 +72,7 @@ impl Default for Pulse {
         Pulse {
             steps: AtomicU64::default(),
             now: AtomicU64::default(),
+            instructions: AtomicU64::default(),
             judged: AtomicBool::default(),
             cancelled: AtomicBool::default(),
             group: AtomicU32::new(NOBODY),
@@ -83,6 +86,15 @@ impl Pulse {
     /// Returns the number of steps so far.
     pub fn steps(&self) -> u64 {
         self.steps.load(Ordering::Relaxed)
+    }
+
+    /// Returns how many WebAssembly instructions the last simulation has counted.
+    pub(crate) fn instructions(&self) -> u64 {
+        self.instructions.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn set_instructions(&self, instructions: u64) {
+        self.instructions.store(instructions, Ordering::Relaxed);
     }
 
     /// Returns the current progress. If the simulation is running, the fields may belong to different steps.
@@ -118,6 +130,7 @@ impl Pulse {
     /// Resets the progress for the next simulation.
     pub(super) fn restart(&self) {
         self.set_judged(false);
+        self.set_instructions(0);
         self.groups().clear();
         self.advance(Instant::START);
         self.at_work(None, None);

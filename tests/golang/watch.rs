@@ -1,4 +1,4 @@
-//! `raftlab watch`, and the order of a search.
+//! `raftlab watch`, the order of a search, and when labs are compiled.
 
 use super::Solution;
 
@@ -18,6 +18,20 @@ fn search_begins_with_the_last_failure_and_explains_at_once() {
     let second = solution.run(&search);
     second.says(1, &["what has failed in the last campaign comes first"]);
     assert!(order(&second).len() == 1 && order(&first).contains(&order(&second)[0]), "{}", second.stderr);
+}
+
+#[test]
+fn lab_is_compiled_when_its_first_test_is_due() {
+    let solution =
+        Solution::new().with_services().with("kvraft/server.go", "package kvraft", "package kvraft\nimport \"os\"");
+    let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-j", "1"]);
+    ended.says(2, &["passed  TestInitialElection3A", "incomplete", "does not compile", "kvraft/server.go:"]);
+    assert!(!ended.stderr.contains("course tests passed in one pass"), "{}", ended.stderr);
+
+    let solution = solution.with("raft/replication.go", WINS, FORGETS_VOTE);
+    let ended = solution.run(&["test", "3X/vote-after-restart", "4A/kv-one-key", "--until-failure", "-j", "1"]);
+    ended.says(1, &["--> raft/replication.go:"]);
+    assert!(!ended.stderr.contains("Go key/value service"), "{}", ended.stderr);
 }
 
 #[test]

@@ -365,7 +365,10 @@ mod without_end {
         // The first failure ends these campaigns.
         let bench = Bench::impostor("wrong-command");
         let said = |iterations| play_on(&bench, &["-n", iterations, "-j", "1", "--fail-fast"]).stderr;
-        assert!(said("1000000000").contains(" hours at the pace of raftlab's own solution. To shorten it"));
+        assert!(
+            said("1000000000")
+                .contains(" hours at the pace of raftlab's own solution. To shorten it, use `raftlab check`")
+        );
         assert!(!said("100").contains("this takes about"));
     }
 

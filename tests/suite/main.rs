@@ -21,6 +21,7 @@ use raftlab::base;
 
 mod bugs;
 mod campaigns;
+mod check;
 mod cli;
 mod damaged;
 mod determinism;

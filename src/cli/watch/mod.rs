@@ -17,10 +17,9 @@ mod saves;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
 
-use clap::Parser as _;
 use crossbeam::channel::select;
 
-use super::args::{TestArgs, WatchArgs};
+use super::args::{TestArgs, Traces, WatchArgs};
 use super::error::{Exit, Failed};
 use super::interrupt::stop_on_ctrl_c;
 use super::solution::solution;
@@ -43,14 +42,14 @@ const NOTES: usize = 200;
 pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let title = format!("raftlab watch {}", args.names.join(" "));
     let polls = args.poll;
-    let args = search(args);
+    let args = check_args(args);
     if let Some(task) = Task::of_this_process() {
         return round::play(args, own, task);
     }
     let Some(solution) = solution(&args.subject)?.filter(|_| own.is_raftlab) else {
         return Err(Failed::usage(
-            "`raftlab watch` needs a solution in Go: run it in one, or name its folder with --go. For Rust, use `test \
-             --until-failure` after each change",
+            "`raftlab watch` needs a solution in Go: run it in one, or name its folder with --go. For Rust, use `check` \
+             after each change",
         ));
     };
     // No save repairs a wrong command line.
@@ -93,14 +92,9 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     Ok(Exit::Interrupted)
 }
 
-/// Returns the arguments of the `raftlab test` that each round resembles.
-fn search(WatchArgs { names, filter, jobs, go, rules, lab, poll: _ }: WatchArgs) -> TestArgs {
-    #[derive(clap::Parser)]
-    struct Defaults {
-        #[command(flatten)]
-        test: TestArgs,
-    }
-    let defaults = Defaults::parse_from(["raftlab", "--until-failure", "--traces", "none"]).test;
+/// Returns the arguments of the `raftlab check` that each round resembles.
+fn check_args(WatchArgs { names, filter, jobs, go, rules, lab, poll: _ }: WatchArgs) -> TestArgs {
+    let defaults = TestArgs { is_check: true, traces: Traces::None, ..TestArgs::defaults() };
     let mut args = TestArgs { names, filter, jobs, rules, lab, ..defaults };
     args.subject.go = go;
     args.lab.take_files(&mut args.names);

@@ -1,4 +1,4 @@
-//! What happens after a save: build, repeat what has failed, confirm what seems fixed, and search.
+//! What happens after a save: build, repeat what has failed, confirm what seems fixed, check, and search.
 #![expect(clippy::disallowed_types, reason = "the screen is updated in real time, which no run sees")]
 
 use std::io;
@@ -18,8 +18,8 @@ use crate::lab::Test;
 use crate::report::watch::{Activity, Status, Symptom};
 use crate::report::{Origin, ReplayCommand, scenario_file};
 use crate::runner::{
-    self, Controls, Effort, Listener, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder, runs_to_confirm,
-    shrink, story, write_whole,
+    self, Controls, Effort, Listener, Options, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
+    runs_to_confirm, shrink, story, write_whole,
 };
 use crate::trace::Digest;
 
@@ -48,7 +48,8 @@ struct Failure {
 struct Round {
     /// Its tests and its seed change with each campaign.
     plan: Plan,
-    tests: Vec<Arc<Test>>,
+    /// All tests, as `raftlab check` plans them.
+    tests: Vec<Planned>,
     task: Task,
     status: Status,
     /// Number of seeds that this round has drawn.
@@ -58,16 +59,18 @@ struct Round {
 pub(super) fn play(args: TestArgs, own: Own<'_>, task: Task) -> Result<Exit, Failed> {
     colored::control::set_override(task.is_coloured);
     let plan = plan::resolve(args, own)?;
-    let tests = plan.tests.iter().map(|planned| planned.test.clone()).collect();
+    let tests = plan.tests.clone();
     let mut round = Round { plan, tests, task, status: Status::default(), seeds: 0 };
-    round.play().map_err(Failed::trouble)?;
+    round.play()?;
     Ok(Exit::Passed)
 }
 
 impl Round {
-    fn play(&mut self) -> io::Result<()> {
+    fn play(&mut self) -> Result<(), Failed> {
         let mut known = self.task.failures.clone();
         known.retain(|known| self.test_of(&known.symptom).is_some());
+        let urgent: Vec<Arc<Test>> = known.iter().filter_map(|known| self.test_of(&known.symptom)).collect();
+        self.plan.build(&urgent)?;
         for known in &known {
             self.tell(Activity::Repeating(known.symptom.clone()));
             if let Some(failure) = self.repeat(known)? {
@@ -83,20 +86,42 @@ impl Round {
                 return self.pursue(failure);
             }
         }
-        self.prepare(self.tests.clone(), None);
-        let count = |summary: &Summary| Activity::Searching {
-            passed: summary.played(),
-            fewest: summary.tests.iter().map(|test| test.played).min().unwrap_or_default(),
-        };
-        self.until_failure(None, count)?.map_or(Ok(()), |failure| self.pursue(failure))
+        self.search()?.map_or(Ok(()), |failure| self.pursue(failure))
+    }
+
+    /// Plays the runs of `raftlab check`, and then the most promising ones with new seeds, until one fails.
+    fn search(&mut self) -> Result<Option<Failure>, Failed> {
+        // The number of runs of each test in earlier campaigns.
+        let mut earlier = vec![0; self.tests.len()];
+        for is_check in [true, false] {
+            self.prepare(self.tests.clone().into_iter().map(|planned| planned.test), None);
+            if is_check {
+                self.plan.is_check = true;
+                self.plan.tests = self.tests.clone();
+                self.plan.seed = plan::SEED;
+            }
+            let mut played = earlier.clone();
+            let failure = self.until_failure(None, |summary| {
+                played = summary.tests.iter().zip(&earlier).map(|(test, earlier)| test.played + earlier).collect();
+                Activity::Searching {
+                    passed: played.iter().sum(),
+                    fewest: played.iter().copied().min().unwrap_or_default(),
+                }
+            })?;
+            if failure.is_some() {
+                return Ok(failure);
+            }
+            earlier = played;
+        }
+        Ok(None)
     }
 
     fn test_of(&self, symptom: &Symptom) -> Option<Arc<Test>> {
-        self.tests.iter().find(|test| test.path() == symptom.test).cloned()
+        self.tests.iter().find(|planned| planned.test.path() == symptom.test).map(|planned| planned.test.clone())
     }
 
     /// Plays the seed that has failed last.
-    fn repeat(&mut self, known: &Known) -> io::Result<Option<Failure>> {
+    fn repeat(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
         self.prepare(self.test_of(&known.symptom), Some(0));
         self.plan.seed = known.seed;
         self.until_failure(Some(known.iteration), |_| Activity::Repeating(known.symptom.clone()))
@@ -104,7 +129,7 @@ impl Round {
 
     /// Plays the shrunk test, if there is one, and shows its failure. Only the same rule counts, because its steps name
     /// servers that may have other roles now.
-    fn fails_shrunk(&mut self, known: &Known) -> io::Result<bool> {
+    fn fails_shrunk(&mut self, known: &Known) -> Result<bool, Failed> {
         let lab = LabArgs { edition: None, labs: known.shrunk.iter().cloned().collect() };
         let selected = known.shrunk.as_ref().and_then(|_| self.plan.subject.select(&lab, &[], None).ok());
         let Some(own) = selected.and_then(|mut tests| tests.pop()) else { return Ok(false) };
@@ -127,7 +152,7 @@ impl Round {
     }
 
     /// Plays enough new seeds for the rate of a failure. It is fixed if they all pass.
-    fn confirm(&mut self, known: &Known) -> io::Result<Option<Failure>> {
+    fn confirm(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
         let needed = runs_to_confirm(known.failed, known.played);
         self.prepare(self.test_of(&known.symptom), Some(needed));
         let count = |summary: &Summary| Activity::Confirming {
@@ -145,7 +170,7 @@ impl Round {
     }
 
     /// Shows a failure, and learns what the next rounds need to confirm its fix.
-    fn pursue(&mut self, Failure { result, summary, is_fresh }: Failure) -> io::Result<()> {
+    fn pursue(&mut self, Failure { result, summary, is_fresh }: Failure) -> Result<(), Failed> {
         let symptom = Symptom { test: result.test.path(), rule: rule_of(&result).cloned().unwrap_or_default() };
         let (seed, iteration) = (self.plan.seed, result.iteration);
         let earlier = self.task.failures.extract_if(.., |known| known.symptom == symptom).last();
@@ -169,7 +194,7 @@ impl Round {
     }
 
     /// Measures the rate of the latest failure. Runs that end with another one say nothing about it.
-    fn measure(&mut self) -> io::Result<()> {
+    fn measure(&mut self) -> Result<(), Failed> {
         self.prepare(self.test_of(&self.task.failures[0].symptom), Some(SAMPLE));
         let began = Instant::now();
         self.campaign(None, |round, result, _| {
@@ -184,7 +209,7 @@ impl Round {
         .map(drop)
     }
 
-    fn shrink(&mut self, result: &RunResult) -> io::Result<()> {
+    fn shrink(&mut self, result: &RunResult) -> Result<(), Failed> {
         let symptom = &self.task.failures[0].symptom;
         let (Some(test), player) = (self.test_of(symptom), self.plan.campaign().player) else { return Ok(()) };
         let effort = Effort { jobs: self.plan.jobs, time_budget: STUDY_TIME, interrupted: Arc::default() };
@@ -193,7 +218,8 @@ impl Round {
         name.bytes(format!("{} {}", symptom.test, symptom.rule).as_bytes());
         let file = self.task.folder.join(format!("shrunk-{name}.toml"));
         let origin = Origin { test: &result.test, seed: result.seed, run: &run };
-        write_whole(&file, scenario_file(&found, &story(&found, player), &origin).as_bytes())?;
+        write_whole(&file, scenario_file(&found, &story(&found, player), &origin).as_bytes())
+            .map_err(Failed::trouble)?;
         self.task.failures[0].shrunk = Some(file);
         Ok(())
     }
@@ -210,6 +236,7 @@ impl Round {
     /// Sets the tests of the next campaign, and gives it a seed that no earlier one has had.
     fn prepare(&mut self, tests: impl IntoIterator<Item = Arc<Test>>, iterations: Option<u64>) {
         self.plan.tests = tests.into_iter().map(|test| Planned { test, iterations }).collect();
+        self.plan.is_check = false;
         self.seeds += 1;
         self.plan.seed = Seed::of_run(plan::SEED, &format!("watch {}", self.task.number), self.seeds);
     }
@@ -218,15 +245,18 @@ impl Round {
     fn until_failure(
         &mut self,
         first: Option<u64>,
-        count: impl Fn(&Summary) -> Activity,
-    ) -> io::Result<Option<Failure>> {
+        mut count: impl FnMut(&Summary) -> Activity,
+    ) -> Result<Option<Failure>, Failed> {
         let (mut found, mut told) = (None, None::<Instant>);
         let summary = self.campaign(first, |round, result, summary| {
             if !result.run.outcome.passed() {
                 found.get_or_insert_with(|| result.clone());
-            } else if found.is_none() && told.is_none_or(|told| told.elapsed() >= INTERVAL) {
-                told = Some(Instant::now());
-                round.tell(count(summary));
+            } else if found.is_none() {
+                let activity = count(summary);
+                if told.is_none_or(|told| told.elapsed() >= INTERVAL) {
+                    told = Some(Instant::now());
+                    round.tell(activity);
+                }
             }
             found.is_none()
         })?;
@@ -238,17 +268,20 @@ impl Round {
         &mut self,
         first: Option<u64>,
         mut goes_on: impl FnMut(&mut Round, &RunResult, &Summary) -> bool,
-    ) -> io::Result<Summary> {
+    ) -> Result<Summary, Failed> {
         let campaign = runner::Campaign { max_failures: None, ..self.plan.campaign() };
         let mut progress = Progress::none(&campaign);
         first.iter().for_each(|iteration| progress.put_first(0, *iteration));
         let ended = Arc::<AtomicBool>::default();
-        let controls =
-            Controls { interrupted: ended.clone(), traces: Arc::new(TraceFolder::create(self.plan.traces.clone())?) };
+        let traces = Arc::new(TraceFolder::create(self.plan.traces.clone()).map_err(Failed::trouble)?);
+        let controls = Controls { interrupted: ended.clone(), traces };
+        let options = Options { has_budget: self.plan.is_check, builder: self.plan.subject.builder(None) };
         let mut listener = EachRun(|result: &RunResult, summary: &Summary| {
             ended.fetch_or(!goes_on(self, result, summary), Ordering::Relaxed);
         });
-        runner::run(campaign, progress, controls, &mut listener)
+        let summary =
+            runner::run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
+        self.plan.subject.failed_build().map_or(Ok(summary), Err)
     }
 
     fn tell(&mut self, activity: Activity) {
