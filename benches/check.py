@@ -70,7 +70,8 @@ def show(row: str, old: float, new: float) -> None:
 
 def passes(count: int) -> list[str]:
     """Returns the options for some passes that leave out iteration 1, which can be played twice."""
-    return ["-n", str(2 * count), "--partition", "2/2"]
+    # Without the last option, an old raftlab ends a run at its first error, and so does less work.
+    return ["-n", str(2 * count), "--partition", "2/2", "--keep-going"]
 
 
 def long_campaign(raftlab: str, tests: list[str], folder: Path, iterations: int) -> float:

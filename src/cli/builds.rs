@@ -112,7 +112,7 @@ impl Builds {
 
 impl Builder for Builds {
     fn is_built(&self, test: &Test) -> bool {
-        let is_loaded = |target: &Target| self.parts[target].loaded.get().is_some();
+        let is_loaded = |target: &Target| self.parts.get(target).is_none_or(|part| part.loaded.get().is_some());
         self.failure.get().is_none() && Target::needed_by(test).iter().all(is_loaded)
     }
 

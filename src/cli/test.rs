@@ -51,6 +51,7 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     // Whoever reads a log afterwards finds the same at its end.
     reporter.explains_early =
         (campaign.is_search() || plan.is_check || plan.progress) && !plan.quiet && !plan.verbose && !plan.verdict_only;
+    reporter.explains_failed_test = reporter.explains_early && plan.is_check;
     reporter.human.begin(&plan.title);
     plan.note.iter().for_each(|note| reporter.human.begin(note));
     if before > 0 {
@@ -185,6 +186,8 @@ struct Reporter<'a> {
     plan: &'a Plan,
     /// Whether the next failure is explained at once, if the campaign goes on.
     explains_early: bool,
+    /// The same for the next run that fails its test. The first failure may only have broken a rule.
+    explains_failed_test: bool,
     human: Human,
     json: Option<Json<io::Stdout>>,
     /// None if results are not stored, or if storing one has failed.
@@ -208,7 +211,7 @@ impl<'a> Reporter<'a> {
             human = human.with_checklist();
         }
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
-        Reporter { plan, explains_early: false, human, json, store, gate, lost_something: false }
+        Reporter { plan, explains_early: false, explains_failed_test: false, human, json, store, gate, lost_something: false }
     }
 
     /// A verdict on the submission takes precedence over problems of the environment.
@@ -310,7 +313,9 @@ impl Listener for Reporter<'_> {
         if let Some(json) = &mut self.json {
             json.run(result);
         }
-        if !result.run.outcome.passed() && std::mem::take(&mut self.explains_early) && self.goes_on(summary) {
+        let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
+        let is_first_failed_test = result.run.checks_met == Some(false) && std::mem::take(&mut self.explains_failed_test);
+        if (is_first_error || is_first_failed_test) && self.goes_on(summary) {
             self.human.line(&first_cause(self.plan, result));
         }
     }
