@@ -211,7 +211,16 @@ impl<'a> Reporter<'a> {
             human = human.with_checklist();
         }
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
-        Reporter { plan, explains_early: false, explains_failed_test: false, human, json, store, gate, lost_something: false }
+        Reporter {
+            plan,
+            explains_early: false,
+            explains_failed_test: false,
+            human,
+            json,
+            store,
+            gate,
+            lost_something: false,
+        }
     }
 
     /// A verdict on the submission takes precedence over problems of the environment.
@@ -314,7 +323,8 @@ impl Listener for Reporter<'_> {
             json.run(result);
         }
         let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
-        let is_first_failed_test = result.run.checks_met == Some(false) && std::mem::take(&mut self.explains_failed_test);
+        let is_first_failed_test =
+            result.run.checks_met == Some(false) && std::mem::take(&mut self.explains_failed_test);
         if (is_first_error || is_first_failed_test) && self.goes_on(summary) {
             self.human.line(&first_cause(self.plan, result));
         }

@@ -15,6 +15,14 @@ pub(crate) enum Cost {
 }
 
 impl Cost {
+    /// Returns the one that costs more.
+    pub(crate) fn or_worse(self, other: Cost) -> Cost {
+        match (self, other) {
+            (Cost::Deduction(_), Cost::Deduction(_)) => self.max(other),
+            _ => self.min(other),
+        }
+    }
+
     fn of(problem: &Problem<'_>, grade: &Grade) -> Cost {
         let fails = |Symptom { result, finding, .. }: &Symptom| match grade.policy() {
             Some(policy) => policy.fails_for(finding, &result.test),
@@ -38,5 +46,19 @@ impl Grade {
         all.retain(|(place, cost)| problems[*place].rank != Rank::Warning || *cost != Cost::Nothing);
         all.sort_by_key(|(_, cost)| (*cost != Cost::FailsRuns, *cost == Cost::Nothing));
         all
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failed_runs_cost_more_than_the_largest_deduction() {
+        let [small, large] = ["5", "10"].map(|text| Cost::Deduction(text.parse().expect("it is a percentage")));
+        let rising = [Cost::Nothing, small, large, Cost::FailsRuns];
+        for pair in rising.windows(2) {
+            assert!(pair[0].or_worse(pair[1]) == pair[1] && pair[1].or_worse(pair[0]) == pair[1]);
+        }
     }
 }

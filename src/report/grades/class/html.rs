@@ -127,7 +127,7 @@ impl Gradebook<'_> {
             for (mistake, cost) in row.grade.mistakes(&problems) {
                 let rule = rule_name(&problems[mistake].lead().finding.rule);
                 let (most, rows) = kinds.entry(rule).or_insert((cost, BTreeSet::new()));
-                *most = cost.min(*most);
+                *most = cost.or_worse(*most);
                 rows.insert(place);
             }
         }
