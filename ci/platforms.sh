@@ -25,8 +25,9 @@ musl() {
     export CARGO_TARGET_X86_64_UNKNOWN_LINUX_MUSL_LINKER=musl-gcc CC_x86_64_unknown_linux_musl=musl-gcc
     mkdir -p "$tools/musl"
     ln -sf "$(gcc -print-file-name=libgcc_eh.a)" "$tools/musl/libunwind.a"
-    # gcc's unwinder calls this function of glibc, and does without it if it fails.
-    echo 'int _dl_find_object(void *address, void *result) { return -1; }' | musl-gcc -x c -c -o "$tools/musl/stub.o" -
+    # gcc's unwinder calls this function of glibc, and does without it if it fails. The allocator needs gcc's function for counting bits.
+    echo 'int _dl_find_object(void *address, void *result) { return -1; }' |
+        gcc -r -o "$tools/musl/stub.o" -u __popcountdi2 -x c - -lgcc
     export CARGO_TARGET_X86_64_UNKNOWN_LINUX_MUSL_RUSTFLAGS="-Clink-self-contained=no -Crelocation-model=static -L$tools/musl -Clink-arg=$tools/musl/stub.o"
     build x86_64-unknown-linux-musl
     ci/smoke.sh "$CARGO_TARGET_DIR/x86_64-unknown-linux-musl/debug/raftlab"
