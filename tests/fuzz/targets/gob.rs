@@ -2,4 +2,6 @@
 
 use raftlab_fuzz::gob;
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| _ = gob(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
+    gob(bytes);
+});

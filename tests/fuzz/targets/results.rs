@@ -2,4 +2,6 @@
 
 use raftlab_fuzz::results;
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| _ = results(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
+    results(bytes);
+});

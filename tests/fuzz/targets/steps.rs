@@ -2,4 +2,6 @@
 
 use raftlab_fuzz::steps;
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| _ = steps(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
+    steps(bytes);
+});

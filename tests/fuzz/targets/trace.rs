@@ -2,4 +2,6 @@
 
 use raftlab_fuzz::trace;
 
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| _ = trace(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
+    trace(bytes);
+});
