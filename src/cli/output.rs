@@ -62,9 +62,7 @@ pub(super) fn to_stdout(written: io::Result<()>) -> Result<Exit, Failed> {
 /// Announces the one-time work for a version of Go. A terminal shows its time until the result is dropped.
 #[cfg(feature = "go")]
 pub(super) fn setting_up_go() -> indicatif::ProgressBar {
-    say(
-        "building the race detector and the library for this version of Go; this happens once, and takes about a minute",
-    );
+    say("building the race detector and library for this version of Go; this happens once, and takes about a minute");
     let style = indicatif::ProgressStyle::with_template("{spinner} {elapsed}").expect("it is sound");
     let progress = indicatif::ProgressBar::new_spinner().with_style(style);
     progress.enable_steady_tick(std::time::Duration::from_millis(200));

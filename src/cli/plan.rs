@@ -93,18 +93,19 @@ impl Plan {
         }
     }
 
-    /// Compiles the labs that the campaign needs at once. If it can end early or shows its first results, that is only one lab.
+    /// Compiles the labs that the campaign needs. A check, and a campaign that can end early, begin with only one of them.
     /// `urgent` are tests that it plays before all others.
     pub(super) fn build(&self, urgent: &[Arc<Test>]) -> Result<(), Failed> {
-        let mut all = self.tests.iter().map(|planned| &planned.test);
-        if !self.is_check && self.max_failures.is_none() && !self.campaign().is_search() {
-            return all.try_for_each(|test| self.subject.build(test));
-        }
         let earlier = self.first.iter().chain(&self.suspected).map(|(test, _)| &self.tests[*test].test);
-        // Reports need the solution's names of Raft's variables.
-        let mut candidates = urgent.iter().chain(earlier).chain(all);
-        let first = candidates.find(|test| test.go_lab().is_none_or(|lab| lab.has_raft()));
-        self.subject.build(first.unwrap_or(&self.tests[0].test))
+        let mut all = self.tests.iter().map(|planned| &planned.test);
+        // Reports need the solution's names of Raft's variables, so the first lab has a Raft.
+        let has_raft = |test: &&Arc<Test>| test.go_lab().is_none_or(|lab| lab.has_raft());
+        let first = urgent.iter().chain(earlier).chain(all.clone()).find(has_raft);
+        self.subject.build(first.unwrap_or(&self.tests[0].test))?;
+        if self.is_check || self.max_failures.is_some() || self.campaign().is_search() {
+            return Ok(());
+        }
+        all.try_for_each(|test| self.subject.build(test))
     }
 
     /// Returns the number of runs, or none if that is not known before the campaign.
@@ -175,7 +176,6 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     // The order is only a help, so a damaged campaign is no error.
     if last.is_none()
         && (args.until_failure || args.time_budget.is_some())
-        && !args.is_check
         && let Ok(Some(last)) = Last::find(None)
     {
         suspected = last.suspected(&tests);
