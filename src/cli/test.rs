@@ -111,11 +111,11 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     if (!plan.quiet || plan.shrinks) && comparison.is_none() {
         reporter.human.line(&format!("tested {}", plan.subject.name));
     }
-    if let Some(failed) = failed_build {
-        return Err(failed);
-    }
     if plan.is_check {
         reporter.human.answers(&summary, &plan.selection);
+    }
+    if let Some(failed) = failed_build {
+        return Err(failed);
     }
     Ok(reporter.exit(&summary, comparison, interrupted.load(Ordering::Relaxed)))
 }

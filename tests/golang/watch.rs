@@ -26,6 +26,7 @@ fn lab_is_compiled_when_its_first_test_is_due() {
         Solution::new().with_services().with("kvraft/server.go", "package kvraft", "package kvraft\nimport \"os\"");
     let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-j", "1"]);
     ended.says(2, &["passed  TestInitialElection3A", "incomplete", "does not compile", "kvraft/server.go:"]);
+    ended.says(2, &["course tests: 1/1 passed"]);
     assert!(!ended.stderr.contains("course tests passed in one pass"), "{}", ended.stderr);
 
     let solution = solution.with("raft/replication.go", WINS, FORGETS_VOTE);
