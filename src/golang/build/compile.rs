@@ -162,7 +162,11 @@ impl Build {
             }
             for (place, message) in vet::vet(package, &all, &overlay, &self.go, &self.folder)? {
                 let path = format!("{}/{place}", package.import_path);
-                remarks.push((path[self.module.len() + 1..].to_owned(), message));
+                let place = &path[self.module.len() + 1..];
+                // The package can also contain files that raftlab has added.
+                if place.rsplit_once(':').is_some_and(|(file, _)| self.sources.files.contains_key(file)) {
+                    remarks.push((place.to_owned(), message));
+                }
             }
         }
         Ok(remarks)

@@ -22,8 +22,7 @@ struct Diagnostic {
 }
 
 /// Returns the place and the message of each remark about a package. A place is a file's name and a line.
-/// `all` contains those that it imports. The tool
-/// can write to `folder`.
+/// `all` contains those that it imports. The tool can write to `folder`.
 pub(super) fn vet(
     package: &Package,
     all: &[Package],
