@@ -1,0 +1,122 @@
+package rewriter
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const persister = "package tester\ntype Persister struct{ raftstate, snapshot []byte }\nfunc (p *Persister) Size() int { return 0 }\n"
+
+func rewritten(packages ...Package) Response {
+	return rewrite(Request{Observe: "o", TesterOnly: `\btesting\.[A-Z]`, Packages: packages})
+}
+
+func files(text string) []File { return []File{{Name: "raft.go", Text: "package raft\n" + text}} }
+
+// hooked returns code with its hooks, without spaces.
+func hooked(code string) string {
+	hooks := &Hooks{IsBelowService: true, HasSnapshots: true, IsController: true}
+	response := rewritten(Package{Own: files(code), Persister: &File{Name: "p.go", Text: persister}, Hooks: hooks})
+	_, text, _ := strings.Cut(response.Packages[0][0].Built, "\n")
+	text = strings.NewReplacer(observe, "o", " ", "").Replace(text)
+	return regexp.MustCompile(`raftlab\d+`).ReplaceAllString(text, "N")
+}
+
+func TestCallsAreAdded(t *testing.T) {
+	for code, want := range map[string]string{
+		"func (*Raft) Start(\nc interface{},\n) (int, int, bool) {}": "func(*Raft)Start(\ncinterface{},\n)(Nint,Nint,Nbool){defero.Started(c,&N,&N,&N);}",
+		"func (r *Raft) Start(c any) (i, _ int, ok bool) {}":         "func(r*Raft)Start(cany)(i,Nint,okbool){defero.Started(c,&i,&N,&ok);}",
+		"func New(c chan<- ApplyMsg) *Raft {}":                       "funcNew(cchan<-ApplyMsg)(N*Raft){defero.Make(c,&N)();}",
+		"func (r *R) Get(a A, b *B) { for {return} }":                "func(r*R)Get(aA,b*B){for{o.Loop();;o.Return();return};o.Return();}",
+		"func (r *Raft) Snapshot(i int, b *B) {}":                    "func(r*Raft)Snapshot(iint,b*B){o.Snapshot(int(i),b);;o.Return();}",
+	} {
+		if got := hooked(code); got != want {
+			t.Errorf("%q becomes %q", code, got)
+		}
+	}
+}
+
+func TestOnlyTheRightPlacesGetCalls(t *testing.T) {
+	const raft = "type Raft struct{ persister *Persister; snapshot []byte }\n"
+	const id = "var next int\nfunc id() int { return next }\n"
+	for code, want := range map[string]string{
+		"func (r *R) get(a A, b *B) { return }":                                  "",
+		"func (r *R) Put(a A, b *B) int { return 1 }":                            "",
+		"func (p *Persister) a() { p.raftstate, p.snapshot = a, b }":             "Saved(true)",
+		"func (p *Persister) a() { copy(p.raftstate[:], a) }":                    "Saved(false)",
+		raft + "func (rf *Raft) a() { rf.persister.raftstate = a }":              "Saved(false)",
+		raft + "func (rf *Raft) a() { p := rf.persister; p.snapshot = a }":       "Saved(true)",
+		raft + "func (rf *Raft) a() { rf.snapshot = a }":                         "",
+		"func (p *Persister) a() { n := &Persister{}; n.snapshot = p.snapshot }": "",
+		"func f() { for !rf.killed() {} }":                                       "Loop()",
+		"func f() { for i := 0; ; i++ {} }":                                      "Loop()",
+		"func f() { for rf.log[i].Term > f(T{}) {} }":                            "Loop()",
+		"func f() { for func() bool { return ready }() {} }":                     "Loop()",
+		"func f() { for i := range []int{1} {} }":                                "",
+		"func f() { for i := 0; i < n; i++ {} }":                                 "",
+		"func f() { for {} ":                                                     "",
+		id + "func MakeClerk(s []int) { id() }":                                  "ControllerClerk(s)",
+		id + "func MakeClerk(s []int) { next := 1; _ = next }":                   "",
+	} {
+		got := regexp.MustCompile(`o\.([A-Z]\w+\(\w*\))`).FindStringSubmatch(hooked(code))
+		if (got == nil) != (want == "") || got != nil && got[1] != want {
+			t.Errorf("%q gets %q", code, got)
+		}
+	}
+}
+
+const config = `package raft
+import ("testing"; "strings"; "time")
+type config struct{ t *testing.T }
+func (cfg *config) Start() {}
+func check(cfg *config) { time.Sleep(1) }
+func randstring(n int) string { return strings.Repeat(letter, n) }
+const letter = ` + "`x\r\n\r\n`" + `
+const Interval = 10
+func unused() {}
+func (rf *Raft) Print() {}
+`
+
+func remaining(own, elsewhere string) *parsedFile {
+	raft := Package{Name: "raft", Own: files(own), Tester: []File{{Name: "config.go", Text: config}}}
+	return parse(File{Text: rewritten(raft, Package{Own: files(elsewhere)}).Packages[0][1].Built})
+}
+
+func TestUsedHelpersRemainOnTheirLines(t *testing.T) {
+	file := remaining(
+		"type Raft int\nfunc f(check, config, unused int) { randstring(unused); x.unused(); x.Start() }",
+		"func g() { rf.Print(raft.Interval) }",
+	)
+	if names := declared(file); !file.isValid || !slices.Equal(names, []string{"randstring", "letter", "Interval", "Raft.Print"}) {
+		t.Errorf("%q remain of:\n%s", names, file.Text)
+	}
+	lines := strings.Split(file.Text, "\n")
+	if lines[1] != `import (_ "errors"; "strings"; _ "errors")` || lines[9] != "const Interval = 10" {
+		t.Error(file.Text)
+	}
+}
+
+func TestNamesThatCollideRemain(t *testing.T) {
+	if names := declared(remaining("type config int", "")); !slices.Equal(names, []string{"config"}) {
+		t.Error(names)
+	}
+}
+
+func TestDamagedFilesKeepTheirLines(t *testing.T) {
+	const code = config + "func (rf *Raft) Start(c any) (int, int, bool) { for { return } }\n" + "type Persister struct{ a, b []byte }\n"
+	for at := range code {
+		for _, text := range []string{code[:at], code[:at] + code[at+1:]} {
+			damaged := []File{{Name: "a.go", Text: text, Imports: map[string]Import{"time": {"t", "other"}}}}
+			for _, input := range []Package{{Own: damaged}, {Own: files("var _ = Interval"), Tester: damaged}} {
+				input.Hooks, input.Persister = &Hooks{IsBelowService: true, IsController: true}, &File{Text: persister}
+				for _, result := range rewritten(input).Packages[0] {
+					if result.Name == "a.go" && lineEnds(result.Built) != lineEnds(text) {
+						t.Fatalf("%q becomes %q", text, result.Built)
+					}
+				}
+			}
+		}
+	}
+}
