@@ -50,6 +50,8 @@ pub mod cli;
 #[cfg(not(target_family = "wasm"))]
 pub mod cluster;
 #[cfg(not(target_family = "wasm"))]
+mod compat;
+#[cfg(not(target_family = "wasm"))]
 pub mod disk;
 #[cfg(not(target_family = "wasm"))]
 pub mod fact;

@@ -5,7 +5,7 @@ use std::future::Future;
 use std::rc::Rc;
 use std::time::Duration;
 
-use crate::base::{Instant, Random};
+use crate::base::{Incarnation, Instant, Random};
 use crate::sim::{self, GroupId, Place, Sim, Sleep};
 
 /// The time, tasks and random numbers of one server or clerk.
@@ -32,9 +32,9 @@ impl Environment {
         Environment { group: self.sim.group(name), ..self.clone() }
     }
 
-    /// Returns what reports call the server or clerk.
-    pub(crate) fn name(&self) -> Rc<str> {
-        self.sim.name_of(self.group)
+    /// Returns the server, with its number in the run, or none for a clerk.
+    pub(crate) fn server(&self) -> Option<Incarnation> {
+        self.sim.server_of(self.group)
     }
 
     pub(crate) fn is_paused(&self) -> bool {

@@ -29,7 +29,7 @@ impl Life {
 
     /// Begins a life whose tasks have another name, because servers of other clusters have the same number.
     pub fn begin_as(sim: &Sim, incarnation: Incarnation, name: Incarnation) -> Life {
-        let group = sim.group(&name.to_string());
+        let group = sim.group_of_server(name);
         let alive = Alive::new();
         let service = Service::new(incarnation, group, alive.clone());
         Life { incarnation, alive, group, service }

@@ -7,8 +7,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 
 use super::version;
 use crate::base::{Instant, ParseServerError, Seed, ServerId};
-use crate::golang::Solution;
-use crate::lab;
+use crate::lab::Year;
 use crate::oracle::RuleSet;
 use crate::report::{UnknownTopic, topics_named};
 use crate::runner::{Rules, Slice};
@@ -131,8 +130,8 @@ pub(super) struct DoctorArgs {
 pub(super) struct LabArgs {
     /// Number the parts as in this year. Since 2024, Raft is lab 3. The default is the year of the Go solution in the
     /// current folder, or 2023.
-    #[arg(long, value_enum, value_name = "YEAR")]
-    pub(super) edition: Option<Edition>,
+    #[arg(long, value_name = "YEAR", value_parser = parse_year)]
+    pub(super) edition: Option<Year>,
 
     /// Read a part from this file instead of the course's labs. Can be repeated.
     #[arg(long = "lab", value_name = "FILE")]
@@ -149,8 +148,9 @@ impl LabArgs {
     /// Returns the options that select the same labs.
     pub(super) fn options(&self) -> Vec<String> {
         let mut options = Vec::new();
-        if let Some(year) = self.edition.and_then(|edition| edition.to_possible_value()) {
-            options.extend(["--edition".to_owned(), year.get_name().to_owned()]);
+        if let Some(year) = self.edition {
+            // All earlier years have the same labs, and stored campaigns name this one for them.
+            options.extend(["--edition".to_owned(), year.number().max(2023).to_string()]);
         }
         for lab in &self.labs {
             options.extend(["--lab".to_owned(), lab.display().to_string()]);
@@ -190,45 +190,21 @@ impl SubjectArgs {
     }
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(super) enum Edition {
-    #[value(name = "2023", aliases = ["2016", "2017", "2018", "2020", "2021", "2022"])]
-    To2023,
-    #[value(name = "2024")]
-    From2024,
-    #[value(name = "2025")]
-    Of2025,
-    #[value(name = "2026")]
-    Of2026,
-}
+/// The first year for which raftlab knows the course's interface.
+const FIRST_YEAR: u32 = 2016;
 
-impl Edition {
-    /// Returns the labs around Raft that a solution in Go has in this year.
-    pub(super) const fn services(self) -> lab::Services {
-        match self {
-            Edition::To2023 => lab::Services::Of2023,
-            Edition::From2024 => lab::Services::Of2024,
-            Edition::Of2025 | Edition::Of2026 => lab::Services::Since2025,
-        }
+/// Parses the value of --edition. Students of a later year get the newest edition, which is the best guess.
+fn parse_year(text: &str) -> Result<Year, String> {
+    let number = text.parse().ok().filter(|number| (FIRST_YEAR..=9999).contains(number));
+    let number =
+        number.ok_or_else(|| format!("expected a year from {FIRST_YEAR} on, such as {}", Year::NEWEST.number()))?;
+    if number > Year::NEWEST.number() {
+        super::output::warning(&format!(
+            "this raftlab does not know the labs of {number}, so it uses the {}",
+            Year::NEWEST
+        ));
     }
-}
-
-/// Returns how parts are numbered. The default depends on the Go solution in the current folder.
-pub(super) fn numbering(edition: Option<Edition>) -> lab::Edition {
-    let of_solution = || {
-        let here = std::env::current_dir().ok()?;
-        Solution::find(&here).map(|solution| solution.edition.numbering())
-    };
-    edition.map(lab::Edition::from).or_else(of_solution).unwrap_or_default()
-}
-
-impl From<Edition> for lab::Edition {
-    fn from(edition: Edition) -> lab::Edition {
-        match edition {
-            Edition::To2023 => lab::Edition::To2023,
-            Edition::From2024 | Edition::Of2025 | Edition::Of2026 => lab::Edition::From2024,
-        }
-    }
+    Ok(Year::of(number))
 }
 
 #[derive(clap::Args)]
@@ -270,8 +246,8 @@ pub(super) struct ExplainArgs {
 
     /// Number the parts as in this year. Since 2024, Raft is lab 3. The default is the year of the Go solution in the
     /// current folder, or 2023.
-    #[arg(long, value_enum, value_name = "YEAR")]
-    pub(super) edition: Option<Edition>,
+    #[arg(long, value_name = "YEAR", value_parser = parse_year)]
+    pub(super) edition: Option<Year>,
 }
 
 #[derive(clap::Args)]

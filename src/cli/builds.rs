@@ -7,13 +7,15 @@ use indicatif::ProgressBar;
 
 use super::error::Failed;
 use super::output;
-use crate::golang::{Loaded, Loader, Prepared, Solution, Target, Trouble};
+use crate::cluster::LabKind;
+use crate::golang::{Loaded, Loader, Prepared, Programs, Solution, Trouble};
 use crate::lab::Test;
 use crate::runner::Builder;
 
 /// The programs that a campaign needs.
 pub(super) struct Builds {
-    parts: BTreeMap<Target, Part>,
+    programs: Programs,
+    parts: BTreeMap<LabKind, Part>,
     /// The notes that the user has seen. Most are about the Raft, which every part contains.
     notes: Mutex<BTreeSet<String>>,
     /// The first error of a build during the campaign.
@@ -32,8 +34,10 @@ struct Part {
 
 impl Builds {
     /// Reads these parts, so that edits during the campaign do not change them.
-    pub(super) fn read(loader: &Loader<'_>, solution: &Solution, parts: &BTreeSet<Target>) -> Result<Builds, Trouble> {
+    pub(super) fn read(loader: &Loader<'_>, programs: &Programs, parts: &BTreeSet<LabKind>) -> Result<Builds, Trouble> {
+        let solution = loader.solution;
         let mut builds = Builds {
+            programs: programs.clone(),
             parts: BTreeMap::new(),
             notes: Mutex::default(),
             failure: OnceLock::new(),
@@ -59,7 +63,7 @@ impl Builds {
 
     /// Compiles and loads what a test needs, unless that has happened.
     pub(super) fn load_for(&self, test: &Test) -> Result<(), Trouble> {
-        Target::needed_by(test).into_iter().try_for_each(|target| self.load(target).map(drop))
+        test.lab().programs().into_iter().try_for_each(|target| self.load(target).map(drop))
     }
 
     /// Returns the error that has ended the campaign, if a build has.
@@ -75,7 +79,7 @@ impl Builds {
     }
 
     /// Loads a part, and returns the hash of its code. Other threads that need it wait meanwhile.
-    fn load(&self, target: Target) -> Result<String, Trouble> {
+    fn load(&self, target: LabKind) -> Result<String, Trouble> {
         let part = &self.parts[&target];
         let mut prepared = open(&part.prepared);
         if let Some(digest) = part.loaded.get() {
@@ -84,7 +88,7 @@ impl Builds {
         if open(&self.notes).insert(part.title.clone()) {
             self.above_progress(|| output::say(&part.title));
         }
-        let Loaded { digest, missing, names, .. } = prepared.load(&mut |note| self.tell(note))?;
+        let Loaded { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
         // The first names stay, and a program without Raft has none.
         if target.has_raft() || !self.parts.keys().any(|other| other.has_raft()) {
             crate::fact::speak_go(&names);
@@ -112,8 +116,8 @@ impl Builds {
 
 impl Builder for Builds {
     fn is_built(&self, test: &Test) -> bool {
-        let is_loaded = |target: &Target| self.parts.get(target).is_none_or(|part| part.loaded.get().is_some());
-        self.failure.get().is_none() && Target::needed_by(test).iter().all(is_loaded)
+        let is_loaded = |target: &LabKind| self.parts.get(target).is_none_or(|part| part.loaded.get().is_some());
+        self.failure.get().is_none() && test.lab().programs().iter().all(is_loaded)
     }
 
     fn build(&self, test: &Test) -> bool {
@@ -127,8 +131,8 @@ impl Builder for Builds {
 }
 
 /// Returns what a part is, and where.
-pub(super) fn name_of(solution: &Solution, part: Target) -> String {
-    format!("{} in {}", part.title(), solution.place_of(part).display())
+pub(super) fn name_of(solution: &Solution, part: LabKind) -> String {
+    format!("{} in {}", part.title(), solution.folder(part).display())
 }
 
 fn open<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

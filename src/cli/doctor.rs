@@ -1,5 +1,6 @@
 //! `raftlab doctor`: shows how raftlab builds and reads a solution in Go.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use comfy_table::{Table, presets};
@@ -8,7 +9,8 @@ use super::args::DoctorArgs;
 use super::error::{Exit, Failed};
 use super::output;
 use super::subject::{cache, located};
-use crate::golang::{Loader, Mapping, Part, Solution, Target, go_root};
+use crate::cluster::LabKind;
+use crate::golang::{Loader, Mapping, Programs, Solution, go_root};
 use crate::report::vet_text;
 
 /// Fails if a part does not compile, or if rules have to do without a variable.
@@ -26,35 +28,41 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         cache.display()
     ))?;
     print(&parts(&solution))?;
-    let mut targets = solution.targets();
+    let mut targets = solution.started();
     targets.retain(|target| solution.is_started || !target.has_raft());
     if targets.is_empty() {
         return Ok(Exit::Passed);
     }
     loader.prepare(output::setting_up_go)?;
     let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
+    let programs = Programs::new(&solution);
     for part in targets {
-        if let Err(trouble) = loader.load(part, &mut |note| notes.push(format!("note: {note}\n"))) {
-            is_well = false;
-            print(&format!("\n{} does not run: {trouble}\n", part.title()))?;
-            continue;
-        }
-        let mappings = solution.mappings(part);
+        let tell = &mut |note| notes.push(format!("note: {note}\n"));
+        let loaded = loader.read(part, tell).and_then(|mut prepared| prepared.load(&programs, tell).map(|_| prepared));
+        let mut prepared = match loaded {
+            Ok(prepared) => prepared,
+            Err(trouble) => {
+                is_well = false;
+                print(&format!("\n{} does not run: {trouble}\n", part.title()))?;
+                continue;
+            }
+        };
+        let mappings = programs.mappings(part);
         is_well &= !mappings.iter().any(Mapping::is_missing);
         // A service usually has the same Raft.
         let table = table(&mappings);
         if part.has_raft() && shown.replace(table.clone()).as_ref() != Some(&table) {
             print(&format!(
                 "\nHow raftlab reads the {}:\n{table}\n",
-                if part == Target::RAFT { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
+                if part == LabKind::Raft { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
             ))?;
         }
-        match loader.vet(part) {
-            Ok(remarks) => notes.push(vet_text(&located(&solution, &remarks))),
+        match prepared.vet(&mut BTreeSet::new()) {
+            Ok(remarks) => notes.push(vet_text(&located(&programs, &remarks))),
             Err(trouble) => notes.push(format!("note: {trouble}\n")),
         }
     }
-    let mut told = std::collections::BTreeSet::new();
+    let mut told = BTreeSet::new();
     notes.retain(|note| !note.is_empty() && told.insert(note.clone()));
     let end = if is_well {
         "raftlab can read all that is written"
@@ -66,18 +74,15 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
 }
 
 fn parts(solution: &Solution) -> String {
-    let services = solution.services.iter().map(|service| (Part::Service(service.kind).into(), service.is_started));
-    let services = services.chain(solution.labs.iter().map(|(lab, is_started)| (Target::Lab(*lab), *is_started)));
     let mut text = String::new();
-    for (place, (part, is_started)) in std::iter::once((Target::RAFT, solution.is_started)).chain(services).enumerate()
-    {
+    for (place, (part, is_started)) in solution.contents().into_iter().enumerate() {
         let state = if is_started { "started" } else { "still the course's skeleton" };
         let _ = writeln!(
             text,
             "{:11}{} in {}: {state}",
             if place == 0 { "parts" } else { "" },
             part.title(),
-            solution.place_of(part).display()
+            solution.folder(part).display()
         );
     }
     text

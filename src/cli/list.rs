@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
-use super::args::{Edition, ListArgs};
+use super::args::ListArgs;
 use super::error::{Exit, Failed};
 use super::output;
 use super::subject::{lab_of, select};
 use crate::golang::Solution;
-use crate::lab::{Lab, Points};
+use crate::lab::{Lab, Points, Year};
 use crate::oracle::{self, Rule};
 
 pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
@@ -19,8 +19,7 @@ pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
     let (files, names): (Vec<&PathBuf>, Vec<&PathBuf>) = args.files.iter().partition(is_file);
     let mut options = args.lab.clone();
     options.labs.extend(files.into_iter().cloned());
-    let (services, solution) =
-        (options.edition.map(Edition::services).unwrap_or_default(), Solution::find(".".as_ref()));
+    let (services, solution) = (options.edition.map(Year::services).unwrap_or_default(), Solution::find(".".as_ref()));
     let mut lab = lab_of(&options, solution.as_ref(), services)?;
     if !names.is_empty() {
         let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();

@@ -10,7 +10,7 @@ use rayon::prelude::*;
 use super::plan::Plan;
 use crate::lab::Test;
 use crate::report::first_text;
-use crate::runner::{Finding, Locations, Locator, Player, RunResult, Summary};
+use crate::runner::{Finding, LineFinder, Locations, RunResult, Summary};
 
 /// Maximum number of findings whose lines need another play of their run.
 const REPLAYED: usize = 16;
@@ -44,15 +44,15 @@ fn lines_in_plan(plan: &Plan, summary: &Summary, most: usize, gives_up: &(dyn Fn
     if summary.origins().is_empty() {
         return Locations::default();
     }
-    let player = Player { submission: plan.subject.submission, rules: plan.rules };
-    let locator = Locator { player, listing: &plan.subject.listing(), patience: plan.patience, pulse: None };
+    let config = &plan.config();
+    let locator = LineFinder { config, listing: &plan.subject.listing(), patience: plan.patience, pulse: None };
     let tests: Vec<Arc<Test>> = plan.tests.iter().map(|planned| planned.test.clone()).collect();
     lines_of(locator, &tests, summary, most, gives_up)
 }
 
 /// Plays each run once that shows one of the `most` urgent symptoms. Those that name their own lines need no replay.
 pub(super) fn lines_of(
-    locator: Locator<'_>,
+    locator: LineFinder<'_>,
     tests: &[Arc<Test>],
     summary: &Summary,
     most: usize,

@@ -23,7 +23,7 @@ use super::{output, partition};
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
-use crate::runner::{Campaign, Keep, Planned, Player, Rules, Slice, Store, TraceOptions};
+use crate::runner::{CampaignSpec, Keep, Planned, Rules, RunConfig, Slice, Store, TraceOptions};
 
 /// Default number of iterations of each test.
 const ITERATIONS: u64 = 100;
@@ -79,10 +79,14 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    pub(super) fn campaign(&self) -> Campaign {
-        Campaign {
+    pub(super) fn config(&self) -> RunConfig {
+        RunConfig::new(self.subject.implementation.clone(), self.rules)
+    }
+
+    pub(super) fn campaign(&self) -> CampaignSpec {
+        CampaignSpec {
             tests: self.tests.clone(),
-            player: Player { submission: self.subject.submission, rules: self.rules },
+            config: self.config(),
             seed: self.seed,
             slice: self.slice,
             jobs: self.jobs,
@@ -99,7 +103,7 @@ impl Plan {
         let earlier = self.first.iter().chain(&self.suspected).map(|(test, _)| &self.tests[*test].test);
         let mut all = self.tests.iter().map(|planned| &planned.test);
         // Reports need the solution's names of Raft's variables, so the first lab has a Raft.
-        let has_raft = |test: &&Arc<Test>| test.go_lab().is_none_or(|lab| lab.has_raft());
+        let has_raft = |test: &&Arc<Test>| test.lab().has_raft();
         let first = urgent.iter().chain(earlier).chain(all.clone()).find(has_raft);
         self.subject.build(first.unwrap_or(&self.tests[0].test))?;
         if self.is_check || self.max_failures.is_some() || self.campaign().is_search() {
@@ -240,7 +244,6 @@ fn iterations(args: &TestArgs) -> Option<u64> {
 }
 
 fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> {
-    let submission = subject.submission;
     let filter = args.filter.as_deref().map(pattern).transpose()?;
     let mut tests = subject.select(&args.lab, &args.names, filter.as_ref())?;
     let all = tests.clone();
@@ -250,7 +253,7 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
     leave_out(&mut tests, |test| !subject.has_service_of(test), |test| subject.without_service(test))?;
     tests.retain(|test| is_playable(test) || !goes_on_without_raft);
     let not_started = not_started(&all, &tests, subject);
-    if !submission.has_snapshots {
+    if !subject.has_snapshots() {
         leave_out(&mut tests, Test::needs_snapshots, without_snapshots)?;
     }
     if args.lab.labs.is_empty() {
@@ -269,9 +272,11 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
 /// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.
 fn not_started(all: &[Arc<Test>], left: &[Arc<Test>], subject: &Subject) -> Vec<String> {
     let is_left = |part: &str| left.iter().any(|test| test.info.part == part);
-    let name = |test: &Arc<Test>| match test.go_lab().filter(|_| is_left(&test.info.part)) {
-        Some(lab) => Some(lab.name().to_owned()),
-        None => (!is_left(&test.info.part)).then(|| test.info.part.clone()),
+    let name = |test: &Arc<Test>| {
+        if !is_left(&test.info.part) {
+            return Some(test.info.part.clone());
+        }
+        test.lab().is_go_only().then(|| test.lab().name().to_owned())
     };
     let mut names: Vec<String> = Vec::new();
     for name in all.iter().filter(|test| subject.has_not_started(test)).filter_map(name) {

@@ -20,13 +20,13 @@ use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
 use crate::report::{Origin, count, quoted, scenario_file, scenario_name};
 use crate::runner::{
-    Effort, FailedSteps, Finding, Obstacle, Player, Run, Shrunk, fails_alike, play, shrink, story, write_whole,
+    Effort, FailedSteps, Finding, Obstacle, Run, RunConfig, Shrunk, fails_alike, play, shrink, story, write_whole,
 };
 
 /// A failed run.
 pub(super) struct FailedRun {
     pub(super) test: Arc<Test>,
-    pub(super) player: Player,
+    pub(super) config: RunConfig,
     pub(super) seed: Seed,
 }
 
@@ -39,23 +39,23 @@ pub(super) enum Destination<'a> {
 
 pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let jobs = args.jobs.map_or_else(cores, usize::from);
-    let SingleRun { test, player, seed, .. } = SingleRun::find(&args.test, &mut args.run, own, jobs)?;
+    let SingleRun { test, config, seed, .. } = SingleRun::find(&args.test, &mut args.run, own, jobs)?;
     install_logger();
     let interrupted = stop_on_ctrl_c()?;
     let effort = Effort { jobs, time_budget: args.time_budget, interrupted: interrupted.clone() };
     let destination = args.out.as_deref().map_or(Destination::Folder(Path::new("")), Destination::File);
-    shrink_to(&destination, &FailedRun { test, player, seed }, &effort)?;
+    shrink_to(&destination, &FailedRun { test, config, seed }, &effort)?;
     let was_interrupted = interrupted.load(Ordering::Relaxed);
     Ok(if was_interrupted { Exit::Interrupted } else { Exit::Passed })
 }
 
 /// Writes the smallest scenario that fails like this run.
 pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effort: &Effort) -> Result<(), Failed> {
-    let FailedRun { test, player, seed } = failed;
+    let FailedRun { test, config, seed } = failed;
     // Without a terminal, this shows nothing.
     let progress = ProgressBar::new_spinner();
     let began = Instant::now();
-    let shrunk = shrink(test.clone(), *player, *seed, effort, |found, played| {
+    let shrunk = shrink(test.clone(), config, *seed, effort, |found, played| {
         progress.set_message(format!("{} after {}", size(found), count(played, "run")));
         progress.tick();
     });
@@ -63,8 +63,8 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
     let is_out_of_time = began.elapsed() >= effort.time_budget;
     let (found, original) = found(shrunk)?;
     let origin = Origin { test: &test.info, seed: *seed, run: &original };
-    let path = write(destination, &found, &scenario_file(&found, &story(&found, *player), &origin))?;
-    check(&path, *player, &found)?;
+    let path = write(destination, &found, &scenario_file(&found, &story(&found, config), &origin))?;
+    check(&path, config, &found)?;
     let shown = quoted(&path.display().to_string());
     output::say(&format!("{}: {} events before, {} now", size(&found), original.events, found.run.events));
     if is_out_of_time {
@@ -73,7 +73,7 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
             "the time budget of {budget:?} ran out, so a smaller test may exist; `raftlab shrink --time-budget` gives more"
         ));
     }
-    let strict = if player.rules.strict { " --strict" } else { "" };
+    let strict = if config.rules.strict { " --strict" } else { "" };
     output::say(&format!("written to {shown}; play it with `raftlab test {shown}{strict}`"));
     Ok(())
 }
@@ -132,11 +132,11 @@ fn write(destination: &Destination<'_>, found: &FailedSteps, text: &str) -> Resu
 }
 
 /// Reads the file again, and checks that its test fails in the same way.
-fn check(path: &Path, player: Player, found: &FailedSteps) -> Result<(), Failed> {
+fn check(path: &Path, config: &RunConfig, found: &FailedSteps) -> Result<(), Failed> {
     let lab = LabTexts::read(&[path], Edition::To2023).and_then(|texts| texts.lab()).map_err(Failed::trouble)?;
     let fails = lab.tests().all(|test| {
         let seed = test.info.seed_of_run(found.seed, 1);
-        let run = play(test, player, seed, None, None);
+        let run = play(test, config, seed, None, None);
         // A run that continues can end with a more serious finding.
         let is_wanted = |other: &Finding| found.run.outcome.finding().is_some_and(|own| own.rule == other.rule);
         fails_alike(&run, &found.run) || run.also.iter().any(is_wanted)

@@ -14,7 +14,8 @@ use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::{
-    Explanation, Location, Locator, Player, Pulse, Run, RunResult, Summary, Suspects, confirm, explain, play_watched,
+    Explanation, LineFinder, Location, Pulse, Run, RunConfig, RunResult, Summary, Suspects, confirm, explain,
+    play_watched,
 };
 use crate::sources::Listing;
 use crate::trace::Sink;
@@ -23,7 +24,7 @@ use crate::trace::Sink;
 #[derive(Clone)]
 pub(super) struct SingleRun {
     pub(super) test: Arc<Test>,
-    pub(super) player: Player,
+    pub(super) config: RunConfig,
     pub(super) seed: Seed,
     /// Counted from 1, or 0 if it is unknown, because a seed alone does not determine the iteration.
     iteration: u64,
@@ -45,7 +46,7 @@ impl SingleRun {
         subject.build(&test)?;
         let iteration = args.iteration.unwrap_or(0);
         Ok(SingleRun {
-            player: Player { submission: subject.submission, rules: args.rules.into() },
+            config: RunConfig::new(subject.implementation.clone(), args.rules.into()),
             seed: args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration)),
             iteration,
             listing: subject.listing(),
@@ -58,29 +59,29 @@ impl SingleRun {
     /// Plays the run on this thread. If one of its steps takes too long, another thread calls `given_up` with the
     /// result, and this function may never return.
     pub(super) fn play(&self, sink: Rc<RefCell<dyn Sink>>, given_up: impl FnOnce(Run) + Send + 'static) -> Run {
-        let SingleRun { test, player, seed, patience, .. } = self;
-        play_watched(test, *player, *seed, Some(sink), *patience, given_up)
+        let SingleRun { test, config, seed, patience, .. } = self;
+        play_watched(test, config, *seed, Some(sink), *patience, given_up)
     }
 
     /// Plays the run again to check that it only depends on the seed.
     pub(super) fn confirm(&self, run: Run) -> Run {
-        confirm(&self.test, self.player, self.seed, run, &Pulse::default(), &Suspects::default())
+        confirm(&self.test, &self.config, self.seed, run, &Pulse::default(), &Suspects::default())
     }
 
     /// Explains a failure.
     pub(super) fn explain(&self, run: &Run) -> Option<Explanation> {
-        explain(&self.test, self.player, self.seed, run, self.patience)
+        explain(&self.test, &self.config, self.seed, run, self.patience)
     }
 
     /// Returns the source lines of a failure.
     pub(super) fn locate(&self, run: &Run) -> Vec<Location> {
-        Locator { player: self.player, listing: &self.listing, patience: self.patience, pulse: None }
+        LineFinder { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None }
             .failure(&self.test, self.seed, run)
     }
 
     /// Returns the summary of this one run, with the source lines of all its mistakes.
     pub(super) fn diagnose(&self, result: &RunResult) -> Summary {
-        let locator = Locator { player: self.player, listing: &self.listing, patience: self.patience, pulse: None };
+        let locator = LineFinder { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None };
         let mut summary = summary_of(result);
         summary.locations = lines_of(locator, std::slice::from_ref(&self.test), &summary, usize::MAX, &|| false);
         summary
@@ -103,7 +104,7 @@ fn find_test(lab: &LabArgs, name: &str, subject: &Subject) -> Result<Arc<Test>, 
     if !subject.has_service_of(test) {
         return Err(subject.without_service(test));
     }
-    if test.needs_snapshots() && !subject.submission.has_snapshots {
+    if test.needs_snapshots() && !subject.has_snapshots() {
         return Err(without_snapshots(test));
     }
     Ok(test.clone())

@@ -13,11 +13,12 @@ use super::args::{LabArgs, SubjectArgs};
 use super::builds::{Builds, name_of};
 use super::error::Failed;
 use super::solution::solution;
-use crate::api::{ServiceKind, Submission};
+use crate::api::Submission;
+use crate::cluster::{Implementation, LabKind};
+use crate::golang::Solution;
 #[cfg(feature = "go")]
-use crate::golang::{Loader, Trouble};
-use crate::golang::{Service, Solution, Target};
-use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test};
+use crate::golang::{Loader, Programs, Trouble};
+use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test, Year};
 use crate::runner::{Builder, Location};
 use crate::sources::{Listing, Package};
 
@@ -34,21 +35,25 @@ pub(super) struct Own<'a> {
 /// The implementation under test.
 pub(super) struct Subject {
     pub(super) name: String,
-    pub(super) submission: Submission,
+    pub(super) implementation: Implementation,
     /// A digest of its code, if that is not part of this program.
     pub(super) program: Option<String>,
     /// The solution in Go, if it is one.
     solution: Option<Solution>,
-    /// Its programs, once it is prepared.
+    #[cfg(feature = "go")]
+    programs: Option<Programs>,
+    /// What compiles them, once it is prepared.
     #[cfg(feature = "go")]
     builds: Option<Arc<Builds>>,
 }
 
 impl Subject {
-    fn new(name: String, submission: Submission) -> Subject {
+    fn new(name: String, implementation: Implementation) -> Subject {
         Subject {
             name,
-            submission,
+            implementation,
+            #[cfg(feature = "go")]
+            programs: None,
             program: None,
             solution: None,
             #[cfg(feature = "go")]
@@ -72,7 +77,7 @@ impl Subject {
             None if args.go_version.is_some() => Err(Failed::usage(
                 "--go-version is for a Go solution, and there is none here: name its folder with --go",
             )),
-            None => Ok(Subject::new(name.to_owned(), submission)),
+            None => Ok(Subject::new(name.to_owned(), submission.into())),
         }
     }
 
@@ -83,8 +88,8 @@ impl Subject {
     /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
     pub(super) fn listing(&self) -> Listing {
         #[cfg(feature = "go")]
-        if let Some(solution) = &self.solution {
-            return solution.listing();
+        if let Some(programs) = &self.programs {
+            return programs.listing();
         }
         let package = Package::of_this_program().filter(|_| self.program.is_none());
         package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
@@ -126,11 +131,7 @@ impl Subject {
             tests.retain(|test| !is_foreign(test));
             super::output::say(&format!(
                 "not in the {}, so only played by name: {}",
-                if syllabus.is_foreign() {
-                    "tests of this repository".to_owned()
-                } else {
-                    solution.edition.to_string()
-                },
+                if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.year().to_string() },
                 foreign.join(" ")
             ));
         }
@@ -138,64 +139,57 @@ impl Subject {
 
     /// Returns whether the implementation has the service that a test needs, if it needs one.
     pub(super) fn has_service_of(&self, test: &Test) -> bool {
-        match (&self.solution, test.go_lab(), test.service()) {
-            (_, _, None) => true,
-            (solution, Some(lab), _) => solution.as_ref().is_some_and(|solution| solution.has_started_lab(lab)),
-            (Some(solution), None, Some(service)) => solution.has_started(service),
-            (None, None, Some(service)) => self.submission.has(service),
-        }
+        self.implementation.0.has(test.lab())
+    }
+
+    /// Returns whether its Raft supports snapshots.
+    pub(super) fn has_snapshots(&self) -> bool {
+        self.implementation.0.has_snapshots()
     }
 
     /// Returns whether this is a solution in which a package that the test needs is still the course's skeleton.
     pub(super) fn has_not_started(&self, test: &Test) -> bool {
         let Some(solution) = &self.solution else { return false };
-        match (test.go_lab(), test.service()) {
-            (Some(lab), _) => solution.labs.contains(&(lab, false)),
-            (None, Some(service)) => solution.service(service).is_some() && !solution.has_started(service),
-            (None, None) => !solution.is_started,
-        }
+        let lab = test.lab();
+        let state = solution.contents().into_iter().find(|(own, _)| *own == lab);
+        state.is_some_and(|(_, is_started)| !is_started || !solution.has(lab))
     }
 
     /// Returns the error for a test of a service that the implementation does not have.
     pub(super) fn without_service(&self, test: &Test) -> Failed {
         let path = test.path();
-        if let Some(lab) = test.go_lab() {
-            return Failed::usage(match &self.solution {
-                Some(solution) if self.has_not_started(test) => format!(
-                    "{path} is not started: `{}` is still the course's skeleton",
-                    solution.place_of(Target::Lab(lab)).display()
-                ),
-                _ => format!(
-                    "{path} tests the {} of a solution in Go (`{}`), and there is none",
-                    lab.title(),
-                    lab.name()
-                ),
-            });
-        }
-        let service = test.service().expect("only a test of a service can lack one");
-        let name = service.name();
-        let Some(solution) = &self.solution else {
-            return Failed::usage(format!(
-                "{path} tests a {name}, but this implementation has none: start it with \
-                 `raftlab::cli::main_of(name, Submission::raft(make).{}(…))`",
-                service.method()
-            ));
-        };
-        let has_service = solution.service(service).is_some_and(|service| service.is_started);
-        let missing = if has_service { ServiceKind::Controller } else { service };
-        Failed::usage(match solution.service(missing) {
-            Some(Service { folder, .. }) => {
-                format!("{} is not started: `{folder}` is still the course's skeleton", test.info.part)
+        let lab = test.lab();
+        let title = lab.title();
+        let contents = self.solution.as_ref().map(Solution::contents).unwrap_or_default();
+        // The sharded service may only lack its controller.
+        let missing = if contents.contains(&(lab, true)) { LabKind::Controller } else { lab };
+        Failed::usage(match (&self.solution, lab.service()) {
+            (Some(solution), _) if contents.contains(&(missing, false)) => {
+                let folder = solution.folder(missing);
+                if lab.is_go_only() {
+                    format!("{path} is not started: `{}` is still the course's skeleton", folder.display())
+                } else {
+                    let name = folder.file_name().unwrap_or_default().display();
+                    format!("{} is not started: `{name}` is still the course's skeleton", test.info.part)
+                }
             }
-            None if solution.edition.year() > 2024 => {
+            _ if lab.is_go_only() => {
+                format!("{path} tests the {title} of a solution in Go (`{}`), and there is none", lab.name())
+            }
+            (None, service) => format!(
+                "{path} tests a {title}, but this implementation has none: start it with \
+                 `raftlab::cli::main_of(name, Submission::raft(make).{}(…))`",
+                service.expect("only a test of a service can lack one").method()
+            ),
+            (Some(solution), _) if solution.year().has_tester_package() => {
                 format!(
-                    "{path} tests a {name}, which the course only had until 2024; `raftlab list` shows its tests now"
+                    "{path} tests a {title}, which the course only had until 2024; `raftlab list` shows its tests now"
                 )
             }
-            None if has_service => {
-                format!("{path} needs a {}, and there is none beside {}", missing.name(), solution.place().display())
+            (Some(solution), _) => {
+                let verb = if missing == lab { "tests" } else { "needs" };
+                format!("{path} {verb} a {}, and there is none beside {}", missing.title(), solution.place().display())
             }
-            None => format!("{path} tests a {name}, and there is none beside {}", solution.place().display()),
         })
     }
 }
@@ -203,7 +197,7 @@ impl Subject {
 /// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has. Without one,
 /// Raft has these `services` around it.
 pub(super) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Services) -> Result<Lab, Failed> {
-    let numbering = args.edition.map(Edition::from).or(solution.map(|solution| solution.edition.numbering()));
+    let numbering = args.edition.map(Year::numbering).or(solution.map(|solution| solution.year().numbering()));
     let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default()).map_err(Failed::usage)?;
     let texts = texts.with(solution.map_or(services, Solution::surroundings));
     let mut lab = texts.lab().map_err(Failed::usage)?;
@@ -250,7 +244,7 @@ fn later_name(name: &str) -> Option<String> {
 
 /// Explains a name that only exists in the numbering that the solution does not use.
 fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
-    let own = solution.edition.numbering();
+    let own = solution.year().numbering();
     let (other, year) = if own == Edition::To2023 { (Edition::From2024, 2024) } else { (Edition::To2023, 2023) };
     let meant = Lab::course(other).select(&[name.to_owned()], None).ok()?;
     let same = Lab::course(own).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
@@ -258,7 +252,7 @@ fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
         "there is no part or test `{name}`: the Go solution in {} is of the {}, where this is `{}`. Use that name or \
          `--edition {year}`, or test raftlab's own Raft with `--reference`",
         solution.place().display(),
-        solution.edition,
+        solution.year(),
         if meant.len() == 1 { same.path() } else { same.info.part.clone() },
     ))
 }
@@ -276,8 +270,9 @@ fn in_go(solution: Solution) -> Result<Subject, Failed> {
 
 #[cfg(feature = "go")]
 fn in_go(solution: Solution) -> Result<Subject, Failed> {
-    let submission = solution.submission_of_all_labs();
-    Ok(Subject { solution: Some(solution), ..Subject::new(String::new(), submission) })
+    let programs = Programs::new(&solution);
+    let subject = Subject::new(String::new(), programs.clone().into());
+    Ok(Subject { solution: Some(solution), programs: Some(programs), ..subject })
 }
 
 /// Only a solution in Go has anything to compile.
@@ -308,8 +303,8 @@ impl Subject {
 impl Subject {
     /// Reads what these tests need, for this many workers. Adds the version of Go to `args`.
     pub(super) fn prepare(&mut self, tests: &[Arc<Test>], args: &mut SubjectArgs, jobs: usize) -> Result<(), Failed> {
-        let Some(solution) = &self.solution else { return Ok(()) };
-        let parts: BTreeSet<Target> = tests.iter().flat_map(|test| Target::needed_by(test)).collect();
+        let (Some(solution), Some(programs)) = (&self.solution, &self.programs) else { return Ok(()) };
+        let parts: BTreeSet<LabKind> = tests.iter().flat_map(|test| test.lab().programs()).collect();
         let has_raft = parts.iter().any(|part| part.has_raft());
         if !solution.is_started && has_raft {
             return Err(Failed::usage(format!(
@@ -324,7 +319,7 @@ impl Subject {
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
         loader.prepare(super::output::setting_up_go)?;
         super::new_go::check(&loader)?;
-        let builds = Builds::read(&loader, solution, &parts)?;
+        let builds = Builds::read(&loader, programs, &parts)?;
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
         self.program = Some(builds.digest()?);
@@ -353,15 +348,15 @@ impl Subject {
 
     /// Returns what `go vet` finds in the compiled labs.
     pub(super) fn vet(&self) -> Vec<Location> {
-        let (Some(solution), Some(builds)) = (&self.solution, &self.builds) else { return vec![] };
-        located(solution, &builds.vet())
+        let (Some(programs), Some(builds)) = (&self.programs, &self.builds) else { return vec![] };
+        located(programs, &builds.vet())
     }
 }
 
 /// Adds their lines to the remarks of `go vet`. Leaves out those about files that are not the student's.
 #[cfg(feature = "go")]
-pub(super) fn located(solution: &Solution, remarks: &[(String, String)]) -> Vec<Location> {
-    let listing = solution.listing();
+pub(super) fn located(programs: &Programs, remarks: &[(String, String)]) -> Vec<Location> {
+    let listing = programs.listing();
     remarks.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect()
 }
 
@@ -401,9 +396,9 @@ fn load_module(module: &Path) -> Result<Subject, Failed> {
     let failed = |trouble: &dyn std::fmt::Display| Failed::usage(format!("{}: {trouble}", module.display()));
     let mut digest = Digest::EMPTY;
     digest.bytes(&std::fs::read(module).map_err(|error| failed(&error))?);
-    let submission = crate::wasm::load(module, &cache()).map_err(|trouble| failed(&trouble))?;
+    let implementation = crate::wasm::load(module, &cache()).map_err(|trouble| failed(&trouble))?;
     let name = format!("the submission in {}", module.display());
-    Ok(Subject { program: Some(digest.to_string()), ..Subject::new(name, submission) })
+    Ok(Subject { program: Some(digest.to_string()), ..Subject::new(name, implementation) })
 }
 
 /// The variable that names another folder for compiled solutions.

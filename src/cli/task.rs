@@ -5,9 +5,9 @@ use std::process::ExitCode;
 
 use super::error::{Exit, Failed};
 use super::output;
-use crate::api::Submission;
+use crate::cluster::{Implementation, LabKind};
 use crate::fact::speak_go;
-use crate::golang::{Part, Solution, Target, Tester, Trouble, compile_into, is_compiled, is_confirmed, load_compiled};
+use crate::golang::{Programs, Solution, Tester, Trouble, compile_lab, is_compiled, is_confirmed, load_lab};
 use crate::grade::{Job, Language, MODULE, Supervised, Task, own_files};
 use crate::sources::{Listing, Package};
 use crate::wasm;
@@ -40,8 +40,8 @@ fn out() -> Result<PathBuf, Failed> {
 fn compile() -> Result<ExitCode, Failed> {
     let (solution, out) = (solution().map_err(|failed| Failed::trouble(failed.message))?, out()?);
     let (mut errors, mut has_program) = (Vec::new(), false);
-    for part in solution.targets().into_iter().filter(|part| Job::needs(*part)) {
-        let error = match compile_into(&solution, part, &out) {
+    for part in solution.started().into_iter().filter(|part| Job::needs(*part)) {
+        let error = match compile_lab(&solution, part, &out) {
             Ok(()) => {
                 has_program = true;
                 continue;
@@ -55,7 +55,7 @@ fn compile() -> Result<ExitCode, Failed> {
             return Err(Failed::trouble(format!("{text}\n{error}")));
         }
         errors.push(Trouble::Compile(error).to_string());
-        if part == Target::RAFT {
+        if part == LabKind::Raft {
             has_program = false;
             break;
         }
@@ -67,9 +67,8 @@ fn compile() -> Result<ExitCode, Failed> {
 
 /// A submission that is ready to play. It holds all that needs its files, because the process cannot read them later.
 struct Loaded {
-    submission: Submission,
-    /// A solution in Go, and its tester.
-    solution: Option<Solution>,
+    implementation: Implementation,
+    /// The tester of a solution in Go.
     tester: Option<Tester>,
     listing: Listing,
 }
@@ -80,38 +79,34 @@ fn load(language: Language) -> Result<Loaded, Failed> {
         let listing = Listing::of_rust(Path::new("."), Package::in_folder(Path::new(".")).sources());
         return Ok(Loaded {
             listing,
-            submission: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?,
-            solution: None,
+            implementation: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?,
             tester: None,
         });
     }
     let mut solution = solution()?;
     for service in &mut solution.services {
-        service.is_started &= is_compiled(Part::Service(service.kind).into(), &out);
+        service.is_started &= is_compiled(LabKind::of_service(Some(service.kind)), &out);
     }
     for (lab, is_started) in &mut solution.labs {
-        *is_started &= is_compiled(Target::Lab(*lab), &out);
+        *is_started &= is_compiled(*lab, &out);
     }
-    let parts: Vec<Target> = solution.targets().into_iter().filter(|part| is_compiled(*part, &out)).collect();
+    let parts: Vec<LabKind> = solution.started().into_iter().filter(|part| is_compiled(*part, &out)).collect();
+    let programs = Programs::new(&solution);
     for part in &parts {
-        let names = load_compiled(&solution, *part, &out)?.names;
+        let names = load_lab(&solution, &programs, *part, &out)?.names;
         if part.has_raft() || parts.iter().all(|part| !part.has_raft()) {
             speak_go(&names);
         }
     }
-    Ok(Loaded {
-        submission: solution.submission_of_all_labs(),
-        listing: solution.listing(),
-        tester: Some(solution.tester()),
-        solution: Some(solution),
-    })
+    Ok(Loaded { listing: programs.listing(), implementation: programs.into(), tester: Some(solution.tester()) })
 }
 
 fn play(language: Language) -> Result<ExitCode, Failed> {
     let (mut grader, loaded) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
     // The build has loaded it before, so an error is not the submission's.
-    let Loaded { submission, solution, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
-    (grader.solution, grader.tester, grader.listing) = (solution, tester, listing);
+    let Loaded { implementation, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
+    grader.tester = tester;
+    grader.listing = listing;
     grader.recorder = crate::report::drawing_of;
-    Ok(grader.serve(submission))
+    Ok(grader.serve_with(implementation))
 }

@@ -18,8 +18,8 @@ use super::{estimate, output, report};
 use crate::gate::{Comparison, Verdict};
 use crate::report::{Account, Human, Json, comparison_text, count, fixes_text, vet_text};
 use crate::runner::{
-    self, Controls, Effort, Ending, Explanation, Listener, Manifest, Options, Player, Progress, RunResult, Store,
-    StoreError, StoredCampaign, Summary, Symptom, TraceFolder, explain,
+    self, Controls, Effort, Ending, Explanation, Listener, Manifest, Options, Progress, RunResult, Store, StoreError,
+    StoredCampaign, Summary, Symptom, TraceFolder, explain,
 };
 
 /// Real time that `--shrink` takes at most for each cause.
@@ -34,13 +34,13 @@ const SOON: f64 = 3.0;
 pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     plan.build(&[])?;
     let campaign = plan.campaign();
-    let mut manifest = Manifest::of(&campaign, &plan.subject.name, &plan.options);
+    let mut manifest = Manifest::new(&campaign, &plan.subject.name, &plan.options);
     manifest.program.extend(plan.subject.program.as_deref());
     let previous = previous_campaign(&plan.traces.folder, &manifest).filter(|_| !plan.quiet && !plan.resume);
     let mut gate = Gate::open(&plan.gate, &manifest)?;
     let traces = TraceFolder::create(plan.traces.clone()).map_err(|error| cannot_trace(plan, &error))?;
     let traces = Arc::new(traces.compressing(!plan.plain_traces));
-    let mut progress = Progress::none(&campaign);
+    let mut progress = Progress::new(&campaign);
     progress.repeats_first = !plan.verdict_only;
     plan.first.iter().for_each(|(test, iteration)| progress.put_first(*test, *iteration));
     plan.suspected.iter().for_each(|(test, iteration)| progress.suspect(*test, *iteration));
@@ -124,16 +124,16 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
 fn failed_run(plan: &Plan, symptom: &Symptom) -> Option<FailedRun> {
     let RunResult { test, seed, run, .. } = &symptom.result;
     let planned = plan.tests.iter().find(|planned| planned.test.info == *test)?;
-    let player = Player { submission: plan.subject.submission, rules: plan.rules };
+    let config = plan.config();
     let is_outcome = run.outcome.finding() == Some(&symptom.finding);
-    is_outcome.then(|| FailedRun { test: planned.test.clone(), player, seed: *seed })
+    is_outcome.then(|| FailedRun { test: planned.test.clone(), config, seed: *seed })
 }
 
 /// Returns the explanation of the run that shows a symptom. Notes in its trace when the failure became inevitable.
 fn explain_symptom(plan: &Plan, symptom: &Symptom) -> Option<Explanation> {
-    let FailedRun { test, player, seed } = failed_run(plan, symptom)?;
+    let FailedRun { test, config, seed } = failed_run(plan, symptom)?;
     let RunResult { run, trace, .. } = &symptom.result;
-    let explanation = explain(&test, player, seed, run, plan.patience)?;
+    let explanation = explain(&test, config, seed, run, plan.patience)?;
     if let (Some(inevitable), Some(trace)) = (&explanation.inevitable, trace) {
         // The note is an addition. A trace that is no longer there does not matter.
         let _ = inevitable.note_in(trace);

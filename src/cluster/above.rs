@@ -8,9 +8,10 @@ use std::rc::Rc;
 
 use super::below::{self, Restored};
 use super::cluster::{Cluster, Running};
+use super::factory::{Placement, ServerBoot};
 use super::kv::{Kv, Waiting};
+use super::lab_kind::LabKind;
 use super::sampler::Sampler;
-use super::setup::{KvSetup, MakeAnyServer};
 use super::{Failure, FaultGuard, Step};
 use crate::api::{ApplySender, KvBoot, Life, LogScope, SnapshotFormat, StartRaft};
 use crate::base::{ClientId, Incarnation, ServerId};
@@ -66,7 +67,7 @@ impl Cluster {
     }
 
     /// Makes a server of the service, which starts its Raft.
-    pub(super) fn boot_kv(self: &Rc<Cluster>, kv: KvSetup, incarnation: Incarnation, restored: Option<Restored>) {
+    pub(super) fn boot_kv(self: &Rc<Cluster>, incarnation: Incarnation, restored: Option<Restored>) {
         let life = Rc::new(Life::begin_as(&self.sim, incarnation, self.in_run(incarnation)));
         let (give, take) = sim::handover();
         let boot = self.boot_of(&life, ApplySender::new(give));
@@ -78,7 +79,7 @@ impl Cluster {
         let raft = StartRaft::new(move |make_own| {
             let cluster = cluster.upgrade().expect("a server is made while there is a cluster");
             let raft = match make_own {
-                None => (cluster.setup.make)(boot),
+                None => cluster.settings.factory.raft(boot),
                 Some(make) => make(boot),
             };
             let sampler = cluster.watch(&own, raft);
@@ -87,22 +88,32 @@ impl Cluster {
         });
         let made = self.sim.enter(life.group, || {
             let _scope = LogScope::enter(&self.trace, incarnation);
-            let boot = KvBoot { me, persister, raft, max_raft_state: kv.max_raft_state, ctx };
-            match kv.server {
-                MakeAnyServer::Single(make) => make(boot),
-                MakeAnyServer::Sharded(make) => make(self.shard_boot(&life, boot)),
-            }
+            let boot = KvBoot { me, persister, raft, max_raft_state: self.settings.max_raft_state, ctx };
+            self.settings.factory.server(self.server_boot(&life, boot))
         });
         match started.take() {
             Some(raft) => {
-                if let Some(surroundings) = self.surroundings.get() {
-                    raft.watch_shards(surroundings.gid, Rc::downgrade(&made), restored_index);
+                if self.settings.lab == LabKind::Sharded {
+                    raft.watch_shards(self.gid(), Rc::downgrade(&made), restored_index);
                 }
                 self.serve(Running { life, raft, kv: Some(made) });
             }
             None => {
                 life.end(&self.sim);
                 self.abort(self.without_raft(incarnation));
+            }
+        }
+    }
+
+    /// Adds what the servers of this lab need to know about the rest of the run.
+    fn server_boot(&self, life: &Life, boot: KvBoot) -> ServerBoot {
+        match self.settings.lab {
+            LabKind::KeyValue => ServerBoot::KeyValue(boot),
+            LabKind::Controller => ServerBoot::Controller(boot),
+            LabKind::Sharded => ServerBoot::Sharded(self.shard_boot(life, boot)),
+            _ => {
+                let server = self.in_run(life.incarnation).server;
+                ServerBoot::GoOnly(boot, Placement { deployment: self.deployment(), gid: self.gid(), server })
             }
         }
     }

@@ -1,84 +1,115 @@
-//! What all clients of services have in common: an identity, tasks, and connections (`lab-spec/kv.md` §3.3, §3.6).
+//! A client of any service: an identity, connections, and tasks (`lab-spec/kv.md` §3.3, §3.6).
+//!
+//! Its operations are in `kv_client`, `controller_client` and `invocations`.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use super::actions::Action;
 use super::cluster::Cluster;
 use super::kv::Waiting;
-use crate::api::ClerkBoot;
+use crate::api::{Clerk, ClerkBoot};
 use crate::base::{Alive, ClientId, ServerId};
 use crate::net::{Caller, Network};
-use crate::sim::GroupId;
+use crate::sim::{GroupId, Sim};
 
-/// A client without its clerk.
-pub(super) struct ClientLife {
-    pub(super) id: ClientId,
+/// A client of the service. Clones are the same client.
+#[derive(Clone)]
+pub struct Client {
+    pub(crate) id: ClientId,
+    /// Group 0 of the run.
     pub(super) cluster: Rc<Cluster>,
+    /// None if it only sends invocations, whose code runs in the tasks of the program.
+    tasks: Option<Rc<Tasks>>,
+    /// What performs its Gets, Puts and Appends, if it has such operations.
+    pub(super) clerk: Option<Rc<dyn Clerk>>,
+    /// Whether the test has stopped waiting for its calls.
+    pub(super) is_dismissed: Rc<Cell<bool>>,
+}
+
+/// The tasks of a clerk. They end with the last clone of its client.
+struct Tasks {
+    sim: Sim,
     group: GroupId,
-    /// A flag that is cleared when the client is dropped.
     alive: Alive,
 }
 
-impl ClientLife {
-    /// Begins the life of a client that can reach these servers. `make` makes its clerk.
-    pub(super) fn begin<C>(
-        cluster: &Rc<Cluster>,
-        to: &[ServerId],
-        make: impl FnOnce(ClerkBoot, &Caller) -> C,
-    ) -> (ClientLife, C) {
-        ClientLife::begin_on(cluster, &cluster.network, to, make)
+impl Drop for Tasks {
+    fn drop(&mut self) {
+        self.alive.end();
+        self.sim.cancel(self.group);
+    }
+}
+
+impl Client {
+    /// Creates a client that has no clerk, and reaches no server.
+    pub(super) fn new(cluster: Rc<Cluster>, id: ClientId) -> Client {
+        Client { id, cluster, tasks: None, clerk: None, is_dismissed: Rc::default() }
     }
 
-    /// Like [`ClientLife::begin`], but the clerk calls the servers of `network`.
-    pub(super) fn begin_on<C>(
+    /// Creates a client that can reach these servers. `make` makes its clerk, which calls the servers of `network`.
+    pub(super) fn with_clerk<C>(
         cluster: &Rc<Cluster>,
         network: &Network,
         to: &[ServerId],
         make: impl FnOnce(ClerkBoot, &Caller) -> C,
-    ) -> (ClientLife, C) {
+    ) -> (Client, C) {
         let id = cluster.kv().next_client();
-        let mut random = cluster.setup.streams.numbered_stream("clerk", u64::from(id.number()));
+        let mut random = cluster.settings.streams.numbered_stream("clerk", u64::from(id.number()));
         let mut order: Vec<ServerId> = cluster.servers().collect();
         random.shuffle(&mut order);
-        let (group, alive) = (cluster.sim.group(&id.to_string()), Alive::new());
+
+        let group = cluster.sim.group(&id.to_string());
+        let alive = Alive::new();
         let caller = Caller::client(id, group, alive.clone());
         let boot = ClerkBoot::new(&cluster.sim, network, caller.clone(), order, random);
         let clerk = cluster.sim.enter(group, || make(boot, &caller));
-        let life = ClientLife { id, cluster: cluster.clone(), group, alive };
-        life.connect(to);
-        (life, clerk)
+
+        let tasks = Rc::new(Tasks { sim: cluster.sim.clone(), group, alive });
+        let client = Client { tasks: Some(tasks), ..Client::new(cluster.clone(), id) };
+        client.connect(to);
+        (client, clerk)
+    }
+
+    pub(super) fn using(self, clerk: Rc<dyn Clerk>) -> Client {
+        Client { clerk: Some(clerk), ..self }
+    }
+
+    /// Returns the client's identity.
+    pub fn id(&self) -> ClientId {
+        self.id
     }
 
     /// Lets the clerk also reach these servers.
-    pub(super) fn connect(&self, to: &[ServerId]) {
+    pub fn connect(&self, to: &[ServerId]) {
         self.cluster.record(|| Action::Reach(self.id, to.to_vec()));
-        to.iter().for_each(|server| self.cluster.kv().ends.connect(self.id, *server));
+        for server in to {
+            self.cluster.kv().ends.connect(self.id, *server);
+        }
     }
 
     /// Lets the clerk reach no server any more.
-    pub(super) fn disconnect(&self) {
+    pub fn disconnect(&self) {
         self.cluster.kv().ends.disconnect(self.id);
     }
 
+    /// Counts a completed operation.
+    pub fn count(&self) {
+        self.cluster.kv().count_operation();
+    }
+
     /// Performs an operation in a task of the client. `name` and `key` describe it if it never ends.
-    pub(super) async fn perform<T: 'static>(
+    pub(super) async fn run<T: 'static>(
         &self,
         name: &'static str,
         key: String,
         operation: impl Future<Output = T> + 'static,
     ) -> T {
+        let tasks = self.tasks.as_ref().expect("a client with a clerk has tasks");
         let kv = self.cluster.kv();
         kv.begin_operation(self.id, Waiting { since: self.cluster.now(), name, key });
-        let result = self.cluster.sim.spawn(self.group, operation).await;
+        let result = self.cluster.sim.spawn(tasks.group, operation).await;
         kv.end_operation(self.id);
         result
-    }
-}
-
-impl Drop for ClientLife {
-    /// Ends the tasks of the clerk.
-    fn drop(&mut self) {
-        self.alive.end();
-        self.cluster.sim.cancel(self.group);
     }
 }

@@ -2,18 +2,19 @@
 
 use std::cell::{Cell, OnceCell, Ref, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::time::Duration;
 
 use super::actions::{Action, Actions};
+use super::deployment::Deployment;
 use super::kv::Kv;
+use super::lab_kind::LabKind;
 use super::record::Record;
 use super::sampler::Sampler;
-use super::setup::Setup;
-use super::surroundings::Surroundings;
+use super::settings::Settings;
 use super::{Failure, Step};
 use crate::api::{KvServer, Life};
-use crate::base::{Command, Instant, Random, ServerId};
+use crate::base::{Command, Gid, Instant, Random, ServerId};
 use crate::disk::Disk;
 use crate::fact::Fact;
 use crate::net::{Dice, Network, RuleGuard, rules};
@@ -56,7 +57,7 @@ pub struct Cluster {
     pub(super) sim: Sim,
     pub(super) group: GroupId,
     pub(super) trace: Rc<Trace>,
-    pub(super) setup: Setup,
+    pub(super) settings: Settings,
     pub(super) network: Network,
     pub(super) cut: rules::Cut,
     /// The rules that are always installed.
@@ -84,23 +85,24 @@ pub struct Cluster {
     aborted: RefCell<Option<Failure>>,
     /// None if the tester's own service runs on top of each Raft.
     pub(super) kv: Option<Kv>,
-    /// The rest of the sharded service, if this is one of its groups.
-    pub(super) surroundings: OnceCell<Surroundings>,
+    /// The deployment that owns this cluster, and the identity of the group in it.
+    pub(super) place: OnceCell<(Weak<Deployment>, Gid)>,
     began: Cell<Instant>,
 }
 
 impl Cluster {
     /// Creates a cluster in which no server has been started. The tasks of the harness belong to `group`.
-    pub fn new(sim: Sim, group: GroupId, trace: Rc<Trace>, setup: Setup) -> Rc<Cluster> {
-        let network = Network::new(sim.clone(), trace.clone(), Dice::new(&setup.streams), setup.servers);
-        let cut = rules::Cut::all(setup.servers);
+    pub(crate) fn with_settings(sim: Sim, group: GroupId, trace: Rc<Trace>, settings: Settings) -> Rc<Cluster> {
+        let has_service = settings.lab != LabKind::Raft;
+        let network = Network::new(sim.clone(), trace.clone(), Dice::new(&settings.streams), settings.servers);
+        let cut = rules::Cut::all(settings.servers);
         let ends = rules::ClientEnds::default();
         // The labs above Raft have no long delays (`lab-spec/kv.md` §2).
-        let unreachable = if setup.kv.is_some() { rules::Unreachable::SHORT } else { rules::Unreachable::LONG };
+        let unreachable = if has_service { rules::Unreachable::SHORT } else { rules::Unreachable::LONG };
         let always = [
             network.install(ends.clone()),
             network.install(cut.clone()),
-            network.install(rules::Latency(setup.latency.clone())),
+            network.install(rules::Latency(settings.latency.clone())),
             network.install(unreachable),
         ];
         let began = Cell::new(sim.now());
@@ -118,27 +120,38 @@ impl Cluster {
             actions: RefCell::new(None),
             recorder: OnceCell::new(),
             was_disturbed: Cell::new(false),
-            servers: RefCell::new((0..setup.servers).map(|_| Server::default()).collect()),
-            record: RefCell::new(Record::new(setup.servers)),
-            random: RefCell::new(setup.streams.stream("scenario")),
-            service_time: RefCell::new((Duration::ZERO, setup.streams.stream("service"))),
+            servers: RefCell::new((0..settings.servers).map(|_| Server::default()).collect()),
+            record: RefCell::new(Record::new(settings.servers)),
+            random: RefCell::new(settings.streams.stream("scenario")),
+            service_time: RefCell::new((Duration::ZERO, settings.streams.stream("service"))),
             keeps_log: RefCell::default(),
             aborted: RefCell::new(None),
-            kv: setup.kv.map(|_| Kv::new(ends)),
-            surroundings: OnceCell::new(),
+            kv: has_service.then(|| Kv::new(ends)),
+            place: OnceCell::new(),
             began,
-            setup,
+            settings,
         })
+    }
+
+    /// Returns all groups of the run.
+    pub(crate) fn deployment(&self) -> Rc<Deployment> {
+        let deployment = self.place.get().and_then(|(deployment, _)| deployment.upgrade());
+        deployment.expect("a run keeps its deployment until its end")
+    }
+
+    /// Returns the identity of this group.
+    pub(super) fn gid(&self) -> Gid {
+        self.place.get().map_or(0, |(_, gid)| *gid)
     }
 
     /// Returns all servers, in the order of their numbers.
     pub fn servers(&self) -> impl Iterator<Item = ServerId> + use<> {
-        (0..self.setup.servers).map(ServerId::new)
+        (0..self.settings.servers).map(ServerId::new)
     }
 
     /// Returns the server `steps` after `server`. The first server follows the last one.
     pub fn after(&self, server: ServerId, steps: usize) -> ServerId {
-        ServerId::new((server.number() + steps) % self.setup.servers)
+        ServerId::new((server.number() + steps) % self.settings.servers)
     }
 
     /// Returns the current virtual time.
@@ -170,12 +183,12 @@ impl Cluster {
 
     /// Returns one of the random streams called `name`. No other part of the run draws from it.
     pub fn stream(&self, name: &str, number: u64) -> Random {
-        self.setup.streams.numbered_stream(name, number)
+        self.settings.streams.numbered_stream(name, number)
     }
 
     /// Returns the random stream of a scenario's client.
     pub fn client_random(&self, client: u64) -> Random {
-        self.setup.streams.numbered_stream("client", client)
+        self.settings.streams.numbered_stream("client", client)
     }
 
     /// Returns a random command: a non-negative integer of 63 bits.
@@ -185,7 +198,7 @@ impl Cluster {
 
     /// Returns a random server. All servers are equally likely.
     pub fn random_server(&self) -> ServerId {
-        ServerId::new(self.random(|random| random.below(self.setup.servers as u64)) as usize)
+        ServerId::new(self.random(|random| random.below(self.settings.servers as u64)) as usize)
     }
 
     /// Returns the size in bytes of the largest Raft state that any server has saved (`lab-spec` §2.15).

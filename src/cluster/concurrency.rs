@@ -84,9 +84,11 @@ impl Concurrency {
     pub(crate) fn show<'a>(&self, server: Incarnation, event: impl FnOnce(Incarnation) -> Event<'a>) {
         let number = server.server.number();
         let cluster =
-            self.clusters.borrow().iter().filter_map(Weak::upgrade).rfind(|cluster| cluster.setup.first <= number);
+            self.clusters.borrow().iter().filter_map(Weak::upgrade).rfind(|cluster| cluster.settings.first <= number);
         if let Some(cluster) = cluster {
-            cluster.trace.show(&event(Incarnation { server: ServerId::new(number - cluster.setup.first), ..server }));
+            cluster
+                .trace
+                .show(&event(Incarnation { server: ServerId::new(number - cluster.settings.first), ..server }));
         }
     }
 }

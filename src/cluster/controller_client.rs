@@ -2,9 +2,8 @@
 
 use std::rc::Rc;
 
-use super::MakeAnyClerk;
 use super::actions::Action;
-use super::client::ClientLife;
+use super::client::Client;
 use super::cluster::Cluster;
 use crate::api::ControllerClerk;
 use crate::base::{ClientId, Configuration, ControllerRequest, Gid, Groups, ServerId};
@@ -12,7 +11,7 @@ use crate::trace::Event;
 
 /// A client of the shard controller.
 pub struct ControllerClient {
-    life: ClientLife,
+    client: Client,
     clerk: Rc<dyn ControllerClerk>,
 }
 
@@ -28,28 +27,26 @@ impl Cluster {
     /// # Panics
     /// If the service is not a shard controller.
     pub fn controller_client_of(self: &Rc<Cluster>, to: &[ServerId]) -> ControllerClient {
-        let Some(MakeAnyClerk::Controller(make)) = self.setup.kv.map(|kv| kv.clerk) else {
-            panic!("this scenario has a shard controller")
-        };
-        let (life, clerk) = ClientLife::begin(self, to, |boot, _| make(boot));
-        ControllerClient { life, clerk }
+        let make = |boot, _: &_| self.settings.factory.controller_clerk(boot);
+        let (client, clerk) = Client::with_clerk(self, &self.network, to, make);
+        ControllerClient { client, clerk }
     }
 }
 
 impl ControllerClient {
     /// Returns the client's identity.
     pub fn id(&self) -> ClientId {
-        self.life.id
+        self.client.id
     }
 
     /// Lets the clerk also reach these servers.
     pub fn connect(&self, to: &[ServerId]) {
-        self.life.connect(to);
+        self.client.connect(to);
     }
 
     /// Lets the clerk reach no server any more.
     pub fn disconnect(&self) {
-        self.life.disconnect();
+        self.client.disconnect();
     }
 
     /// Adds groups.
@@ -74,11 +71,11 @@ impl ControllerClient {
 
     /// Performs a request, and counts it. Returns the configuration that a Query asked for.
     async fn perform(&self, request: ControllerRequest) -> Option<Configuration> {
-        let (cluster, client) = (&self.life.cluster, self.id());
+        let (cluster, client) = (&self.client.cluster, self.id());
         cluster.record(|| Action::Configure(client, request.clone()));
         cluster.trace.emit(&Event::ControllerCalled { client, request: &request });
         let (clerk, asked) = (self.clerk.clone(), request.clone());
-        let done = self.life.perform(request.name(), request.arguments(), async move {
+        let done = self.client.run(request.name(), request.arguments(), async move {
             match asked {
                 ControllerRequest::Join(groups) => clerk.join(groups).await,
                 ControllerRequest::Leave(gids) => clerk.leave(gids).await,

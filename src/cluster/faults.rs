@@ -62,7 +62,7 @@ impl Cluster {
     pub fn hold(self: &Rc<Cluster>, messages: Messages) -> Held {
         let shelf = Shelf::new();
         let hold = |messages| rules::Hold { messages, shelf: shelf.clone() };
-        self.note(format_args!("fault {:?}", hold(messages.in_run(self.setup.first))));
+        self.note(format_args!("fault {:?}", hold(messages.in_run(self.settings.first))));
         let FaultGuard { rule, fault } = self.begin(hold(messages));
         Held { rule: Some(rule), shelf, fault }
     }
@@ -71,7 +71,7 @@ impl Cluster {
     pub fn copy(self: &Rc<Cluster>, requests: Messages) -> Held {
         let shelf = Shelf::new();
         let copies = |messages| rules::Copies { messages, shelf: shelf.clone() };
-        self.note(format_args!("fault {:?}", copies(requests.in_run(self.setup.first))));
+        self.note(format_args!("fault {:?}", copies(requests.in_run(self.settings.first))));
         let FaultGuard { rule, fault } = self.begin(copies(requests));
         Held { rule: Some(rule), shelf, fault }
     }
@@ -82,7 +82,7 @@ impl Cluster {
     pub fn crash_at_save(self: &Rc<Cluster>, server: ServerId, save: u64, moment: Moment) {
         let Some(running) = self.running(server) else { return };
         self.record(|| Action::CrashAtSave(server, moment, save));
-        let named = server_in_run(server, self.setup.first);
+        let named = server_in_run(server, self.settings.first);
         self.note(format_args!("{named} will crash {moment:?} its save {save} from now"));
         let fuse = Fuse::new(save, moment, self.death_of(&running));
         self.servers.borrow()[server.number()].disk.set_fuse(Some(fuse));

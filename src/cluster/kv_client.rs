@@ -1,20 +1,13 @@
-//! Clients of the key/value service.
+//! The operations of the key/value services until 2024: Get, Put and Append.
 
 use std::rc::Rc;
 
-use super::MakeAnyClerk;
 use super::actions::Action;
-use super::client::ClientLife;
+use super::client::Client;
 use super::cluster::Cluster;
-use crate::api::Clerk;
+use super::invocations::PlainClerk;
 use crate::base::{ClientId, ServerId};
 use crate::trace::{Event, Operation};
-
-/// A client of the service.
-pub struct Client {
-    pub(super) life: ClientLife,
-    pub(super) clerk: Rc<dyn Clerk>,
-}
 
 impl Cluster {
     /// Makes a client whose clerk can reach these servers (`lab-spec/kv.md` §3.3).
@@ -22,34 +15,15 @@ impl Cluster {
     /// # Panics
     /// If the service is not a key/value service.
     pub fn client(self: &Rc<Cluster>, to: &[ServerId]) -> Client {
-        let Some(MakeAnyClerk::KeyValue(make)) = self.setup.kv.map(|kv| kv.clerk) else {
-            panic!("this scenario has a key/value service")
-        };
-        if let Some(deployment) = self.deployment() {
-            let (life, ()) = ClientLife::begin(self, to, |_, _| ());
-            return Client { clerk: deployment.plain_clerk(life.id), life };
-        }
-        let (life, clerk) = ClientLife::begin(self, to, |boot, _| make(boot));
-        Client { life, clerk }
+        let (client, clerk) = Client::with_clerk(self, &self.network, to, |boot, _| {
+            (!self.settings.lab.is_go_only()).then(|| self.settings.factory.clerk(boot))
+        });
+        let clerk = clerk.unwrap_or_else(|| Rc::new(PlainClerk::new(Client::new(self.clone(), client.id))));
+        client.using(clerk)
     }
 }
 
 impl Client {
-    /// Returns the client's identity.
-    pub fn id(&self) -> ClientId {
-        self.life.id
-    }
-
-    /// Lets the clerk also reach these servers.
-    pub fn connect(&self, to: &[ServerId]) {
-        self.life.connect(to);
-    }
-
-    /// Lets the clerk reach no server any more.
-    pub fn disconnect(&self) {
-        self.life.disconnect();
-    }
-
     /// Returns the value of a key.
     pub async fn get(&self, key: &str) -> String {
         self.perform(Operation::Get { key }).await
@@ -65,21 +39,20 @@ impl Client {
         self.perform(Operation::Append { key, value }).await;
     }
 
-    /// Counts a completed operation.
-    pub fn count(&self) {
-        self.life.cluster.kv().count_operation();
-    }
-
     /// Performs an operation. Returns the value that was read.
     async fn perform(&self, operation: Operation<'_>) -> String {
-        let (trace, client) = (&self.life.cluster.trace, self.id());
-        self.life.cluster.record(|| action(client, operation));
+        let client = self.id;
+        self.cluster.record(|| action(client, operation));
         // With versions, the trace has the calls that the operation consists of.
-        let trace = Some(trace).filter(|_| self.life.cluster.deployment().is_none());
-        trace.inspect(|trace| trace.emit(&Event::OperationBegan { client, operation }));
-        let (clerk, key) = (self.clerk.clone(), operation.key().to_owned());
-        let (is_append, value) = (matches!(operation, Operation::Append { .. }), operation.value().map(str::to_owned));
-        let done = self.life.perform(operation.name(), key.clone(), async move {
+        let is_traced = !self.cluster.settings.lab.is_go_only();
+        if is_traced {
+            self.cluster.trace.emit(&Event::OperationBegan { client, operation });
+        }
+        let clerk = self.clerk.clone().expect("only clients of a key/value service get its operations");
+        let key = operation.key().to_owned();
+        let value = operation.value().map(str::to_owned);
+        let is_append = matches!(operation, Operation::Append { .. });
+        let done = self.run(operation.name(), key.clone(), async move {
             match value {
                 None => Some(clerk.get(&key).await),
                 Some(value) if is_append => {
@@ -93,7 +66,9 @@ impl Client {
             }
         });
         let value = done.await;
-        trace.inspect(|trace| trace.emit(&Event::OperationEnded { client, operation, value: value.as_deref() }));
+        if is_traced {
+            self.cluster.trace.emit(&Event::OperationEnded { client, operation, value: value.as_deref() });
+        }
         value.unwrap_or_default()
     }
 }

@@ -7,7 +7,6 @@ use super::actions::Action;
 use super::cluster::{Cluster, Running};
 use super::sampler::Sampler;
 use super::service::{self, Service};
-use super::setup::KvSetup;
 use super::{Failure, Step};
 use crate::api::{ApplySender, Boot, Life, LogScope, Raft, SnapshotFormat};
 use crate::base::{Incarnation, ServerId};
@@ -23,11 +22,11 @@ impl Cluster {
     /// # Errors
     /// Never in practice, because no server has a snapshot to restore yet.
     pub fn construct(self: &Rc<Cluster>) -> Step {
-        self.trace.emit(&Event::Began { servers: self.setup.servers });
-        if let Some(KvSetup { max_raft_state, .. }) = self.setup.kv {
-            self.trace.emit(&Event::OwnService { max_raft_state });
+        self.trace.emit(&Event::Began { servers: self.settings.servers });
+        if self.kv.is_some() {
+            self.trace.emit(&Event::OwnService { max_raft_state: self.settings.max_raft_state });
         }
-        self.set_reliable(!self.setup.unreliable);
+        self.set_reliable(!self.settings.unreliable);
         for server in self.servers() {
             self.start(server)?;
         }
@@ -38,7 +37,7 @@ impl Cluster {
 
     /// Returns the name of a life in a run with several clusters.
     pub(super) fn in_run(&self, life: Incarnation) -> Incarnation {
-        Incarnation { server: server_in_run(life.server, self.setup.first), ..life }
+        Incarnation { server: server_in_run(life.server, self.settings.first), ..life }
     }
 
     /// Starts a server. Crashes it first if it is up. The server is disconnected afterwards.
@@ -50,15 +49,12 @@ impl Cluster {
         self.take_down(server);
         let incarnation = self.next_life(server);
         self.trace.emit(&Event::Started { server: incarnation });
-        match self.setup.kv {
-            None => {
-                self.restore_service(incarnation)?;
-                self.boot(incarnation);
-            }
-            Some(kv) => {
-                let restored = self.restore_kv(incarnation)?;
-                self.boot_kv(kv, incarnation, restored);
-            }
+        if self.kv.is_some() {
+            let restored = self.restore_kv(incarnation)?;
+            self.boot_kv(incarnation, restored);
+        } else {
+            self.restore_service(incarnation)?;
+            self.boot(incarnation);
         }
         Ok(())
     }
@@ -103,7 +99,7 @@ impl Cluster {
         let boot = self.boot_of(&life, ApplySender::new(give));
         let raft = self.sim.enter(life.group, || {
             let _scope = LogScope::enter(&self.trace, incarnation);
-            (self.setup.make)(boot)
+            self.settings.factory.raft(boot)
         });
         let raft = self.watch(&life, raft);
         let service = Service { cluster: Rc::downgrade(self), incarnation, raft: raft.clone() };
@@ -116,10 +112,10 @@ impl Cluster {
     /// Creates what the Raft receives for this life.
     pub(super) fn boot_of(&self, life: &Life, apply: ApplySender) -> Boot {
         let incarnation = life.incarnation;
-        let random = self.setup.streams.numbered_stream("server", boot_number(incarnation));
+        let random = self.settings.streams.numbered_stream("server", boot_number(incarnation));
         let disk = self.disk(incarnation.server);
         let persister = disk.persister(incarnation, life.alive.clone(), self.trace.clone());
-        life.boot(&self.sim, &self.network, self.setup.servers, persister, apply, random)
+        life.boot(&self.sim, &self.network, self.settings.servers, persister, apply, random)
     }
 
     fn disk(&self, server: ServerId) -> Disk {
@@ -130,7 +126,7 @@ impl Cluster {
     pub(super) fn watch(&self, life: &Life, raft: Rc<dyn Raft>) -> Rc<Sampler> {
         let disk = self.disk(life.incarnation.server);
         self.record.borrow_mut().format = raft.snapshot_format();
-        let sampler = Sampler::new(raft, life, disk, self.setup.servers, &self.sim, self.trace.clone());
+        let sampler = Sampler::new(raft, life, disk, self.settings.servers, &self.sim, self.trace.clone());
         self.sim.observe(life.group, sampler.clone());
         sampler
     }

@@ -36,7 +36,6 @@ mod above;
 mod actions;
 mod agreement;
 mod below;
-mod caller;
 mod circumstances;
 mod client;
 #[expect(clippy::module_inception, reason = "the cluster is what this layer is about")]
@@ -45,48 +44,55 @@ mod cluster;
 mod concurrency;
 mod controller_client;
 mod deadlock;
-#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
 mod deployment;
+mod factory;
 mod failure;
 mod faults;
 mod glass_box;
-mod go_lab;
 mod gob_snapshots;
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
+mod instances;
+mod invocations;
 mod kv;
 mod kv_client;
+mod lab_kind;
 mod leaders;
 mod lifecycle;
 mod record;
 mod sampler;
 mod service;
-mod setup;
+mod settings;
 mod sharded;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
 mod stalls;
-mod surroundings;
 #[cfg(test)]
 mod tests;
 
 pub use actions::{Action, Actions};
 pub use agreement::Retry;
 pub use circumstances::{Circumstances, Phase};
+pub use client::Client;
 pub use cluster::{Cluster, Figures};
 pub(crate) use concurrency::{Concurrency, Observation};
 pub use controller_client::ControllerClient;
 pub use deadlock::Deadlocked;
+pub(crate) use deployment::Deployment;
+pub(crate) use factory::Factory;
+pub use factory::Implementation;
 pub use failure::{Failure, Step};
 pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
-pub use go_lab::GoLab;
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
-pub use kv_client::Client;
-pub use setup::{KvSetup, MakeAnyClerk, MakeAnyServer, Setup};
+pub(crate) use lab_kind::{LabKind, Layout};
+pub(crate) use settings::Settings;
 pub use sharded::Sharded;
 pub use stalls::{Stall, Stalling};
-pub(crate) use {caller::Caller, deployment::Deployment};
 #[cfg(feature = "go")]
 pub(crate) use {
     concurrency::Probe,
-    deployment::{Deployed, Remote, Request},
+    factory::{Placement, ServerBoot},
+    instances::{Remote, Request},
     stalls::{Drawn, StallPlan},
 };
+
+pub use crate::compat::{GoLab, KvSetup, MakeAnyClerk, MakeAnyServer, Setup};

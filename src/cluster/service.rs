@@ -39,7 +39,7 @@ pub(super) async fn take_all(service: Service, mut channel: Taker<ApplyMsg>) {
         let Some(cluster) = service.cluster.upgrade() else { return };
         cluster.trace.act(service.incarnation, || Effect::Applies(Stack::default()), &origin);
         // The course's plain applier ignores snapshots, too.
-        let is_ignored = matches!(message, ApplyMsg::Snapshot { .. }) && !cluster.setup.snapshots;
+        let is_ignored = matches!(message, ApplyMsg::Snapshot { .. }) && !cluster.settings.snapshots;
         if is_ignored {
             ignored += 1;
             if ignored == IGNORED {
@@ -105,7 +105,7 @@ impl Service {
 
     fn apply(&self, cluster: &Cluster, index: Index, command: &Command) -> Result<(), ApplyError> {
         let server = self.incarnation;
-        if cluster.setup.snapshots && cluster.record.borrow().ignores(server.server, index) {
+        if cluster.settings.snapshots && cluster.record.borrow().ignores(server.server, index) {
             return Ok(());
         }
         cluster.trace.emit(&Event::Applied { server, index, command });
@@ -113,7 +113,7 @@ impl Service {
         if index > MAX_INDEX {
             return Err((vec![Fact::AppliedImpossibleIndex { server: server.server, index }], vec![server.server]));
         }
-        if !cluster.setup.snapshots {
+        if !cluster.settings.snapshots {
             return record.apply(server.server, index, command);
         }
         record.apply_in_order(server.server, index, command)?;

@@ -9,13 +9,14 @@ use super::build::compiler::compiler;
 use super::build::runtime::precompile;
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
-use super::inspect::{Mapping, infer};
+use super::inspect::infer;
 use super::run::calibration::calibrate;
 use super::run::engine::Program;
 use super::run::native::Usage;
 use super::run::programs::Programs;
-use super::{Solution, Target, Trouble};
-use crate::sources::Listing;
+use super::{Solution, Trouble};
+use crate::cluster::LabKind;
+use crate::lab::Test;
 
 /// Minimum number of runs at the same time for callers that do not say how many they play.
 const RUNS: usize = 32;
@@ -36,7 +37,7 @@ pub struct Loaded {
 
 /// Compiles and loads the parts of a solution with one version of Go.
 pub struct Loader<'a> {
-    solution: &'a Solution,
+    pub(crate) solution: &'a Solution,
     go: Toolchain,
     cache: &'a Path,
     runs: usize,
@@ -66,7 +67,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Builds the compiler for the race detector, which takes a while once for each version of Go. In that case, it first
-    /// calls `announce`, and keeps the result meanwhile. [`Loader::load`] would do this silently.
+    /// calls `announce`, and keeps the result meanwhile. [`Loader::programs`] would do this silently.
     ///
     /// # Errors
     /// If Go cannot build it.
@@ -75,27 +76,23 @@ impl<'a> Loader<'a> {
         std::thread::scope(|scope| compiler(&self.go, || (announce(), scope.spawn(|| precompile(&self.go)))).map(drop))
     }
 
-    /// Compiles and loads a part, or replaces it. `tell` receives notes for the user.
+    /// Compiles and loads what these tests need. `tell` receives notes for the user.
     ///
     /// # Errors
-    /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
-    pub fn load(&self, part: impl Into<Target>, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
-        self.read(part.into(), tell)?.load(tell)
+    /// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if a program cannot run.
+    pub fn programs(&self, tests: &[Arc<Test>], tell: &mut dyn FnMut(String)) -> Result<Programs, Trouble> {
+        let programs = Programs::new(self.solution);
+        let labs: BTreeSet<LabKind> = tests.iter().flat_map(|test| test.lab().programs()).collect();
+        for lab in labs {
+            self.read(lab, tell)?.load(&programs, tell)?;
+        }
+        Ok(programs)
     }
 
     /// Reads the files of a part, so that it can be loaded later.
-    pub(crate) fn read(&self, part: Target, tell: &mut dyn FnMut(String)) -> Result<Prepared, Trouble> {
+    pub(crate) fn read(&self, part: LabKind, tell: &mut dyn FnMut(String)) -> Result<Prepared, Trouble> {
         let build = Build::read(self.solution, part, &self.go, self.cache, tell)?;
         Ok(Prepared { build, cache: self.cache.to_owned(), runs: self.runs })
-    }
-
-    /// Returns the loop variables that goroutines of a loaded part capture, and the locks that it copies: each place with
-    /// the message of `go vet`.
-    ///
-    /// # Errors
-    /// If `go vet` fails.
-    pub fn vet(&self, part: impl Into<Target>) -> Result<Vec<(String, String)>, Trouble> {
-        self.read(part.into(), &mut drop)?.vet(&mut BTreeSet::new())
     }
 }
 
@@ -112,62 +109,45 @@ impl Prepared {
         self.build.digest()
     }
 
-    /// See [`Loader::load`].
-    pub(crate) fn load(&mut self, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
+    /// Compiles it, and adds it to the programs of its solution.
+    pub(crate) fn load(&mut self, programs: &Programs, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
         let compiled = self.build.compile(tell)?;
         let usage = Usage { runs: self.runs, is_confined: false };
-        start(&self.build.solution, self.build.part, compiled, &self.cache, usage)
+        start(&self.build.solution, programs, self.build.part, compiled, &self.cache, usage)
     }
 
-    /// Like [`Loader::vet`], but leaves out the packages that are `done`, and adds the others.
+    /// Returns the remarks of `go vet`, each with its place. Leaves out the packages that are `done`, and adds the others.
     pub(crate) fn vet(&mut self, done: &mut BTreeSet<String>) -> Result<Vec<(String, String)>, Trouble> {
         self.build.vet(done)
     }
 }
 
 impl Solution {
-    /// Returns which field raftlab takes for each variable of the paper.
-    ///
-    /// # Panics
-    /// If this part is not loaded.
-    pub fn mappings(&self, part: impl Into<Target>) -> Vec<Mapping> {
-        Programs::of(self).get(part).glass.mappings.clone()
+    /// Returns whether both have the same Raft package.
+    pub(crate) fn is_in_folder_of(&self, other: &Solution) -> bool {
+        self.root == other.root && self.package == other.package
     }
 
     /// Returns the folder that contains all its packages.
     pub(crate) fn root(&self) -> &Path {
         &self.root
     }
-
-    /// Returns the student's files of all loaded parts, as they were compiled.
-    pub fn listing(&self) -> Listing {
-        Programs::of(self).all().iter().fold(Listing::default(), |all, program| all.and(&program.listing))
-    }
 }
 
-/// Compiles and loads a part of a solution. Reuses the files in `cache` where possible.
-///
-/// # Errors
-/// If Go cannot compile the solution, if `raftlab.toml` is invalid, or if the program cannot run.
-pub fn load(solution: &Solution, part: impl Into<Target>, cache: &Path) -> Result<Loaded, Trouble> {
-    Loader::new(solution, cache, runs())?.load(part, &mut drop)
-}
-
-fn runs() -> usize {
+pub(crate) fn default_runs() -> usize {
     std::thread::available_parallelism().map_or(RUNS, |cores| RUNS.max(cores.get()))
 }
 
 /// Returns the file that describes a compiled part to another process.
-fn description(part: Target, out: &Path) -> PathBuf {
+fn description(part: LabKind, out: &Path) -> PathBuf {
     out.join(part.name()).with_extension("json")
 }
 
-/// Compiles a part of a solution into the folder `out`, for [`load_compiled`].
+/// Compiles a part of a solution into the folder `out`, for [`load_lab`].
 ///
 /// # Errors
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
-pub fn compile_into(solution: &Solution, part: impl Into<Target>, out: &Path) -> Result<(), Trouble> {
-    let part = part.into();
+pub(crate) fn compile_lab(solution: &Solution, part: LabKind, out: &Path) -> Result<(), Trouble> {
     let compiled =
         Build::read(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?.compile(&mut drop)?;
     // Go's own output only speeds up another build in the same place. A class would keep one for each student.
@@ -177,30 +157,37 @@ pub fn compile_into(solution: &Solution, part: impl Into<Target>, out: &Path) ->
     std::fs::write(&file, compiled).map_err(|error| Trouble::Cache(file, error))
 }
 
-/// Returns whether [`compile_into`] has compiled this part into `out`.
+/// Returns whether [`compile_lab`] has compiled this part into `out`.
 #[cfg(all(unix, feature = "grade"))]
-pub(crate) fn is_compiled(part: Target, out: &Path) -> bool {
+pub(crate) fn is_compiled(part: LabKind, out: &Path) -> bool {
     description(part, out).exists()
 }
 
-/// Loads a part that [`compile_into`] has compiled into `out`. This does not need Go.
+/// Loads a part that [`compile_lab`] has compiled into `out`. This does not need Go.
 ///
 /// # Errors
 /// If `out` does not contain this part, or if it cannot run.
-pub fn load_compiled(solution: &Solution, part: impl Into<Target>, out: &Path) -> Result<Loaded, Trouble> {
-    let part = part.into();
+pub(crate) fn load_lab(solution: &Solution, programs: &Programs, part: LabKind, out: &Path) -> Result<Loaded, Trouble> {
     let file = description(part, out);
     let compiled = std::fs::read(&file).and_then(|text| Ok(serde_json::from_slice(&text)?));
     start(
         solution,
+        programs,
         part,
         compiled.map_err(|error| Trouble::Cache(file, error))?,
         out,
-        Usage { runs: runs(), is_confined: true },
+        Usage { runs: default_runs(), is_confined: true },
     )
 }
 
-fn start(solution: &Solution, part: Target, compiled: Compiled, cache: &Path, usage: Usage) -> Result<Loaded, Trouble> {
+fn start(
+    solution: &Solution,
+    programs: &Programs,
+    part: LabKind,
+    compiled: Compiled,
+    cache: &Path,
+    usage: Usage,
+) -> Result<Loaded, Trouble> {
     let mut program = Program::load(solution, part, &compiled, cache, usage).map_err(Trouble::Engine)?;
     if part.has_raft() {
         let record = calibrate(&program, compiled.names);
@@ -218,6 +205,6 @@ fn start(solution: &Solution, part: Target, compiled: Compiled, cache: &Path, us
     let named = mappings.iter().filter(|mapping| mapping.owner == "Raft" && mapping.variable != "log");
     let names = named.filter_map(|mapping| Some((mapping.variable.to_owned(), mapping.field.clone().ok()?))).collect();
     let missing = missing.collect();
-    Programs::of(solution).set(program);
+    programs.set(program);
     Ok(Loaded { version: compiled.version, digest: compiled.digest, missing, names })
 }

@@ -20,16 +20,14 @@
 mod find;
 
 pub(crate) use find::search::{Found, search};
-pub use find::{
-    edition::Edition,
-    part::{Part, Target},
-    solution::{Service, Solution},
-};
+pub use find::solution::{Service, Solution};
+
+#[cfg(feature = "go")]
+pub use crate::compat::{Check, compile_into, conclude, load, load_compiled};
+pub use crate::compat::{Edition, Part, Target};
 
 #[cfg(feature = "go")]
 mod build;
-#[cfg(feature = "go")]
-mod compatibility;
 #[cfg(feature = "go")]
 mod inspect;
 #[cfg(feature = "go")]
@@ -52,12 +50,12 @@ pub(crate) use {
 #[cfg(feature = "go")]
 pub(crate) use {
     build::{leftovers::Leftovers, toolchain::advice},
-    load::Prepared,
+    load::{Prepared, compile_lab, default_runs, load_lab},
 };
 #[cfg(feature = "go")]
 pub use {
     build::{toolchain::go_root, trouble::Trouble},
-    compatibility::{Check, conclude},
     inspect::{Mapping, Unknown},
-    load::{Loaded, Loader, compile_into, load, load_compiled},
+    load::{Loaded, Loader},
+    run::programs::Programs,
 };

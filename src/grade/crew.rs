@@ -19,8 +19,8 @@ use super::quota::Quota;
 use super::score::NOT_STARTED;
 use super::shown::shown;
 use super::task::Language;
-use crate::api::ServiceKind;
 use crate::base::Seed;
+use crate::cluster::LabKind;
 use crate::fact::Fact;
 use crate::lab::{Policy, Seeds, Test};
 use crate::runner::{
@@ -215,7 +215,7 @@ impl Turn<'_> {
                 }
             },
         };
-        if let Some(run) = unplayable(self.test(), running.serving, self.part) {
+        if let Some(run) = unplayable(self.test(), &running.serving, self.part) {
             *process = Some(running);
             return Some(self.result(run));
         }
@@ -311,16 +311,15 @@ impl Turn<'_> {
 const ERROR_LINES: usize = 12;
 
 /// Returns the result of a test that needs a feature which the submission lacks. None if it has all features.
-fn unplayable(test: &Test, serving: Serving, part: &Part) -> Option<Run> {
-    let missing = match test.service() {
-        _ if let Some(lab) = test.go_lab() => {
-            (serving.labs & 1 << lab as u8 == 0).then(|| Fact::LabMissing { name: lab.title().to_owned() })?
+fn unplayable(test: &Test, serving: &Serving, part: &Part) -> Option<Run> {
+    let missing = match test.lab() {
+        lab if serving.labs.contains(&lab) => {
+            (test.needs_snapshots() && !serving.snapshots).then_some(Fact::SnapshotsMissing {})?
         }
-        Some(ServiceKind::KeyValue) if !serving.kv => Fact::ServiceMissing {},
-        Some(ServiceKind::Controller) if !serving.controller => Fact::ControllerMissing {},
-        Some(ServiceKind::Sharded) if !serving.shards => Fact::ShardedServiceMissing {},
-        _ if test.needs_snapshots() && !serving.snapshots => Fact::SnapshotsMissing {},
-        _ => return None,
+        LabKind::KeyValue => Fact::ServiceMissing {},
+        LabKind::Controller => Fact::ControllerMissing {},
+        LabKind::Sharded => Fact::ShardedServiceMissing {},
+        lab => Fact::LabMissing { name: lab.title().to_owned() },
     };
     // In Go, the log only has the errors of the services that do not compile.
     let log = std::fs::read_to_string(part.folder.join("build.log")).ok().filter(|_| part.language == Language::Go);

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::golang::Target;
+use crate::cluster::LabKind;
 use crate::lab::Test;
 
 /// The variable that lists the parts.
@@ -25,8 +25,8 @@ pub(crate) struct Job {
 impl Job {
     /// Returns the job for these tests, each with its number of iterations.
     pub(super) fn new(tests: &[(Arc<Test>, u64)]) -> Job {
-        let needed: BTreeSet<Target> = tests.iter().flat_map(|(test, _)| Target::needed_by(test)).collect();
-        let parts: Vec<&str> = needed.into_iter().map(Target::name).collect();
+        let needed: BTreeSet<LabKind> = tests.iter().flat_map(|(test, _)| test.lab().programs()).collect();
+        let parts: Vec<&str> = needed.into_iter().map(LabKind::name).collect();
         let work =
             tests.iter().map(|(test, iterations)| iterations.saturating_mul(millis(test))).fold(0, u64::saturating_add);
         let fitting = if work < WORTH_OPTIMISING { "quick" } else { "cranelift" };
@@ -39,7 +39,7 @@ impl Job {
     }
 
     /// Returns whether the grader that has started this process needs a part.
-    pub(crate) fn needs(part: Target) -> bool {
+    pub(crate) fn needs(part: LabKind) -> bool {
         std::env::var(PARTS).map_or(true, |parts| parts.split(',').any(|name| name == part.name()))
     }
 }

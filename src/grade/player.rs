@@ -15,11 +15,13 @@ use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 
 use super::frames::Frames;
 use super::protocol::{Answer, Attachment, Confined, FRAME_MAX, Hello, Request, Serving, Wish};
-use crate::api::{ServiceKind, Submission, install_logger};
+use crate::api::install_logger;
+use crate::cluster::{Implementation, LabKind};
 use crate::golang::Tester;
 use crate::lab::{Lab, Test};
 use crate::runner::{
-    Attempt, Found, Locator, Patience, Played, Player, Pulse, Record, Recording, Rules, Run, RunResult, Suspects, Watch,
+    Found, LineFinder, Patience, Played, PreparedRun, Pulse, Record, Recording, Rules, Run, RunConfig, RunResult,
+    Suspects, Watch,
 };
 use crate::sources::Listing;
 
@@ -33,13 +35,12 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(100);
 pub(super) const RULES: Rules = Rules { keep_going: true, ..Rules::ALL };
 
 /// Plays a failed run again, and returns what its diagram shows. Reports are in a higher layer, so the caller provides this.
-type Recorder = fn(&Attempt<'_>, &Run, &Listing) -> Option<Vec<u8>>;
+type Recorder = fn(&PreparedRun<'_>, &Run, &Listing) -> Option<Vec<u8>>;
 
 /// A player process's connection to the grader.
 pub struct Supervised {
     frames: Frames,
     hello: Hello,
-    pub(crate) solution: Option<crate::golang::Solution>,
     /// The tester of a solution in Go. It plays the course's tests as `raftlab test` does, so that seeds repeat there.
     pub(crate) tester: Option<Tester>,
     /// The submission's files, for the source lines of failures.
@@ -62,46 +63,25 @@ impl Supervised {
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
         Ok((
-            Supervised {
-                frames,
-                hello,
-                solution: None,
-                tester: None,
-                listing: Listing::default(),
-                recorder: |_, _, _| None,
-            },
+            Supervised { frames, hello, tester: None, listing: Listing::default(), recorder: |_, _, _| None },
             prepared,
         ))
     }
 
     /// Plays runs on request until the grader closes the connection.
-    pub fn serve(mut self, submission: Submission) -> ExitCode {
-        match self.play_all(submission) {
+    pub(crate) fn serve_with(mut self, implementation: Implementation) -> ExitCode {
+        match self.play_all(RunConfig::new(implementation, RULES)) {
             Ok(()) => ExitCode::SUCCESS,
             // The grader is gone.
             Err(_) => ExitCode::FAILURE,
         }
     }
 
-    fn play_all(&mut self, submission: Submission) -> io::Result<()> {
+    fn play_all(&mut self, config: RunConfig) -> io::Result<()> {
         install_logger();
         let lab = self.hello.labs.lab().map_err(io::Error::other)?;
-        self.frames.send(&Serving {
-            kv: self
-                .solution
-                .as_ref()
-                .map_or(submission.kv.is_some(), |solution| solution.has_started(ServiceKind::KeyValue)),
-            labs: self
-                .solution
-                .iter()
-                .flat_map(|solution| &solution.labs)
-                .filter(|lab| lab.1)
-                .map(|lab| 1 << lab.0 as u8)
-                .sum(),
-            controller: submission.has(ServiceKind::Controller),
-            shards: submission.has(ServiceKind::Sharded),
-            snapshots: submission.has_snapshots,
-        })?;
+        let labs = LabKind::ALL.into_iter().filter(|lab| config.factory.has(*lab)).collect();
+        self.frames.send(&Serving { labs, snapshots: config.factory.has_snapshots() })?;
         let pulse = Pulse::default();
         let (todo, requests) = channel::bounded(1);
         let (answers, done) = channel::bounded(1);
@@ -111,10 +91,7 @@ impl Supervised {
             tester.adapt(&mut played, &self.hello.labs);
         }
         let (listing, recorder) = (self.listing.clone(), self.recorder);
-        thread::spawn(move || {
-            let player = Player { submission, rules: RULES };
-            work([&lab, &played], player, (&listing, recorder), &beat, &requests, &answers)
-        });
+        thread::spawn(move || work([&lab, &played], &config, (&listing, recorder), &beat, &requests, &answers));
         while let Some(request) = self.frames.receive::<Request>()? {
             let (answer, attachment) = match todo.send(request.clone()) {
                 Ok(()) => self.wait(&request, &done, &pulse)?,
@@ -158,7 +135,7 @@ type Done = (Answer, Option<Vec<u8>>);
 /// Plays the requested runs one after the other. `played` is `lab` in the edition of the submission.
 fn work(
     [lab, played]: [&Lab; 2],
-    player: Player,
+    config: &RunConfig,
     (listing, recorder): (&Listing, Recorder),
     pulse: &Pulse,
     requests: &Receiver<Request>,
@@ -169,7 +146,8 @@ fn work(
         // This ends the process. The grader then reports that there was no answer.
         let Some(test) = find(lab, &request) else { return };
         let adapted = played.tests().find(|adapted| adapted.info.name == test.info.name).unwrap_or(test);
-        let attempt = Attempt { test: adapted, player, seed: request.seed, pulse: pulse.clone(), suspects: &suspects };
+        let attempt =
+            PreparedRun { test: adapted, config, seed: request.seed, pulse: pulse.clone(), suspects: &suspects };
         let (record, found, attachment) = match &request.wish {
             Wish::Result { twice } => {
                 let Played { run, cpu, .. } = attempt.play(Recording::Nothing, *twice);
@@ -201,9 +179,9 @@ fn work(
 }
 
 /// Searches the source lines behind the outcome of a run.
-fn lines(attempt: &Attempt<'_>, test: &Arc<Test>, run: &Run, listing: &Listing) -> Option<Found> {
+fn lines(attempt: &PreparedRun<'_>, test: &Arc<Test>, run: &Run, listing: &Listing) -> Option<Found> {
     // The main thread watches the steps, so this needs no patience of its own.
-    let locator = Locator { player: attempt.player, listing, patience: Duration::MAX, pulse: Some(&attempt.pulse) };
+    let locator = LineFinder { config: attempt.config, listing, patience: Duration::MAX, pulse: Some(&attempt.pulse) };
     locator.findings(test, attempt.seed, run, &[run.outcome.finding()?], &|| false).pop()
 }
 

@@ -13,6 +13,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::base::Seed;
+use crate::cluster::LabKind;
 use crate::lab::LabTexts;
 use crate::runner::{Found, Record};
 use crate::sandbox::{Confinement, Gap};
@@ -38,17 +39,10 @@ pub(super) struct Confined {
 }
 
 /// The second message from the player: the submission is ready.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Serving {
-    /// Whether the submission has a key/value service.
-    pub(super) kv: bool,
-    /// Its labs that only exist in Go, with one bit for each `GoLab`.
-    #[serde(default)]
-    pub(super) labs: u8,
-    /// Whether it has a shard controller.
-    pub(super) controller: bool,
-    /// Whether it has a sharded key/value service.
-    pub(super) shards: bool,
+    /// The labs whose tests it can run.
+    pub(super) labs: Vec<LabKind>,
     /// Whether its Raft supports snapshots.
     pub(super) snapshots: bool,
 }

@@ -109,7 +109,7 @@ impl Test {
     pub(crate) fn checks_history(&self) -> bool {
         let has_parameter = |name: &str| self.parameters.get(name).is_some_and(|value| *value > 0);
         match self.scenario_name() {
-            "kv-generic" => !Variant::FewHistories.is_in(&self.parameters) || has_parameter("random_keys"),
+            "kv-generic" => !self.has(Variant::FewHistories) || has_parameter("random_keys"),
             "shardkv1-takeover" => has_parameter("clients"),
             "shards-unreliable-mix"
             | "kvsrv-generic"

@@ -7,6 +7,8 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 use serde::{Deserialize, Serialize};
 
+use crate::cluster::LabKind;
+
 /// How parts are numbered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Edition {
@@ -31,11 +33,13 @@ pub(crate) enum Services {
 impl Services {
     pub(crate) const ALL: [Services; 3] = [Services::Of2023, Services::Of2024, Services::Since2025];
 
-    pub(crate) const fn of_year(year: u32) -> Services {
-        match year {
-            ..2024 => Services::Of2023,
-            2024 => Services::Of2024,
-            _ => Services::Since2025,
+    /// Returns those of the labs that only exist in Go.
+    pub(crate) const fn go_only(self) -> &'static [LabKind] {
+        use LabKind::*;
+        match self {
+            Services::Of2023 => &[],
+            Services::Of2024 => &[Single2024],
+            Services::Since2025 => &[Single, Lock, Machine, Replicated, MovingShards],
         }
     }
 

@@ -19,6 +19,7 @@ use super::policy::Statement;
 use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former, utf8};
 use crate::api::ServiceKind;
 use crate::base::Seed;
+use crate::cluster::LabKind;
 use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
 
 /// Why a lab file is invalid. The message contains the file, the line, the key, and what is allowed.
@@ -193,8 +194,8 @@ pub(super) fn parse(
         } else {
             (source.test(&file, written, &own)?, &file.title)
         };
-        if services == Services::Since2025 && test.needs_kv() && test.go_lab().is_none() {
-            Variant::Versioned.set(Arc::make_mut(&mut test.parameters));
+        if services == Services::Since2025 && test.lab() == LabKind::KeyValue {
+            test.set(Variant::Versioned);
         }
         let place = part_called(parts, &test.info.part, title)?;
         if parts.iter().flat_map(|part| &part.tests).any(|other| other.info.name == test.info.name) {
@@ -250,7 +251,7 @@ impl Source {
         info.part = part.unwrap_or(&found.info.part).to_owned();
         info.title = entry.title.clone().unwrap_or_else(|| found.info.title.clone());
         if matches!(file.grading.races, Races::Fail) {
-            Variant::RacesCost.set(Arc::make_mut(&mut test.parameters));
+            test.set(Variant::RacesCost);
         }
         Ok(test.with_points(entry.points.unwrap_or(found.points())))
     }
@@ -357,7 +358,7 @@ impl Source {
             names => format!("`{}` takes exactly: {}", name.get_ref(), names.join(", ")),
         };
         let is_built_in = scenario::SCENARIOS.iter().any(|scenario| scenario.name == name.get_ref())
-            || matches!(script, Script::Rust(scenario) if scenario.go_lab().is_some());
+            || matches!(script, Script::Rust(scenario) if scenario.lab().is_go_only());
         let mut parameters = Parameters::new();
         for (name, value) in test.parameters.iter().flat_map(|parameters| parameters.get_ref()) {
             if !declared.contains(&name.get_ref().as_str()) {

@@ -60,7 +60,7 @@ pub fn handout(edition: Edition) -> Vec<Chapter> {
 pub(crate) fn handout_of(edition: Edition, services: Services) -> Vec<Chapter> {
     let (mut usual, texts) = (handout(edition), chapter(GO_LABS).sections);
     let last = usual.split_off(Lab::built_in(edition, Services::Of2023).parts.len());
-    let of_part = |part: &Part| match part.tests.iter().any(|test| test.go_lab().is_some()) {
+    let of_part = |part: &Part| match part.tests.iter().any(|test| test.lab().is_go_only()) {
         true => Some(in_go(part, &texts)),
         false => usual.iter().find(|chapter| chapter.name == part.name).cloned(),
     };
@@ -69,8 +69,13 @@ pub(crate) fn handout_of(edition: Edition, services: Services) -> Vec<Chapter> {
 
 fn in_go(part: &Part, texts: &[Section]) -> Chapter {
     let text_of = |name: &str| texts.iter().find(|section| section.name == name).map_or("", |section| &section.text);
-    let mut introductions: Vec<&str> =
-        part.tests.iter().filter_map(|test| Some(text_of(test.go_lab()?.name()))).collect();
+    let mut introductions: Vec<&str> = part
+        .tests
+        .iter()
+        .map(|test| test.lab())
+        .filter(|lab| lab.is_go_only())
+        .map(|lab| text_of(lab.name()))
+        .collect();
     introductions.dedup();
     let section = |test: &Test| {
         let name =

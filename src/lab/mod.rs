@@ -9,7 +9,8 @@
 //! | `encoding` | Byte order marks |
 //! | `literal` | Where the characters of a string are in its file |
 //! | `texts` | Labs as text, for other processes |
-//! | `edition` | The numbering of the course's labs |
+//! | `year` | The editions of the course, and their differences |
+//! | `edition` | Two of these differences: the numbering, and the labs around Raft |
 //! | `grading` | How tests are graded |
 //! | `policy` | What costs points |
 //! | `prospect` | What each test costs, and how often it finds a bug |
@@ -36,6 +37,8 @@ mod select;
 mod sign;
 mod test;
 mod texts;
+#[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only builds of Go need some differences"))]
+mod year;
 
 pub use edition::Edition;
 pub(crate) use edition::Services;
@@ -54,3 +57,4 @@ pub use select::SelectError;
 pub use sign::Sign;
 pub use test::{Lab, Part, Test, TestInfo};
 pub use texts::LabTexts;
+pub(crate) use year::{Change, Mark, Year};

@@ -239,7 +239,7 @@ impl Policy {
     pub(crate) fn adopt(&mut self, test: &Test, states_credit: bool, conditions: &Conditions) {
         let name = &test.info.name;
         self.set_credit(name, states_credit.then_some(test.grading.credit));
-        if Variant::RacesCost.is_in(&test.parameters) {
+        if test.has(Variant::RacesCost) {
             self.racing.insert(name.clone());
         } else {
             self.racing.remove(name);

@@ -27,7 +27,8 @@ impl Test {
     }
 
     fn known_prospect(&self) -> Option<Prospect> {
-        let [events, weight] = *TABLE.get(self.go_lab().map_or("common", |lab| lab.name()))?.get(&self.info.name)?;
+        let section = if self.lab().is_go_only() { self.lab().name() } else { "common" };
+        let [events, weight] = *TABLE.get(section)?.get(&self.info.name)?;
         Some(Prospect { events, weight })
     }
 }

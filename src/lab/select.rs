@@ -5,7 +5,7 @@ use std::sync::Arc;
 use regex::Regex;
 
 use super::{Edition, Lab, Test, TestInfo};
-use crate::cluster::GoLab;
+use crate::cluster::LabKind;
 
 /// Minimum similarity of the names that are suggested for an unknown one.
 const SIMILAR: f64 = 0.65;
@@ -95,7 +95,10 @@ const WAYS: [fn(&str, &Test) -> bool; 4] = [means, is_renumbered, is_in_any_part
 
 /// Since 2026, students run the tests of a package with `make`.
 fn is_of_target(name: &str, test: &Test) -> bool {
-    let target = test.go_lab().map(GoLab::name).or(test.service().is_none().then_some("raft1"));
+    let target = match test.lab() {
+        LabKind::Raft => Some("raft1"),
+        lab => lab.is_go_only().then(|| lab.name()),
+    };
     // The target of lab 5 is `shardkv`.
     let is_named = |target: &str| target.eq_ignore_ascii_case(name) || target == "shardkv1" && name == "shardkv";
     test.info.is_of_course() && target.is_some_and(is_named)

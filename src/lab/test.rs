@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{Conditions, Grading, Points};
 use crate::api::ServiceKind;
 use crate::base::Seed;
-use crate::cluster::GoLab;
+use crate::cluster::LabKind;
 use crate::scenario::{Parameters, Script, Variant};
 use crate::trace::Digest;
 
@@ -123,10 +123,22 @@ impl Test {
         self.script.service()
     }
 
-    /// Returns the lab that the test needs, if that only exists in Go. [`Test::service`] is then the most similar one.
-    pub fn go_lab(&self) -> Option<GoLab> {
-        let own = if let Script::Rust(scenario) = self.script { scenario.go_lab() } else { None };
-        own.or_else(|| Variant::Versioned.is_in(&self.parameters).then_some(GoLab::Replicated))
+    /// Returns what the test is about.
+    pub(crate) fn lab(&self) -> LabKind {
+        let own = match &self.script {
+            Script::Rust(scenario) => scenario.lab(),
+            Script::Steps(steps) => LabKind::of_service(steps.service()),
+        };
+        if self.has(Variant::Versioned) && !own.is_go_only() { LabKind::Replicated } else { own }
+    }
+
+    /// Returns whether the test differs from its lab file in this way.
+    pub(crate) fn has(&self, variant: Variant) -> bool {
+        variant.is_in(&self.parameters)
+    }
+
+    pub(crate) fn set(&mut self, variant: Variant) {
+        variant.set(Arc::make_mut(&mut self.parameters));
     }
 
     /// Returns whether the test needs a key/value service without shards.

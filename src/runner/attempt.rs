@@ -7,8 +7,10 @@ use std::time::Duration;
 
 use cpu_time::ThreadTime;
 
+use super::config::RunConfig;
 use super::determinism::{self, Pulse};
-use super::play::{Player, Run, play};
+use super::play::play;
+use super::run_result::Run;
 use super::suspects::Suspects;
 use super::traces::{Recorded, Recording};
 use crate::base::Seed;
@@ -16,20 +18,20 @@ use crate::lab::Test;
 use crate::trace::TextSink;
 
 /// A run to play.
-pub struct Attempt<'a> {
+pub(crate) struct PreparedRun<'a> {
     /// The test.
-    pub test: &'a Test,
+    pub(crate) test: &'a Test,
     /// The implementation, and the rules that watch it.
-    pub player: Player,
+    pub(crate) config: &'a RunConfig,
     /// The run's seed.
-    pub seed: Seed,
+    pub(crate) seed: Seed,
     /// Advances with every step of the run.
-    pub pulse: Pulse,
+    pub(crate) pulse: Pulse,
     /// Places in the sources that can make the run nondeterministic.
-    pub suspects: &'a Suspects,
+    pub(crate) suspects: &'a Suspects,
 }
 
-/// The result of an [`Attempt`].
+/// The result of a run, with its cost and its trace.
 pub struct Played {
     /// The run.
     pub run: Run,
@@ -41,13 +43,13 @@ pub struct Played {
     pub error: Option<io::Error>,
 }
 
-impl Attempt<'_> {
+impl PreparedRun<'_> {
     /// Plays the run. If `twice` is set, plays it again and compares both runs.
-    pub fn play(&self, recording: Recording, twice: bool) -> Played {
+    pub(crate) fn play(&self, recording: Recording, twice: bool) -> Played {
         self.play_twice_if(recording, || twice)
     }
 
-    /// Like [`Attempt::play`], but decides after the first play whether to repeat it.
+    /// Like [`PreparedRun::play`], but decides after the first play whether to repeat it.
     pub(super) fn play_twice_if(&self, recording: Recording, twice: impl FnOnce() -> bool) -> Played {
         let began = ThreadTime::now();
         let (mut run, mut trace) = match recording {
@@ -57,12 +59,12 @@ impl Attempt<'_> {
         // Rounded as in the results file, so that a result that is read back is equal.
         let cpu = Duration::from_micros(u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX));
         if twice() {
-            run = determinism::confirm(self.test, self.player, self.seed, run, &self.pulse, self.suspects);
+            run = determinism::confirm(self.test, self.config, self.seed, run, &self.pulse, self.suspects);
         }
         if !run.outcome.passed() && recording == Recording::Failed {
             let (again, recorded) = self.play_recorded();
             if again.digest != run.digest {
-                run = determinism::differing(self.test, self.player, self.seed, run, &self.pulse, self.suspects);
+                run = determinism::differing(self.test, self.config, self.seed, run, &self.pulse, self.suspects);
             }
             trace = recorded;
         }
@@ -71,7 +73,7 @@ impl Attempt<'_> {
     }
 
     fn play_unrecorded(&self) -> Run {
-        play(self.test, self.player, self.seed, None, Some(self.pulse.clone()))
+        play(self.test, self.config, self.seed, None, Some(self.pulse.clone()))
     }
 
     /// Plays the run and records its trace. Plays it without a trace if recording fails.
@@ -81,7 +83,7 @@ impl Attempt<'_> {
             Err(error) => return (self.play_unrecorded(), Err(error)),
         };
         let sink = Rc::new(RefCell::new(TextSink::new(recorded)));
-        let run = play(self.test, self.player, self.seed, Some(sink.clone()), Some(self.pulse.clone()));
+        let run = play(self.test, self.config, self.seed, Some(sink.clone()), Some(self.pulse.clone()));
         let finished = sink.borrow_mut().finish();
         (run, finished)
     }

@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use super::determinism::Pulse;
-use super::play::{Patience, Run};
+use super::run_result::{Patience, Run};
 use super::schedule::Next;
 use super::watch::Watch;
 

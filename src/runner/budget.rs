@@ -6,7 +6,7 @@
 use std::ops::RangeInclusive;
 
 use super::campaign::Planned;
-use super::play::Run;
+use super::run_result::Run;
 
 /// Work, in units that take about a nanosecond.
 pub(crate) type Work = u64;

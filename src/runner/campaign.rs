@@ -4,36 +4,37 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::play::{Player, Run};
+use super::config::RunConfig;
+use super::run_result::Run;
 use super::slice::Slice;
 use crate::base::Seed;
 use crate::lab::{Test, TestInfo};
 
 /// What to play, and how.
-pub struct Campaign {
+pub(crate) struct CampaignSpec {
     /// The tests.
-    pub tests: Vec<Planned>,
+    pub(crate) tests: Vec<Planned>,
     /// The implementation, and the rules that watch it.
-    pub player: Player,
+    pub(crate) config: RunConfig,
     /// The seed from which the runs' seeds are derived.
-    pub seed: Seed,
+    pub(crate) seed: Seed,
     /// The slice of the campaign that this machine plays.
-    pub slice: Slice,
+    pub(crate) slice: Slice,
     /// Number of worker threads.
-    pub jobs: usize,
+    pub(crate) jobs: usize,
     /// Whether to play every run twice and compare both. Otherwise, only the first run of each test is checked.
-    pub check_determinism: bool,
+    pub(crate) check_determinism: bool,
     /// Number of failures after which the campaign ends.
-    pub max_failures: Option<u64>,
+    pub(crate) max_failures: Option<u64>,
     /// Real time after which no new run starts.
-    pub time_budget: Option<Duration>,
+    pub(crate) time_budget: Option<Duration>,
     /// Real time that one step of a run can take before the run is aborted.
-    pub patience: Duration,
+    pub(crate) patience: Duration,
 }
 
-impl Campaign {
+impl CampaignSpec {
     /// Returns whether it may end before all runs are played, so that it should play the most promising ones first.
-    pub fn is_search(&self) -> bool {
+    pub(crate) fn is_search(&self) -> bool {
         self.time_budget.is_some() || self.tests.iter().any(|planned| planned.iterations.is_none())
     }
 }

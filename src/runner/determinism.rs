@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::config::RunConfig;
 use super::outcome::{Finding, Outcome, server_of_group};
-use super::play::{Player, Run, play};
+use super::play::play;
+use super::run_result::Run;
 use super::suspects::Suspects;
 use crate::base::{Instant, Seed, ServerId};
 use crate::fact::Fact;
@@ -19,26 +21,34 @@ pub type Pulse = Arc<sim::Pulse>;
 
 /// Plays a run again. Returns `first` if both runs are equal. Otherwise, its outcome is replaced by a finding that
 /// shows the difference.
-pub fn confirm(test: &Test, player: Player, seed: Seed, first: Run, pulse: &Pulse, suspects: &Suspects) -> Run {
-    let second = play(test, player, seed, None, Some(pulse.clone()));
+pub fn confirm(
+    test: &Test,
+    config: impl Into<RunConfig>,
+    seed: Seed,
+    first: Run,
+    pulse: &Pulse,
+    suspects: &Suspects,
+) -> Run {
+    let config = &config.into();
+    let second = play(test, config, seed, None, Some(pulse.clone()));
     if second.digest == first.digest {
         return first;
     }
-    differing(test, player, seed, first, pulse, suspects)
+    differing(test, config, seed, first, pulse, suspects)
 }
 
 /// Returns `first` with the outcome of a nondeterministic run. The finding shows the first difference between two
 /// more plays, and suspicious places in the sources.
 pub(super) fn differing(
     test: &Test,
-    player: Player,
+    config: &RunConfig,
     seed: Seed,
     first: Run,
     pulse: &Pulse,
     suspects: &Suspects,
 ) -> Run {
     let mut evidence = vec![Fact::RunsDiffer { first: first.outcome.name().to_owned() }];
-    let [one, other] = [text_of(test, player, seed, pulse), text_of(test, player, seed, pulse)];
+    let [one, other] = [text_of(test, config, seed, pulse), text_of(test, config, seed, pulse)];
     let difference = Difference::of(&one, &other);
     match &difference {
         Some(difference) => evidence.extend(difference.facts()),
@@ -51,9 +61,9 @@ pub(super) fn differing(
     Run { outcome: Outcome::Nondeterministic(finding), ..first }
 }
 
-fn text_of(test: &Test, player: Player, seed: Seed, pulse: &Pulse) -> String {
+fn text_of(test: &Test, config: &RunConfig, seed: Seed, pulse: &Pulse) -> String {
     let sink = Rc::new(RefCell::new(TextSink::new(Vec::new())));
-    play(test, player, seed, Some(sink.clone()), Some(pulse.clone()));
+    play(test, config, seed, Some(sink.clone()), Some(pulse.clone()));
     let text = sink.borrow_mut().finish().expect("memory does not fail").unwrap_or_default();
     String::from_utf8_lossy(&text).into_owned()
 }

@@ -12,7 +12,7 @@ use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 
 use super::board::Board;
 use super::determinism::Pulse;
-use super::play::{Patience, Run};
+use super::run_result::{Patience, Run};
 use super::schedule::{Next, Schedule};
 use super::stop::Stop;
 

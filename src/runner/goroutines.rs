@@ -1,8 +1,5 @@
 //! Prepares a run for servers with goroutines, and adds what was found inside of them to its result.
 
-use std::rc::Rc;
-
-use super::member::Member;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::base::{Instant, Random};
@@ -15,7 +12,7 @@ fn stalling(test: &Test) -> Stalling {
     if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
 }
 
-pub(super) fn begin(run: &Concurrency, test: &Test, rules: Rules, members: &[Rc<Member>], random: Random) {
+pub(super) fn begin(run: &Concurrency, test: &Test, rules: Rules, random: Random) {
     run.stalls.begin(stalling(test), random);
     let level = |rule: &Rule| if rule.severity.is_error() { log::Level::Error } else { log::Level::Warn };
     run.rules.replace(
@@ -26,7 +23,6 @@ pub(super) fn begin(run: &Concurrency, test: &Test, rules: Rules, members: &[Rc<
             .map(|rule| (rule.name, level(rule)))
             .collect(),
     );
-    run.clusters.replace(members.iter().map(|member| Rc::downgrade(&member.cluster)).collect());
 }
 
 /// Returns the actions with which a recording has to begin, so that steps stall in the same way.

@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::campaign::Campaign;
+use super::campaign::CampaignSpec;
 use super::ending::Ending;
 use super::slice::Slice;
 use super::summary::Summary;
 use crate::base::Seed;
 use crate::lab::TestInfo;
 #[cfg(feature = "grade")]
-use crate::lab::{Edition, Services};
+use crate::lab::{Edition, Services, Year};
 use crate::oracle::RuleSet;
 use crate::trace::Digest;
 
@@ -79,7 +79,7 @@ impl Manifest {
 
     /// Describes a campaign that tests `implementation`. `options` are the command-line options that select the same
     /// labs and rules.
-    pub fn of(campaign: &Campaign, implementation: &str, options: &[String]) -> Manifest {
+    pub(crate) fn new(campaign: &CampaignSpec, implementation: &str, options: &[String]) -> Manifest {
         let tests = campaign.tests.iter().map(|planned| TestPlan {
             info: planned.test.info.clone(),
             iterations: planned.iterations,
@@ -91,7 +91,7 @@ impl Manifest {
             implementation: implementation.to_owned(),
             program: this_program().map(|digest| digest.to_string()).unwrap_or_default(),
             seed: campaign.seed.to_string(),
-            rules: campaign.player.rules.to_string(),
+            rules: campaign.config.rules.to_string(),
             determinism_checked: campaign.check_determinism,
             options: options.to_vec(),
             slice: campaign.slice.to_string(),
@@ -146,7 +146,7 @@ impl Manifest {
     #[cfg(feature = "grade")]
     pub(crate) fn services(&self) -> Services {
         let year = self.options.windows(2).find(|pair| pair[0] == "--edition").and_then(|pair| pair[1].parse().ok());
-        year.map(Services::of_year).unwrap_or_default()
+        year.map(|year| Year::of(year).services()).unwrap_or_default()
     }
 
     /// Returns the differences between two campaigns, one clause each, with the value of `self` first. Ignores the

@@ -7,13 +7,10 @@ use std::rc::Rc;
 use super::outcome::Finding;
 use super::referee::{Notes, Referee, Rules};
 use crate::base::{Clock, ServerId};
-use crate::cluster::{Cluster, Deadlocked, Setup};
+use crate::cluster::{Cluster, Deadlocked, Settings};
 use crate::oracle::{Stage, Watch};
 use crate::sim::Sim;
 use crate::trace::{Sink, Trace, Wants, server_in_run};
-
-/// All members of a run so far.
-pub(super) type Members = Rc<RefCell<Vec<Rc<Member>>>>;
 
 /// A cluster, and the rules that watch it.
 pub(super) struct Member {
@@ -24,7 +21,6 @@ pub(super) struct Member {
     first: usize,
     /// Whether its servers have election timers. A single server without Raft has nothing to do between requests.
     pub(super) has_raft: bool,
-    pub(super) trace: Rc<Trace>,
 }
 
 impl Member {
@@ -35,7 +31,7 @@ impl Member {
         (rules, stage): (Rules, Stage),
         listener: Option<Rc<RefCell<dyn Sink>>>,
         wants: Wants,
-        setup: Setup,
+        settings: Settings,
     ) -> Member {
         let watch = Rc::new(RefCell::new(Watch::in_part(rules.watching, stage)));
         let notes = Rc::new(Notes::in_part(stage));
@@ -45,10 +41,10 @@ impl Member {
             sinks.extend([watch.clone() as Rc<RefCell<dyn Sink>>, Rc::new(RefCell::new(referee))]);
         }
         sinks.extend(listener);
-        let (trace, first) = (Trace::new(clock, sinks, wants), setup.first);
-        let cluster = Cluster::new(sim.clone(), sim.group("harness"), trace.clone(), setup);
+        let (trace, first) = (Trace::new(clock, sinks, wants), settings.first);
+        let cluster = Cluster::with_settings(sim.clone(), sim.group("harness"), trace.clone(), settings);
         notes.watch_over(&cluster, &trace);
-        Member { cluster, watch, notes, first, has_raft: true, trace }
+        Member { cluster, watch, notes, first, has_raft: true }
     }
 
     /// Returns the violations of the rules, with the servers' numbers in the run.

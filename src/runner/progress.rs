@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::campaign::{Campaign, RunResult};
+use super::campaign::{CampaignSpec, RunResult};
 use super::manifest::Manifest;
 use super::summary::Summary;
 
@@ -23,7 +23,7 @@ pub struct Progress {
 
 impl Progress {
     /// The progress of a campaign of which nothing was played.
-    pub fn none(campaign: &Campaign) -> Progress {
+    pub(crate) fn new(campaign: &CampaignSpec) -> Progress {
         let planned = campaign.tests.iter().map(|planned| {
             let count = campaign.slice.count(planned.iterations);
             (planned.test.info.clone(), count)

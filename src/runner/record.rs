@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::campaign::RunResult;
 use super::outcome::{Finding, Outcome};
-use super::play::Run;
+use super::run_result::Run;
 use crate::base::{Instant, ServerId};
 use crate::cluster::{Circumstances, Figures, Phase};
 use crate::fact::{Fact, sentences};

@@ -5,7 +5,7 @@ use std::fmt;
 use std::rc::{Rc, Weak};
 
 use super::outcome::Finding;
-use super::play::Run;
+use super::run_result::Run;
 use crate::base::Instant;
 use crate::cluster::{Circumstances, Cluster};
 use crate::fact::sentences;

@@ -4,7 +4,7 @@
 
 use super::campaign::RunResult;
 use super::outcome::{Finding, Outcome, UNDECIDED};
-use super::play::Run;
+use super::run_result::Run;
 use super::summary::Summary;
 use crate::fact::Fact;
 use crate::lab::{Charge, Grading, Policy, Preset, Seeds, TestInfo, Visibility};

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use super::attempt::{Attempt, Played};
+use super::attempt::{Played, PreparedRun};
 use super::budget::{self, Budget, Work};
-use super::campaign::{Campaign, Planned, RunResult};
+use super::campaign::{CampaignSpec, Planned, RunResult};
 use super::ending::Ending;
 use super::engine::{Event, Worker, Workers};
-use super::play::Run;
 use super::progress::Progress;
+use super::run_result::Run;
 use super::schedule::{Next, Order, Schedule, Todo};
 use super::search::{BUILD, Claim};
 use super::stop::Stop;
@@ -53,7 +53,7 @@ pub struct Controls {
     pub traces: Arc<TraceFolder>,
 }
 
-/// Receives the events of a campaign, in the thread that called [`run`].
+/// Receives the events of a campaign, in the thread that has started it.
 pub trait Listener {
     /// A run has finished.
     fn run_finished(&mut self, result: &RunResult, summary: &Summary);
@@ -78,18 +78,8 @@ type Report = Box<(RunResult, Work, Option<io::Error>)>;
 ///
 /// # Errors
 /// If the worker threads cannot be started.
-pub fn run(
-    campaign: Campaign,
-    progress: Progress,
-    controls: Controls,
-    listener: &mut dyn Listener,
-) -> io::Result<Summary> {
-    run_with(campaign, progress, controls, Options::default(), listener)
-}
-
-/// Like [`run`], with options.
 pub(crate) fn run_with(
-    campaign: Campaign,
+    campaign: CampaignSpec,
     mut progress: Progress,
     controls: Controls,
     Options { has_budget, builder }: Options,
@@ -137,7 +127,7 @@ pub(crate) fn run_with(
 
 /// What all workers share.
 struct Session {
-    campaign: Campaign,
+    campaign: CampaignSpec,
     traces: Arc<TraceFolder>,
     stop: Stop,
     suspects: Suspects,
@@ -175,7 +165,7 @@ impl Session {
             return claim;
         }
         let tests = self.campaign.tests.iter().map(|planned| &planned.test);
-        let of_lab = tests.filter(|other| (other.service(), other.go_lab()) == (test.service(), test.go_lab()));
+        let of_lab = tests.filter(|other| other.lab() == test.lab());
         claim.unbuilt(of_lab.map(|other| other.prospect().weight).sum())
     }
 
@@ -210,7 +200,7 @@ impl Session {
         summary: &mut Summary,
         listener: &mut dyn Listener,
     ) -> io::Result<Vec<Work>> {
-        let Campaign { jobs, patience, .. } = self.campaign;
+        let CampaignSpec { jobs, patience, .. } = self.campaign;
         let session = self.clone();
         let play = move |next, (): &mut (), worker: &Worker<'_, Report>| session.play(next, worker);
         let mut spent: Vec<Work> = vec![0; summary.tests.len()];
@@ -255,8 +245,9 @@ impl Session {
                 return false;
             }
         }
-        let (player, seed, suspects) = (self.campaign.player, self.seed_of(next), &self.suspects);
-        let attempt = Attempt { test, player, seed, pulse: worker.pulse(), suspects };
+        let seed = self.seed_of(next);
+        let attempt =
+            PreparedRun { test, config: &self.campaign.config, seed, pulse: worker.pulse(), suspects: &self.suspects };
         // Most code that depends on more than the seed shows this in its first run.
         let is_checked = self.repeats_first && next.item == 1;
         let twice = || self.campaign.check_determinism || is_checked && attempt.pulse.instructions() < EXPENSIVE;

@@ -25,7 +25,7 @@ pub(super) fn checks_met(test: &Test, own: Option<&Outcome>, findings: &[Finding
     match own {
         _ if history.is_some() && !is_undecided => Some(false),
         // The course's tester does not have raftlab's limits.
-        Some(Outcome::OverLimit(_)) if Variant::OnlyCourseChecks.is_in(&test.parameters) => None,
+        Some(Outcome::OverLimit(_)) if test.has(Variant::OnlyCourseChecks) => None,
         Some(Outcome::Passed) if is_undecided => None,
         own => own.map(Outcome::passed),
     }

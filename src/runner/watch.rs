@@ -6,7 +6,7 @@
 use cpu_time::ProcessTime;
 
 use super::determinism::Pulse;
-use super::play::{Patience, Run};
+use super::run_result::{Patience, Run};
 use super::stopwatch::Stopwatch;
 
 /// Watches the pulse of a run.

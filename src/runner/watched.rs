@@ -7,7 +7,9 @@ use std::thread;
 use std::time::Duration;
 
 use super::board::Board;
-use super::play::{Patience, Player, Run, play};
+use super::config::RunConfig;
+use super::play::play;
+use super::run_result::{Patience, Run};
 use super::schedule::Next;
 use crate::base::Seed;
 use crate::lab::Test;
@@ -20,7 +22,7 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(200);
 /// with the result, and `play_watched` may never return.
 pub fn play_watched(
     test: &Test,
-    player: Player,
+    config: impl Into<RunConfig>,
     seed: Seed,
     listener: Option<Rc<RefCell<dyn Sink>>>,
     patience: Duration,
@@ -37,7 +39,7 @@ pub fn play_watched(
             }
         }
     });
-    let run = play(test, player, seed, listener, Some(board.pulse(0)));
+    let run = play(test, config, seed, listener, Some(board.pulse(0)));
     board.leave(0);
     run
 }

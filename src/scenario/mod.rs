@@ -96,6 +96,11 @@ mod variant;
 pub use calm::calm;
 pub use script::Script;
 pub use steps::{Check, Frame, Position, Steps, SyntaxError, guide};
-pub use table::{SCENARIOS, Scenario, add, all, find};
+pub use table::{Scenario, add, all, find};
 pub use tester::{Parameters, Play, Tester};
-pub(crate) use {table::REJECTION, variant::Variant};
+pub(crate) use {
+    table::{BUILT_IN, REJECTION},
+    variant::Variant,
+};
+
+pub use crate::compat::SCENARIOS;

@@ -5,11 +5,12 @@ use std::sync::OnceLock;
 use super::tester::{Play, Tester};
 use super::{
     controller_basic, controller_directed, controller_minimal, controller_multi, controller_swarm, crash_points,
-    deposed, divergent_tails, election, figure8_steps, hard_networks, kv_calls, kv_deposed, kv_generic, kv_late_copies,
-    kv_partition, kv_simple, kv_snapshots, kv_swarm, late_messages, late_snapshots, log, persistence, restarts,
-    shard_challenges, shard_clients, shard_faults, shard_moves, snapshots, swarm, timers,
+    deposed, divergent_tails, election, figure8_steps, go_labs, hard_networks, kv_calls, kv_deposed, kv_generic,
+    kv_late_copies, kv_partition, kv_simple, kv_snapshots, kv_swarm, late_messages, late_snapshots, log, persistence,
+    restarts, shard_challenges, shard_clients, shard_faults, shard_moves, snapshots, swarm, timers,
 };
 use crate::api::ServiceKind;
+use crate::cluster::LabKind;
 
 /// A scenario.
 pub struct Scenario {
@@ -32,23 +33,21 @@ pub(crate) static REJECTION: Scenario = Scenario {
 };
 
 macro_rules! scenarios {
-    ($($service:expr => {
-        $($name:literal => $module:ident :: $function:ident ( $($parameter:literal),* );)*
-    })*) => {
-        /// All scenarios, in the course's order.
-        pub const SCENARIOS: &[Scenario] = &[
-            $($(Scenario {
+    ($($lab:ident => { $($name:literal => $($function:ident)::+ ( $($parameter:literal),* );)* })*) => {
+        /// The built-in scenarios, each with its lab, in the course's order.
+        pub(crate) const BUILT_IN: &[(LabKind, Scenario)] = &[
+            $($((LabKind::$lab, Scenario {
                 name: $name,
                 parameters: &[$($parameter),*],
-                service: $service,
-                play: |tester| Box::pin($module::$function(tester)),
-            },)*)*
+                service: LabKind::$lab.service(),
+                play: |tester| Box::pin($($function)::+(tester)),
+            }),)*)*
         ];
     };
 }
 
 scenarios! {
-    None => {
+    Raft => {
         "initial-election" => election::initial_election();
         "many-elections" => election::many_elections("rounds");
         "basic-agree" => log::basic_agree("commands");
@@ -86,7 +85,7 @@ scenarios! {
         "late-snapshot" => late_snapshots::late_snapshot();
         "swarm" => swarm::swarm("rounds");
     }
-    Some(ServiceKind::KeyValue) => {
+    KeyValue => {
         "kv-generic" => kv_generic::generic("clients", "crash", "partitions", "random_keys", "max_raft_state");
         "kv-speed" => kv_simple::speed("operations", "operation_us_max", "max_raft_state");
         "kv-one-key" => kv_simple::one_key("clients", "operations", "max_raft_state");
@@ -103,7 +102,7 @@ scenarios! {
         );
         "kv-swarm" => kv_swarm::swarm("rounds", "clients", "max_raft_state");
     }
-    Some(ServiceKind::Controller) => {
+    Controller => {
         "controller-basic" => controller_basic::basic("clients");
         "controller-multi" => controller_multi::multi("clients");
         "controller-minimal" => controller_minimal::minimal("moves_max");
@@ -111,7 +110,7 @@ scenarios! {
         "controller-deposed-queries" => controller_directed::deposed_queries("rounds");
         "controller-swarm" => controller_swarm::swarm("rounds", "clients");
     }
-    Some(ServiceKind::Sharded) => {
+    Sharded => {
         "shards-static" => shard_moves::static_shards("max_raft_state");
         "shards-join-leave" => shard_moves::join_leave("max_raft_state");
         "shards-snapshot" => shard_moves::snapshot("max_raft_state");
@@ -130,6 +129,72 @@ scenarios! {
         "shards-late-transfers" => shard_faults::late_transfers("rounds", "max_raft_state");
         "shards-crashes" => shard_faults::crashes("saves", "max_raft_state");
     }
+    Single2024 => {
+        "kvsrv-generic" => go_labs::single_2024::generic("clients");
+        "kvsrv-one-key" => go_labs::single_2024::one_key("clients", "operations");
+        "kvsrv-memory-get" => go_labs::single_2024::memory_get();
+        "kvsrv-memory-put" => go_labs::single_2024::memory_put();
+        "kvsrv-memory-append" => go_labs::single_2024::memory_append();
+        "kvsrv-memory-many-puts" => go_labs::single_2024::memory_many_puts("clerks");
+        "kvsrv-memory-many-gets" => go_labs::single_2024::memory_many_gets("clerks");
+        "kvsrv-memory-many-appends" => go_labs::single_2024::memory_many_appends("operations");
+    }
+    Single => {
+        "kvsrv1-put" => go_labs::single::put();
+        "kvsrv1-concurrent" => go_labs::single::concurrent("clients");
+        "kvsrv1-memory" => go_labs::single::memory();
+        "kvsrv1-unreliable" => go_labs::single::unreliable("operations");
+    }
+    Lock => {
+        "lock1-basic" => go_labs::lock::basic();
+        "lock1-nested" => go_labs::lock::nested();
+        "lock1-clients" => go_labs::lock::clients("clients");
+    }
+    Machine => {
+        "rsm1-basic" => go_labs::machine::basic();
+        "rsm1-concurrent" => go_labs::machine::concurrent();
+        "rsm1-leader-failure" => go_labs::machine::leader_failure();
+        "rsm1-leader-partition" => go_labs::machine::leader_partition();
+        "rsm1-restart-replay" => go_labs::machine::restart_replay();
+        "rsm1-shutdown" => go_labs::machine::shutdown();
+        "rsm1-restart-submit" => go_labs::machine::restart_submit();
+        "rsm1-snapshot" => go_labs::machine::snapshot("max_raft_state");
+        "rsm1-own-replies" => go_labs::directed::own_replies("rounds", "max_raft_state");
+    }
+    Replicated => {
+        "kvraft1-generic" => go_labs::replicated::generic("clients", "crash", "partitions", "random_keys", "max_raft_state");
+        "kvraft1-speed" => go_labs::replicated::speed("operations", "max_raft_state");
+        "kvraft1-one-partition" => go_labs::replicated::one_partition();
+        "kvraft1-snapshot-rpc" => go_labs::replicated::snapshot_rpc("max_raft_state");
+        "kvraft1-snapshot-size" => go_labs::replicated::snapshot_size("rounds", "max_raft_state");
+        "kvraft1-busy-faults" => go_labs::directed::busy_faults("rounds", "clients", "max_raft_state");
+    }
+    MovingShards => {
+        "shardkv1-init-query" => go_labs::shards::init_query();
+        "shardkv1-one-group" => go_labs::shards::one_group();
+        "shardkv1-join" => go_labs::shards::join();
+        "shardkv1-delete" => go_labs::shards::delete("max_raft_state");
+        "shardkv1-join-leave" => go_labs::shards::join_leave();
+        "shardkv1-many-groups" => go_labs::shards::many_groups();
+        "shardkv1-shutdown" => go_labs::shards::shutdown();
+        "shardkv1-progress-shutdown" => go_labs::shards::progress_shutdown();
+        "shardkv1-progress-join" => go_labs::shards::progress_join();
+        "shardkv1-writers" => go_labs::shards::writers("clients");
+        "shardkv1-group-down" => go_labs::shards::group_down();
+        "shardkv1-takeover" => go_labs::controllers::takeovers("rounds", "returns", "clients", "random_keys", "seconds");
+        "shardkv1-competition" => go_labs::controllers::competition();
+        "shardkv1-cut-off-join" => go_labs::controllers::cut_off_join();
+        "shardkv1-busy-moves" => go_labs::directed::busy_moves("clients", "restarts", "max_raft_state");
+    }
+}
+
+impl Scenario {
+    /// Returns what the scenario tests.
+    pub(crate) fn lab(&self) -> LabKind {
+        // The public fields cannot name a lab that only exists in Go, and all scenarios of these labs are built in.
+        let built_in = BUILT_IN.iter().find(|(_, known)| known.name == self.name && known.service == self.service);
+        built_in.map_or(LabKind::of_service(self.service), |(lab, _)| *lab)
+    }
 }
 
 /// The scenarios that the program adds.
@@ -146,10 +211,7 @@ pub fn add(scenarios: &'static [Scenario]) {
 
 /// Returns all scenarios. Those that the program adds come last.
 pub fn all() -> impl Iterator<Item = &'static Scenario> {
-    SCENARIOS
-        .iter()
-        .chain(super::go_labs::SCENARIOS.iter().map(|(_, scenario)| scenario))
-        .chain(ADDED.get().copied().unwrap_or_default())
+    BUILT_IN.iter().map(|(_, scenario)| scenario).chain(ADDED.get().copied().unwrap_or_default())
 }
 
 /// Returns the scenario called `name`.

@@ -9,7 +9,10 @@ use std::sync::Arc;
 
 use super::Variant;
 use crate::base::ServerId;
-use crate::cluster::{Cluster, Sharded, Step};
+use crate::cluster::{Cluster, Deployment, Layout, Sharded, Step};
+
+/// Number of groups of a sharded service (`lab-spec/shardkv.md` §5).
+const GROUPS: usize = 3;
 
 /// A running scenario.
 pub type Play = Pin<Box<dyn Future<Output = Step>>>;
@@ -29,6 +32,25 @@ impl Tester {
     /// Creates the tester of one run.
     pub fn new(cluster: Rc<Cluster>, sharded: Option<Rc<Sharded>>, parameters: Arc<Parameters>) -> Tester {
         Tester { cluster, sharded, parameters }
+    }
+
+    /// Creates the tester of a deployment that only has group 0, and adds the groups that its lab begins with.
+    pub(crate) fn of(deployment: &Rc<Deployment>, parameters: Arc<Parameters>) -> Tester {
+        let mut sharded = None;
+        if deployment.lab.layout() == Layout::FixedGroups {
+            let has_second = Variant::SecondController.is_in(&parameters);
+            sharded = Some(Rc::new(Sharded::deploy(deployment.clone(), GROUPS, has_second)));
+        }
+        Tester::new(deployment.first(), sharded, parameters)
+    }
+
+    /// Starts all servers, and returns when the script can begin.
+    pub(crate) async fn start_servers(&self) -> Step {
+        self.deployment().construct()?;
+        if let Some(sharded) = &self.sharded {
+            sharded.ready().await;
+        }
+        Ok(())
     }
 
     /// Returns the cluster as a shared pointer, which some of its methods need.

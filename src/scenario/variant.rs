@@ -2,7 +2,7 @@
 
 use super::Parameters;
 
-/// One difference. It is a parameter of the test, and so a part of its digest.
+/// One difference. `Test` cannot get another field, so it keeps these among its parameters, which are part of its digest.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Variant {
     /// The test leaves out the checks that raftlab has added.
@@ -32,15 +32,33 @@ pub(crate) enum Variant {
 }
 
 impl Variant {
+    /// Stored campaigns depend on these texts. No lab file can set them, because no scenario declares them.
+    const fn key(self) -> &'static str {
+        match self {
+            Variant::OnlyCourseChecks => "OnlyCourseChecks",
+            Variant::AnyTerm => "AnyTerm",
+            Variant::FreshRecord => "FreshRecord",
+            Variant::CrashesAtOnce => "CrashesAtOnce",
+            Variant::RestartConnectsAll => "RestartConnectsAll",
+            Variant::FixedBursts => "FixedBursts",
+            Variant::KeepsLeader => "KeepsLeader",
+            Variant::SecondController => "SecondController",
+            Variant::OneProcess => "OneProcess",
+            Variant::Versioned => "Versioned",
+            Variant::FewHistories => "FewHistories",
+            Variant::RacesCost => "RacesCost",
+        }
+    }
+
     pub(crate) fn set(self, parameters: &mut Parameters) {
-        parameters.insert(format!("{self:?}"), 1);
+        parameters.insert(self.key().to_owned(), 1);
     }
 
     pub(crate) fn remove(self, parameters: &mut Parameters) {
-        parameters.remove(&format!("{self:?}"));
+        parameters.remove(self.key());
     }
 
     pub(crate) fn is_in(self, parameters: &Parameters) -> bool {
-        parameters.contains_key(&format!("{self:?}"))
+        parameters.contains_key(self.key())
     }
 }

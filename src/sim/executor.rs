@@ -16,7 +16,7 @@ use super::sleep::Sleep;
 use super::task::{BoxedTask, Group, GroupId, Observer, Taken, Tasks};
 use super::timer::{Action, TimerKey, Timers};
 use super::{Limit, Limits};
-use crate::base::{Clock, Instant, Random};
+use crate::base::{Clock, Incarnation, Instant, Random};
 
 /// How a simulation ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -175,9 +175,22 @@ impl Sim {
     /// Creates a group of tasks. Its name appears in messages about its tasks.
     pub fn group(&self, name: &str) -> GroupId {
         let mut groups = self.0.groups.borrow_mut();
-        groups.push(Group { name: name.into(), observer: None, cancelled: false });
+        groups.push(Group { name: name.into(), server: None, observer: None, cancelled: false });
         self.0.pulse.iter().for_each(|pulse| pulse.add_group(name));
         GroupId(groups.len() as u32 - 1)
+    }
+
+    /// Creates the group for the tasks of a server, which has this number among the servers of all clusters.
+    pub(crate) fn group_of_server(&self, server: Incarnation) -> GroupId {
+        let group = self.group(&server.to_string());
+        self.0.groups.borrow_mut()[group.0 as usize].server = Some(server);
+        group
+    }
+
+    /// Returns the server to which a group belongs.
+    #[cfg(feature = "go")]
+    pub(crate) fn server_of(&self, group: GroupId) -> Option<Incarnation> {
+        self.0.groups.borrow()[group.0 as usize].server
     }
 
     /// Notifies `observer` of every poll of the group's tasks from now on.
@@ -314,11 +327,6 @@ impl Sim {
     /// Returns the name of the group whose code is running. After a panic, this is the group that panicked.
     pub fn at_work(&self) -> Option<Rc<str>> {
         self.0.at_work.get().map(|at_work| self.0.group_name(at_work.group))
-    }
-
-    #[cfg(feature = "go")]
-    pub(crate) fn name_of(&self, group: GroupId) -> Rc<str> {
-        self.0.group_name(group)
     }
 
     /// Returns where the running task was spawned. After a panic, this is the task that panicked.

@@ -218,6 +218,8 @@ impl Tasks {
 #[derive(Clone)]
 pub(super) struct Group {
     pub(super) name: Rc<str>,
+    /// The server whose tasks these are, with its number in the run.
+    pub(super) server: Option<crate::base::Incarnation>,
     pub(super) observer: Option<Rc<dyn Observer>>,
     /// No task can be added to a cancelled group.
     pub(super) cancelled: bool,

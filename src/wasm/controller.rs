@@ -2,19 +2,15 @@
 
 use std::rc::Rc;
 
-use super::service::{self, AnyClerk};
-use crate::api::{ClerkBoot, ControllerClerk, KvBoot, KvServer, Pending};
+use super::program::Program;
+use super::service::AnyClerk;
+use crate::api::{ClerkBoot, ControllerClerk, Pending};
 use crate::base::{Configuration, ControllerRequest, Gid, Groups};
 use crate::guest::messages::{Operation, Part};
 
-/// Starts one life of a server.
-pub(super) fn make_server(boot: KvBoot) -> Rc<dyn KvServer> {
-    service::make_server(Part::Controller, boot)
-}
-
 /// Makes a clerk.
-pub(super) fn make_clerk(boot: ClerkBoot) -> Rc<dyn ControllerClerk> {
-    Rc::new(WasmClerk(AnyClerk::new(|servers| Part::ControllerClerk { servers }, boot)))
+pub(super) fn make_clerk(program: &Program, boot: ClerkBoot) -> Rc<dyn ControllerClerk> {
+    Rc::new(WasmClerk(AnyClerk::new(program, |servers| Part::ControllerClerk { servers }, boot)))
 }
 
 struct WasmClerk(AnyClerk);

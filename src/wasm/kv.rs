@@ -2,18 +2,14 @@
 
 use std::rc::Rc;
 
-use super::service::{self, AnyClerk};
-use crate::api::{Clerk, ClerkBoot, KvBoot, KvServer, Pending};
+use super::program::Program;
+use super::service::AnyClerk;
+use crate::api::{Clerk, ClerkBoot, Pending};
 use crate::guest::messages::{Operation, Part};
 
-/// Starts one life of a server.
-pub(super) fn make_server(boot: KvBoot) -> Rc<dyn KvServer> {
-    service::make_server(Part::KvServer, boot)
-}
-
 /// Makes a clerk.
-pub(super) fn make_clerk(boot: ClerkBoot) -> Rc<dyn Clerk> {
-    Rc::new(WasmClerk(AnyClerk::new(|servers| Part::Clerk { servers }, boot)))
+pub(super) fn make_clerk(program: &Program, boot: ClerkBoot) -> Rc<dyn Clerk> {
+    Rc::new(WasmClerk(AnyClerk::new(program, |servers| Part::Clerk { servers }, boot)))
 }
 
 /// A clerk with the operations of a key/value service.

@@ -9,8 +9,8 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `load` | Finds out what a submission can play |
-//! | `program` | The module that all servers and clerks of a process run |
+//! | `load` | The factory of a submission |
+//! | `program` | The module that all servers and clerks run |
 //! | `engine` | The settings of wasmtime |
 //! | `instance` | One instance, and calls to it |
 //! | `host` | What raftlab keeps for an instance |

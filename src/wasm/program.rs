@@ -1,8 +1,7 @@
-//! The module that all servers and clerks of a process run.
+//! The module that all servers and clerks of a submission run.
 
 use std::path::Path;
 use std::rc::Rc;
-use std::sync::OnceLock;
 
 use wasmtime::{Error, InstancePre, Linker, Module, Result};
 
@@ -32,18 +31,6 @@ pub(crate) enum Trouble {
 
 /// A module that is ready to run.
 pub(super) struct Program(pub(super) InstancePre<Host>);
-
-static PROGRAM: OnceLock<Program> = OnceLock::new();
-
-/// Sets the program that all servers and clerks run. A second call has no effect: the first program stays.
-pub(super) fn set_program(program: Program) {
-    let _ = PROGRAM.set(program);
-}
-
-/// Returns the program that all servers and clerks run.
-pub(super) fn program() -> &'static Program {
-    PROGRAM.get().expect("servers are made after the program was loaded")
-}
 
 impl Program {
     /// Loads a module. Compiles it, unless the native code is already below `cache`.

@@ -7,20 +7,20 @@ use bytes::Bytes;
 
 use super::host::Means;
 use super::instance::{Functions, Instance};
-use super::program::program;
+use super::program::Program;
 use crate::api::{Boot, Inspect, Raft, ServerState, Started, is_logging};
 use crate::base::{Command, Index, Term};
 use crate::guest::messages::{Part, Shown, ShownRaft};
 use crate::trace::{Inspection, Progress, SavedState};
 
-/// Starts one life of a server. This is the `MakeRaft` of every submission in WebAssembly.
-pub(super) fn make(boot: Boot) -> Rc<dyn Raft> {
+/// Starts one life of a server.
+pub(super) fn make(program: &Program, boot: Boot) -> Rc<dyn Raft> {
     let Boot { me, peers, persister, apply, ctx } = boot;
     let life = ctx.incarnation().life;
     let (servers, environment) = (peers.len(), ctx.environment());
     let callees = peers.all().map(|peer| (peers.sender().clone(), peer)).collect();
     let means = Means { ctx: Some(ctx), persister: Some(persister), apply: Some(apply), callees, ..Means::default() };
-    let instance = program().begin(environment, means, Part::Raft { server: me, life, servers }, is_logging());
+    let instance = program.begin(environment, means, Part::Raft { server: me, life, servers }, is_logging());
     Rc::new(Server { instance, state: Cell::new(ServerState { term: 0, is_leader: false }) })
 }
 

@@ -5,25 +5,30 @@ use std::rc::Rc;
 
 use super::host::{Below, Callee, Means};
 use super::instance::Instance;
-use super::program::program;
+use super::program::Program;
 use super::task::Operating;
 use crate::api::{ClerkBoot, Environment, KvBoot, KvServer, is_logging};
 use crate::base::ShownShards;
 use crate::guest::messages::{Operation, Part, ServiceLife, Shown};
 
 /// Starts one life of a server of a service. `part` says of which one.
-pub(super) fn make_server(part: impl FnOnce(ServiceLife) -> Part, boot: KvBoot) -> Rc<dyn KvServer> {
-    make_server_with(Means::default(), part, boot)
+pub(super) fn make_server(program: &Program, part: impl FnOnce(ServiceLife) -> Part, boot: KvBoot) -> Rc<dyn KvServer> {
+    make_server_with(program, Means::default(), part, boot)
 }
 
 /// Like [`make_server`], for a server that can do more than receive requests.
-pub(super) fn make_server_with(means: Means, part: impl FnOnce(ServiceLife) -> Part, boot: KvBoot) -> Rc<dyn KvServer> {
+pub(super) fn make_server_with(
+    program: &Program,
+    means: Means,
+    part: impl FnOnce(ServiceLife) -> Part,
+    boot: KvBoot,
+) -> Rc<dyn KvServer> {
     let KvBoot { me, persister, raft, max_raft_state, ctx } = boot;
     let (life, environment) = (ctx.incarnation().life, ctx.environment());
     let below = Some(Below::NotStarted(raft));
     let means = Means { ctx: Some(ctx), persister: Some(persister), below, ..means };
     let part = part(ServiceLife { server: me, life, max_raft_state });
-    Rc::new(Server(program().begin(environment, means, part, is_logging())))
+    Rc::new(Server(program.begin(environment, means, part, is_logging())))
 }
 
 struct Server(Rc<Instance>);
@@ -49,16 +54,22 @@ pub(super) struct AnyClerk(Rc<Instance>);
 
 impl AnyClerk {
     /// Makes a clerk of a service with a single group. `part` says of which one.
-    pub(super) fn new(part: impl FnOnce(usize) -> Part, boot: ClerkBoot) -> AnyClerk {
+    pub(super) fn new(program: &Program, part: impl FnOnce(usize) -> Part, boot: ClerkBoot) -> AnyClerk {
         let (environment, callees, wants_text) = callees(boot);
         let part = part(callees.len());
-        AnyClerk::with(environment, callees, part, wants_text)
+        AnyClerk::with(program, environment, callees, part, wants_text)
     }
 
     /// Makes a clerk that can call these servers.
-    pub(super) fn with(environment: Environment, callees: Vec<Callee>, part: Part, wants_text: bool) -> AnyClerk {
+    pub(super) fn with(
+        program: &Program,
+        environment: Environment,
+        callees: Vec<Callee>,
+        part: Part,
+        wants_text: bool,
+    ) -> AnyClerk {
         let means = Means { callees, ..Means::default() };
-        AnyClerk(program().begin(environment, means, part, wants_text))
+        AnyClerk(program.begin(environment, means, part, wants_text))
     }
 
     /// Starts an operation. The result is what the clerk reads.

@@ -4,25 +4,26 @@ use std::rc::Rc;
 
 use super::host::{Callee, Means};
 use super::kv::WasmClerk;
+use super::program::Program;
 use super::service::{self, AnyClerk};
 use crate::api::{Clerk, Directory, KvServer, ShardBoot, ShardClerkBoot};
 use crate::guest::messages::{Part, Surroundings};
 
 /// Starts one life of a server of a group.
-pub(super) fn make_server(boot: ShardBoot) -> Rc<dyn KvServer> {
+pub(super) fn make_server(program: &Program, boot: ShardBoot) -> Rc<dyn KvServer> {
     let ShardBoot { kv, gid, controller, directory } = boot;
     let (clerk, mut callees, _) = service::callees(controller);
     let surroundings = surroundings(&mut callees, &directory);
     let means = Means { callees, clerk: Some(clerk), ..Means::default() };
-    service::make_server_with(means, |life| Part::ShardServer(life, gid, surroundings), kv)
+    service::make_server_with(program, means, |life| Part::ShardServer(life, gid, surroundings), kv)
 }
 
 /// Makes a clerk.
-pub(super) fn make_clerk(boot: ShardClerkBoot) -> Rc<dyn Clerk> {
+pub(super) fn make_clerk(program: &Program, boot: ShardClerkBoot) -> Rc<dyn Clerk> {
     let ShardClerkBoot { controller, directory } = boot;
     let (environment, mut callees, wants_text) = service::callees(controller);
     let part = Part::ShardClerk(surroundings(&mut callees, &directory));
-    Rc::new(WasmClerk(AnyClerk::with(environment, callees, part, wants_text)))
+    Rc::new(WasmClerk(AnyClerk::with(program, environment, callees, part, wants_text)))
 }
 
 /// Adds the servers of all groups to those of the controller. Returns what the instance has to know about them.

@@ -187,7 +187,11 @@ fn a_replay_insists_on_its_version() {
 #[test]
 fn tests_of_the_guest_module_pass() {
     let mut go = std::process::Command::new("go");
-    go.args(["test", "./labgob", "./raftlab/gob"]).envs([("GOFLAGS", ""), ("GOWORK", "off"), ("CGO_ENABLED", "0")]);
+    go.args(["test", "./labgob", "./raftlab/gob", "./rewriter"]).envs([
+        ("GOFLAGS", ""),
+        ("GOWORK", "off"),
+        ("CGO_ENABLED", "0"),
+    ]);
     go.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/golang/guest"));
     let ended = common::run(go);
     assert_eq!(ended.code, Some(0), "{}{}", ended.text(), ended.stderr);

@@ -6,12 +6,13 @@ mod topic;
 
 use std::io::{self, IsTerminal as _};
 
-use super::args::{ColorChoice, Edition, ExplainArgs, SubjectArgs, numbering};
+use super::args::{ColorChoice, ExplainArgs, SubjectArgs};
 use super::error::{Exit, Failed};
 use super::output;
 use super::solution::solution;
 use crate::fact::speak_go;
 use crate::golang::Solution;
+use crate::lab::Year;
 use terminal::Page;
 use topic::Topics;
 
@@ -27,18 +28,13 @@ pub(super) fn run(args: &ExplainArgs, color: ColorChoice) -> Result<Exit, Failed
     }
     let page = Page { width: width(), styled: output::colours_stdout(color) };
     let services =
-        solution.as_ref().map(Solution::surroundings).or(args.edition.map(Edition::services)).unwrap_or_default();
-    let own = solution.filter(|_| args.edition.is_none()).map(|solution| solution.edition.numbering());
-    let topics = Topics::of(own.unwrap_or(numbering(args.edition)), services);
+        solution.as_ref().map(Solution::surroundings).or(args.edition.map(Year::services)).unwrap_or_default();
+    let year =
+        args.edition.or_else(|| solution.or_else(|| Solution::find(".".as_ref())).map(|solution| solution.year()));
+    let topics = Topics::of(year.map(Year::numbering).unwrap_or_default(), services);
     let markdown = match &args.name[..] {
         [] => index::markdown(&topics),
-        words => {
-            let name = words.join(" ");
-            topics
-                .named(&name)
-                .or_else(|unknown| Topics::of(numbering(args.edition), services).named(&name).or(Err(unknown)))
-                .map_err(Failed::usage)?
-        }
+        words => topics.named(&words.join(" ")).map_err(Failed::usage)?,
     };
     output::print(page.render(&markdown).as_bytes())
 }

@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::super::args::{self, GradeArgs};
+use super::super::args::GradeArgs;
 use super::super::error::Failed;
 use super::policy;
 use crate::golang::Solution;
 use crate::lab::{
-    Conditions, Edition, Inspection, Lab, LabTexts, Part, Policy, Seeds, Services, Test, UnsafeCode, Visibility,
+    Conditions, Edition, Inspection, Lab, LabTexts, Part, Policy, Seeds, Services, Test, UnsafeCode, Visibility, Year,
 };
 
 /// Parts that are graded by default: the course's Raft.
@@ -40,12 +40,12 @@ pub(super) struct Precedent {
 
 /// Returns the tests that the user selects. `of_hand_ins` are the editions of the hand-ins.
 pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: &Precedent) -> Result<Labs, Failed> {
-    if let Some(services) = args.lab.edition.map(args::Edition::services).or(stored.services) {
+    if let Some(services) = args.lab.edition.map(Year::services).or(stored.services) {
         return Labs::of(args, services, stored);
     }
     let count = |services: Services| of_hand_ins.iter().filter(|own| **own == services).count();
     let here = of_hand_ins.is_empty().then(|| Solution::find(Path::new("."))).flatten();
-    let here = here.map(|solution| Services::of_year(solution.edition.year()));
+    let here = here.map(|solution| solution.year().services());
     let mut editions = Services::ALL;
     editions.sort_by_key(|services| (Some(*services) != here, std::cmp::Reverse(count(*services))));
     let mut fitting = editions.into_iter().filter_map(|services| Labs::of(args, services, stored).ok());

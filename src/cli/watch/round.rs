@@ -211,14 +211,14 @@ impl Round {
 
     fn shrink(&mut self, result: &RunResult) -> Result<(), Failed> {
         let symptom = &self.task.failures[0].symptom;
-        let (Some(test), player) = (self.test_of(symptom), self.plan.campaign().player) else { return Ok(()) };
+        let (Some(test), config) = (self.test_of(symptom), &self.plan.config()) else { return Ok(()) };
         let effort = Effort { jobs: self.plan.jobs, time_budget: STUDY_TIME, interrupted: Arc::default() };
-        let Shrunk::Found(found, run) = shrink(test, player, result.seed, &effort, |_, _| ()) else { return Ok(()) };
+        let Shrunk::Found(found, run) = shrink(test, config, result.seed, &effort, |_, _| ()) else { return Ok(()) };
         let mut name = Digest::EMPTY;
         name.bytes(format!("{} {}", symptom.test, symptom.rule).as_bytes());
         let file = self.task.folder.join(format!("shrunk-{name}.toml"));
         let origin = Origin { test: &result.test, seed: result.seed, run: &run };
-        write_whole(&file, scenario_file(&found, &story(&found, player), &origin).as_bytes())
+        write_whole(&file, scenario_file(&found, &story(&found, config), &origin).as_bytes())
             .map_err(Failed::trouble)?;
         self.task.failures[0].shrunk = Some(file);
         Ok(())
@@ -269,8 +269,8 @@ impl Round {
         first: Option<u64>,
         mut goes_on: impl FnMut(&mut Round, &RunResult, &Summary) -> bool,
     ) -> Result<Summary, Failed> {
-        let campaign = runner::Campaign { max_failures: None, ..self.plan.campaign() };
-        let mut progress = Progress::none(&campaign);
+        let campaign = runner::CampaignSpec { max_failures: None, ..self.plan.campaign() };
+        let mut progress = Progress::new(&campaign);
         first.iter().for_each(|iteration| progress.put_first(0, *iteration));
         let ended = Arc::<AtomicBool>::default();
         let traces = Arc::new(TraceFolder::create(self.plan.traces.clone()).map_err(Failed::trouble)?);

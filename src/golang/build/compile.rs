@@ -11,11 +11,13 @@ use super::paths::Paths;
 use super::sealed::{is_sound, lock, seal};
 use super::settings::Settings;
 use super::sources::Sources;
-use super::toolchain::{OLDEST, Toolchain, advice};
+use super::toolchain::{OLDEST, Toolchain, advice, errors_of, with_language};
 use super::trouble::Trouble;
-use super::{compiler, guest, list, other_systems, runtime, tester, vet};
+use super::{compiler, guest, list, other_systems, runtime, vet};
+use crate::cluster::LabKind;
+use crate::golang::Solution;
 use crate::golang::find::source::{pattern, sources};
-use crate::golang::{Solution, Target};
+use crate::golang::find::tester;
 
 /// A compiled solution.
 #[derive(Serialize, Deserialize)]
@@ -45,7 +47,7 @@ pub(in crate::golang) struct Compiled {
 /// A part of a solution that has been read, and can be compiled. Later edits of its files do not change it.
 pub(in crate::golang) struct Build {
     pub(in crate::golang) solution: Solution,
-    pub(in crate::golang) part: Target,
+    pub(in crate::golang) part: LabKind,
     go: Toolchain,
     /// Where it can write.
     folder: PathBuf,
@@ -63,7 +65,7 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
         .iter()
         .any(|(file, source)| tester::contains(file, source) && source.code.contains(".CondInstallSnapshot("));
     let own = [asks.then_some("asks-before-installing"), solution.interface.has_plain_index.then_some("plain-index")];
-    solution.edition.guest_traits().into_iter().chain(own.into_iter().flatten()).collect()
+    solution.year().guest_traits().into_iter().chain(own.into_iter().flatten()).collect()
 }
 
 impl Build {
@@ -73,7 +75,7 @@ impl Build {
     /// If `raftlab.toml` is invalid, or if `cache` cannot be written.
     pub(in crate::golang) fn read(
         solution: &Solution,
-        part: Target,
+        part: LabKind,
         go: &Toolchain,
         cache: &Path,
         tell: &mut dyn FnMut(String),
@@ -87,7 +89,7 @@ impl Build {
             part,
             go: go.clone(),
             folder: created.map_err(|error| Trouble::Cache(folder, error))?,
-            sources: Sources::of(&paths, part, tell),
+            sources: Sources::of(&paths, part, go, tell)?,
             module: paths.module,
             module_folder: paths.folder,
             environment: vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))],
@@ -200,7 +202,7 @@ impl Build {
     }
 
     fn assume_language(&self, tell: &mut dyn FnMut(String)) -> String {
-        let (language, reason) = match self.solution.edition.language() {
+        let (language, reason) = match self.solution.year().language() {
             Some(language) => {
                 (language.to_owned(), "all iterations of a loop share their variables, as in this edition")
             }
@@ -236,7 +238,7 @@ impl Build {
     fn program(&self) -> String {
         format!(
             "./raftlab/cmd/{}",
-            if self.part == Target::RAFT { self.solution.interface.program } else { self.part.name() }
+            if self.part == LabKind::Raft { self.solution.interface.program } else { self.part.name() }
         )
     }
 
@@ -310,7 +312,7 @@ impl Build {
             );
         }
         let mut told = in_program.replace_all(&errors, "where the course's tester calls your code").into_owned();
-        if self.part == Target::RAFT && in_program.is_match(&errors) {
+        if self.part == LabKind::Raft && in_program.is_match(&errors) {
             told.extend(["\nthe nearest interface that raftlab knows has ", self.solution.interface.signatures]);
         }
         Err(Trouble::Compile(told))
@@ -324,21 +326,5 @@ impl Build {
         let mut build = self.go.command(&self.folder, &self.folder);
         build.args(["build", "-o", "guest.wasm"]);
         errors_of(self.for_wasm(build, &mut overlay)?.arg(self.program()))
-    }
-}
-
-/// Returns a `go.mod` with another version in its `go` line.
-pub(super) fn with_language(module: &[u8], language: &str) -> Vec<u8> {
-    let text = String::from_utf8_lossy(&crate::lab::utf8(module)).into_owned();
-    pattern!(r"(?m)^[ \t]*go[ \t]+\S+").replace(&text, regex::NoExpand(&format!("go {language}"))).as_bytes().to_vec()
-}
-
-/// Runs a command of Go. Returns none if it succeeds.
-pub(super) fn errors_of(command: &mut Command) -> Result<Option<String>, Trouble> {
-    let output = command.output().map_err(Trouble::CannotStart)?;
-    match output.status.code() {
-        Some(0) => Ok(None),
-        Some(_) => Ok(Some(String::from_utf8_lossy(&output.stderr).into_owned())),
-        None => Err(Trouble::GoFailed(format!("Go has been stopped ({})", output.status))),
     }
 }

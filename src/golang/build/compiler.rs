@@ -2,15 +2,18 @@
 //!
 //! With this option, Go adds a call to each access that `go test -race` checks. The usual compiler only refuses it because
 //! Go has no detector for WebAssembly. Every installation has the compiler's sources, and they need no C compiler.
+//!
+//! The same program contains `guest/rewriter`, so that there is only one tool to build, to repair and to give to confined builds.
 
 use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::guest::REWRITER;
 use super::overlay::{Overlay, hash};
 use super::runtime::{apply, expand};
 use super::sealed::{is_sound, lock, seal};
-use super::toolchain::Toolchain;
+use super::toolchain::{Toolchain, errors_of};
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
 
@@ -19,7 +22,8 @@ const PATCHES: &str = include_str!("../guest/_compiler/patches.toml");
 
 /// Returns a name that changes with raftlab's changes to the compiler.
 pub(super) fn revision() -> String {
-    format!("{:016x}", hash([MAIN, PATCHES].concat().as_bytes()))
+    let texts: String = REWRITER.iter().map(|(_, text)| *text).chain([MAIN, PATCHES]).collect();
+    format!("{:016x}", hash(texts.as_bytes()))
 }
 
 pub(in crate::golang) fn path(go: &Toolchain) -> PathBuf {
@@ -63,6 +67,9 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
     let (mut overlay, sources) = (Overlay::default(), go.root.join("src/cmd/compile"));
     apply(go, PATCHES)?.into_iter().for_each(|(path, text)| overlay.put(path, text));
     overlay.put(sources.join("main.go"), MAIN.to_owned());
+    for (name, text) in REWRITER {
+        overlay.put(sources.join("internal").join(name), (*text).to_owned());
+    }
     // The rules for other processors would take half of the time.
     for file in expand(&sources.join("internal/ssa/rewrite*")) {
         let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -79,7 +86,7 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
         .arg(list)
         .arg("-o")
         .arg(&program);
-    match super::compile::errors_of(&mut command)? {
+    match errors_of(&mut command)? {
         None => Ok(program),
         Some(errors) => {
             Err(Trouble::GoFailed(format!("{} cannot build its compiler for the race detector:\n{errors}", go.version)))

@@ -100,9 +100,25 @@ pub(super) fn files(prefix: &str) -> impl Iterator<Item = (&'static str, &'stati
     FILES.iter().filter_map(move |(name, text)| Some((name.strip_prefix(prefix)?, *text)))
 }
 
+/// Returns the file with this name.
+pub(super) fn text(name: &str) -> &'static str {
+    FILES.iter().find(|(own, _)| *own == name).expect("the file is in the list").1
+}
+
+/// The package `rewriter`, which becomes a part of the compiler.
+pub(super) const REWRITER: &[(&str, &str)] = embed![
+    "rewriter/file.go",
+    "rewriter/hooks.go",
+    "rewriter/package.go",
+    "rewriter/persister.go",
+    "rewriter/rewriter.go",
+    "rewriter/tester.go",
+];
+
 /// Returns the names with which a submission could call raftlab's own packages.
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) fn private_names() -> std::collections::BTreeSet<String> {
     let packages = files("raftlab/").filter_map(|(name, _)| Some(format!("raftlab/{}", name.split_once('/')?.0)));
-    packages.chain([super::hooks::OBSERVE.to_owned()]).collect()
+    // `guest/rewriter` imports `raftlab/observe` under this name.
+    packages.chain(["raftlabObserve".to_owned()]).collect()
 }

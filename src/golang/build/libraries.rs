@@ -3,8 +3,7 @@
 
 use std::path::Path;
 
-use super::compile::{errors_of, with_language};
-use super::toolchain::Toolchain;
+use super::toolchain::{Toolchain, errors_of, with_language};
 use super::trouble::Trouble;
 use crate::golang::find::module::Module;
 

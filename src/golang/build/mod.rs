@@ -9,8 +9,7 @@
 //! | `compiler` | Go's compiler with `-race` |
 //! | `sources` | all files of a build, from `guest` and from the solution |
 //! | `paths` | import paths |
-//! | `tester` | what remains of the course's files |
-//! | `persister`, `hooks` | calls that are added to the student's code |
+//! | `rewriter` | removes the course's tester, and adds calls to the student's code |
 //! | `overlay` | how Go gets the changed files |
 //! | `other_systems` | packages that have no files for WASI |
 //! | `sealed` | notices damage in the caches |
@@ -25,7 +24,6 @@ pub(super) mod compiler;
 pub(super) mod detector;
 mod dispatcher;
 pub(super) mod guest;
-mod hooks;
 mod jumps;
 pub(super) mod leftovers;
 pub(super) mod libraries;
@@ -33,14 +31,13 @@ mod list;
 mod other_systems;
 mod overlay;
 mod paths;
-mod persister;
 pub(super) mod proof;
 pub(super) mod rewrite;
+mod rewriter;
 pub(super) mod runtime;
 mod sealed;
 pub(super) mod settings;
 mod sources;
-mod tester;
 pub(super) mod toolchain;
 pub(super) mod trouble;
 mod vet;

@@ -1,10 +1,11 @@
 //! Maps import paths to folders and back.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use crate::api::ServiceKind;
-use crate::golang::find::source::{Source, sources};
-use crate::golang::{Part, Solution};
+use super::rewriter::Import;
+use crate::golang::Solution;
+use crate::golang::find::source::sources;
 
 /// The module name for solutions that have no module. It is short, because gob sends it with each command.
 const NAMELESS: &str = "6.824";
@@ -38,7 +39,7 @@ impl<'a> Paths<'a> {
 
     /// Returns the folder of a package that used to be a part of Raft.
     fn since_2025(&self, name: &str) -> PathBuf {
-        self.solution.root.join(if self.solution.edition.has_tester_package() { name } else { &self.solution.package })
+        self.solution.root.join(if self.solution.year().has_tester_package() { name } else { &self.solution.package })
     }
 
     /// Returns the folder of a package that a file in the folder `from` imports, if it belongs to the solution. This
@@ -97,39 +98,41 @@ impl<'a> Paths<'a> {
         std::iter::once(self.module.clone()).chain(parts).collect::<Vec<_>>().join("/")
     }
 
-    /// Returns the text of a student's file with the imports that the build needs.
-    pub(super) fn of_student(&self, source: &Source, folder: &Path) -> String {
-        self.rewritten(source, |import| match import {
+    /// Returns the replacements for the imports of a student's file.
+    pub(super) fn of_student(&self, imports: &[String], folder: &Path) -> BTreeMap<String, Import> {
+        self.replaced(imports, |import| match import {
             // Students register types in either package.
             "encoding/gob" => Some(self.solution.root.join("raftlab/gob")),
             _ => self.target(import, folder),
         })
     }
 
-    /// Returns the text of a file from `guest`, as a part of the student's module.
-    pub(super) fn of_guest(&self, source: &Source) -> String {
+    /// Returns the replacements that make a file from `guest` a part of the student's module.
+    pub(super) fn of_guest(&self, imports: &[String]) -> BTreeMap<String, Import> {
         let Solution { root, package, .. } = self.solution;
-        self.rewritten(source, |import| {
+        self.replaced(imports, |import| {
             Some(match import.strip_prefix("guest/")? {
                 "tester1" => self.persister(),
                 "solution/raftapi" => self.since_2025("raftapi"),
                 "solution/raft" | "solution/raft2017" | "solution/nopersister" | "solution/renamed" => {
                     root.join(package)
                 }
-                "solution/shardctrler" => root.join(self.solution.folder_of(Part::Service(ServiceKind::Controller))?),
+                "solution/shardctrler" => root.join(self.solution.controller_folder()?),
                 other => root.join(other.trim_start_matches("solution/")),
             })
         })
     }
 
-    fn rewritten(&self, source: &Source, target: impl Fn(&str) -> Option<PathBuf>) -> String {
-        let edits = source.imports.iter().filter_map(|import| {
-            let path = Some(self.import(&target(&import.path)?)).filter(|path| *path != import.path)?;
-            let is_renamed = import.name.is_empty() && self.is_renamed_network(&import.path);
-            let name = if is_renamed { self.solution.interface.network } else { &import.name };
-            Some((import.range.clone(), format!("{name} {path:?}")))
-        });
-        source.edited(edits.collect()).text
+    fn replaced(&self, imports: &[String], target: impl Fn(&str) -> Option<PathBuf>) -> BTreeMap<String, Import> {
+        let mut replaced = BTreeMap::new();
+        for import in imports {
+            let Some(path) = target(import).map(|folder| self.import(&folder)).filter(|path| path != import) else {
+                continue;
+            };
+            let name = if self.is_renamed_network(import) { self.solution.interface.network } else { "" };
+            replaced.insert(import.clone(), Import { name, path });
+        }
+        replaced
     }
 }
 
@@ -138,6 +141,6 @@ fn nameless(solution: &Solution) -> String {
     let files = sources(&solution.root.join(&solution.package));
     let network = format!("/{}", solution.interface.network);
     let mut names =
-        files.iter().flat_map(|(_, source)| &source.imports).filter_map(|import| import.path.strip_suffix(&network));
+        files.iter().flat_map(|(_, source)| &source.imports).filter_map(|import| import.strip_suffix(&network));
     names.find(|name| *name != "net").filter(|name| !name.starts_with('.')).unwrap_or(NAMELESS).to_owned()
 }

@@ -8,13 +8,13 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
-use super::compile::with_language;
 use super::list::{self, Package};
-use super::tester;
-use super::toolchain::Toolchain;
+use super::toolchain::{Toolchain, with_language};
 use super::trouble::Trouble;
+use crate::cluster::LabKind;
+use crate::golang::Solution;
 use crate::golang::find::source::{Source, pattern};
-use crate::golang::{Solution, Target};
+use crate::golang::find::tester;
 
 /// A file by its path without links, a line, and a message.
 type Error = (PathBuf, String, String);
@@ -27,7 +27,7 @@ type Error = (PathBuf, String, String);
 pub(crate) fn is_confirmed(
     errors: &str,
     solution: &Solution,
-    part: Target,
+    part: LabKind,
     out: &Path,
     is_own: impl Fn(&Path) -> bool,
 ) -> Result<bool, Trouble> {
@@ -78,7 +78,7 @@ fn parsed(errors: &str, folder: &Path) -> BTreeSet<Error> {
 }
 
 /// Returns the packages of a part and those that they import, as far as Go finds them.
-fn packages(solution: &Solution, part: Target, go: &Toolchain, out: &Path) -> Result<Vec<Package>, Trouble> {
+fn packages(solution: &Solution, part: LabKind, go: &Toolchain, out: &Path) -> Result<Vec<Package>, Trouble> {
     let mut list = go.command(&solution.root, out);
     list.args(["list", "-export"]).env("CGO_ENABLED", "0");
     if let Some(module) = solution.module() {

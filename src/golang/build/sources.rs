@@ -5,16 +5,19 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::hooks::{Hooks, takes_ids_from_package};
+use super::guest;
 use super::overlay::Overlay;
 use super::paths::{Paths, REPLACED};
-use super::tester::{self, Package};
-use super::toolchain::OLDEST;
-use super::{guest, persister};
-use crate::api::ServiceKind;
-use crate::cluster::GoLab;
+use super::rewriter::{File, Hooks, Package, Request, Rewritten, rewrite};
+use super::toolchain::{OLDEST, Toolchain};
+use super::trouble::Trouble;
+use crate::cluster::LabKind;
 use crate::golang::find::source::{Source, go_files, is_test, sources};
-use crate::golang::{Part, Target};
+use crate::golang::find::tester::{self, TESTER_ONLY};
+
+/// The course's file with the persister, and raftlab's for solutions that lack it.
+const PERSISTER: &str = "persister.go";
+const OWN_PERSISTER: &str = "raftlab_persister.go";
 
 /// The files of a build.
 #[derive(Default)]
@@ -28,98 +31,127 @@ pub(super) struct Sources {
 }
 
 impl Sources {
-    /// Collects the files for a part of a solution. `tell` receives notes for the user.
-    pub(super) fn of(paths: &Paths<'_>, part: Target, tell: &mut dyn FnMut(String)) -> Sources {
-        let (solution, mut all) = (paths.solution, Sources::default());
-        let mut packages = packages(paths, part);
-        let saved = persister::provide(packages.entry(paths.persister()).or_default(), &paths.persister(), tell);
-        let everything = packages.values().flat_map(|package| &package.own);
-        let everything: String = everything.map(|(_, source)| source.code.as_str()).collect();
-        let controller = solution.folder_of(Part::Service(ServiceKind::Controller));
-        for (folder, package) in &packages {
-            go_files(folder).into_iter().for_each(|file| all.overlay.hide(file));
-            let hooks = Hooks {
-                import: paths.import(&solution.root.join("raftlab/observe")),
-                saved: (*folder == paths.persister()).then_some(&saved),
-                is_below_service: part != Target::RAFT && *folder == solution.root.join(&solution.package),
-                has_snapshots: solution.edition.has_snapshots(),
-                counts_clerks: controller.is_some_and(|name| folder.ends_with(name))
-                    && takes_ids_from_package(&package.own),
-            };
-            let remains = tester::remains(package, folder, &everything);
-            for (file, source) in package.own.iter().chain(&remains) {
-                // The hooks import these two.
-                let is_low = folder.ends_with("labgob") || folder.ends_with("labrpc");
-                let hooked = if is_low { source } else { &hooks.added_to(source) };
-                all.overlay.put(file.clone(), paths.of_student(hooked, folder));
-                if !is_low
-                    && !folder.ends_with("tester1")
-                    && !folder.ends_with("kvtest1")
-                    && !file.ends_with(format!("raftlab_{}", persister::FILE))
-                {
-                    all.packages.insert(paths.import(folder));
-                    all.files.insert(paths.import(file)[paths.module.len() + 1..].to_owned(), source.text.clone());
-                }
-                let foreign = source.imports.iter().filter(|import| paths.target(&import.path, folder).is_none());
-                all.libraries.extend(foreign.map(|import| import.path.clone()).filter(|path| paths.is_library(path)));
+    /// Collects the files for a lab of a solution. `tell` receives notes for the user.
+    pub(super) fn of(
+        paths: &Paths<'_>,
+        lab: LabKind,
+        go: &Toolchain,
+        tell: &mut dyn FnMut(String),
+    ) -> Result<Sources, Trouble> {
+        let root = &paths.solution.root;
+        let mut all = Sources::default();
+        let (mut folders, mut packages): (Vec<PathBuf>, Vec<Package>) = packages(paths, lab).into_iter().unzip();
+        for file in folders.iter().flat_map(|folder| go_files(folder)) {
+            all.overlay.hide(file);
+        }
+        // Only the imports of raftlab's own packages change, so they can all count as one.
+        let added = guest::files("raftlab/").map(|(name, text)| guest_file(paths, name.to_owned(), text)).collect();
+        folders.push(root.join("raftlab"));
+        packages.push(Package { added, ..Package::default() });
+
+        let observe = paths.import(&root.join("raftlab/observe"));
+        let response = rewrite(&Request { observe, tester_only: TESTER_ONLY, packages }, go)?;
+        response.notes.into_iter().for_each(tell);
+        for (folder, files) in folders.iter().zip(response.packages) {
+            for file in files {
+                all.add(paths, folder, file);
             }
-            package.added.iter().for_each(|(file, source)| all.add_guest(paths, file.clone(), source));
         }
-        for (name, text) in guest::files("raftlab/") {
-            all.add_guest(paths, solution.root.join("raftlab").join(name), &Source::new(text.to_owned()));
-        }
-        all
+        Ok(all)
     }
 
-    fn add_guest(&mut self, paths: &Paths<'_>, file: PathBuf, source: &Source) {
-        let mut text = paths.of_guest(source);
-        if paths.solution.edition.has_processes() && file.ends_with("main.go") {
-            text = text.replace("kvraft.StartKVServer, boot", "kvraft.NewServer, boot");
-            text = text.replace("shardgrp.StartServerShardGrp", "shardgrp.NewServer");
+    fn add(&mut self, paths: &Paths<'_>, folder: &Path, Rewritten { name, shown, built, is_added }: Rewritten) {
+        let file = folder.join(&name);
+        if is_added {
+            // The student's module may use an older version of the language.
+            return self.overlay.put(file, format!("//go:build go1.{OLDEST}\n\n{built}"));
         }
-        // The student's module may use an older version of the language.
-        self.overlay.put(file, format!("//go:build go1.{OLDEST}\n\n{text}"));
+        let source = Source::new(shown);
+        let foreign = source.imports.into_iter().filter(|import| paths.target(import, folder).is_none());
+        self.libraries.extend(foreign.filter(|import| paths.is_library(import)));
+        if name != OWN_PERSISTER && !REPLACED.iter().any(|name| folder.ends_with(name)) {
+            self.packages.insert(paths.import(folder));
+            self.files.insert(paths.import(&file)[paths.module.len() + 1..].to_owned(), source.text);
+        }
+        self.overlay.put(file, built);
     }
 }
 
-/// Reads all packages of the solution that a part needs.
-fn packages(paths: &Paths<'_>, part: Target) -> BTreeMap<PathBuf, Package> {
-    let (root, mut packages) = (&paths.solution.root, BTreeMap::new());
-    let mut open = paths.solution.packages(part);
+/// Reads all packages of the solution that a lab needs.
+fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
+    let solution = paths.solution;
+    let root = &solution.root;
+    let mut open = solution.packages(lab);
     let tested = open[0].clone();
     open.extend([root.join("labgob"), root.join("labrpc"), paths.persister()]);
-    if matches!(part, Target::Lab(_)) && paths.solution.edition.has_tester_package() {
+    if lab.is_go_only() && solution.year().has_tester_package() {
         open.extend([root.join("kvtest1"), root.join("kvsrv1/rpc")]);
     }
+
+    let mut packages = BTreeMap::new();
     while let Some(folder) = open.pop() {
-        if let Entry::Vacant(unread) = packages.entry(folder.clone()) {
-            let mut package = package(&folder, folder == tested);
-            if part == Target::Lab(GoLab::Machine) && folder == tested {
-                let counter = guest::files("solution/kvraft1/rsm/counter.go").map(|(_, text)| text).collect();
-                package.added.push((folder.join("raftlab_counter.go"), Source::new(counter)));
-            }
-            let imports = package.own.iter().flat_map(|(_, source)| &source.imports);
-            open.extend(imports.filter_map(|import| paths.target(&import.path, &folder)));
-            unread.insert(package);
+        let Entry::Vacant(unread) = packages.entry(folder.clone()) else { continue };
+        let package = unread.insert(read(paths, &folder, folder == tested, &mut open));
+        if lab == LabKind::Machine && folder == tested {
+            package.added.push(guest_file(
+                paths,
+                "raftlab_counter.go".to_owned(),
+                guest::text("solution/kvraft1/rsm/counter.go"),
+            ));
+        }
+        if folder == paths.persister() {
+            package.persister = Some(guest_file(paths, OWN_PERSISTER.to_owned(), guest::text("tester1/persister.go")));
+        }
+        // The hooks import these two.
+        if !folder.ends_with("labgob") && !folder.ends_with("labrpc") {
+            package.hooks = Some(Hooks {
+                is_below_service: lab != LabKind::Raft && folder == root.join(&solution.package),
+                has_snapshots: solution.year().has_snapshots(),
+                is_controller: solution.controller_folder().is_some_and(|name| folder.ends_with(name)),
+            });
         }
     }
     packages
 }
 
-/// Reads a package. `go test` only compiles the tests of the one that it tests.
-fn package(folder: &Path, is_tested: bool) -> Package {
+/// Reads a package, and adds the folders that the student's files import to `imported`.
+fn read(paths: &Paths<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<PathBuf>) -> Package {
     let mut files = sources(folder);
-    files.retain(|(file, source)| !is_test(file) || is_tested && !source.code[source.package()].ends_with("_test"));
+    // `go test` only compiles the tests of the package that it tests.
+    files.retain(|(file, source)| !is_test(file) || is_tested && !source.package().ends_with("_test"));
     // Until 2024, `labgob` is the student's. If its checks have been removed, raftlab's must not fail.
     let has_checks = || files.iter().any(|(_, source)| source.code.contains("checkDefault(e)"));
     let is_own = folder.ends_with("labgob") && !files.is_empty() && !has_checks();
-    let Some(name) = REPLACED.iter().find(|name| folder.ends_with(name) && !is_own) else {
-        let (tester, own) = files.into_iter().partition(|(file, source)| tester::contains(file, source));
-        return Package { own, tester, added: vec![] };
-    };
-    let (own, tester) = files.into_iter().partition(|(file, _)| file.ends_with(persister::FILE));
-    let prefix = format!("{name}/");
-    let added = guest::files(&prefix).filter(|(name, _)| *name != persister::FILE);
-    let added = added.map(|(name, text)| (folder.join(format!("raftlab_{name}")), Source::new(text.to_owned())));
-    Package { own, tester, added: added.collect() }
+    let replaced = REPLACED.iter().find(|name| folder.ends_with(name) && !is_own);
+
+    let name_of = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let mut package = Package { name: name_of(folder).trim_end_matches('1').to_owned(), ..Package::default() };
+    for (path, source) in files {
+        let is_students =
+            if replaced.is_some() { path.ends_with(PERSISTER) } else { !tester::contains(&path, &source) };
+        let file = File { name: name_of(&path), imports: paths.of_student(&source.imports, folder), text: source.text };
+        if is_students {
+            imported.extend(source.imports.iter().filter_map(|import| paths.target(import, folder)));
+            package.own.push(file);
+        } else {
+            package.tester.push(file);
+        }
+    }
+    if let Some(replaced) = replaced {
+        for (name, text) in guest::files(&format!("{replaced}/")).filter(|(name, _)| *name != PERSISTER) {
+            package.added.push(guest_file(paths, format!("raftlab_{name}"), text));
+        }
+    }
+    package
+}
+
+/// Returns a file from `guest` as a part of the student's module.
+fn guest_file(paths: &Paths<'_>, name: String, text: &str) -> File {
+    let mut text = text.to_owned();
+    if paths.solution.year().has_processes() && name.ends_with("main.go") {
+        text = text.replace("kvraft.StartKVServer, boot", "kvraft.NewServer, boot");
+        text = text.replace("shardgrp.StartServerShardGrp", "shardgrp.NewServer");
+    }
+    let Source { text, imports, .. } = Source::new(text);
+    File { name, text, imports: paths.of_guest(&imports) }
 }

@@ -5,6 +5,7 @@ use std::process::{Command, Stdio};
 
 use super::trouble::Trouble;
 use crate::base::Shell;
+use crate::golang::find::source::pattern;
 
 /// The minor versions of Go that raftlab is tested with. `ci/tools.sh` installs the first and the last. Later ones get the
 /// patches of the last.
@@ -141,6 +142,22 @@ impl Toolchain {
             go.env("GOMODCACHE", cache.join("libraries")).env("GOFLAGS", "-buildvcs=false -modcacherw");
         }
         go
+    }
+}
+
+/// Returns a `go.mod` with another version in its `go` line.
+pub(super) fn with_language(module: &[u8], language: &str) -> Vec<u8> {
+    let text = String::from_utf8_lossy(&crate::lab::utf8(module)).into_owned();
+    pattern!(r"(?m)^[ \t]*go[ \t]+\S+").replace(&text, regex::NoExpand(&format!("go {language}"))).as_bytes().to_vec()
+}
+
+/// Runs a command of Go. Returns none if it succeeds.
+pub(super) fn errors_of(command: &mut Command) -> Result<Option<String>, Trouble> {
+    let output = command.output().map_err(Trouble::CannotStart)?;
+    match output.status.code() {
+        Some(0) => Ok(None),
+        Some(_) => Ok(Some(String::from_utf8_lossy(&output.stderr).into_owned())),
+        None => Err(Trouble::GoFailed(format!("Go has been stopped ({})", output.status))),
     }
 }
 

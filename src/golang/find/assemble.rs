@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::edition::Edition;
-use super::solution::{code, has_started_raft};
+use super::edition::year_of;
+use super::labs::is_skeleton;
+use super::solution::code;
 use super::source::{Source, is_test};
+use crate::cluster::LabKind;
 use crate::lab;
 
 /// The contents of files, by their paths below the folder with the course's packages.
@@ -37,7 +39,7 @@ fn is_go(path: &Path) -> bool {
 /// Returns whether a file in Go belongs to one of the labs.
 pub(crate) fn is_of_lab(bytes: &[u8]) -> bool {
     let source = source(bytes);
-    PACKAGES.contains(&&source.text[source.package()])
+    PACKAGES.contains(&source.package())
 }
 
 /// What a grader has to know of a Raft before it builds it.
@@ -51,22 +53,22 @@ pub(crate) fn raft_in(files: &Files) -> Option<Raft> {
     let raft = |package: &str| {
         let own = files.iter().filter(|(path, _)| is_go(path) && path.parent() == Some(Path::new(package)));
         let sources: Vec<(PathBuf, Source)> = own.map(|(path, bytes)| (path.clone(), source(bytes))).collect();
-        let is_started = has_started_raft(&code(&sources)?);
-        Some(Raft { services: lab::Services::of_year(Edition::of(&sources).year()), is_started })
+        let is_started = !is_skeleton(LabKind::Raft, &code(&sources)?);
+        Some(Raft { services: year_of(&sources, None).services(), is_started })
     };
     ["raft", "raft1"].into_iter().filter_map(raft).max_by_key(|raft| raft.is_started)
 }
 
 /// Moves the Go files at the top into the folders of their packages.
 pub(crate) fn into_packages(files: Files, skeleton: &Files) -> Files {
-    let is_new = |bytes: &Vec<u8>| source(bytes).imports.iter().any(|import| import.path.ends_with("/tester1"));
+    let is_new = |bytes: &Vec<u8>| source(bytes).imports.iter().any(|import| import.ends_with("/tester1"));
     let is_raft1 = skeleton.keys().any(|path| path.starts_with("raft1")) || files.values().any(is_new);
     let placed = |(path, bytes): (PathBuf, Vec<u8>)| {
         if !is_go(&path) || path.components().count() > 1 {
             return (path, bytes);
         }
         let source = source(&bytes);
-        let folder = match &source.text[source.package()] {
+        let folder = match source.package() {
             "raft" if is_raft1 => "raft1",
             package => {
                 SINCE_2025.iter().find(|(name, _)| is_raft1 && *name == package).map_or(package, |(_, folder)| folder)

@@ -1,28 +1,14 @@
-//! The tests of an edition. The lab files describe those of 2023, and the table in `edition` lists the differences.
+//! The tests of an edition. The lab files describe those of 2023, and the table in `lab::year` lists the differences.
 
 use std::sync::Arc;
 
-use super::edition::Edition;
 use super::solution::Solution;
-use crate::lab::{Lab, LabTexts, Test};
+use crate::lab::{Change, Lab, LabTexts, Test, Year};
 use crate::scenario::{REJECTION, Script, Variant};
 
-/// How a test differs from its lab file.
-#[derive(Clone, Copy)]
-pub(super) enum Change {
-    /// The edition has no such test.
-    Missing,
-    Unreliable,
-    Servers(usize),
-    LongestLatency(std::time::Duration),
-    Variant(Variant),
-    /// `TestRejection` follows it.
-    PrecedesRejection,
-}
-
-impl Edition {
+impl Year {
     /// Turns the course's labs into those of this edition. A test that it lacks loses its name in the course.
-    pub fn adapt(self, lab: &mut Lab) {
+    pub(crate) fn adapt(self, lab: &mut Lab) {
         for part in lab.parts.iter_mut().filter(|part| !part.name.ends_with('X')) {
             part.tests = part.tests.iter().flat_map(|test| self.adapted(test)).map(Arc::new).collect();
         }
@@ -37,7 +23,7 @@ impl Edition {
                 Change::Unreliable => test.unreliable = true,
                 Change::LongestLatency(longest) => test.latency = *test.latency.start()..=longest,
                 Change::Servers(servers) => test.servers = servers,
-                Change::Variant(variant) => variant.set(Arc::make_mut(&mut test.parameters)),
+                Change::Variant(variant) => test.set(variant),
                 Change::PrecedesRejection => {
                     let added = rejection(test.clone());
                     tests.push(added);
@@ -51,7 +37,7 @@ impl Edition {
 /// The tester that a solution was written for.
 #[derive(Clone, Copy)]
 pub(crate) struct Tester {
-    edition: Edition,
+    edition: Year,
     is_first_revision: bool,
 }
 
@@ -67,8 +53,8 @@ impl Solution {
     pub(crate) fn tester(&self) -> Tester {
         // The course revised the tests of 2021 during the term, and renamed this one at the same time.
         let shards = std::fs::read_to_string(self.root.join("shardkv/test_test.go")).unwrap_or_default();
-        let is_first_revision = self.edition == Edition::Spring2021 && shards.contains("TestChallenge1Concurrent");
-        Tester { edition: self.edition, is_first_revision }
+        let is_first_revision = self.year().number() == 2021 && shards.contains("TestChallenge1Concurrent");
+        Tester { edition: self.year(), is_first_revision }
     }
 }
 
@@ -86,7 +72,7 @@ impl Tester {
                 *test = Arc::new(Test { info: test.info.clone(), ..self.edition.adapted(test).swap_remove(0) });
             }
             if self.is_first_revision && test.info.name == "controller-multi" {
-                Variant::KeepsLeader.set(Arc::make_mut(&mut Arc::make_mut(test).parameters));
+                Arc::make_mut(test).set(Variant::KeepsLeader);
             }
         }
     }
@@ -97,13 +83,14 @@ fn rejection(mut test: Test) -> Test {
     (info.name, info.course_name) = (REJECTION.name.to_owned(), "TestRejection5A".to_owned());
     // The points of a part are the same in all editions.
     (info.title, info.points) = ("a group rejects keys of other groups".to_owned(), 0);
-    Variant::SecondController.set(Arc::make_mut(&mut test.parameters));
+    test.set(Variant::SecondController);
     Test { script: Script::Rust(&REJECTION), ..test }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::golang::Edition;
 
     fn tests(edition: Edition) -> Vec<Arc<Test>> {
         let mut lab = Lab::course(edition.numbering());
@@ -132,13 +119,14 @@ mod tests {
                 root: root.path().into(),
                 package: "raft".into(),
                 edition,
+                detected: edition.into(),
                 interface: &super::super::interface::USUAL,
                 is_started: true,
                 services: vec![],
                 labs: vec![],
             }
             .adapt(&mut lab);
-            lab.tests().any(|test| Variant::KeepsLeader.is_in(&test.parameters))
+            lab.tests().any(|test| test.has(Variant::KeepsLeader))
         };
         assert_eq!(["TestChallenge1Concurrent", "TestConcurrent3"].map(keeps_leader), [true, false]);
     }

@@ -63,12 +63,7 @@ const RENAMED: Interface = Interface {
 impl Interface {
     /// Returns the interface that comes closest to a Raft with these files. The compiler reports what still differs.
     pub(super) fn of(files: &[(PathBuf, Source)]) -> &'static Interface {
-        let code_of = |name: &str| {
-            files.iter().find_map(|(_, source)| {
-                let declaration = source.declarations.iter().find(|one| one.names.iter().any(|own| own == name))?;
-                Some(source.code_of(declaration))
-            })
-        };
+        let code_of = |name: &str| files.iter().find_map(|(_, source)| source.code_of(name));
         let Some(make) = code_of("Make") else { return if code_of("NewPeer").is_some() { &RENAMED } else { &USUAL } };
         if pattern!(r"^func\s+Make\s*\([^,()]+,[^,()]+,[^,()]*\bchan\b[^,()]+,?\s*\)").is_match(make) {
             return &NO_PERSISTER;

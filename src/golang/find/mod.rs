@@ -3,23 +3,24 @@
 //! | File | Content |
 //! |---|---|
 //! | `search` | which solution a user means |
-//! | `solution`, `part` | its packages |
-//! | `edition` | the table of the course's testers |
+//! | `solution`, `labs` | its packages |
+//! | `edition` | the year that it was written for |
 //! | `course` | the tests of an edition |
 //! | `interface`, `syllabus` | the signatures and the tests of other courses |
 //! | `assemble` | single files on top of a skeleton |
 //! | `module` | `go.mod` |
+//! | `tester` | the course's files among the student's |
 //! | `source` | the imports and declarations of a Go file |
 
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) mod assemble;
 pub(super) mod course;
-pub(super) mod edition;
+mod edition;
 pub(super) mod interface;
 mod labs;
 pub(super) mod module;
-pub(super) mod part;
 pub(super) mod search;
 pub(super) mod solution;
 pub(super) mod source;
 mod syllabus;
+pub(super) mod tester;

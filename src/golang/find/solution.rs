@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use super::edition::Edition;
+use super::edition::year_of;
 use super::interface::Interface;
-use super::labs::{folders, labs_in, revised};
-use super::part::{Part, Target};
+use super::labs::{folders, is_skeleton, labs_in};
 use super::search::{Found, search};
-use super::source::{Source, pattern, sources};
+use super::source::{Source, sources};
 use crate::api::ServiceKind;
-use crate::cluster::GoLab;
-use crate::lab::Services;
+use crate::cluster::LabKind;
+use crate::golang::Edition;
+use crate::lab::{Services, Year};
 
 /// A solution of the course's labs in Go.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -21,13 +21,15 @@ pub struct Solution {
     pub(in crate::golang) package: String,
     /// The edition of the tester that it was written for.
     pub edition: Edition,
+    /// The edition that raftlab has recognised. It can be newer than all variants of `edition`.
+    pub(super) detected: Year,
     pub(in crate::golang) interface: &'static Interface,
     /// Whether the student has started Raft.
     pub is_started: bool,
     /// The services above Raft whose packages it contains.
     pub services: Vec<Service>,
     /// Its labs that only exist in Go, each with whether the student has started it.
-    pub(crate) labs: Vec<(GoLab, bool)>,
+    pub(crate) labs: Vec<(LabKind, bool)>,
 }
 
 /// A package with a service above Raft.
@@ -101,21 +103,27 @@ impl Solution {
         {
             return None;
         }
-        let (edition, interface) = (revised(Edition::of(&files), &root), Interface::of(&files));
-        let is_started = has_started_raft(&code);
+        let year = year_of(&files, Some(&root));
+        let interface = Interface::of(&files);
+        let is_started = !is_skeleton(LabKind::Raft, &code);
         // The services do not import a copy of the package.
-        let services = if is_usual && interface.has_persister && !edition.has_tester_package() {
+        let services = if is_usual && interface.has_persister && !year.has_tester_package() {
             Service::all_in(&root)
         } else {
             vec![]
         };
-        let labs = if is_usual { labs_in(&root, edition) } else { vec![] };
-        Some(Solution { root, package, edition, interface, is_started, services, labs })
+        let labs = if is_usual { labs_in(&root, year) } else { vec![] };
+        Some(Solution { root, package, edition: year.into(), detected: year, interface, is_started, services, labs })
+    }
+
+    /// Returns its edition. A program can have replaced the one that raftlab has recognised.
+    pub(crate) fn year(&self) -> Year {
+        if self.edition == self.detected.into() { self.detected } else { self.edition.into() }
     }
 
     /// Says which tester the solution was written for, such as `2024 edition`.
     pub fn origin(&self) -> String {
-        if self.interface.title.is_empty() { self.edition.to_string() } else { self.interface.title.to_owned() }
+        if self.interface.title.is_empty() { self.year().to_string() } else { self.interface.title.to_owned() }
     }
 
     /// Returns the service of this kind, if there is one.
@@ -123,78 +131,62 @@ impl Solution {
         self.services.iter().find(|service| service.kind == kind)
     }
 
-    /// Returns whether the student has started this service, and the one that it needs.
-    pub fn has_started(&self, kind: ServiceKind) -> bool {
-        let is_started = |kind| self.service(kind).is_some_and(|service| service.is_started);
-        is_started(kind) && (kind != ServiceKind::Sharded || is_started(ServiceKind::Controller))
+    /// Returns all labs whose packages it contains, each with whether the student has started it.
+    pub(crate) fn contents(&self) -> Vec<(LabKind, bool)> {
+        let mut labs = vec![(LabKind::Raft, self.is_started)];
+        labs.extend(self.services.iter().map(|service| (LabKind::of_service(Some(service.kind)), service.is_started)));
+        labs.extend(&self.labs);
+        labs
     }
 
-    /// Returns the parts that the student has started.
-    pub fn parts(&self) -> Vec<Part> {
-        let services = ServiceKind::ALL.into_iter().filter(|kind| self.has_started(*kind));
-        std::iter::once(Part::Raft).chain(services.map(Part::Service)).collect()
+    /// Returns whether the student has started a service, and all that its tests need. Raft always counts.
+    pub(crate) fn has(&self, lab: LabKind) -> bool {
+        let contents = self.contents();
+        lab == LabKind::Raft || lab.programs().iter().all(|needed| contents.contains(&(*needed, true)))
     }
 
-    /// Returns whether the student has started a lab that only exists in Go.
-    pub fn has_started_lab(&self, lab: GoLab) -> bool {
-        self.labs.contains(&(lab, true))
-    }
-
-    /// Returns all programs that the student has started, in the order of the labs.
-    pub fn targets(&self) -> Vec<Target> {
-        let labs = self.labs.iter().filter(|(_, is_started)| *is_started).map(|(lab, _)| Target::Lab(*lab));
-        let (later, first): (Vec<Target>, Vec<Target>) = labs.partition(|lab| lab.has_raft());
-        first.into_iter().chain(self.parts().into_iter().map(Target::Part)).chain(later).collect()
+    /// Returns the labs that it [has](Solution::has), in the order of the course.
+    pub(crate) fn started(&self) -> Vec<LabKind> {
+        let mut labs: Vec<LabKind> = LabKind::ALL.into_iter().filter(|lab| self.has(*lab)).collect();
+        labs.sort_by_key(|lab| lab.has_raft());
+        labs
     }
 
     /// Returns which labs surround its Raft.
     pub(crate) fn surroundings(&self) -> Services {
         // Other courses use the tester of 2024 without its lab 2.
-        if self.labs.is_empty() && !self.edition.has_tester_package() {
+        if self.labs.is_empty() && !self.year().has_tester_package() {
             return Services::Of2023;
         }
-        Services::of_year(self.edition.year())
+        self.year().services()
     }
 
-    /// Returns the name of the folder with the service of this part, if the part has one.
-    pub(in crate::golang) fn folder_of(&self, part: Part) -> Option<&'static str> {
-        let Part::Service(kind) = part else { return None };
-        self.service(kind).map(|service| service.folder)
+    /// Returns the name of the shard controller's folder, if it has one.
+    pub(in crate::golang) fn controller_folder(&self) -> Option<&'static str> {
+        self.service(ServiceKind::Controller).map(|service| service.folder)
     }
 
-    /// Returns the folders of the student's packages in this part.
-    pub(in crate::golang) fn packages(&self, target: Target) -> Vec<PathBuf> {
-        let own = match target {
-            Target::Part(part) => self.service_folders(part),
-            Target::Lab(lab) => folders(lab).to_vec(),
+    /// Returns the folders of the student's packages in a lab, its own first.
+    pub(in crate::golang) fn packages(&self, lab: LabKind) -> Vec<PathBuf> {
+        let renamed = |folder: &'static str| match folder {
+            "shardctrler" => self.controller_folder().unwrap_or(folder),
+            _ => folder,
         };
-        let folders = own.into_iter().chain(target.has_raft().then_some(self.package.as_str()));
-        folders.map(|folder| self.root.join(folder)).collect()
-    }
-
-    /// Returns the names of the folders with services in this part. The sharded service contains clerks of the shard
-    /// controller.
-    pub(in crate::golang) fn service_folders(&self, part: Part) -> Vec<&'static str> {
-        let controller = Some(Part::Service(ServiceKind::Controller));
-        let other = controller.filter(|_| part == Part::Service(ServiceKind::Sharded));
-        [Some(part), other].into_iter().flatten().filter_map(|part| self.folder_of(part)).collect()
+        let mut packages: Vec<PathBuf> = folders(lab).iter().map(|folder| self.root.join(renamed(folder))).collect();
+        if lab.has_raft() {
+            packages.push(self.root.join(&self.package));
+        }
+        packages
     }
 
     /// Returns the folder of the Raft package. The path is relative if the package is below the current folder.
     pub fn place(&self) -> PathBuf {
-        self.shown(&self.package)
+        self.folder(LabKind::Raft)
     }
 
-    /// Returns the folder of the package that this part is about, like [`place`](Solution::place).
-    pub fn place_of(&self, part: impl Into<Target>) -> PathBuf {
-        self.shown(match part.into() {
-            Target::Part(part) => self.folder_of(part).unwrap_or(&self.package),
-            Target::Lab(lab) => folders(lab)[0],
-        })
-    }
-
-    fn shown(&self, package: &str) -> PathBuf {
-        let package = self.root.join(package);
+    /// Returns the folder of a lab's own package, like [`place`](Solution::place).
+    pub(crate) fn folder(&self, lab: LabKind) -> PathBuf {
+        let package = self.packages(lab).swap_remove(0);
         let here = std::env::current_dir().and_then(dunce::canonicalize);
         let below = here.ok().and_then(|here| package.strip_prefix(here).ok().map(Path::to_owned));
         below.filter(|below| !below.as_os_str().is_empty()).unwrap_or(package)
@@ -206,8 +198,7 @@ impl Service {
     fn all_in(root: &Path) -> Vec<Service> {
         let found = SERVICES.into_iter().filter_map(|(kind, folder)| {
             let code = code(&sources(&root.join(folder)))?;
-            let is_skeleton = has_empty(&code, handler(kind)) && !code.contains(".Start(");
-            Some(Service { kind, folder, is_started: !is_skeleton })
+            Some(Service { kind, folder, is_started: !is_skeleton(LabKind::of_service(Some(kind)), &code) })
         });
         let mut services: Vec<Service> = found.collect();
         services.dedup_by_key(|service| service.kind);
@@ -215,34 +206,11 @@ impl Service {
     }
 }
 
-/// A handler that is empty in the course's skeleton of Raft, without spaces.
-const RAFT_HANDLER: &str = ")RequestVote(args*RequestVoteArgs,reply*RequestVoteReply){}";
-
-pub(super) fn has_started_raft(code: &str) -> bool {
-    // The skeleton only calls this handler.
-    // In 2016, it takes its arguments as a value.
-    !has_empty(code, RAFT_HANDLER) && !has_empty(code, &RAFT_HANDLER.replace("args*", "args"))
-        || code.matches(".Call(\"").count() > 1
-}
-
-/// A handler that is empty in the course's skeleton of this service, without spaces.
-fn handler(kind: ServiceKind) -> &'static str {
-    match kind {
-        ServiceKind::KeyValue | ServiceKind::Sharded => ")Get(args*GetArgs,reply*GetReply){}",
-        ServiceKind::Controller => ")Join(args*JoinArgs,reply*JoinReply){}",
-    }
-}
-
-/// Returns whether the code contains this empty handler.
-fn has_empty(code: &str, handler: &str) -> bool {
-    pattern!(r"\s+").replace_all(code, "").contains(handler)
-}
-
 /// Returns all code of a package, or none if it does not belong to the course's labs, which import `labrpc`.
 pub(super) fn code(files: &[(PathBuf, Source)]) -> Option<String> {
     let sources = || files.iter().map(|(_, source)| source);
     let network = format!("/{}", Interface::of(files).network);
     let is_network = |path: &str| path.ends_with("labrpc") || path.ends_with(&network) && path != "net/rpc";
-    let is_lab = sources().flat_map(|source| &source.imports).any(|import| is_network(&import.path));
+    let is_lab = sources().flat_map(|source| &source.imports).any(|import| is_network(import));
     is_lab.then(|| sources().map(|source| source.code.as_str()).collect())
 }

@@ -1,4 +1,5 @@
-//! Finds the imports and top-level declarations of a Go file. Invalid code gives some result, and Go reports it later.
+//! Finds the imports and the top-level names of a Go file, which is enough to recognise a solution without Go. Invalid code gives
+//! some result, and Go reports it later. Whatever changes a file uses Go's parser, in `guest/rewriter`.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -13,36 +14,15 @@ macro_rules! pattern {
 }
 pub(in crate::golang) use pattern;
 
-/// A replacement of a range of bytes.
-pub(in crate::golang) type Edit = (Range<usize>, String);
-
 /// A Go file.
-#[derive(Clone)]
 pub(in crate::golang) struct Source {
     pub(in crate::golang) text: String,
     /// The text with spaces instead of comments and the contents of strings. Every byte keeps its position.
     pub(in crate::golang) code: String,
-    pub(in crate::golang) declarations: Vec<Declaration>,
-    pub(in crate::golang) imports: Vec<Import>,
-}
-
-/// A function, a method, or one or more types, variables or constants.
-#[derive(Clone)]
-pub(in crate::golang) struct Declaration {
-    pub(in crate::golang) range: Range<usize>,
-    pub(in crate::golang) keyword: &'static str,
-    /// A method has a name like `Raft.Start`.
-    pub(in crate::golang) names: Vec<String>,
-}
-
-/// An imported package.
-#[derive(Clone)]
-pub(in crate::golang) struct Import {
-    /// Where the name, if there is one, and the quoted path are.
-    pub(in crate::golang) range: Range<usize>,
-    /// Empty if the file uses the package's own name.
-    pub(in crate::golang) name: String,
-    pub(in crate::golang) path: String,
+    /// Each declared name, and where its declaration is. A method has a name like `Raft.Start`.
+    declarations: Vec<(String, Range<usize>)>,
+    /// The paths of the imported packages.
+    pub(in crate::golang) imports: Vec<String>,
 }
 
 /// Returns the Go files in a folder, including tests, in a fixed order.
@@ -70,12 +50,12 @@ pub(in crate::golang) fn sources(folder: &Path) -> Vec<(PathBuf, Source)> {
 }
 
 /// Returns as many spaces as the text has bytes, with the same line ends.
-pub(in crate::golang) fn blank(text: &str) -> String {
+fn blank(text: &str) -> String {
     text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect()
 }
 
 /// Returns the bytes of `code` outside of brackets with their positions. This includes the outermost brackets.
-pub(in crate::golang) fn outermost(code: &str) -> impl Iterator<Item = (usize, u8)> {
+fn outermost(code: &str) -> impl Iterator<Item = (usize, u8)> {
     let mut depth = 0_usize;
     code.bytes().enumerate().filter(move |(_, byte)| {
         depth = depth.saturating_sub(usize::from(b")]}".contains(byte)));
@@ -114,52 +94,36 @@ impl Source {
         let code = &self.code[range.clone()];
         if code.starts_with("import") {
             let start = range.start + "import".len();
-            for found in pattern!(r#"(?:([\w.]+)[ \t]*)?"( *)""#).captures_iter(&self.code[start..range.end]) {
-                let part = |number| found.get(number).map_or(0..0, |part| start + part.start()..start + part.end());
-                let [name, path] = [1, 2].map(|number| self.text.get(part(number)).unwrap_or_default().to_owned());
-                self.imports.push(Import { range: part(0), name, path });
+            for found in pattern!(r#"" *""#).find_iter(&self.code[start..range.end]) {
+                let path = self.text.get(start + found.start() + 1..start + found.end() - 1);
+                self.imports.push(path.unwrap_or_default().to_owned());
             }
         } else if let Some(found) = pattern!(r"^func\s*(?:\([^()\[]*?(\w+)\s*(?:\[[^)]*)?\))?\s*(\w+)").captures(code) {
             let receiver = found.get(1).map(|receiver| format!("{}.", receiver.as_str())).unwrap_or_default();
-            self.declarations.push(Declaration { range, keyword: "func", names: vec![receiver + &found[2]] });
+            self.declarations.push((receiver + &found[2], range));
         } else if let Some(keyword) = ["type", "var", "const"].into_iter().find(|keyword| code.starts_with(keyword)) {
             let rest = code[keyword.len()..].trim_start().trim_start_matches('(');
             let lists = statements(rest).into_iter().filter_map(|one| pattern!(r"^\w+(\s*,\s*\w+)*").find(&rest[one]));
-            let names = lists.flat_map(|list| list.as_str().split(',')).map(|name| name.trim().to_owned()).collect();
-            self.declarations.push(Declaration { range, keyword, names });
+            for name in lists.flat_map(|list| list.as_str().split(',')) {
+                self.declarations.push((name.trim().to_owned(), range.clone()));
+            }
         }
     }
 
-    /// Returns where the name of the package is.
-    pub(in crate::golang) fn package(&self) -> Range<usize> {
+    /// Returns the name of the package.
+    pub(in crate::golang) fn package(&self) -> &str {
         let name = pattern!(r"^\s*package\s+(\w+)").captures(&self.code).and_then(|found| found.get(1));
-        name.map_or(0..0, |name| name.range())
+        name.map_or("", |name| name.as_str())
     }
 
     /// Returns all names that the file declares.
     pub(in crate::golang) fn names(&self) -> impl Iterator<Item = &str> {
-        self.declarations.iter().flat_map(|declaration| &declaration.names).map(String::as_str)
+        self.declarations.iter().map(|(name, _)| name.as_str())
     }
 
-    /// Returns the code of a declaration.
-    pub(in crate::golang) fn code_of(&self, declaration: &Declaration) -> &str {
-        &self.code[declaration.range.clone()]
-    }
-
-    /// Applies edits. It leaves out those that overlap an earlier one.
-    pub(in crate::golang) fn edited(&self, mut edits: Vec<Edit>) -> Source {
-        if edits.is_empty() {
-            return self.clone();
-        }
-        edits.sort_by_key(|(range, _)| range.start);
-        let (mut text, mut done) = (String::new(), 0);
-        for (range, new) in edits {
-            if let Some(between) = self.text.get(done..range.start).filter(|_| self.text.is_char_boundary(range.end)) {
-                text.extend([between, &new]);
-                done = range.end;
-            }
-        }
-        Source::new(text + &self.text[done..])
+    /// Returns the code of the declaration of a name.
+    pub(super) fn code_of(&self, name: &str) -> Option<&str> {
+        self.declarations.iter().find(|(own, _)| own == name).map(|(_, range)| &self.code[range.clone()])
     }
 }
 
@@ -174,10 +138,9 @@ mod tests {
     #[test]
     fn imports_and_declarations_are_found() {
         let source = Source::new(FILE.to_owned());
-        let imports: Vec<_> = source.imports.iter().map(|import| (&*import.name, &*import.path)).collect();
-        assert_eq!(imports, [("", "a"), ("", "b/c"), ("x", "../d")]);
+        assert_eq!(source.imports, ["a", "b/c", "../d"]);
         assert_eq!(source.names().collect::<Vec<_>>(), ["A", "B", "C", "d", "E", "Raft.F", "List.G", "h"]);
-        assert_eq!(&source.text[source.package()], "raft");
+        assert_eq!(source.package(), "raft");
     }
 
     #[test]
@@ -186,7 +149,9 @@ mod tests {
             for text in [FILE[..at].to_owned(), [&FILE[..at], &FILE[at + letter.len_utf8()..]].concat()] {
                 let source = Source::new(text);
                 assert_eq!(source.code.len(), source.text.len());
-                assert!(source.declarations.iter().all(|one| source.text[one.range.clone()].starts_with(one.keyword)));
+                let is_declaration =
+                    |code: &str| ["func", "type", "var", "const"].iter().any(|word| code.starts_with(word));
+                assert!(source.names().all(|name| source.code_of(name).is_some_and(is_declaration)));
             }
         }
     }

@@ -14,7 +14,7 @@ use super::instance::{Instance, Living, live};
 use super::messages::{Callee, Outside, send_to};
 use crate::api::{ClerkBoot, Environment};
 use crate::base::ServerId;
-use crate::golang::Target;
+use crate::cluster::LabKind;
 use crate::golang::inspect::Whereabouts;
 use crate::sim::Notify;
 
@@ -28,7 +28,7 @@ struct Clerks {
 
 impl Clerks {
     fn of_run(program: Arc<Program>, environment: &Environment) -> Rc<Clerks> {
-        let (all, part) = (environment.shared::<RefCell<BTreeMap<Target, Weak<Clerks>>>>(), program.part);
+        let (all, part) = (environment.shared::<RefCell<BTreeMap<LabKind, Weak<Clerks>>>>(), program.part);
         if let Some(known) = all.borrow().get(&part).and_then(Weak::upgrade) {
             return known;
         }

@@ -1,17 +1,14 @@
 //! The student's shard controller: the package `shardctrler`, or `shardmaster` in 2020 and before.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::clerk::Clerk;
+use super::engine::Program;
 use super::messages::Outside;
-use super::programs::Programs;
-use super::service;
 use super::words::{Reader, Writer};
-use crate::api::{ClerkBoot, ControllerClerk, KvBoot, KvServer, Pending, ServiceKind};
+use crate::api::{ClerkBoot, ControllerClerk, Pending};
 use crate::base::{Configuration, Gid, Groups};
-use crate::golang::Part;
-
-const PART: Part = Part::Service(ServiceKind::Controller);
 
 /// The operations, in the same order as in `guest/raftlab/cmd/shardctrler`.
 enum Operation {
@@ -21,12 +18,8 @@ enum Operation {
     Query,
 }
 
-pub(super) fn make_server(programs: Programs, boot: KvBoot) -> Rc<dyn KvServer> {
-    service::make(programs, PART, boot, Outside::default())
-}
-
-pub(super) fn make_clerk(programs: Programs, boot: ClerkBoot) -> Rc<dyn ControllerClerk> {
-    Rc::new(GoClerk(Clerk::make(programs.get(PART), boot, Outside::default())))
+pub(super) fn make_clerk(program: Arc<Program>, boot: ClerkBoot) -> Rc<dyn ControllerClerk> {
+    Rc::new(GoClerk(Clerk::make(program, boot, Outside::default())))
 }
 
 struct GoClerk(Rc<Clerk>);

@@ -2,20 +2,20 @@
 //! instance, because in the course they share their package variables.
 
 use std::rc::{Rc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
+use super::engine::Program;
 use super::frame::{Call, Deed, Frame, Kind};
 use super::instance::{Instance, Living, live, log};
 use super::messages::{Outside, send, send_to};
-use super::programs::Programs;
 use super::remote::Calls;
 use super::server::Server;
 use super::service;
 use super::words::{Reader, Writer};
 use crate::api::{Environment, KvBoot, KvServer, Pending};
-use crate::base::{ClientId, Incarnation, ServerId};
-use crate::cluster::{Deployment, GoLab, Remote, Request};
-use crate::golang::Target;
+use crate::base::{ClientId, ServerId};
+use crate::cluster::{Deployment, LabKind, Placement, Remote, Request};
 use crate::golang::inspect::Whereabouts;
 use crate::sim::GroupId;
 use crate::trace::{Answer, Description, Stage, Transfer};
@@ -31,17 +31,16 @@ const TRANSFERS: u32 = u32::MAX;
 const UNKNOWN: Duration = Duration::from_millis(50);
 
 /// Starts one life of a server. The first one of a run brings the clerks.
-pub(super) fn make_server(programs: Programs, deployment: &Rc<Deployment>, boot: KvBoot) -> Rc<dyn KvServer> {
-    let life: Incarnation = boot.ctx.environment().name().parse().expect("the tasks of a server have its name");
-    if deployment.lab != GoLab::Machine && deployment.clerks.borrow().is_none() {
-        let clerks = Clerks::start(programs, deployment);
-        deployment.clerks.replace(Some(Rc::downgrade(&clerks) as Weak<dyn Remote>));
+pub(super) fn make_server(program: Arc<Program>, boot: KvBoot, placement: Placement) -> Rc<dyn KvServer> {
+    let Placement { deployment, gid, server } = placement;
+    if deployment.lab != LabKind::Machine && deployment.instances.clerks.borrow().is_none() {
+        let clerks = Clerks::start(program.clone(), &deployment);
+        deployment.instances.clerks.replace(Some(Rc::downgrade(&clerks) as Weak<dyn Remote>));
     }
     // It knows neither a shard controller nor other groups.
-    let description =
-        Writer::default().number(deployment.gid_of(life.server).cast_signed()).number(0).number(0).bytes();
-    let service = service::make(programs, Target::Lab(deployment.lab), boot, Outside { callees: vec![], description });
-    deployment.lives.borrow_mut().insert(life.server, Rc::downgrade(&service.server) as Weak<dyn Remote>);
+    let description = Writer::default().number(gid.cast_signed()).number(0).number(0).bytes();
+    let service = service::make(program, boot, Outside { callees: vec![], description });
+    deployment.instances.servers.borrow_mut().insert(server, Rc::downgrade(&service.server) as Weak<dyn Remote>);
     service
 }
 
@@ -60,10 +59,10 @@ struct Clerks {
 }
 
 impl Clerks {
-    fn start(programs: Programs, deployment: &Rc<Deployment>) -> Rc<Clerks> {
+    fn start(program: Arc<Program>, deployment: &Rc<Deployment>) -> Rc<Clerks> {
         let (environment, tasks) = deployment.environment();
         let whereabouts = Whereabouts { root: 0, me: ServerId::new(0), servers: 0 };
-        let instance = Instance::new(programs.get(Target::Lab(deployment.lab)), environment.clone(), whereabouts);
+        let instance = Instance::new(program, environment.clone(), whereabouts);
         instance.tell(Frame::new(Kind::Clerk));
         let (calls, deployment) = (Calls::of(deployment.servers), Rc::downgrade(deployment));
         let clerks = Rc::new(Clerks { instance, calls, deployment, tasks, environment });

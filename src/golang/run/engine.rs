@@ -8,13 +8,14 @@ use wasmtime::{InstancePre, ResourceLimiter, Store, Val};
 use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
-use crate::cluster::GoLab;
+use crate::cluster::LabKind;
+use crate::golang::Solution;
 use crate::golang::build::compile::Compiled;
 use crate::golang::build::detector::SWITCH;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
-use crate::golang::{Edition, Solution, Target};
+use crate::lab::Year;
 use crate::sources::Listing;
 
 /// Memory from which Go collects garbage all the time, in bytes.
@@ -24,9 +25,10 @@ const SCARCE: usize = MEMORY / 4 * 3;
 const SLICE: u64 = 10_000_000;
 
 /// A module that is ready to run.
+#[derive(Clone)]
 pub(in crate::golang) struct Program {
-    pub(in crate::golang) part: Target,
-    pub(super) edition: Edition,
+    pub(in crate::golang) part: LabKind,
+    pub(super) edition: Year,
     /// The import path of the solution's packages, and their folders.
     pub(super) name: String,
     pub(super) packages: Vec<PathBuf>,
@@ -45,7 +47,7 @@ impl Program {
     /// If raftlab cannot run the module.
     pub(in crate::golang) fn load(
         solution: &Solution,
-        part: Target,
+        part: LabKind,
         compiled: &Compiled,
         cache: &Path,
         usage: Usage,
@@ -57,10 +59,10 @@ impl Program {
         let file = |(name, text): (&String, &String)| (name.clone(), text.clone(), Source::new(text.clone()).code);
         let listing = Arc::new(Listing::of_go(&compiled.folder, compiled.files.iter().map(file)));
         // Competing controllers leave many groups running.
-        let usage = Usage { runs: usage.runs * if part == Target::Lab(GoLab::Sharded) { 3 } else { 1 }, ..usage };
+        let usage = Usage { runs: usage.runs * if part == LabKind::MovingShards { 3 } else { 1 }, ..usage };
         Ok(Program {
             part,
-            edition: solution.edition,
+            edition: solution.year(),
             name: compiled.module.clone(),
             packages: solution.packages(part),
             glass: Arc::default(),

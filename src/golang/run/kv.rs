@@ -1,17 +1,13 @@
 //! The student's key/value service: the package `kvraft`.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::clerk::Clerk;
+use super::engine::Program;
 use super::messages::Outside;
-use super::programs::Programs;
 use super::words::Writer;
-use super::{deployed, service};
-use crate::api::{self, ClerkBoot, KvBoot, KvServer, Pending, ServiceKind};
-use crate::cluster::Deployed;
-use crate::golang::Part;
-
-const PART: Part = Part::Service(ServiceKind::KeyValue);
+use crate::api::{self, ClerkBoot, Pending};
 
 /// The operations, in the same order as in `guest/raftlab/server/clerks.go`.
 enum Operation {
@@ -20,15 +16,8 @@ enum Operation {
     Append,
 }
 
-pub(super) fn make_server(programs: Programs, boot: KvBoot) -> Rc<dyn KvServer> {
-    match boot.ctx.environment().shared::<Deployed>().get() {
-        Some(deployment) => deployed::make_server(programs, &deployment, boot),
-        None => service::make(programs, PART, boot, Outside::default()),
-    }
-}
-
-pub(super) fn make_clerk(programs: Programs, boot: ClerkBoot) -> Rc<dyn api::Clerk> {
-    Rc::new(KvClerk(Clerk::make(programs.get(PART), boot, Outside::default())))
+pub(super) fn make_clerk(program: Arc<Program>, boot: ClerkBoot) -> Rc<dyn api::Clerk> {
+    Rc::new(KvClerk(Clerk::make(program, boot, Outside::default())))
 }
 
 /// A clerk of a key/value service, or of a sharded one.

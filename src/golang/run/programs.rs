@@ -1,112 +1,103 @@
-//! The loaded programs of each solution.
-//!
-//! A [`Submission`] consists of plain functions, which cannot own anything. So each solution gets a number, and its own
-//! copy of these functions, which finds its programs by this number.
+//! The loaded programs of a solution, which make its servers and clerks.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::engine::Program;
-use super::{controller, kv, raft, shards};
-use crate::api::{ServiceKind, Submission};
-use crate::golang::{Part, Solution, Target};
+use super::messages::Outside;
+use super::{controller, deployed, kv, raft, service, shards};
+use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
+use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
+use crate::golang::Solution;
+use crate::golang::inspect::{Glass, Mapping};
+use crate::sources::Listing;
 
-struct Loaded {
-    /// The folders of the solutions' Raft packages, by number.
-    solutions: Vec<PathBuf>,
-    programs: BTreeMap<(usize, Target), Arc<Program>>,
-    /// For each part, the solution that has loaded it last.
-    newest: BTreeMap<Target, usize>,
+/// The programs of a solution in Go, one for each lab. Clones share them, and the last one frees them.
+#[derive(Clone)]
+pub struct Programs {
+    solution: Solution,
+    /// A campaign loads a lab when its first test is due.
+    loaded: Arc<Mutex<BTreeMap<LabKind, Arc<Program>>>>,
 }
-
-fn loaded() -> MutexGuard<'static, Loaded> {
-    static LOADED: Mutex<Loaded> =
-        Mutex::new(Loaded { solutions: vec![], programs: BTreeMap::new(), newest: BTreeMap::new() });
-    LOADED.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-/// The programs of one solution.
-#[derive(Clone, Copy)]
-pub(in crate::golang) struct Programs(usize);
 
 impl Programs {
-    pub(in crate::golang) fn of(solution: &Solution) -> Programs {
-        let (solutions, folder) = (&mut loaded().solutions, solution.root.join(&solution.package));
-        Programs(solutions.iter().position(|known| *known == folder).unwrap_or_else(|| {
-            solutions.push(folder);
-            solutions.len() - 1
-        }))
+    /// Returns the programs of a solution of which nothing is loaded yet.
+    pub(crate) fn new(solution: &Solution) -> Programs {
+        Programs { solution: solution.clone(), loaded: Arc::default() }
     }
 
-    /// Returns the program of this part that was loaded last.
-    pub(in crate::golang) fn newest(part: Part) -> Arc<Program> {
-        let number = loaded().newest.get(&part.into()).copied();
-        Programs(number.expect("this part is loaded")).get(part)
+    /// Returns the student's files of all loaded labs, as they were compiled.
+    pub fn listing(&self) -> Listing {
+        self.loaded().values().fold(Listing::default(), |all, program| all.and(&program.listing))
+    }
+
+    /// Returns which field raftlab takes for each variable of the paper.
+    pub(crate) fn mappings(&self, lab: LabKind) -> Vec<Mapping> {
+        self.get(lab).glass.mappings.clone()
+    }
+
+    /// Disables the rules that look inside of the servers of a lab.
+    pub(crate) fn stop_inspecting(&self, lab: LabKind) {
+        let glass = Arc::new(Glass { mappings: self.mappings(lab), ..Glass::default() });
+        let mut program = Program::clone(&self.get(lab));
+        program.glass = glass;
+        self.set(program);
     }
 
     /// Adds or replaces a program. Running instances keep theirs.
-    pub(in crate::golang) fn set(self, program: Program) {
-        let mut loaded = loaded();
-        loaded.newest.insert(program.part, self.0);
-        loaded.programs.insert((self.0, program.part), Arc::new(program));
+    pub(in crate::golang) fn set(&self, program: Program) {
+        self.loaded().insert(program.part, Arc::new(program));
     }
 
-    pub(in crate::golang) fn all(self) -> Vec<Arc<Program>> {
-        loaded()
-            .programs
-            .iter()
-            .filter(|((number, _), _)| *number == self.0)
-            .map(|(_, program)| program.clone())
-            .collect()
+    fn get(&self, lab: LabKind) -> Arc<Program> {
+        self.loaded().get(&lab).expect("a lab is loaded before its tests run").clone()
     }
 
-    pub(in crate::golang) fn get(self, part: impl Into<Target>) -> Arc<Program> {
-        loaded().programs.get(&(self.0, part.into())).expect("servers are made after the program was loaded").clone()
+    fn loaded(&self) -> MutexGuard<'_, BTreeMap<LabKind, Arc<Program>>> {
+        self.loaded.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-const fn functions<const N: usize>() -> Submission {
-    Submission::raft(|boot| raft::make(Programs(N), boot))
-        .with_kv(|boot| kv::make_server(Programs(N), boot), |boot| kv::make_clerk(Programs(N), boot))
-        .with_controller(
-            |boot| controller::make_server(Programs(N), boot),
-            |boot| controller::make_clerk(Programs(N), boot),
-        )
-        .with_shards(|boot| shards::make_server(Programs(N), boot), |boot| shards::make_clerk(Programs(N), boot))
+impl From<Programs> for Implementation {
+    fn from(programs: Programs) -> Implementation {
+        Implementation(Arc::new(programs))
+    }
 }
 
-macro_rules! functions {
-    ($($number:literal)*) => { [$(functions::<$number>()),*] };
-}
+impl Factory for Programs {
+    fn has(&self, lab: LabKind) -> bool {
+        self.solution.has(lab)
+    }
 
-impl Solution {
-    /// Returns how to create the servers and clerks of this solution. Load the parts first that a test needs.
-    ///
-    /// # Panics
-    /// If this process has already used 16 other solutions.
-    pub fn submission(&self) -> Submission {
-        let all = self.functions();
-        Submission {
-            raft: all.raft,
-            kv: all.kv.filter(|_| self.has_started(ServiceKind::KeyValue)),
-            controller: all.controller.filter(|_| self.has_started(ServiceKind::Controller)),
-            shards: all.shards.filter(|_| self.has_started(ServiceKind::Sharded)),
-            has_snapshots: self.edition.has_snapshots(),
+    fn has_snapshots(&self) -> bool {
+        self.solution.year().has_snapshots()
+    }
+
+    fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
+        raft::make(self.get(LabKind::Raft), boot)
+    }
+
+    fn server(&self, boot: ServerBoot) -> Rc<dyn KvServer> {
+        match boot {
+            ServerBoot::KeyValue(boot) => service::make(self.get(LabKind::KeyValue), boot, Outside::default()),
+            ServerBoot::Controller(boot) => service::make(self.get(LabKind::Controller), boot, Outside::default()),
+            ServerBoot::Sharded(boot) => shards::make_server(self.get(LabKind::Sharded), boot),
+            ServerBoot::GoOnly(boot, placement) => {
+                deployed::make_server(self.get(placement.deployment.lab), boot, placement)
+            }
         }
     }
 
-    /// Like [`Solution::submission`], but it can also play the tests of the labs that only exist in Go. These use the
-    /// functions of the key/value service, so ask the solution, and not the result, whether it has that service.
-    ///
-    /// # Panics
-    /// If this process has already used 16 other solutions.
-    pub fn submission_of_all_labs(&self) -> Submission {
-        Submission { kv: self.functions().kv, ..self.submission() }
+    fn clerk(&self, boot: ClerkBoot) -> Rc<dyn Clerk> {
+        kv::make_clerk(self.get(LabKind::KeyValue), boot)
     }
 
-    fn functions(&self) -> Submission {
-        const ALL: [Submission; 16] = functions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15);
-        *ALL.get(Programs::of(self).0).expect("a process runs at most 16 solutions")
+    fn controller_clerk(&self, boot: ClerkBoot) -> Rc<dyn ControllerClerk> {
+        controller::make_clerk(self.get(LabKind::Controller), boot)
+    }
+
+    fn shard_clerk(&self, boot: ShardClerkBoot) -> Rc<dyn Clerk> {
+        shards::make_clerk(self.get(LabKind::Sharded), boot)
     }
 }

@@ -1,19 +1,19 @@
 //! Solutions of the Raft labs, which implement [`Raft`] like any other solution.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use bytes::Bytes;
 
+use super::engine::Program;
 use super::instance::Living as _;
-use super::programs::Programs;
 use super::server::Server;
 use crate::api::{Blocked, Boot, Command, Inspect, Raft, ServerState, SnapshotFormat, Started, Submitted};
 use crate::base::{Index, Instant};
-use crate::golang::Target;
 
 /// Starts one life of a server.
-pub(super) fn make(programs: Programs, boot: Boot) -> Rc<dyn Raft> {
-    let server = Server::new(programs, Target::RAFT, boot, vec![]);
+pub(super) fn make(program: Arc<Program>, boot: Boot) -> Rc<dyn Raft> {
+    let server = Server::new(program, boot, vec![]);
     server.begin(None, &[]);
     Rc::new(Door(server))
 }

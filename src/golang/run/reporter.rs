@@ -21,7 +21,7 @@ pub(super) struct Reporter {
 impl Reporter {
     /// Gives a new instance its monitor. With `has_processes`, the course gives each server its own package variables.
     pub(super) fn attach(guest: Guest, environment: Environment, has_processes: bool) -> Rc<Reporter> {
-        let (run, server) = (environment.shared::<Concurrency>(), environment.name().parse().ok());
+        let (run, server) = (environment.shared::<Concurrency>(), environment.server());
         let mut mailbox = guest.open();
         mailbox.monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
         let shared = (!has_processes).then(|| (*environment.shared::<WrittenByServers>()).clone());

@@ -5,21 +5,21 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::{Rc, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use rustc_hash::FxHashMap;
 
 use super::death::blocked;
+use super::engine::Program;
 use super::frame::{Call, Deed, Frame, Kind};
 use super::instance::{Instance, Living, ask, live, log};
 use super::messages::{Callee, encoded, send, send_to};
 use super::names::name;
-use super::programs::Programs;
 use super::remote::Calls;
 use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started};
 use crate::base::{Index, Instant, ServerId, Term};
-use crate::golang::Target;
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
@@ -148,10 +148,10 @@ impl Living for Server {
 
 impl Server {
     /// Creates a server that has not begun to work.
-    pub(super) fn new(programs: Programs, part: Target, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
+    pub(super) fn new(program: Arc<Program>, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
         let whereabouts = Whereabouts { root: 0, me: boot.me, servers: boot.peers.len() };
         Rc::new(Server {
-            instance: Instance::new(programs.get(part), boot.ctx.environment(), whereabouts),
+            instance: Instance::new(program, boot.ctx.environment(), whereabouts),
             state: Cell::new(ServerState { term: 0, is_leader: false }),
             lagging: Cell::new(None),
             shown: RefCell::default(),

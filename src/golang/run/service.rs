@@ -6,29 +6,28 @@
 use std::cell::RefCell;
 use std::pin::pin;
 use std::rc::{Rc, Weak};
+use std::sync::Arc;
 use std::task::{Context, Waker};
 
 use bytes::Bytes;
 
+use super::engine::Program;
 use super::messages::Outside;
-use super::programs::Programs;
 use super::server::{Above, Server};
 use crate::api::{
     ApplyMsg, ApplyReceiver, ApplySender, Blocked, Command, Inspect, KvBoot, KvServer, Raft, ServerState,
     SnapshotFormat, Started,
 };
 use crate::base::Index;
-use crate::golang::Target;
 
 /// Starts one life of a server of a service. `outside` are the servers that it knows in addition to its own cluster.
-pub(super) fn make(programs: Programs, part: impl Into<Target>, boot: KvBoot, outside: Outside) -> Rc<Service> {
-    let part = part.into();
+pub(super) fn make(program: Arc<Program>, boot: KvBoot, outside: Outside) -> Rc<Service> {
     let KvBoot { raft, max_raft_state, .. } = boot;
     let made = Rc::new(RefCell::new(None));
     let slot = made.clone();
     let (below, receiver) = raft.start_own(move |boot| {
         let apply = boot.apply.clone();
-        let server = Server::new(programs, part, boot, outside.callees);
+        let server = Server::new(program, boot, outside.callees);
         *slot.borrow_mut() = Some((server.clone(), apply));
         Rc::new(Below(server))
     });

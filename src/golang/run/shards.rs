@@ -3,31 +3,29 @@
 //! Its servers and clerks contain a clerk of the shard controller, and call the servers of all groups by name.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::clerk::Clerk;
+use super::engine::Program;
 use super::kv::KvClerk;
 use super::messages::Outside;
-use super::programs::Programs;
 use super::service;
 use super::words::Writer;
-use crate::api::{self, Directory, KvServer, ServiceKind, ShardBoot, ShardClerkBoot};
+use crate::api::{self, Directory, KvServer, ShardBoot, ShardClerkBoot};
 use crate::base::Gid;
-use crate::golang::Part;
 
-const PART: Part = Part::Service(ServiceKind::Sharded);
-
-pub(super) fn make_server(programs: Programs, boot: ShardBoot) -> Rc<dyn KvServer> {
+pub(super) fn make_server(program: Arc<Program>, boot: ShardBoot) -> Rc<dyn KvServer> {
     let ShardBoot { kv, gid, controller, directory } = boot;
     let (_, order, sender) = controller.into_parts();
     let controllers = order.iter().map(|server| (sender.clone(), *server));
     let callees = controllers.chain(directory.entries().map(|(_, callee)| callee.clone())).collect();
-    service::make(programs, PART, kv, Outside { callees, description: group(gid, order.len(), &names(&directory)) })
+    service::make(program, kv, Outside { callees, description: group(gid, order.len(), &names(&directory)) })
 }
 
-pub(super) fn make_clerk(programs: Programs, boot: ShardClerkBoot) -> Rc<dyn api::Clerk> {
+pub(super) fn make_clerk(program: Arc<Program>, boot: ShardClerkBoot) -> Rc<dyn api::Clerk> {
     let ShardClerkBoot { controller, directory } = boot;
     let callees = directory.entries().map(|(_, callee)| callee.clone()).collect();
-    Rc::new(KvClerk(Clerk::make(programs.get(PART), controller, Outside { callees, description: names(&directory) })))
+    Rc::new(KvClerk(Clerk::make(program, controller, Outside { callees, description: names(&directory) })))
 }
 
 fn group(gid: Gid, controllers: usize, names: &[u8]) -> Vec<u8> {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::about::About;
 use super::{Diagram, Recording, without_finding};
 use crate::report::ReplayCommand;
-use crate::runner::{Attempt, Location, Run, RunResult, cited_lines, play};
+use crate::runner::{Location, PreparedRun, Run, RunResult, cited_lines, play};
 use crate::sources::Listing;
 
 /// Maximum size of a drawing in bytes, unpacked.
@@ -27,9 +27,9 @@ struct Drawing {
 }
 
 /// Plays a failed run again, and returns its drawing, compressed.
-pub(crate) fn drawing_of(attempt: &Attempt<'_>, run: &Run, listing: &Listing) -> Option<Vec<u8>> {
+pub(crate) fn drawing_of(attempt: &PreparedRun<'_>, run: &Run, listing: &Listing) -> Option<Vec<u8>> {
     let sink = Rc::new(RefCell::new(Recording::default()));
-    play(attempt.test, attempt.player, attempt.seed, Some(sink.clone()), Some(attempt.pulse.clone()));
+    play(attempt.test, attempt.config, attempt.seed, Some(sink.clone()), Some(attempt.pulse.clone()));
     let mut recording = sink.take();
     let trace = without_finding(&recording.trace.finish().ok()??);
     let parts = [trace, recording.states.finish(), recording.sources.finish(listing)];

@@ -12,10 +12,12 @@ use super::within;
 use crate::base::{Instant, PerServer, Seed, ServerId};
 use crate::fact::References;
 use crate::lab::Test;
+use crate::runner::config::RunConfig;
 use crate::runner::finding_line::CITED;
 use crate::runner::outcome::{Finding, NOT_WRITTEN, Outcome};
-use crate::runner::play::{Player, Run, play};
+use crate::runner::play::play;
 use crate::runner::referee::Rules;
+use crate::runner::run_result::Run;
 use crate::runner::shrink::fails_alike;
 use crate::trace::{Description, Event, Lines, Loss, ReplyDescription, Scene, Sink, Subject};
 
@@ -68,7 +70,13 @@ pub struct LastLines {
 /// - The run was aborted, or is nondeterministic.
 /// - A rule about goroutines has already named the lines.
 /// - The run only failed because the implementation is not written yet.
-pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience: Duration) -> Option<Explanation> {
+pub fn explain(
+    test: &Arc<Test>,
+    config: impl Into<RunConfig>,
+    seed: Seed,
+    run: &Run,
+    patience: Duration,
+) -> Option<Explanation> {
     let finding = run.outcome.finding().filter(|finding| finding.rule != NOT_WRITTEN)?;
     finding.at?;
     let was_given_up = run.events == 0;
@@ -76,33 +84,45 @@ pub fn explain(test: &Arc<Test>, player: Player, seed: Seed, run: &Run, patience
     if was_given_up || names_its_lines || matches!(run.outcome, Outcome::Nondeterministic(_)) {
         return None;
     }
-    let (again, first) = (test.clone(), run.clone());
-    let explained = within(patience, move |_| replay(&again, player, seed, &first))??;
-    let (again, first) = (test.clone(), run.clone());
+    let input = Arc::new((test.clone(), config.into(), run.clone()));
+    let own = input.clone();
+    let explained = within(patience, move |_| {
+        let (test, config, first) = &*own;
+        replay(test, config, seed, first)
+    })??;
+    let own = input.clone();
     let inevitable = within(patience, move |alive| {
-        let player = Player { rules: player.rules.focused_on(&first), ..player };
-        let focused = play(&again, player, seed, None, None);
+        let (test, config, first) = &*own;
+        let config = &config.with_rules(config.rules.focused_on(first));
+        let focused = play(test, config, seed, None, None);
         alive();
-        fails_alike(&first, &focused).then(|| inevitable(&again, player, seed, &focused, alive))?
+        fails_alike(first, &focused).then(|| inevitable(test, config, seed, &focused, alive))?
     });
     let inevitable = inevitable.flatten();
     // A run that continues after a broken rule can take very long. The rest of the explanation is useful without it.
-    let (again, rule) = (test.clone(), finding.rule.clone());
+    let rule = finding.rule.clone();
     let was_ended = run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));
-    let later = was_ended.then(|| within(patience, move |_| play_on(&again, player, seed, &rule))).flatten();
+    let later = was_ended
+        .then(|| {
+            within(patience, move |_| {
+                let (test, config, _) = &*input;
+                play_on(test, config, seed, &rule)
+            })
+        })
+        .flatten();
     Some(Explanation { inevitable, later, ..explained })
 }
 
 /// Plays a failed run again on this thread, and returns [`Explanation::cited`].
 #[cfg(feature = "grade")]
-pub(crate) fn cited_lines(attempt: &crate::runner::Attempt<'_>, run: &Run) -> Vec<String> {
+pub(crate) fn cited_lines(attempt: &crate::runner::PreparedRun<'_>, run: &Run) -> Vec<String> {
     let Some((finding, at)) = run.outcome.finding().and_then(|finding| Some((finding, finding.at?))) else {
         return vec![];
     };
     let witness = Rc::new(RefCell::new(Witness::of(finding, at)));
     crate::runner::play::play_until(
         attempt.test,
-        attempt.player,
+        attempt.config,
         attempt.seed,
         at,
         witness.clone(),
@@ -111,19 +131,19 @@ pub(crate) fn cited_lines(attempt: &crate::runner::Attempt<'_>, run: &Run) -> Ve
     witness.take().cited
 }
 
-fn replay(test: &Test, player: Player, seed: Seed, first: &Run) -> Option<Explanation> {
+fn replay(test: &Test, config: &RunConfig, seed: Seed, first: &Run) -> Option<Explanation> {
     let finding = first.outcome.finding()?;
     let at = finding.at?;
     let witness = Rc::new(RefCell::new(Witness::of(finding, at)));
-    let again = play(test, player, seed, Some(witness.clone()), None);
+    let again = play(test, config, seed, Some(witness.clone()), None);
     let otherwise = (again.digest != first.digest).then(|| again.outcome.name().to_owned());
     Some(witness.take().explanation(finding, otherwise))
 }
 
 /// Plays a run that was ended by `rule`, but continues after broken rules.
-fn play_on(test: &Test, player: Player, seed: Seed, rule: &str) -> Later {
-    let rules = Rules { keep_going: true, ..player.rules };
-    let Run { outcome, checks_met, also, .. } = play(test, Player { rules, ..player }, seed, None, None);
+fn play_on(test: &Test, config: &RunConfig, seed: Seed, rule: &str) -> Later {
+    let rules = Rules { keep_going: true, ..config.rules };
+    let Run { outcome, checks_met, also, .. } = play(test, config.with_rules(rules), seed, None, None);
     let all = outcome.finding().cloned().into_iter().chain(also);
     Later { checks_met, findings: all.filter(|finding| finding.rule != rule).collect() }
 }

@@ -20,8 +20,10 @@ use rayon::prelude::*;
 use super::symptom::{Kind, Symptom};
 use crate::base::{Instant, Seed, Turn};
 use crate::lab::Test;
+use crate::runner::config::RunConfig;
 use crate::runner::files::write_whole;
-use crate::runner::play::{Player, Run, play, play_measured};
+use crate::runner::play::{play, play_measured};
+use crate::runner::run_result::Run;
 use crate::trace::{Event, Lines, Sink, Subject, Topic};
 
 /// How many continuations must fail.
@@ -94,26 +96,26 @@ fn instant_of(line: &[u8]) -> Option<Instant> {
 /// instant of its failure is unknown, or if the search would take too long. Calls `alive` after each run that it plays.
 pub(super) fn inevitable(
     test: &Test,
-    player: Player,
+    config: &RunConfig,
     seed: Seed,
     first: &Run,
     alive: &(dyn Fn() + Sync),
 ) -> Option<Inevitable> {
     let (until, symptom) = (first.outcome.finding()?.at?, Symptom::of(&first.outcome));
     let count = Rc::new(RefCell::new(Count { until, symptom, events: 0, setup: 0, wrong: None }));
-    let (again, instructions) = play_measured(test, player, seed, None, count.clone());
+    let (again, instructions) = play_measured(test, config, seed, None, count.clone());
     let Count { events, setup, wrong, .. } = *count.borrow();
     if again.digest != first.digest || events == 0 {
         return None;
     }
     let (effort, spent) = (effort(&again, instructions), AtomicU64::new(0));
-    let continuations = Continuations { test, player, seed, events, effort, spent, alive };
+    let continuations = Continuations { test, config, seed, events, effort, spent, alive };
     let event = responsible(wrong, setup, || continuations.last_chance())?;
     if event == 0 {
         return Some(Inevitable::FromTheStart);
     }
     let quote = Rc::new(RefCell::new(Quote { left: event, ..Quote::default() }));
-    play(test, player, seed, Some(quote.clone()), None);
+    play(test, config, seed, Some(quote.clone()), None);
     let quote = quote.take();
     Some(Inevitable::Since { at: quote.at, lines: quote.lines() })
 }
@@ -137,7 +139,7 @@ fn effort(run: &Run, instructions: u64) -> u64 {
 /// Plays a run up to some event, and continues it with other random decisions.
 struct Continuations<'a> {
     test: &'a Test,
-    player: Player,
+    config: &'a RunConfig,
     seed: Seed,
     /// Number of events until the failure.
     events: u64,
@@ -184,7 +186,7 @@ impl Continuations<'_> {
         let play = |number| {
             let turn = Turn::new(self.seed.of_run("continuation", number));
             let turner = Rc::new(RefCell::new(Turner { turn: turn.clone(), left: event }));
-            let (run, instructions) = play_measured(self.test, self.player, self.seed, Some(turn), turner);
+            let (run, instructions) = play_measured(self.test, self.config, self.seed, Some(turn), turner);
             (self.alive)();
             (number, !run.outcome.passed(), effort(&run, instructions))
         };

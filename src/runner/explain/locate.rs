@@ -11,22 +11,23 @@ use crate::base::Seed;
 use crate::fact::{Fact, Value};
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
+use crate::runner::config::RunConfig;
 use crate::runner::determinism::Pulse;
 use crate::runner::outcome::{Finding, Outcome};
-use crate::runner::play::{Player, Run};
+use crate::runner::run_result::Run;
 use crate::sources::Listing;
 
 /// Finds lines of one implementation.
 #[derive(Clone, Copy)]
-pub struct Locator<'a> {
+pub(crate) struct LineFinder<'a> {
     /// The implementation and the rules, as in the run.
-    pub player: Player,
+    pub(crate) config: &'a RunConfig,
     /// Its files.
-    pub listing: &'a Listing,
+    pub(crate) listing: &'a Listing,
     /// Real time that one step of a play can take before the play is given up.
-    pub patience: Duration,
+    pub(crate) patience: Duration,
     /// Advances with every step of a play, if another thread watches it.
-    pub pulse: Option<&'a Pulse>,
+    pub(crate) pulse: Option<&'a Pulse>,
 }
 
 /// Returns the finding that leads to the line of a run's failure. A value that gob loses comes before any rule about Raft.
@@ -41,15 +42,11 @@ pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding
     run.also.iter().find(|loss| !is_unrelated && loss.at <= own.at && loss.is_about(Subject::Gob))
 }
 
-impl Locator<'_> {
+impl LineFinder<'_> {
     /// Returns the locations of a run's failure, the wrong statement first.
-    pub fn failure(&self, test: &Arc<Test>, seed: Seed, run: &Run) -> Vec<Location> {
-        run.outcome.finding().map_or_else(Vec::new, |own| self.finding(test, seed, run, own))
-    }
-
-    /// Returns the locations of any finding of a run, the wrong statement first.
-    pub fn finding(&self, test: &Arc<Test>, seed: Seed, run: &Run, finding: &Finding) -> Vec<Location> {
-        self.findings(test, seed, run, &[finding], &|| false).remove(0).locations
+    pub(crate) fn failure(&self, test: &Arc<Test>, seed: Seed, run: &Run) -> Vec<Location> {
+        let Some(own) = run.outcome.finding() else { return vec![] };
+        self.findings(test, seed, run, &[own], &|| false).remove(0).locations
     }
 
     /// Searches the lines of several findings of a run, with at most one replay. It ends as soon as `gives_up` returns true.

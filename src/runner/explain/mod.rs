@@ -32,8 +32,8 @@ use std::time::Duration;
 pub(crate) use explanation::cited_lines;
 pub use explanation::{Explanation, LastLines, Later, explain};
 pub use inevitable::Inevitable;
-pub(crate) use locate::loss_behind;
-pub use locate::{Locator, finding_behind};
+pub use locate::finding_behind;
+pub(crate) use locate::{LineFinder, loss_behind};
 pub(crate) use location::{Found, Search};
 pub use location::{Location, Locations};
 

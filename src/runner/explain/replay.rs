@@ -7,13 +7,14 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
-use super::locate::Locator;
+use super::locate::LineFinder;
 use super::location::Search;
 use super::steps::{Step, Steps};
 use crate::base::{Instant, Seed};
 use crate::lab::Test;
 use crate::runner::outcome::Finding;
-use crate::runner::play::{Patience, Run, play_until};
+use crate::runner::play::play_until;
+use crate::runner::run_result::{Patience, Run};
 use crate::runner::watch::Watch;
 use crate::trace::{Event, Sink};
 
@@ -33,7 +34,7 @@ impl Sink for Recordings {
     }
 }
 
-impl Locator<'_> {
+impl LineFinder<'_> {
     /// Returns the steps before each finding, which must have an instant. The replay ends after the last one. It can take as
     /// long as the run, so only a single step that takes too long ends it, or `gives_up`.
     pub(super) fn replay(
@@ -46,7 +47,7 @@ impl Locator<'_> {
     ) -> Result<Vec<Vec<Step>>, Search> {
         let pulse = self.pulse.cloned().unwrap_or_default();
         let (sender, receiver) = mpsc::channel();
-        let (test, player, beat, digest) = (test.clone(), self.player, pulse.clone(), run.digest);
+        let (test, config, beat, digest) = (test.clone(), self.config.clone(), pulse.clone(), run.digest);
         let end = Instant::START + run.figures.virtual_time;
         let findings: Vec<Finding> = findings.iter().copied().cloned().collect();
         // A run can block when it is played again. So another thread plays it, and this one can stop waiting.
@@ -55,7 +56,7 @@ impl Locator<'_> {
             let steps = findings.iter().map(|finding| Steps::until(at(finding), finding.references(at(finding))));
             let recordings = Rc::new(RefCell::new(Recordings(steps.collect())));
             let until = findings.iter().map(at).max().unwrap_or_default();
-            let again = play_until(&test, player, seed, until, recordings.clone(), beat);
+            let again = play_until(&test, &config, seed, until, recordings.clone(), beat);
             // Only a whole run has a digest to compare.
             let is_same =
                 if until < end { Instant::START + again.figures.virtual_time >= until } else { again.digest == digest };

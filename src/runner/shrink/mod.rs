@@ -11,17 +11,18 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
+use crate::runner::config::RunConfig;
 use crate::runner::engine::{Event, Worker, Workers};
 use crate::runner::outcome::Outcome;
-use crate::runner::play::{Player, Run, play, play_recorded};
+use crate::runner::play::{play, play_recorded};
+use crate::runner::run_result::Run;
 use crate::runner::schedule::Schedule;
 pub use search::{FailedSteps, fails_alike};
 use search::{Search, try_steps};
 pub use story::{Milestone, Story, story};
 
-use crate::api::ServiceKind;
 use crate::base::{self, Seed};
-use crate::cluster::Action;
+use crate::cluster::{Action, LabKind};
 use crate::lab::Test;
 use crate::runner::stop::Stop;
 use crate::scenario::{Check, Steps};
@@ -75,15 +76,16 @@ enum Report {
 /// number of runs played so far.
 pub fn shrink(
     test: Arc<Test>,
-    player: Player,
+    config: impl Into<RunConfig>,
     seed: Seed,
     effort: &Effort,
     mut tell: impl FnMut(&FailedSteps, u64),
 ) -> Shrunk {
+    let config = config.into();
     let stop = Stop::new(&effort.interrupted, Instant::now().checked_add(effort.time_budget));
     let (jobs, stops) = (effort.jobs, stop.clone());
     let search = move |_, (): &mut (), worker: &Worker<'_, Report>| {
-        search(&test, player, seed, jobs, &stops, worker);
+        search(&test, &config, seed, jobs, &stops, worker);
         true
     };
     let (mut original, mut best, mut failed) = (None, None, None);
@@ -108,15 +110,15 @@ pub fn shrink(
 }
 
 /// Plays the run, repeats it with steps, and makes them smaller.
-fn search(test: &Test, player: Player, seed: Seed, jobs: usize, stop: &Stop, worker: &Worker<'_, Report>) {
-    let whole = play(test, player, seed, None, None);
+fn search(test: &Test, config: &RunConfig, seed: Seed, jobs: usize, stop: &Stop, worker: &Worker<'_, Report>) {
+    let whole = play(test, config, seed, None, None);
     worker.report(Report::Original(whole.clone().into()));
     if whole.outcome.passed() {
         return;
     }
-    let player = Player { rules: player.rules.focused_on(&whole), ..player };
-    let (run, actions) = play_recorded(test, player, seed);
-    let start = match repeated(test, player, seed, &run, &actions) {
+    let config = &config.with_rules(config.rules.focused_on(&whole));
+    let (run, actions) = play_recorded(test, config, seed);
+    let start = match repeated(test, config, seed, &run, &actions) {
         Ok(start) => start,
         Err(obstacle) => {
             worker.report(Report::Failed(obstacle));
@@ -127,18 +129,18 @@ fn search(test: &Test, player: Player, seed: Seed, jobs: usize, stop: &Stop, wor
         worker.report(Report::Better(Box::new(found.clone()), played));
     };
     better(&start, 2);
-    Search::new(start, player, jobs, &|| stop.reason().is_some(), &better).run();
+    Search::new(start, config, jobs, &|| stop.reason().is_some(), &better).run();
 }
 
 /// Plays steps that do the same as the recorded scenario, until they fail in the same way.
 fn repeated(
     test: &Test,
-    player: Player,
+    config: &RunConfig,
     seed: Seed,
     run: &Run,
     actions: &[(base::Instant, Action)],
 ) -> Result<FailedSteps, Obstacle> {
-    if test.service() == Some(ServiceKind::Sharded) || test.go_lab().is_some() {
+    if test.lab() == LabKind::Sharded || test.lab().is_go_only() {
         return Err(Obstacle::Sharded);
     }
     let failed = if let Outcome::Failed(finding) = &run.outcome { Some(finding) } else { None };
@@ -154,5 +156,5 @@ fn repeated(
     };
     let others = (1..SEEDS).map(|number| seed.of_run("shrink", number));
     let mut seeds = std::iter::once(seed).chain(others);
-    seeds.find_map(|seed| try_steps(test.clone(), steps.clone(), player, seed, run)).ok_or(obstacle)
+    seeds.find_map(|seed| try_steps(test.clone(), steps.clone(), config, seed, run)).ok_or(obstacle)
 }

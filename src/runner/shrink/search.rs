@@ -15,7 +15,9 @@ use rayon::prelude::*;
 use crate::base::Seed;
 use crate::fact::Fact;
 use crate::lab::Test;
-use crate::runner::play::{Player, Run, play, play_recorded};
+use crate::runner::config::RunConfig;
+use crate::runner::play::{play, play_recorded};
+use crate::runner::run_result::Run;
 use crate::scenario::{Frame, Script, Steps};
 
 /// Number of seeds that are tried for each scenario.
@@ -49,7 +51,7 @@ pub(super) struct Search<'a> {
     best: FailedSteps,
     /// The failure that must happen again.
     first: Run,
-    player: Player,
+    config: &'a RunConfig,
     jobs: usize,
     /// None if threads cannot be started.
     pool: Option<ThreadPool>,
@@ -64,14 +66,14 @@ impl<'a> Search<'a> {
     /// Prepares a search that begins with `start`. It calls `tell` for each better scenario.
     pub(super) fn new(
         start: FailedSteps,
-        player: Player,
+        config: &'a RunConfig,
         jobs: usize,
         is_over: &'a (dyn Fn() -> bool + Sync),
         tell: &'a dyn Fn(&FailedSteps, u64),
     ) -> Search<'a> {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();
         let (first, played) = (start.run.clone(), AtomicU64::new(2));
-        Search { best: start, first, player, jobs, pool, played, seeds: SEEDS, is_over, tell }
+        Search { best: start, first, config, jobs, pool, played, seeds: SEEDS, is_over, tell }
     }
 
     /// Searches until nothing can be made smaller, or the time is over.
@@ -114,7 +116,7 @@ impl<'a> Search<'a> {
     /// Replaces the random losses and delays of the network by steps, and omits those that do not matter.
     fn make_explicit(&mut self) {
         let FailedSteps { test, steps, seed, .. } = &self.best;
-        let (_, actions) = play_recorded(test, self.player, *seed);
+        let (_, actions) = play_recorded(test, self.config, *seed);
         let Some(explicit) = steps.with_explicit_mishaps(&actions) else { return };
         self.try_explicit(Test { unreliable: false, ..Test::clone(test) }, &explicit, Search::minimise);
     }
@@ -140,7 +142,7 @@ impl<'a> Search<'a> {
             return;
         }
         self.omit_quickly();
-        let (_, actions) = play_recorded(&self.best.test, self.player, self.best.seed);
+        let (_, actions) = play_recorded(&self.best.test, self.config, self.best.seed);
         let [calm, explicit] = [&[], &actions[..]].map(|actions| self.best.steps.with_chosen_stalls(actions));
         if let (Some(calm), Some(explicit)) = (calm, explicit)
             && !self.find_among(&[calm])
@@ -231,7 +233,7 @@ impl<'a> Search<'a> {
                 candidate(best, place).filter(|(_, steps)| steps.sets_stalling() == best.steps.sets_stalling())?;
             self.played.fetch_add(1, Ordering::Relaxed);
             let seed = if seed == 0 { best.seed } else { best.seed.of_run("shrink", seed as u64) };
-            Some((place, try_steps(test, steps, self.player, seed, &self.first)?))
+            Some((place, try_steps(test, steps, self.config, seed, &self.first)?))
         };
         // Small batches: what comes after the first success is wasted.
         let pool = self.pool.as_ref()?;
@@ -272,12 +274,18 @@ fn calmer(best: &FailedSteps) -> Vec<Candidate> {
 }
 
 /// Plays these steps. Returns the run if it fails in the same way as `first`.
-pub(super) fn try_steps(mut test: Test, steps: Steps, player: Player, seed: Seed, first: &Run) -> Option<FailedSteps> {
+pub(super) fn try_steps(
+    mut test: Test,
+    steps: Steps,
+    config: &RunConfig,
+    seed: Seed,
+    first: &Run,
+) -> Option<FailedSteps> {
     if steps.is_empty() || steps.unfair_step(test.servers, test.unreliable).is_some() {
         return None;
     }
     test.script = Script::Steps(Arc::new(steps.clone()));
-    let run = Some(play(&test, player, seed, None, None)).filter(|run| fails_alike(run, first))?;
+    let run = Some(play(&test, config, seed, None, None)).filter(|run| fails_alike(run, first))?;
     // Keep what a file would contain. Parsing checks the limits of files, and numbers the lines.
     let frame = Frame { servers: test.servers, time_limit: test.time_limit };
     let steps = Arc::new(Steps::parse_text(&steps.to_string(), frame).ok()?);

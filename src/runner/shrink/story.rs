@@ -8,7 +8,8 @@ use std::rc::Rc;
 
 use super::search::FailedSteps;
 use crate::base::{Index, Instant, ServerId, Term};
-use crate::runner::play::{Player, play};
+use crate::runner::config::RunConfig;
+use crate::runner::play::play;
 use crate::trace::{Event, Sink};
 
 /// An event that helps to follow a run.
@@ -32,10 +33,10 @@ pub enum Milestone {
 pub type Story = BTreeMap<usize, Vec<Milestone>>;
 
 /// Plays the steps again, and returns what happens until they fail.
-pub fn story(found: &FailedSteps, player: Player) -> Story {
+pub fn story(found: &FailedSteps, config: impl Into<RunConfig>) -> Story {
     let Some(until) = found.run.outcome.finding().and_then(|finding| finding.at) else { return Story::new() };
     let narrator = Rc::new(RefCell::new(Narrator { until, ..Narrator::default() }));
-    play(&found.test, player, found.seed, Some(narrator.clone()), None);
+    play(&found.test, config, found.seed, Some(narrator.clone()), None);
     let mut narrator = narrator.take();
     narrator.add(Milestone::Failed);
     narrator.story

@@ -1,9 +1,8 @@
 //! Checks of single calls, and of how long they take.
 
-use std::rc::Rc;
 use std::time::Duration;
 
-use crate::cluster::{Caller, Deployment, Step};
+use crate::cluster::{Client, Step};
 use crate::fact::{Completed, Fact};
 use crate::scenario::Tester;
 use crate::sim::JoinHandle;
@@ -12,10 +11,6 @@ use crate::trace::Answer;
 pub(super) const SECOND: Duration = Duration::from_secs(1);
 
 impl Tester {
-    pub(super) fn deployed(&self) -> Rc<Deployment> {
-        self.deployment().expect("this scenario is played with a deployment")
-    }
-
     /// Fails unless the result of a call `is_right`. `expected` describes the right one.
     pub(super) fn expect_answer(&self, call: &Completed, is_right: bool, expected: impl ToString) -> Step {
         if is_right {
@@ -30,17 +25,17 @@ impl Tester {
     }
 
     /// Reads a key, which must have this value and version.
-    pub(super) async fn expect_key(&self, clerk: &Caller, key: &str, value: &str, version: u64) -> Step {
-        let read = clerk.get(key).await;
+    pub(super) async fn expect_key(&self, clerk: &Client, key: &str, value: &str, version: u64) -> Step {
+        let read = clerk.get_versioned(key).await;
         let expected =
             Answer { error: Answer::OK.to_owned(), value: value.to_owned(), number: version, ..Answer::default() };
         self.expect_answer(&read, read.answer == expected, read.invocation.result(&expected))
     }
 
     /// Writes a value, and tries higher and higher versions until one succeeds. Returns the new version.
-    pub(super) async fn force(&self, clerk: &Caller, key: &str, value: &str, mut version: u64) -> Step<u64> {
+    pub(super) async fn force(&self, clerk: &Client, key: &str, value: &str, mut version: u64) -> Step<u64> {
         loop {
-            let put = clerk.put(key, value, version).await;
+            let put = clerk.put_versioned(key, value, version).await;
             match put.answer.error.as_str() {
                 Answer::OK => return Ok(version + 1),
                 Answer::MAYBE | Answer::VERSION => version += 1,
@@ -87,7 +82,7 @@ impl Tester {
 
     /// Returns the live heap of the single server and of its clerks together.
     pub(super) async fn heap(&self) -> u64 {
-        self.deployed().heaps().await.into_iter().sum()
+        self.deployment().heaps().await.into_iter().sum()
     }
 
     pub(super) fn expect_growth(&self, [before, after]: [u64; 2], allowed: u64) -> Step {
@@ -95,8 +90,8 @@ impl Tester {
         self.expect(bytes <= allowed, "memory", &[], || Fact::HeapGrew { bytes, allowed })
     }
 
-    pub(super) async fn clerks(&self, count: usize) -> Vec<Caller> {
-        let (deployment, mut clerks) = (self.deployed(), Vec::new());
+    pub(super) async fn clerks(&self, count: usize) -> Vec<Client> {
+        let (deployment, mut clerks) = (self.deployment(), Vec::new());
         for _ in 0..count {
             clerks.push(deployment.clerk().await);
         }

@@ -5,21 +5,21 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use crate::cluster::{Caller, Step};
+use crate::cluster::{Client, Step};
 use crate::fact::Fact;
 use crate::scenario::Tester;
 use crate::sim::JoinHandle;
 use crate::trace::Answer;
 
 /// What one of them has.
-pub(super) struct Client {
+pub(super) struct Worker {
     pub(super) t: Tester,
-    pub(super) clerk: Caller,
+    pub(super) clerk: Client,
     pub(super) number: usize,
     is_told_to_stop: Rc<Cell<bool>>,
 }
 
-impl Client {
+impl Worker {
     pub(super) fn goes_on(&self) -> bool {
         !self.is_told_to_stop.get()
     }
@@ -33,13 +33,13 @@ pub(super) struct Clients<T> {
 
 impl<T: 'static> Clients<T> {
     /// Starts clients, each with a new clerk.
-    pub(super) fn start(t: &Tester, count: usize, work: impl AsyncFn(Client) -> Step<T> + 'static) -> Clients<T> {
+    pub(super) fn start(t: &Tester, count: usize, work: impl AsyncFn(Worker) -> Step<T> + 'static) -> Clients<T> {
         let (work, are_told_to_stop) = (Rc::new(work), Rc::new(Cell::new(false)));
         let start = |number| {
             let (work, is_told_to_stop) = (work.clone(), are_told_to_stop.clone());
             t.beside(async move |t| {
-                let clerk = t.deployed().clerk().await;
-                let result = work(Client { t, clerk: clerk.clone(), number, is_told_to_stop }).await;
+                let clerk = t.deployment().clerk().await;
+                let result = work(Worker { t, clerk: clerk.clone(), number, is_told_to_stop }).await;
                 clerk.dismiss();
                 result
             })
@@ -83,8 +83,8 @@ pub(super) fn writers(t: &Tester, count: usize, keys: Vec<String>) -> Clients<Ta
     Clients::start(t, count, async move |client| write(&client, &keys).await)
 }
 
-async fn write(client: &Client, keys: &[String]) -> Step<Tally> {
-    let Client { t, clerk, number, .. } = client;
+async fn write(client: &Worker, keys: &[String]) -> Step<Tally> {
+    let Worker { t, clerk, number, .. } = client;
     let mut random = t.client_random(clerk.id.number().into());
     let (mut versions, mut tally) = (BTreeMap::<&str, u64>::new(), Tally { successes: 0, maybes: 0 });
     while client.goes_on() {
@@ -92,9 +92,9 @@ async fn write(client: &Client, keys: &[String]) -> Step<Tally> {
         let version = versions.entry(key).or_default();
         loop {
             let value = format!(r#"{{"Id":{number},"V":{version}}}"#);
-            let put = clerk.put(key, &value, *version).await;
+            let put = clerk.put_versioned(key, &value, *version).await;
             t.expect_error(&put, &[Answer::OK, Answer::VERSION, Answer::MAYBE])?;
-            let read = clerk.get(key).await;
+            let read = clerk.get_versioned(key).await;
             t.expect_answer(
                 &read,
                 read.answer.is_ok() && read.answer.value.starts_with('{'),
@@ -113,8 +113,8 @@ async fn write(client: &Client, keys: &[String]) -> Step<Tally> {
 }
 
 /// Compares the version of the key `k` with the number of Puts. Unless it `is_exact`, this is only an upper bound.
-pub(super) async fn expect_count(t: &Tester, clerk: &Caller, tallies: &[Tally], is_exact: bool) -> Step {
-    let read = clerk.get("k").await;
+pub(super) async fn expect_count(t: &Tester, clerk: &Client, tallies: &[Tally], is_exact: bool) -> Step {
+    let read = clerk.get_versioned("k").await;
     t.expect_error(&read, &[Answer::OK])?;
     let (successes, maybes) = tallies.iter().fold((0, 0), |sum, one| (sum.0 + one.successes, sum.1 + one.maybes));
     let version = read.answer.number;

@@ -12,13 +12,13 @@ use crate::cluster::Step;
 use crate::scenario::Tester;
 
 /// `TestRecoverCtrler5B`, and the four tests of 5C in which the old controller returns.
-pub(super) async fn takeovers(t: Tester) -> Step {
+pub(in crate::scenario) async fn takeovers(t: Tester) -> Step {
     let (main, clients) = (Controller::set_up(&t).await?, t.count("clients"));
     let filled = Filled::with(&t, if clients == 0 { KEYS } else { 0 }, 20).await?;
     let written = keys(if t.parameter("random_keys") > 0 { KEYS } else { 1 });
     let writers = writers(&t, clients, written).stop_after(&t, Duration::from_secs(t.parameter("seconds")));
     for _ in 0..t.parameter("rounds") {
-        if t.deployed().has_room() {
+        if t.deployment().has_room() {
             takeover(&t, &main, &filled).await?;
         }
     }
@@ -28,7 +28,7 @@ pub(super) async fn takeovers(t: Tester) -> Step {
 
 /// Cuts a controller off while its change waits for group 1. Another one has to complete the change.
 async fn takeover(t: &Tester, main: &Controller, keys: &Filled) -> Step {
-    let (deployment, returns) = (t.deployed(), t.parameter("returns") > 0);
+    let (deployment, returns) = (t.deployment(), t.parameter("returns") > 0);
     let old = Controller::taking_over(t).await;
     let before = main.query().await?.number;
     let (caller, change) = (old.caller.clone(), Rc::new(Cell::new((0, true))));
@@ -37,7 +37,7 @@ async fn takeover(t: &Tester, main: &Controller, keys: &Filled) -> Step {
     t.sleep(t.random(|random| random.millis(1_000..=1_399))).await;
     deployment.shut_down(1);
     t.sleep(SECOND).await;
-    caller.disconnect();
+    caller.isolate();
     if returns {
         t.sleep(SECOND).await;
     }
@@ -52,7 +52,7 @@ async fn takeover(t: &Tester, main: &Controller, keys: &Filled) -> Step {
         new.try_leave(gid).await?;
     }
     if returns {
-        caller.connect();
+        caller.connect_all();
         t.sleep(Duration::from_millis(100)).await;
     }
     keys.check().await?;
@@ -63,8 +63,8 @@ async fn takeover(t: &Tester, main: &Controller, keys: &Filled) -> Step {
 
 /// Lets one group after the other join and leave, until one fails to join. `change` shows the group, and whether it joins.
 async fn join_and_leave(t: &Tester, controller: &Controller, change: &Cell<(Gid, bool)>) -> Step {
-    while t.deployed().has_room() {
-        let gid = t.deployed().next_gid();
+    while t.deployment().has_room() {
+        let gid = t.deployment().next_gid();
         change.set((gid, true));
         controller.try_join(gid).await?;
         if !controller.query().await?.has_member(gid) {
@@ -77,13 +77,13 @@ async fn join_and_leave(t: &Tester, controller: &Controller, change: &Cell<(Gid,
 }
 
 /// `TestConcurrentReliable5C` and `TestAcquireLockConcurrentUnreliable5C`: four controllers at a time.
-pub(super) async fn competition(t: Tester) -> Step {
+pub(in crate::scenario) async fn competition(t: Tester) -> Step {
     Controller::set_up(&t).await?;
     let keys = Filled::new(&t).await?;
     let end = t.now() + 2 * SECOND;
     let compete = async move |t: Tester| {
-        while t.now() < end && t.deployed().has_room() {
-            let (gid, controller) = (t.deployed().next_gid(), Controller::taking_over(&t).await);
+        while t.now() < end && t.deployment().has_room() {
+            let (gid, controller) = (t.deployment().next_gid(), Controller::taking_over(&t).await);
             controller.try_join(gid).await?;
             if controller.query().await?.has_member(gid) {
                 controller.try_leave(gid).await?;
@@ -101,20 +101,20 @@ pub(super) async fn competition(t: Tester) -> Step {
 }
 
 /// `TestPartitionControllerJoin5C`: a controller returns after another one has completed its change.
-pub(super) async fn cut_off_join(t: Tester) -> Step {
+pub(in crate::scenario) async fn cut_off_join(t: Tester) -> Step {
     Controller::set_up(&t).await?;
-    let (keys, deployment) = (Filled::new(&t).await?, t.deployed());
+    let (keys, deployment) = (Filled::new(&t).await?, t.deployment());
     let old = Controller::taking_over(&t).await;
     let caller = old.caller.clone();
     deployment.add(2)?;
     deployment.shut_down(2);
     let change = t.beside(async move |_| old.change(2, true).await);
     t.sleep(SECOND).await;
-    caller.disconnect();
+    caller.isolate();
     t.sleep(SECOND).await;
     deployment.restart(2)?;
     Controller::taking_over(&t).await.expect_member(2, true).await?;
-    caller.connect();
+    caller.connect_all();
     change.await;
     t.sleep(SECOND).await;
     keys.check().await

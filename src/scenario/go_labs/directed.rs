@@ -17,7 +17,7 @@ use crate::scenario::kv_generic::partition_at_random;
 use crate::trace::{Invocation, Submitted};
 
 /// Requests with different replies wait side by side, also on a leader that is deposed.
-pub(super) async fn own_replies(t: Tester) -> Step {
+pub(in crate::scenario) async fn own_replies(t: Tester) -> Step {
     let (counter, mut numbers) = (Counter::of(&t), 1..);
     let mut echo =
         |count| numbers.by_ref().take(count).for_each(|number| drop(counter.in_background(Submitted::Echo(number))));
@@ -32,7 +32,7 @@ pub(super) async fn own_replies(t: Tester) -> Step {
             [Messages::REQUESTS.from(leader), Messages::REQUESTS.to(leader)].map(|held| t.cluster().hold(held));
         // Equal requests get the same indices on both sides.
         for _ in 0..3 {
-            let caller = t.deployed().caller();
+            let caller = t.deployment().client();
             t.spawn(async move { caller.invoke(Invocation::Submit(leader, Submitted::Inc)).await });
         }
         echo(5);
@@ -55,11 +55,11 @@ pub(super) async fn own_replies(t: Tester) -> Step {
 /// Stops the writers, and reads all keys. Reads go on meanwhile, because a call on a deposed leader may only end when
 /// another entry takes its index.
 async fn finish(t: &Tester, writers: Clients<Tally>, keys: &[String]) {
-    let (clerk, writers) = (t.deployed().clerk().await, writers.stop_after(t, Duration::ZERO));
+    let (clerk, writers) = (t.deployment().clerk().await, writers.stop_after(t, Duration::ZERO));
     loop {
         let is_last = writers.is_finished();
         for key in keys {
-            clerk.get(key).await;
+            clerk.get_versioned(key).await;
         }
         if is_last {
             return;
@@ -68,8 +68,8 @@ async fn finish(t: &Tester, writers: Clients<Tally>, keys: &[String]) {
 }
 
 /// Partitions and crashes hit while clients write, and the keys are read after the last restart.
-pub(super) async fn busy_faults(t: Tester) -> Step {
-    let (deployment, keys) = (t.deployed(), keys(3));
+pub(in crate::scenario) async fn busy_faults(t: Tester) -> Step {
+    let (deployment, keys) = (t.deployment(), keys(3));
     let writers = writers(&t, t.count("clients"), keys.clone());
     let done = Rc::new(Cell::new(false));
     t.sleep(SECOND).await;
@@ -94,8 +94,8 @@ pub(super) async fn busy_faults(t: Tester) -> Step {
 
 /// Clients write keys of all shards while these move. With `restarts`, a group restarts during each change, and all
 /// others after it.
-pub(super) async fn busy_moves(t: Tester) -> Step {
-    let (controller, deployment, keys) = (Controller::set_up(&t).await?, t.deployed(), keys(24));
+pub(in crate::scenario) async fn busy_moves(t: Tester) -> Step {
+    let (controller, deployment, keys) = (Controller::set_up(&t).await?, t.deployment(), keys(24));
     let writers = writers(&t, t.count("clients"), keys.clone());
     let mut running = vec![1];
     t.sleep(SECOND).await;

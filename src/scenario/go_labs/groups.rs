@@ -8,7 +8,7 @@ use super::assignments::toggled;
 use super::calls::SECOND;
 use super::clients::keys;
 use crate::base::Gid;
-use crate::cluster::{Caller, Step};
+use crate::cluster::{Client, Step};
 use crate::fact::{Completed, Fact};
 use crate::scenario::Tester;
 use crate::trace::{Assignment, Invocation};
@@ -23,18 +23,18 @@ pub(super) const PAUSE: Duration = Duration::from_millis(200);
 #[derive(Clone)]
 pub(super) struct Controller {
     t: Tester,
-    pub(super) caller: Caller,
+    pub(super) caller: Client,
 }
 
 impl Controller {
     pub(super) async fn new(t: &Tester) -> Controller {
-        Controller { t: t.clone(), caller: t.deployed().controller().await }
+        Controller { t: t.clone(), caller: t.deployment().controller().await }
     }
 
     /// Makes the first controller, and starts group 1, which gets all shards.
     pub(super) async fn set_up(t: &Tester) -> Step<Controller> {
-        let (controller, gid) = (Controller::new(t).await, t.deployed().next_gid());
-        t.deployed().add(gid)?;
+        let (controller, gid) = (Controller::new(t).await, t.deployment().next_gid());
+        t.deployment().add(gid)?;
         controller.caller.invoke(Invocation::InitConfig(toggled(&Assignment::default(), gid))).await;
         Ok(controller)
     }
@@ -77,7 +77,7 @@ impl Controller {
 
     /// Starts a group, and lets it join. Returns whether it has shards now.
     pub(super) async fn try_join(&self, gid: Gid) -> Step<bool> {
-        self.t.deployed().add(gid)?;
+        self.t.deployment().add(gid)?;
         self.change(gid, true).await?;
         let is_member = self.query().await?.has_member(gid);
         self.t.sleep(if is_member { PAUSE } else { Duration::ZERO }).await;
@@ -89,7 +89,7 @@ impl Controller {
         self.change(gid, false).await?;
         let has_left = !self.query().await?.has_member(gid);
         if has_left {
-            self.t.deployed().shut_down(gid);
+            self.t.deployment().shut_down(gid);
             self.t.sleep(PAUSE).await;
         }
         Ok(has_left)
@@ -107,7 +107,7 @@ impl Controller {
 
     /// Lets new groups join, until one fails. Returns all their numbers.
     pub(super) async fn try_to_grow(&self, count: usize) -> Step<Vec<Gid>> {
-        let gids: Vec<Gid> = (0..count).map(|_| self.t.deployed().next_gid()).collect();
+        let gids: Vec<Gid> = (0..count).map(|_| self.t.deployment().next_gid()).collect();
         for gid in &gids {
             if !self.try_join(*gid).await? {
                 break;
@@ -121,7 +121,7 @@ impl Controller {
 #[derive(Clone)]
 pub(super) struct Filled {
     t: Tester,
-    pub(super) clerk: Caller,
+    pub(super) clerk: Client,
     pub(super) entries: Rc<[(String, String)]>,
 }
 
@@ -129,9 +129,9 @@ impl Filled {
     /// Writes `count` keys, each with `size` letters, and reads them.
     pub(super) async fn with(t: &Tester, count: usize, size: usize) -> Step<Filled> {
         let entries = keys(count).into_iter().map(|key| (key, t.letters(size))).collect();
-        let filled = Filled { t: t.clone(), clerk: t.deployed().clerk().await, entries };
+        let filled = Filled { t: t.clone(), clerk: t.deployment().clerk().await, entries };
         for (key, value) in filled.entries.iter() {
-            filled.clerk.put(key, value, 0).await;
+            filled.clerk.put_versioned(key, value, 0).await;
         }
         filled.check().await?;
         Ok(filled)
@@ -157,14 +157,14 @@ impl Filled {
 
     /// Shuts down a group, checks that not all keys can be read, and starts it again.
     pub(super) async fn check_without(&self, gid: Gid) -> Step {
-        let (t, deployment) = (&self.t, self.t.deployed());
+        let (t, deployment) = (&self.t, self.t.deployment());
         deployment.shut_down(gid);
         // The number of answers, and the time of the last one. None when the test no longer looks.
         let answers = Rc::new(Cell::new(Some((0, t.now()))));
         for (key, value) in self.entries.iter().cloned() {
             let (clerk, answers) = (deployment.clerk().await, answers.clone());
             t.beside(async move |t| {
-                let read = clerk.get(&key).await;
+                let read = clerk.get_versioned(&key).await;
                 let Some((count, _)) = answers.get() else { return Ok(()) };
                 answers.set(Some((count + 1, t.now())));
                 t.expect_answer(&read, read.answer.value == value, format_args!("{value:?}"))

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::calls::SECOND;
 use super::replicated::expect_trimmed;
 use crate::base::ServerId;
-use crate::cluster::{Caller, Step};
+use crate::cluster::{Client, Step};
 use crate::fact::{Completed, Fact};
 use crate::scenario::{Tester, Variant};
 use crate::sim::JoinHandle;
@@ -24,14 +24,14 @@ const BURST: usize = 100;
 pub(super) struct Counter {
     t: Tester,
     /// Makes the calls that follow each other.
-    caller: Caller,
+    caller: Client,
     /// The server that has last succeeded.
     pub(super) leader: Rc<Cell<ServerId>>,
 }
 
 impl Counter {
     pub(super) fn of(t: &Tester) -> Counter {
-        Counter { t: t.clone(), caller: t.deployed().caller(), leader: Rc::new(Cell::new(ServerId::new(0))) }
+        Counter { t: t.clone(), caller: t.deployment().client(), leader: Rc::new(Cell::new(ServerId::new(0))) }
     }
 
     /// Tries all servers except `avoided` until one succeeds.
@@ -55,7 +55,7 @@ impl Counter {
 
     /// Submits a request with another caller, while the scenario goes on.
     pub(super) fn in_background(&self, request: Submitted) -> JoinHandle<()> {
-        let counter = Counter { caller: self.t.deployed().caller(), ..self.clone() };
+        let counter = Counter { caller: self.t.deployment().client(), ..self.clone() };
         self.t.spawn(async move { drop(counter.submit(request, &[]).await) })
     }
 
@@ -77,7 +77,7 @@ impl Counter {
         for _ in 0..30 {
             counts.clear();
             for server in t.servers() {
-                counts.extend(t.deployed().count(server).await);
+                counts.extend(t.deployment().count(server).await);
             }
             if counts.iter().filter(|count| **count == expected).count() >= servers {
                 return Ok(());
@@ -108,9 +108,9 @@ impl Counter {
     /// Counts to 100, restarts all servers, and counts on.
     async fn replay(&self) -> Step {
         self.steps(100).await?;
-        self.t.deployed().shut_down(0);
+        self.t.deployment().shut_down(0);
         self.t.sleep(SECOND).await;
-        self.t.deployed().restart(0)?;
+        self.t.deployment().restart(0)?;
         self.increment_to(101).await?;
         self.t.sleep(SECOND).await;
         Ok(())
@@ -120,7 +120,7 @@ impl Counter {
     async fn burst(&self) -> Step {
         let calls: Vec<_> = (0..BURST).map(|_| self.in_background(Submitted::Null)).collect();
         self.t.sleep(Duration::from_millis(20)).await;
-        self.t.deployed().shut_down(0);
+        self.t.deployment().shut_down(0);
         self.t.in_time(PATIENCE + SECOND, "a call of Submit on a server that was shut down", all(calls)).await
     }
 }
@@ -132,19 +132,19 @@ async fn all(tasks: Vec<JoinHandle<()>>) {
 }
 
 /// `TestBasic4A`.
-pub(super) async fn basic(t: Tester) -> Step {
+pub(in crate::scenario) async fn basic(t: Tester) -> Step {
     Counter::of(&t).steps(10).await
 }
 
 /// `TestConcurrent4A`.
-pub(super) async fn concurrent(t: Tester) -> Step {
+pub(in crate::scenario) async fn concurrent(t: Tester) -> Step {
     let counter = Counter::of(&t);
     all((0..50).map(|_| counter.in_background(Submitted::Inc)).collect()).await;
     counter.agree(50).await
 }
 
 /// `TestLeaderFailure4A`.
-pub(super) async fn leader_failure(t: Tester) -> Step {
+pub(in crate::scenario) async fn leader_failure(t: Tester) -> Step {
     let counter = Counter::of(&t);
     counter.step().await?;
     let leader = counter.leader.get();
@@ -156,7 +156,7 @@ pub(super) async fn leader_failure(t: Tester) -> Step {
 }
 
 /// `TestLeaderPartition4A`: calls on a leader that is cut off wait, and fail when it is back.
-pub(super) async fn leader_partition(t: Tester) -> Step {
+pub(in crate::scenario) async fn leader_partition(t: Tester) -> Step {
     const WHAT: &str = "the last call of Submit on the old leader";
     let counter = Counter::of(&t);
     counter.step().await?;
@@ -165,7 +165,7 @@ pub(super) async fn leader_partition(t: Tester) -> Step {
     let [majority, minority] = t.sides_against(leader);
     let partition = t.cluster().partition(&[&majority, &minority]);
     let submit = async move |t: Tester| {
-        let call = t.deployed().caller().invoke(Invocation::Submit(leader, Submitted::Dec)).await;
+        let call = t.deployment().client().invoke(Invocation::Submit(leader, Submitted::Dec)).await;
         t.expect_answer(&call, !call.answer.is_ok(), "an error, because this request cannot be committed")
     };
     let calls = t.spawn(all((0..BURST).map(|_| t.beside(submit)).collect()));
@@ -179,36 +179,36 @@ pub(super) async fn leader_partition(t: Tester) -> Step {
 }
 
 /// `TestRestartReplay4A`.
-pub(super) async fn restart_replay(t: Tester) -> Step {
+pub(in crate::scenario) async fn restart_replay(t: Tester) -> Step {
     let counter = Counter::of(&t);
     counter.replay().await?;
     counter.agree(101).await
 }
 
 /// `TestShutdown4A`.
-pub(super) async fn shutdown(t: Tester) -> Step {
+pub(in crate::scenario) async fn shutdown(t: Tester) -> Step {
     Counter::of(&t).burst().await
 }
 
 /// `TestRestartSubmit4A`.
-pub(super) async fn restart_submit(t: Tester) -> Step {
+pub(in crate::scenario) async fn restart_submit(t: Tester) -> Step {
     let counter = Counter::of(&t);
     counter.replay().await?;
     counter.burst().await?;
-    t.deployed().restart(0)?;
+    t.deployment().restart(0)?;
     counter.step().await
 }
 
 /// `TestSnapshot4C`.
-pub(super) async fn snapshot(t: Tester) -> Step {
+pub(in crate::scenario) async fn snapshot(t: Tester) -> Step {
     let counter = Counter::of(&t);
     for _ in 0..100 {
         counter.increment(&[]).await?;
     }
     counter.agree(100).await?;
     expect_trimmed(&t, 2)?;
-    t.deployed().shut_down(0);
-    t.deployed().restart(0)?;
+    t.deployment().shut_down(0);
+    t.deployment().restart(0)?;
     counter.increment(&[]).await?;
     counter.agree(101).await
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::calls::SECOND;
 use super::clients::{expect_count, keys, writers};
 use crate::base::{Gid, ServerId};
-use crate::cluster::{Caller, Step};
+use crate::cluster::{Client, Step};
 use crate::fact::Fact;
 use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::kv_generic::{check_sizes, partition_at_random};
@@ -23,9 +23,9 @@ impl Tester {
     }
 
     /// Returns the leader of a group. Since 2026, the tester asks a clerk.
-    pub(super) async fn leader_of(&self, gid: Gid, clerk: &Caller) -> Step<ServerId> {
+    pub(super) async fn leader_of(&self, gid: Gid, clerk: &Client) -> Step<ServerId> {
         let leader = match self.has(Variant::OneProcess) {
-            true => self.deployed().group(gid).any_leader(),
+            true => self.deployment().group(gid).any_leader(),
             false => clerk.leader(gid).await,
         };
         leader.map_or_else(|| self.fail("answer", vec![], vec![Fact::NoLeaderKnown { gid }]), Ok)
@@ -39,10 +39,10 @@ pub(super) fn expect_trimmed(t: &Tester, factor: usize) -> Step {
 }
 
 /// `GenericTest`: clients write for a second. Then the network splits, and all servers crash.
-pub(super) async fn generic(t: Tester) -> Step {
+pub(in crate::scenario) async fn generic(t: Tester) -> Step {
     let [crash, partitions, random_keys] = ["crash", "partitions", "random_keys"].map(|name| t.parameter(name) > 0);
     let keys = if random_keys { keys(100) } else { vec!["k".to_owned()] };
-    let (checker, mut tallies) = (t.deployed().clerk().await, Vec::new());
+    let (checker, mut tallies) = (t.deployment().clerk().await, Vec::new());
     for _ in 0..3 {
         let writers = writers(&t, t.count("clients"), keys.clone());
         t.sleep(SECOND).await;
@@ -58,9 +58,9 @@ pub(super) async fn generic(t: Tester) -> Step {
             t.sleep(SECOND).await;
         }
         if crash {
-            t.deployed().shut_down(0);
+            t.deployment().shut_down(0);
             t.sleep(SECOND).await;
-            t.deployed().restart(0)?;
+            t.deployment().restart(0)?;
         }
         check_sizes(&t)?;
     }
@@ -68,22 +68,22 @@ pub(super) async fn generic(t: Tester) -> Step {
 }
 
 /// `TestSpeed4B` and `TestSpeed4C`: three operations per heartbeat.
-pub(super) async fn speed(t: Tester) -> Step {
+pub(in crate::scenario) async fn speed(t: Tester) -> Step {
     /// The tester of 2026 panics at a Put that takes longer.
     const LONGEST: Duration = Duration::from_millis(500);
-    let (clerk, operations) = (t.deployed().clerk().await, t.count("operations"));
+    let (clerk, operations) = (t.deployment().clerk().await, t.count("operations"));
     // This read waits for a leader.
-    clerk.get("x").await;
+    clerk.get_versioned("x").await;
     let began = t.now();
     for version in 0..operations as u64 {
-        let put = clerk.put("k", &version.to_string(), version).await;
+        let put = clerk.put_versioned("k", &version.to_string(), version).await;
         t.expect_error(&put, &[Answer::OK])?;
         let time = put.returned - put.called;
         let is_in_time = time < LONGEST || t.has(Variant::OneProcess);
         t.expect(is_in_time, "speed", &[], || Fact::TooSlow { operations: 1, time, allowed: LONGEST })?;
     }
     let (time, allowed) = (t.now() - began, Duration::from_millis(100) * operations as u32 / 3);
-    let read = clerk.get("k").await;
+    let read = clerk.get_versioned("k").await;
     t.expect_answer(
         &read,
         read.answer.is_ok() && read.answer.number == operations as u64,
@@ -93,8 +93,8 @@ pub(super) async fn speed(t: Tester) -> Step {
 }
 
 /// `TestOnePartition4B`: the majority goes on, and the minority waits until the partition ends.
-pub(super) async fn one_partition(t: Tester) -> Step {
-    let (deployment, main) = (t.deployed(), t.deployed().clerk().await);
+pub(in crate::scenario) async fn one_partition(t: Tester) -> Step {
+    let (deployment, main) = (t.deployment(), t.deployment().clerk().await);
     let version = t.force(&main, "1", "13", 0).await?;
     let [majority, minority] = t.sides_against(t.leader_of(0, &main).await?);
     let partition = t.cluster().partition(&[&majority, &minority]);
@@ -105,7 +105,7 @@ pub(super) async fn one_partition(t: Tester) -> Step {
 
     let [writer, reader] = cut_off.clone();
     let put = t.beside(async move |t| t.force(&writer, "1", "15", version).await);
-    let get = t.spawn(async move { reader.get("1").await });
+    let get = t.spawn(async move { reader.get_versioned("1").await });
     t.sleep(SECOND).await;
     t.expect_waiting(&put, "a Put in the minority")?;
     t.expect_waiting(&get, "a Get in the minority")?;
@@ -114,14 +114,14 @@ pub(super) async fn one_partition(t: Tester) -> Step {
     t.expect_key(&clerk, "1", "16", version).await?;
 
     drop(partition);
-    cut_off.iter().for_each(Caller::connect);
+    cut_off.iter().for_each(Client::connect_all);
     let version = t.in_time(4 * SECOND, "the Put after the partition", put).await?;
     t.expect_key(&main, "1", "15", version).await
 }
 
 /// `TestSnapshotRPC4C`: a server is cut off while the others compact their logs. Then the majority needs it.
-pub(super) async fn snapshot_rpc(t: Tester) -> Step {
-    let (deployment, main) = (t.deployed(), t.deployed().clerk().await);
+pub(in crate::scenario) async fn snapshot_rpc(t: Tester) -> Step {
+    let (deployment, main) = (t.deployment(), t.deployment().clerk().await);
     let a = t.force(&main, "a", "A", 0).await?;
     t.expect_key(&main, "a", "A", a).await?;
 
@@ -154,8 +154,8 @@ pub(super) async fn snapshot_rpc(t: Tester) -> Step {
 }
 
 /// `TestSnapshotSize4C`: a small state results in small snapshots.
-pub(super) async fn snapshot_size(t: Tester) -> Step {
-    let (clerk, mut version) = (t.deployed().clerk().await, 0);
+pub(in crate::scenario) async fn snapshot_size(t: Tester) -> Step {
+    let (clerk, mut version) = (t.deployment().clerk().await, 0);
     for value in ["0", "1"].into_iter().cycle().take(2 * t.count("rounds")) {
         version = t.force(&clerk, "x", value, version).await?;
         t.expect_key(&clerk, "x", value, version).await?;

@@ -26,22 +26,22 @@ async fn join_all(controller: &Controller, gids: impl IntoIterator<Item = Gid>) 
 }
 
 /// `TestInitQuery5A`.
-pub(super) async fn init_query(t: Tester) -> Step {
+pub(in crate::scenario) async fn init_query(t: Tester) -> Step {
     let (controller, first) = (Controller::new(&t).await, toggled(&Assignment::default(), 1));
     controller.caller.invoke(Invocation::InitConfig(first.clone())).await;
     controller.query_expecting(|stored| *stored == first, &first).await.map(drop)
 }
 
 /// `TestStaticOneShardGroup5A`.
-pub(super) async fn one_group(t: Tester) -> Step {
+pub(in crate::scenario) async fn one_group(t: Tester) -> Step {
     let (_, keys) = filled(&t).await?;
     keys.check().await?;
-    t.deployed().group(1).crash(t.leader_of(1, &keys.clerk).await?);
+    t.deployment().group(1).crash(t.leader_of(1, &keys.clerk).await?);
     keys.check().await
 }
 
 /// `TestJoinBasic5A`.
-pub(super) async fn join(t: Tester) -> Step {
+pub(in crate::scenario) async fn join(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     let next = toggled(&controller.query().await?, 2);
     controller.join(2).await?;
@@ -54,10 +54,10 @@ pub(super) async fn join(t: Tester) -> Step {
 }
 
 /// `TestDeleteBasic5A`: a group forgets the shards that it gives away.
-pub(super) async fn delete(t: Tester) -> Step {
+pub(in crate::scenario) async fn delete(t: Tester) -> Step {
     let controller = Controller::set_up(&t).await?;
     let keys = Filled::with(&t, KEYS, 1_000).await?;
-    let size = |gid| t.deployed().group(gid).snapshot_size();
+    let size = |gid| t.deployment().group(gid).snapshot_size();
     let before = size(1);
     controller.join(2).await?;
     for _ in 0..5 {
@@ -68,23 +68,23 @@ pub(super) async fn delete(t: Tester) -> Step {
 }
 
 /// `TestJoinLeaveBasic5A`: group 1 leaves, and comes back with what it has saved.
-pub(super) async fn join_leave(t: Tester) -> Step {
+pub(in crate::scenario) async fn join_leave(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     controller.join(2).await?;
     keys.check_without(1).await?;
     keys.check().await?;
     controller.change(1, false).await?;
     controller.expect_member(1, false).await?;
-    t.deployed().shut_down(1);
+    t.deployment().shut_down(1);
     keys.check().await?;
-    t.deployed().restart(1)?;
+    t.deployment().restart(1)?;
     controller.change(1, true).await?;
     keys.check().await?;
     keys.check_without(2).await
 }
 
 /// `TestManyJoinLeaveReliable5A` and `TestManyJoinLeaveUnreliable5A`.
-pub(super) async fn many_groups(t: Tester) -> Step {
+pub(in crate::scenario) async fn many_groups(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     let gids = controller.try_to_grow(8).await?;
     keys.check_without(gids[0]).await?;
@@ -98,28 +98,28 @@ pub(super) async fn many_groups(t: Tester) -> Step {
 }
 
 /// `TestShutdown5A`.
-pub(super) async fn shutdown(t: Tester) -> Step {
+pub(in crate::scenario) async fn shutdown(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     join_all(&controller, [2, 3]).await?;
     keys.check_without(2).await?;
     keys.check().await?;
-    (1..=3).for_each(|gid| t.deployed().shut_down(gid));
-    (1..=3).try_for_each(|gid| t.deployed().restart(gid))?;
+    (1..=3).for_each(|gid| t.deployment().shut_down(gid));
+    (1..=3).try_for_each(|gid| t.deployment().restart(gid))?;
     keys.check().await
 }
 
 /// `TestProgressShutdown5A`: groups serve their keys while others are down.
-pub(super) async fn progress_shutdown(t: Tester) -> Step {
+pub(in crate::scenario) async fn progress_shutdown(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     join_all(&controller, 2..=5).await?;
-    (2..=3).for_each(|gid| t.deployed().shut_down(gid));
+    (2..=3).for_each(|gid| t.deployment().shut_down(gid));
     let now = controller.query().await?;
     let reads = keys.check_some(|key| now.shards[shard_of(key)] >= 4);
     t.in_time(2 * SECOND, "reading the keys of the running groups", reads).await?.map(drop)
 }
 
 /// `TestProgressJoin5A`: groups serve the shards that stay, while others come and go.
-pub(super) async fn progress_join(t: Tester) -> Step {
+pub(in crate::scenario) async fn progress_join(t: Tester) -> Step {
     const GUEST: Gid = 7;
     let (controller, keys) = filled(&t).await?;
     join_all(&controller, 2..=5).await?;
@@ -132,7 +132,7 @@ pub(super) async fn progress_join(t: Tester) -> Step {
     let done = Rc::new(Cell::new(false));
     let is_done = done.clone();
     let changes = t.beside(async move |t| {
-        while !is_done.get() && t.deployed().has_room() {
+        while !is_done.get() && t.deployment().has_room() {
             controller.join(GUEST).await?;
             controller.leave(GUEST).await?;
         }
@@ -157,7 +157,7 @@ pub(super) async fn progress_join(t: Tester) -> Step {
 }
 
 /// The four tests with concurrent clerks. They only write one key.
-pub(super) async fn writers(t: Tester) -> Step {
+pub(in crate::scenario) async fn writers(t: Tester) -> Step {
     let controller = Controller::set_up(&t).await?;
     let writers = clients::writers(&t, t.count("clients"), keys(1)).stop_after(&t, 20 * SECOND);
     join_all(&controller, 2..=9).await?;
@@ -169,18 +169,18 @@ pub(super) async fn writers(t: Tester) -> Step {
 }
 
 /// `TestJoinLeave5B`: a change waits for a group that is down.
-pub(super) async fn group_down(t: Tester) -> Step {
+pub(in crate::scenario) async fn group_down(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
     let next = toggled(&controller.query().await?, 2);
-    t.deployed().shut_down(1);
-    t.deployed().restart(1)?;
+    t.deployment().shut_down(1);
+    t.deployment().restart(1)?;
     t.in_time(2 * SECOND, "the join of group 2", controller.join(2)).await??;
     controller.query_expecting(|now| now.number == next.number, &next).await?;
-    t.deployed().shut_down(2);
+    t.deployment().shut_down(2);
     let leave = t.beside(async move |_| controller.leave(1).await);
     t.sleep(2 * SECOND).await;
     t.expect_waiting(&leave, "the leave of group 1")?;
-    t.deployed().restart(2)?;
+    t.deployment().restart(2)?;
     t.in_time(2 * SECOND, "the leave of group 1", leave).await?;
     keys.check().await
 }

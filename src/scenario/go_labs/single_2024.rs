@@ -3,28 +3,28 @@
 //! The course's limits for the heap include the memory of its tester. Here, only the growth during the test counts.
 
 use super::calls::SECOND;
-use super::clients::{Client, Clients};
-use crate::cluster::{Caller, Step};
+use super::clients::{Clients, Worker};
+use crate::cluster::{Client, Step};
 use crate::scenario::Tester;
 use crate::scenario::kv_checks::{check_appends, element};
 use crate::trace::{Answer, Invocation};
 
 const MIB: usize = 1 << 20;
 
-async fn write(clerk: &Caller, key: &str, value: &str) {
+async fn write(clerk: &Client, key: &str, value: &str) {
     clerk.invoke(Invocation::Write(key.to_owned(), value.to_owned())).await;
 }
 
 /// Performs a call that must return this value.
-async fn expect(t: &Tester, clerk: &Caller, invocation: Invocation, value: &str) -> Step {
+async fn expect(t: &Tester, clerk: &Client, invocation: Invocation, value: &str) -> Step {
     let call = clerk.invoke(invocation).await;
     let expected = Answer { value: value.to_owned(), ..Answer::default() };
     t.expect_answer(&call, call.answer == expected, call.invocation.result(&expected))
 }
 
 /// `GenericTest`: each client appends to its own key, so it knows every answer.
-pub(super) async fn generic(t: Tester) -> Step {
-    let checker = t.deployed().clerk().await;
+pub(in crate::scenario) async fn generic(t: Tester) -> Step {
+    let checker = t.deployment().clerk().await;
     for _ in 0..3 {
         let values = Clients::start(&t, t.count("clients"), append_and_read).stop_after(&t, SECOND).await;
         for (number, value) in values.iter().enumerate() {
@@ -34,8 +34,8 @@ pub(super) async fn generic(t: Tester) -> Step {
     Ok(())
 }
 
-async fn append_and_read(client: Client) -> Step<String> {
-    let Client { t, clerk, number, .. } = &client;
+async fn append_and_read(client: Worker) -> Step<String> {
+    let Worker { t, clerk, number, .. } = &client;
     let (key, mut random) = (number.to_string(), t.client_random(clerk.id.number().into()));
     let (mut value, mut elements) = (String::new(), 0);
     write(clerk, &key, "").await;
@@ -52,10 +52,10 @@ async fn append_and_read(client: Client) -> Step<String> {
 }
 
 /// `TestUnreliableOneKey2`: several clients append to one key.
-pub(super) async fn one_key(t: Tester) -> Step {
-    let (checker, operations) = (t.deployed().clerk().await, t.count("operations"));
+pub(in crate::scenario) async fn one_key(t: Tester) -> Step {
+    let (checker, operations) = (t.deployment().clerk().await, t.count("operations"));
     write(&checker, "k", "").await;
-    let append = async move |client: Client| {
+    let append = async move |client: Worker| {
         let mut calls = Vec::new();
         for next in (0..operations).map(|operation| element(client.number, operation)) {
             calls.push((client.clerk.invoke(Invocation::Append("k".to_owned(), next.clone())).await, next));
@@ -75,13 +75,13 @@ pub(super) async fn one_key(t: Tester) -> Step {
 }
 
 /// Returns two clerks, the heap so far, and a value of 10 MiB.
-async fn large(t: &Tester) -> ([Caller; 2], u64, String) {
-    let clerks = [t.deployed().clerk().await, t.deployed().clerk().await];
+async fn large(t: &Tester) -> ([Client; 2], u64, String) {
+    let clerks = [t.deployment().clerk().await, t.deployment().clerk().await];
     (clerks, t.heap().await, t.letters(1 << 10).repeat(10 << 10))
 }
 
 /// `TestMemGet2`: the server keeps no reply to a Get.
-pub(super) async fn memory_get(t: Tester) -> Step {
+pub(in crate::scenario) async fn memory_get(t: Tester) -> Step {
     let (clerks, before, value) = large(&t).await;
     write(&clerks[0], "k", &value).await;
     for clerk in &clerks {
@@ -93,7 +93,7 @@ pub(super) async fn memory_get(t: Tester) -> Step {
 }
 
 /// `TestMemPut2`: the server keeps no value that a Put has replaced.
-pub(super) async fn memory_put(t: Tester) -> Step {
+pub(in crate::scenario) async fn memory_put(t: Tester) -> Step {
     let ([one, other], before, value) = large(&t).await;
     write(&one, "k", &value).await;
     write(&other, "k", "").await;
@@ -101,7 +101,7 @@ pub(super) async fn memory_put(t: Tester) -> Step {
 }
 
 /// `TestMemAppend2`: the server keeps the value and one earlier reply.
-pub(super) async fn memory_append(t: Tester) -> Step {
+pub(in crate::scenario) async fn memory_append(t: Tester) -> Step {
     let (clerks, before, value) = large(&t).await;
     for clerk in &clerks {
         clerk.invoke(Invocation::Append("k".to_owned(), value.clone())).await;
@@ -110,7 +110,7 @@ pub(super) async fn memory_append(t: Tester) -> Step {
 }
 
 /// `TestMemPutManyClients`: the server keeps little for each client.
-pub(super) async fn memory_many_puts(t: Tester) -> Step {
+pub(in crate::scenario) async fn memory_many_puts(t: Tester) -> Step {
     let (clerks, value) = (t.clerks(t.count("clerks")).await, t.letters(1_000));
     let before = t.heap().await;
     for clerk in &clerks {
@@ -121,8 +121,8 @@ pub(super) async fn memory_many_puts(t: Tester) -> Step {
 }
 
 /// `TestMemGetManyClients`: the server keeps nothing for a client that only reads.
-pub(super) async fn memory_many_gets(t: Tester) -> Step {
-    write(&t.deployed().clerk().await, "0", "").await;
+pub(in crate::scenario) async fn memory_many_gets(t: Tester) -> Step {
+    write(&t.deployment().clerk().await, "0", "").await;
     let clerks = t.clerks(t.count("clerks")).await;
     let before = t.heap().await;
     for clerk in &clerks {
@@ -133,8 +133,8 @@ pub(super) async fn memory_many_gets(t: Tester) -> Step {
 }
 
 /// `TestMemManyAppends`: the server only keeps a client's last reply.
-pub(super) async fn memory_many_appends(t: Tester) -> Step {
-    let (clerk, value) = (t.deployed().clerk().await, t.letters(1_000));
+pub(in crate::scenario) async fn memory_many_appends(t: Tester) -> Step {
+    let (clerk, value) = (t.deployment().clerk().await, t.letters(1_000));
     let before = t.heap().await;
     for _ in 0..t.parameter("operations") {
         clerk.invoke(Invocation::Append("k".to_owned(), value.clone())).await;

@@ -1,20 +1,33 @@
 // Command compile is Go's compiler for WebAssembly, with -race allowed. As the -toolexec program of `go build`, it compiles
 // the packages with this option itself, and passes all other work to the usual tools.
+//
+// With the argument -rewrite, it serves the package rewriter instead.
 package main
 
 import (
 	"cmd/compile/internal/base"
 	"cmd/compile/internal/gc"
+	"cmd/compile/internal/rewriter"
 	"cmd/compile/internal/wasm"
 	"log"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"slices"
 )
 
 func main() {
 	log.SetFlags(0)
 	os.Args = os.Args[1:]
+	if os.Args[0] == "-rewrite" {
+		// It ends soon, so it only collects garbage if the input is huge.
+		debug.SetGCPercent(-1)
+		debug.SetMemoryLimit(256 << 20)
+		if err := rewriter.Serve(os.Stdin, os.Stdout); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if slices.Contains(os.Args, "-race") {
 		gc.Main(wasm.Init)
 		base.Exit(0)

@@ -1,0 +1,105 @@
+//! Makes the servers and clerks of the implementation under test.
+
+use std::fmt;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::deployment::Deployment;
+use super::lab_kind::LabKind;
+use crate::api::{
+    Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
+};
+use crate::base::{Gid, ServerId};
+
+/// An implementation in any language. It owns its program, and all workers of a campaign share it.
+///
+/// The methods that make something panic for a lab that the implementation does not have.
+pub(crate) trait Factory: Send + Sync {
+    /// Returns whether it can run the tests of a lab.
+    fn has(&self, lab: LabKind) -> bool;
+
+    /// Returns whether its Raft supports snapshots.
+    fn has_snapshots(&self) -> bool;
+
+    fn raft(&self, boot: Boot) -> Rc<dyn Raft>;
+
+    fn server(&self, boot: ServerBoot) -> Rc<dyn KvServer>;
+
+    fn clerk(&self, boot: ClerkBoot) -> Rc<dyn Clerk>;
+
+    fn controller_clerk(&self, boot: ClerkBoot) -> Rc<dyn ControllerClerk>;
+
+    fn shard_clerk(&self, boot: ShardClerkBoot) -> Rc<dyn Clerk>;
+}
+
+/// What a new incarnation of a service's server receives.
+pub(crate) enum ServerBoot {
+    KeyValue(KvBoot),
+    Controller(KvBoot),
+    Sharded(ShardBoot),
+    /// A server of a lab that only exists in Go.
+    #[cfg_attr(not(feature = "go"), expect(dead_code, reason = "no other factory has these labs"))]
+    GoOnly(KvBoot, Placement),
+}
+
+/// Where a server is in its run.
+#[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only solutions in Go need it"))]
+pub(crate) struct Placement {
+    pub(crate) deployment: Rc<Deployment>,
+    pub(crate) gid: Gid,
+    /// Its number among the servers of all groups.
+    pub(crate) server: ServerId,
+}
+
+/// An implementation to test. It is made from a [`Submission`], or from the programs of a solution in Go. Cheap to clone.
+#[derive(Clone)]
+pub struct Implementation(pub(crate) Arc<dyn Factory>);
+
+impl fmt::Debug for Implementation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Implementation").finish_non_exhaustive()
+    }
+}
+
+impl From<Submission> for Implementation {
+    fn from(submission: Submission) -> Implementation {
+        Implementation(Arc::new(submission))
+    }
+}
+
+const HAS_SERVICE: &str = "a run checks first that the submission has the service of its test";
+
+impl Factory for Submission {
+    fn has(&self, lab: LabKind) -> bool {
+        !lab.is_go_only() && lab.service().is_none_or(|service| Submission::has(self, service))
+    }
+
+    fn has_snapshots(&self) -> bool {
+        self.has_snapshots
+    }
+
+    fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
+        (self.raft)(boot)
+    }
+
+    fn server(&self, boot: ServerBoot) -> Rc<dyn KvServer> {
+        match boot {
+            ServerBoot::KeyValue(boot) => (self.kv.expect(HAS_SERVICE).server)(boot),
+            ServerBoot::Controller(boot) => (self.controller.expect(HAS_SERVICE).server)(boot),
+            ServerBoot::Sharded(boot) => (self.shards.expect(HAS_SERVICE).server)(boot),
+            ServerBoot::GoOnly(..) => unreachable!("{HAS_SERVICE}"),
+        }
+    }
+
+    fn clerk(&self, boot: ClerkBoot) -> Rc<dyn Clerk> {
+        (self.kv.expect(HAS_SERVICE).clerk)(boot)
+    }
+
+    fn controller_clerk(&self, boot: ClerkBoot) -> Rc<dyn ControllerClerk> {
+        (self.controller.expect(HAS_SERVICE).clerk)(boot)
+    }
+
+    fn shard_clerk(&self, boot: ShardClerkBoot) -> Rc<dyn Clerk> {
+        (self.shards.expect(HAS_SERVICE).clerk)(boot)
+    }
+}

@@ -1,0 +1,28 @@
+//! The settings of a cluster, which are fixed when it is made.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::factory::Factory;
+use super::lab_kind::LabKind;
+use crate::base::Streams;
+
+pub(crate) struct Settings {
+    /// Number of servers.
+    pub(crate) servers: usize,
+    /// Whether the network is unreliable at the start.
+    pub(crate) unreliable: bool,
+    /// Whether the tester's services take snapshots.
+    pub(crate) snapshots: bool,
+    /// How long a message travels in each direction.
+    pub(crate) latency: RangeInclusive<Duration>,
+    pub(crate) streams: Streams,
+    pub(crate) factory: Arc<dyn Factory>,
+    /// What the servers are. With Raft alone, the tester's own service runs on top of each.
+    pub(crate) lab: LabKind,
+    /// Size in bytes of a Raft's saved state from which the service gives it a snapshot. None forbids snapshots.
+    pub(crate) max_raft_state: Option<usize>,
+    /// The number of the first server in the run. It is only 0 for the first cluster of a run.
+    pub(crate) first: usize,
+}

@@ -1,0 +1,24 @@
+//! Public items that only exist for programs written against earlier releases.
+//!
+//! Each is an adapter to the current design, so this module is above all layers. The module that had an item exports it again
+//! under its old path. Nothing else in raftlab uses these items, except the public field `Solution::edition`.
+
+mod edition;
+#[cfg(feature = "go")]
+mod go_check;
+#[cfg(feature = "go")]
+mod go_programs;
+mod labs;
+mod player;
+mod rule_lists;
+mod setup;
+
+pub use edition::Edition;
+#[cfg(feature = "go")]
+pub use go_check::{Check, conclude};
+#[cfg(feature = "go")]
+pub use go_programs::{compile_into, load, load_compiled};
+pub use labs::{GoLab, Part, SCENARIOS, Target};
+pub use player::{Attempt, Campaign, Locator, Player, run};
+pub use rule_lists::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
+pub use setup::{KvSetup, MakeAnyClerk, MakeAnyServer, Setup};

@@ -1,0 +1,299 @@
+//! Turns the end of a simulation into the result of its run.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use super::finding_line::finding_line;
+use super::member::Member;
+use super::outcome::{Finding, NOT_WRITTEN, Outcome, UNDECIDED, server_of_group};
+use super::panics::{self, Panic};
+use super::parts::RunParts;
+use super::run_result::Run;
+use super::{blocked, goroutines, verdict};
+use crate::base::{Incarnation, ServerId};
+use crate::cluster::{Circumstances, Concurrency, Deadlocked, Figures, LabKind};
+use crate::fact::{Fact, sentences};
+use crate::lab::Test;
+use crate::oracle::{Shown, Subject, Watch, properties};
+use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
+use crate::trace::{Event, Trace};
+
+/// Determines the result of the run.
+pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>, pulse: Option<&Pulse>) -> Run {
+    let now = parts.sim.now();
+    let trace = parts.deployment.trace();
+    let is_watched = !parts.rules.watching.is_empty();
+    if is_watched || test.checks_history() {
+        // Switch off the watch for stuck runs only while the rules finish. The implementation's destructors run
+        // later, and might never end.
+        pulse.inspect(|pulse| pulse.set_judged(true));
+        parts.watches().iter().for_each(|watch| watch.borrow_mut().finish(now));
+        pulse.inspect(|pulse| pulse.set_judged(false));
+    }
+    let own = parts.own_outcome(test, ended);
+    let violations = parts.violations();
+    let checks_met = verdict::checks_met(test, own.as_ref(), &violations);
+    let (outcome, mut also) = verdict::judge(test, parts.rules, own, violations);
+    let mut outcome = match outcome {
+        Outcome::Violated(finding) => parts.violated(finding),
+        other => other,
+    };
+    let undecided: Vec<Fact> = parts.watches().iter().flat_map(|watch| watch.borrow().undecided().to_vec()).collect();
+    if is_watched && !undecided.is_empty() {
+        outcome = unless_undecided(outcome, parts.undecided(undecided));
+    }
+    // The rules about goroutines change neither the run nor its digest.
+    let tell = if outcome.passed() { Trace::show } else { Trace::emit };
+    for finding in outcome.finding_mut().into_iter().chain(&mut also) {
+        if finding.rule != NOT_WRITTEN && finding.circumstances.is_none() {
+            finding.circumstances = Some(parts.circumstances(&finding.servers));
+        }
+    }
+    goroutines::conclude(&parts.sim.shared(), test, parts.rules, &mut outcome, &mut also);
+    if let Some(finding) = outcome.finding() {
+        let text = format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; "));
+        tell(&trace, &Event::RunFailed { text: &text, finding: &finding_line(finding, parts.sim.now()) });
+    }
+    let members = parts.members();
+    let checks_clients = parts.deployment.lab.is_go_only() && is_watched;
+    let of_clients = if checks_clients { Shown::without_raft() } else { Shown::default() };
+    let watches = || members.iter().filter(|_| is_watched).map(|member| member.watch.borrow());
+    Run {
+        outcome,
+        checks_met,
+        also,
+        digest: trace.digest(),
+        events: trace.events(),
+        figures: parts.figures(),
+        reelections: watches().flat_map(|watch| watch.reelections().to_vec()).collect(),
+        shown: watches()
+            .fold(of_clients, |shown, watch| shown.or(watch.shown()))
+            .in_groups(parts.deployment.lab == LabKind::Sharded),
+    }
+}
+
+impl RunParts {
+    /// Returns the rules that have something to do at the end of the run.
+    fn watches(&self) -> Vec<Rc<RefCell<Watch>>> {
+        let mut watches: Vec<_> = self.members().iter().map(|member| member.watch.clone()).collect();
+        if self.deployment.lab.is_go_only() {
+            watches.extend(self.across.clone());
+        }
+        watches
+    }
+
+    /// Returns how the run ended, regardless of the rules. Returns none if a broken rule ended it.
+    fn own_outcome(&self, test: &Test, ended: Result<End, Panic>) -> Option<Outcome> {
+        match ended {
+            Err(panic) => Some(self.panicked(&panic)),
+            Ok(end) => self.ended(test, end),
+        }
+    }
+
+    /// Returns the first violation of each rule. Each group of a sharded service has its own rules.
+    fn violations(&self) -> Vec<Finding> {
+        let mut findings: Vec<Finding> = self.members().iter().flat_map(|member| member.findings()).collect();
+        let across = self.across.iter().flat_map(|watch| watch.borrow().violations());
+        findings.extend(across.map(|violation| Finding::from(&violation)));
+        findings.sort_by_key(|finding| finding.at);
+        let mut rules = BTreeSet::new();
+        findings.retain(|finding| rules.insert(finding.rule.clone()));
+        findings
+    }
+
+    /// Returns the situation of these servers.
+    fn circumstances(&self, servers: &[ServerId]) -> Circumstances {
+        let concerned = |member: &&Rc<Member>| servers.iter().any(|server| member.own(*server).is_some());
+        let members = self.members();
+        let member = members.iter().find(concerned).unwrap_or(&members[0]);
+        let own: Vec<ServerId> = servers.iter().filter_map(|server| member.own(*server)).collect();
+        member.cluster.circumstances(&own)
+    }
+
+    /// Returns what all clusters have used together.
+    fn figures(&self) -> Figures {
+        let mut all = self.members()[0].cluster.figures();
+        for member in &self.members()[1..] {
+            let Figures { rpcs, bytes, .. } = member.cluster.figures();
+            (all.rpcs, all.bytes) = (all.rpcs + rpcs, all.bytes + bytes);
+        }
+        all
+    }
+
+    fn waiting_for_each_other(&self) -> Vec<Deadlocked> {
+        self.members().iter().flat_map(|member| member.deadlocked()).collect()
+    }
+
+    fn calls_by_place(&self) -> BTreeMap<Place, usize> {
+        let mut places = BTreeMap::new();
+        for (place, calls) in self.members().iter().flat_map(|member| member.cluster.calls_by_place()) {
+            *places.entry(place).or_default() += calls;
+        }
+        places
+    }
+
+    fn look(&self, server: ServerId) {
+        for member in &self.members() {
+            member.own(server).inspect(|server| member.cluster.look(*server));
+        }
+    }
+
+    /// Returns none if the run was stopped before the test's function returned.
+    fn ended(&self, test: &Test, end: End) -> Option<Outcome> {
+        let aborted = |member: &Rc<Member>| member.cluster.aborted().map(|failure| member.in_run((&*failure).into()));
+        if let Some(failure) = self.members().iter().find_map(aborted) {
+            return Some(Outcome::Failed(failure));
+        }
+        Some(match end {
+            End::Finished | End::Stopped => match self.verdict.get()? {
+                Ok(()) => Outcome::Passed,
+                Err(failure) => self.or_deadlock(Outcome::Failed, failure.into()),
+            },
+            End::OverLimit(Limit::VirtualTime, _) => {
+                let failure = self.members()[0].cluster.out_of_time(test.time_limit);
+                self.or_deadlock(Outcome::Failed, (&failure).into())
+            }
+            End::Deadlocked => {
+                let finding = self.deadlocked(test);
+                Outcome::Stuck(goroutines::deadlock(&self.sim.shared(), &finding).unwrap_or(finding))
+            }
+            End::OverLimit(limit, culprit) => Outcome::OverLimit(self.over(limit, &culprit)),
+        })
+    }
+
+    /// Returns the outcome for a broken rule. If the rule demands progress and servers are deadlocked, the deadlock is
+    /// the outcome.
+    fn violated(&self, finding: Finding) -> Outcome {
+        if properties(&finding.rule).is_some_and(|rule| rule.is_liveness) {
+            return self.or_deadlock(Outcome::Violated, finding);
+        }
+        let deadlock =
+            goroutines::deadlock(&self.sim.shared(), &finding).filter(|_| finding.is_about(Subject::Progress));
+        deadlock.map_or(Outcome::Violated(finding), Outcome::Stuck)
+    }
+
+    /// Returns the deadlock that caused a finding. If there is none, returns the finding as an `outcome`.
+    fn or_deadlock(&self, outcome: fn(Finding) -> Outcome, finding: Finding) -> Outcome {
+        if let Some(deadlock) = goroutines::deadlock(&self.sim.shared(), &finding) {
+            return Outcome::Stuck(deadlock);
+        }
+        let dead = self.waiting_for_each_other();
+        if dead.is_empty() { outcome(finding) } else { Outcome::Stuck(blocked::deadlock(&dead, &finding)) }
+    }
+
+    /// Describes a deadlock of the whole run.
+    fn deadlocked(&self, test: &Test) -> Finding {
+        let tasks = self.sim.tasks();
+        let mut evidence = vec![Fact::NothingCanHappen { scenario: test.scenario_name().to_owned() }];
+        evidence.extend(blocked::facts(&tasks));
+        let first = tasks.iter().find(|task| server_of_group(&task.group).is_some());
+        Finding {
+            place: first.and_then(|task| task.place().of_submission()).map(|place| place.to_string()),
+            ..self.finding("deadlock", None, evidence)
+        }
+    }
+
+    /// Describes a run whose correctness could not be decided.
+    fn undecided(&self, keys: Vec<Fact>) -> Finding {
+        let evidence = std::iter::once(Fact::LinearizabilityUndecided { keys: keys.len() }).chain(keys).collect();
+        self.finding(UNDECIDED, None, evidence)
+    }
+
+    fn over(&self, limit: Limit, culprit: &str) -> Finding {
+        let mut evidence = vec![Fact::LimitReached { limit: limit.to_string(), who: culprit.to_owned() }];
+        let mut place = None;
+        let most: Option<(Place, Fact)> = match limit {
+            Limit::PollsPerInstant => {
+                let task = self.sim.spinning();
+                evidence.extend(task.as_ref().map(blocked::spinning));
+                place = task.map(|task| task.place());
+                None
+            }
+            Limit::Tasks => blocked::most(blocked::spawned(&self.tasks_of(culprit)))
+                .map(|(place, count)| (place, Fact::TasksSpawned { count, place: place.to_string() })),
+            Limit::Messages => blocked::most(self.calls_by_place())
+                .map(|(place, count)| (place, Fact::CallsInFlight { count, place: place.to_string() })),
+            Limit::VirtualTime | Limit::Steps => None,
+        };
+        if let Some((most, fact)) = most {
+            evidence.push(fact);
+            place = Some(most);
+        }
+        let place = place.and_then(Place::of_submission).map(|place| place.to_string());
+        Finding { place, ..self.finding(&format!("limit {limit}"), Some(culprit), evidence) }
+    }
+
+    fn tasks_of(&self, group: &str) -> Vec<TaskStatus> {
+        self.sim.tasks().into_iter().filter(|task| *task.group == *group).collect()
+    }
+
+    fn panicked(&self, panic: &Panic) -> Outcome {
+        let culprit = self.sim.at_work();
+        let who = culprit.as_deref().unwrap_or("the harness");
+        if panic.is_out_of_memory {
+            let evidence = vec![Fact::LimitReached { limit: "memory".to_owned(), who: who.to_owned() }];
+            return Outcome::OverLimit(self.finding("limit memory", culprit.as_deref(), evidence));
+        }
+        let mut evidence = evidence(who, panic);
+        let mut rule = if panic.not_written().is_some() { NOT_WRITTEN } else { "panic" };
+        // The tasks of a server in Go are raftlab's own.
+        if rule != NOT_WRITTEN
+            && !self.sim.shared::<Concurrency>().is_used()
+            && let Some(spawned) = self.sim.task_at_work()
+        {
+            evidence.push(Fact::TaskAtWork { spawned: spawned.to_string() });
+        }
+        if panic.is_double_borrow() {
+            let (name, more) = self.borrowed(panic, who);
+            rule = name;
+            evidence.extend(more);
+        }
+        let place = Some(panic.place.clone());
+        Outcome::Panicked(Finding { place, ..self.finding(rule, culprit.as_deref(), evidence) })
+    }
+
+    /// Explains a double borrow in the code of the group `who`.
+    fn borrowed(&self, panic: &Panic, who: &str) -> (&'static str, Vec<Fact>) {
+        let waiting: Vec<TaskStatus> = self.tasks_of(who).into_iter().filter(|task| !task.is_ready).collect();
+        // The panic has released all borrows of the code that panicked. If the `RefCell` is still borrowed, a waiting
+        // task holds it.
+        let again = server_of_group(who).map(|server| panics::catch(|| self.look(server)));
+        let is_held = matches!(again, Some(Err(panic)) if panic.is_double_borrow());
+        blocked::borrowed(panic, &waiting, is_held)
+    }
+
+    /// Creates a finding at the end of the run. `culprit` is the group whose code was running.
+    fn finding(&self, rule: &str, culprit: Option<&str>, evidence: Vec<Fact>) -> Finding {
+        let servers = culprit.and_then(server_of_group).into_iter().collect();
+        Finding { at: Some(self.sim.now()), servers, ..Finding::new(rule, evidence) }
+    }
+}
+
+/// A run does not pass if something could not be decided. Other outcomes stay as they are.
+fn unless_undecided(outcome: Outcome, undecided: Finding) -> Outcome {
+    if outcome.passed() { Outcome::OverLimit(undecided) } else { outcome }
+}
+
+/// Returns the evidence for a panic.
+fn evidence(who: &str, panic: &Panic) -> Vec<Fact> {
+    let Panic { message, place, .. } = panic.clone();
+    if let Some(text) = panic.not_written() {
+        return vec![Fact::NotWritten { text: text.to_owned() }, Fact::WriteThis { place }];
+    }
+    let restarted = who.parse::<Incarnation>().is_ok_and(|server| server.life > 1);
+    vec![Fact::Panicked { who: who.to_owned(), restarted, place, message }]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn undecided_run_does_not_pass_or_hide_failures() {
+        let undecided = || Finding::new("limit linearizability_search", vec![]);
+        assert_eq!(unless_undecided(Outcome::Passed, undecided()).name(), "over-limit");
+        let failed = Outcome::Failed(Finding::new("appends", vec![]));
+        assert_eq!(unless_undecided(failed.clone(), undecided()), failed);
+    }
+}

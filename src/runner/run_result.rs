@@ -1,0 +1,85 @@
+//! The result of one run.
+
+use std::fmt;
+use std::time::Duration;
+
+use super::blocked;
+use super::outcome::{Finding, Outcome};
+use crate::cluster::Figures;
+use crate::fact::Fact;
+use crate::oracle::Shown;
+use crate::sim::Beat;
+use crate::trace::Digest;
+
+/// The result of a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Run {
+    /// How the run ended.
+    pub outcome: Outcome,
+    /// Whether the test's own checks passed, regardless of the rules. They include linearizability where the course's
+    /// tester checks it. None if that is unknown, for example because the run was stopped.
+    pub checks_met: Option<bool>,
+    /// All other findings, the most serious first: warnings, and errors after which the run continued.
+    pub also: Vec<Finding>,
+    /// The digest of all events.
+    pub digest: Digest,
+    /// Number of events.
+    pub events: u64,
+    /// Virtual time, RPCs, bytes and ops.
+    pub figures: Figures,
+    /// For each election, the time until a leader served again.
+    pub reelections: Vec<Duration>,
+    /// Which information the implementation gave to the rules.
+    pub shown: Shown,
+}
+
+impl Run {
+    /// The result of a run that was aborted because one step exceeded `patience`. `beat` is what the run was doing.
+    pub fn given_up(patience: Patience, beat: &Beat) -> Run {
+        let mut finding = blocked::endless(beat);
+        let (time, is_processor_time) = match patience {
+            Patience::RealTime(time) => (time, false),
+            Patience::ProcessorTime(time) => (time, true),
+        };
+        finding.evidence.insert(0, Fact::StepTooLong { seconds: time.as_secs(), is_processor_time });
+        Run::without_end(Outcome::Stuck(finding))
+    }
+
+    /// Returns all findings, that of the outcome first.
+    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
+        self.outcome.finding().into_iter().chain(&self.also)
+    }
+
+    /// The result of a run that had to be aborted. Only its outcome is known.
+    pub fn without_end(outcome: Outcome) -> Run {
+        Run {
+            outcome,
+            checks_met: None,
+            also: vec![],
+            digest: Digest::EMPTY,
+            events: 0,
+            figures: Figures::default(),
+            reelections: vec![],
+            shown: Shown::default(),
+        }
+    }
+}
+
+/// How long one step can take before the run is aborted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Patience {
+    /// Limits real time.
+    RealTime(Duration),
+    /// Limits processor time, so the load of the machine does not matter.
+    ProcessorTime(Duration),
+}
+
+/// Writes, for example, `30 s of real time`.
+impl fmt::Display for Patience {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Patience::RealTime(time) => write!(f, "{} s of real time", time.as_secs()),
+            Patience::ProcessorTime(time) => write!(f, "{} s of processor time", time.as_secs()),
+        }
+    }
+}
