@@ -6,6 +6,7 @@
 #   ci/night.sh go                   all tests of both references in Go, and the fairness of grades over their gallery
 #   ci/night.sh platforms            ci/platforms.sh
 #   ci/night.sh fuzz                 ci/fuzz.sh
+#   ci/night.sh semver               compares the public interface with that of the last release
 #   ci/night.sh seeds                every test 2000 times, with the reference and new seeds
 #   ci/night.sh 2C -n 20000          the same with any other arguments of `raftlab test`
 #
@@ -20,13 +21,18 @@ cd "$(dirname "$0")/.."
 case "$*" in
     "")
         failed=()
-        for stage in bugs go platforms fuzz seeds; do
+        for stage in bugs go platforms fuzz semver seeds; do
             ci/night.sh $stage || failed+=("$stage")
         done
         [ ${#failed[@]} = 0 ] || { echo "these stages have failed: ${failed[*]}" >&2; exit 1; }
         exit 0
         ;;
     platforms | fuzz) exec "ci/$1.sh" ;;
+    semver)
+        command -v cargo-semver-checks >/dev/null || cargo install --locked cargo-semver-checks
+        # Otherwise, the numbers of the versions would decide which changes are allowed.
+        exec cargo semver-checks --baseline-rev 8c66c73 --all-features --release-type minor
+        ;;
 esac
 
 if [ -z "${RAFTLAB:-}" ]; then

@@ -1,26 +1,22 @@
 //! raftlab tests implementations of the MIT 6.824 / 6.5840 Raft labs in deterministic virtual time.
 //!
-//! A submission uses [`api`] and calls [`cli::main`]. Everything else is the test harness, which consists of layers:
+//! # The interface
 //!
-//! | Layer | Modules |
+//! | To | Use |
 //! |---|---|
-//! | 0 | [`base`] |
-//! | 1 | [`trace`] |
-//! | 2 | [`fact`], [`sim`] |
-//! | 3 | [`net`], [`disk`] |
-//! | 4 | [`api`] |
-//! | 5 | [`cluster`], [`oracle`], `guest` |
-//! | 6 | [`scenario`] |
-//! | 7 | [`lab`], [`sources`], [`sandbox`] |
-//! | 8 | [`runner`], [`golang`], `wasm` |
-//! | 9 | [`gate`], [`grade`] |
-//! | 10 | [`report`] |
-//! | 11 | [`cli`] |
+//! | Write a Raft or a service | [`api`] |
+//! | Give it a command line | [`cli::main`] or [`cli::main_of`] |
+//! | Write a test as a function | [`scenario`], whose [`Tester`](scenario::Tester) has the tools of [`cluster`] |
 //!
-//! A module only imports from lower layers. `ARCHITECTURE.md` describes them.
+//! Most programs need nothing else.
 //!
-//! For submissions that `raftlab grade` compiles to WebAssembly, this crate only contains the layers up to `api`, and
-//! `guest` replaces some of them.
+//! # The other modules
+//!
+//! They are the harness itself, and are public for programs that embed it. For example, [`runner::play`] runs one test of a
+//! [`lab::Lab`], and [`golang`] loads a solution in Go. What a release has made public stays usable. `ARCHITECTURE.md` describes
+//! their layers.
+//!
+//! For submissions that `raftlab grade` compiles to WebAssembly, this crate only contains `api` and the layers below it.
 
 #![cfg_attr(
     target_family = "wasm",
@@ -81,6 +77,8 @@ pub mod sim;
 pub mod sources;
 #[cfg(all(not(target_family = "wasm"), feature = "grade"))]
 mod wasm;
+#[cfg(not(target_family = "wasm"))]
+mod workflow;
 
 /// A run allocates much. This allocator saves a tenth of its processor time compared with that of glibc, and two thirds
 /// compared with that of musl, with which releases for Linux are linked.

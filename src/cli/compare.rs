@@ -1,10 +1,11 @@
 //! `raftlab compare`: compares two finished campaigns.
 
-use super::args::{CompareArgs, MessageFormat};
-use super::error::{Exit, Failed};
-use super::gate;
+use super::args::CompareArgs;
 use crate::gate::Verdict;
 use crate::report::{Human, Json, ReplayCommand, comparison_text};
+use crate::workflow::campaign::gate;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::options::MessageFormat;
 
 pub(super) fn run(args: &CompareArgs) -> Result<Exit, Failed> {
     let paths = [&*args.baseline, &*args.campaign];

@@ -8,16 +8,16 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError, TryLockError};
 
 use super::args::DiagramArgs;
-use super::error::{Exit, Failed};
-use super::output;
 use super::show::check_file;
 use super::single_run::SingleRun;
-use super::subject::Own;
 use crate::api::install_logger;
 use crate::base::Instant;
 use crate::report::{Diagram, Recording, failure_line};
 use crate::runner::{Run, lines_of, write_whole};
 use crate::trace::{Event, Sink};
+use crate::workflow::campaign::subject::Own;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
 
 /// The exit code does not depend on the run's outcome, only on whether the page was written.
 pub(super) fn run(mut args: DiagramArgs, own: Own<'_>) -> Result<Exit, Failed> {

@@ -6,17 +6,19 @@ use std::fmt::Write as _;
 use comfy_table::{Table, presets};
 
 use super::args::DoctorArgs;
-use super::error::{Exit, Failed};
-use super::output;
-use super::subject::{cache, located};
 use crate::cluster::LabKind;
 use crate::golang::{Loader, Mapping, Programs, Solution, go_root};
 use crate::report::vet_text;
+use crate::workflow::campaign::subject::{cache, located};
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
 
 /// Fails if a part does not compile, or if rules have to do without a variable.
 pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
-    let subject = super::args::SubjectArgs { go: Some(args.go.unwrap_or_else(|| ".".into())), ..Default::default() };
-    let solution = super::solution::solution(&subject)?.ok_or_else(|| Failed::usage("there is no Go solution here"))?;
+    let subject =
+        crate::workflow::options::SubjectArgs { go: Some(args.go.unwrap_or_else(|| ".".into())), ..Default::default() };
+    let solution = crate::workflow::campaign::solution::solution(&subject)?
+        .ok_or_else(|| Failed::usage("there is no Go solution here"))?;
     let print = |text: &str| output::print(text.as_bytes());
     print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.origin()))?;
     let cache = cache();

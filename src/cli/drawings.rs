@@ -5,10 +5,10 @@ use std::fs;
 use std::path::Path;
 
 use super::diagram::stored;
-use super::output;
 use crate::base::Seed;
 use crate::report::{Account, link, shown_failures};
 use crate::runner::write_whole;
+use crate::workflow::output;
 
 /// Draws every failure that `page` shows and that has a trace. Returns the links to the diagrams, by the seeds of the
 /// runs. Warns about damaged traces.

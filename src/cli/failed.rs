@@ -5,12 +5,13 @@ use std::path::Path;
 
 use clap::Parser as _;
 
-use super::args::{LabArgs, Partition, RulesArgs, SeedChoice, SubjectArgs, TestArgs};
-use super::error::Failed;
-use super::newest::{RUNS, newest_campaign};
+use super::args::TestArgs;
 use crate::base::Seed;
 use crate::report::count;
 use crate::runner::{Planned, Rules, Slice, StoreError, StoredCampaign};
+use crate::workflow::campaign::newest::{RUNS, newest_campaign};
+use crate::workflow::error::Failed;
+use crate::workflow::options::{LabArgs, Partition, RulesArgs, SeedChoice, SubjectArgs};
 
 /// An earlier campaign and its failures.
 pub(super) struct Last {

@@ -8,13 +8,14 @@ use rayon::prelude::*;
 use regex::bytes::{Regex, RegexBuilder};
 
 use super::args::{ColorChoice, GrepArgs};
-use super::error::{Exit, Failed};
-use super::newest::{RUNS, newest_campaign};
-use super::plan::cores;
 use super::trace_files::{TraceFile, traces_of};
-use super::{output, view};
+use super::view;
 use crate::report::View;
 use crate::runner::{is_finding_line, lines_of};
+use crate::workflow::campaign::newest::{RUNS, newest_campaign};
+use crate::workflow::campaign::plan::cores;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
 
 /// Number of traces per thread whose matches are held in memory at a time.
 const BATCH: usize = 16;
@@ -22,7 +23,7 @@ const BATCH: usize = 16;
 const SEPARATOR: &[u8] = b"--\n";
 
 pub(super) fn run(args: &GrepArgs, color: ColorChoice) -> Result<Exit, Failed> {
-    let view = view::resolve(&args.view, output::colours_stdout(color))?;
+    let view = view::resolve(&args.view, crate::cli::colour::colours_stdout(color))?;
     let text = if args.fixed_strings { regex::escape(&args.pattern) } else { args.pattern.clone() };
     let pattern = RegexBuilder::new(&text).case_insensitive(args.ignore_case).build().map_err(|error| {
         Failed::usage(format!("`{}` is not a regular expression: {error}\n-F searches for plain text", args.pattern))

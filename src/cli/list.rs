@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use super::args::ListArgs;
-use super::error::{Exit, Failed};
-use super::output;
-use super::subject::{lab_of, select};
 use crate::golang::Solution;
 use crate::lab::{Lab, Points, Year};
 use crate::oracle::{self, Rule};
+use crate::workflow::campaign::subject::{lab_of, select};
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
 
 pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
     if args.rules {

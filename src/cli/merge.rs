@@ -1,11 +1,12 @@
 //! `raftlab merge`: merges the slices of a campaign.
 
-use super::args::{MergeArgs, MessageFormat};
-use super::error::{Exit, Failed};
-use super::output;
+use super::args::MergeArgs;
 use crate::oracle::RuleSet;
 use crate::report::{Human, Json, ReplayCommand};
-use crate::runner::{Merged, StoreError};
+use crate::runner::Merged;
+use crate::workflow::error::{Exit, Failed, wrong};
+use crate::workflow::options::MessageFormat;
+use crate::workflow::output;
 
 pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
     #[cfg(all(unix, feature = "grade"))]
@@ -24,15 +25,6 @@ pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
         Human::new(None, false, args.quiet, false, replay).checking(merged.manifest.rule_set().unwrap_or(RuleSet::ALL));
     human.merged(&merged.summary);
     Ok(say_what_is_wrong(&merged))
-}
-
-/// Turns an error about a campaign's folder into an exit code and a message.
-pub(super) fn wrong(error: StoreError) -> Failed {
-    match error {
-        // A slice that was never started is a slice without any runs.
-        StoreError::Io { .. } | StoreError::Missing { .. } => Failed::trouble(error),
-        _ => Failed::usage(error),
-    }
 }
 
 /// Reports problems with the slices. A failed run determines the exit code even if other runs are missing.

@@ -1,70 +1,43 @@
-//! Layer 11: the command line.
+//! Layer 12: the command line.
 //!
-//! A command parses its arguments, turns them into a plan, runs the plan, reports the results, and returns an exit
-//! code. raftlab's own binary and every submission have the same command line. A submission's `main` only calls
-//! [`main`].
+//! A command parses its arguments, calls the layers below, prints the results, and returns an exit code. raftlab's own binary
+//! and every submission have the same command line. A submission's `main` only calls [`main`].
 //!
-//! | file | content |
+//! | File | Contents |
 //! |---|---|
-//! | `args`, `spelling` | arguments, and their help texts |
-//! | `error` | exit codes, and errors that end a command |
-//! | `output` | writing to stdout and stderr |
-//! | `plan` | from the arguments of `raftlab test` to a plan |
-//! | `subject`, `solution` | the implementation under test |
-//! | `builds` | compiling the labs of a solution in Go when they are due |
-//! | `partition` | `--partition auto` |
-//! | `failed` | `--failed` |
-//! | `estimate` | how long a campaign will take |
-//! | `locate` | the source lines of a campaign's findings |
-//! | `gate` | baselines |
-//! | `single_run` | the run that `raftlab replay` and `raftlab view` play |
-//! | `view` | options for viewing traces as text |
-//! | `diagram` | `raftlab view` |
-//! | `interrupt` | Ctrl-C and SIGTERM |
-//! | `newest` | the newest campaign, and the previous one |
-//! | `trace_files` | stored traces and their names |
-//! | `task` | processes of `raftlab grade` |
+//! | `args`, `spelling`, `colour` | Arguments, and their help texts |
+//! | `resolve`, `failed` | From the arguments of `raftlab test` to a plan; `--failed` |
+//! | `single_run` | The run that `raftlab replay`, `shrink` and `view` repeat |
+//! | `view` | Options for viewing traces as text |
+//! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |
+//! | `trace_files` | Stored traces and their names |
 //!
 //! Each of the other files and folders contains the subcommand of the same name.
 
 mod args;
 mod bugs;
-#[cfg(feature = "go")]
-mod builds;
 mod check;
+mod colour;
 mod compare;
 mod diagram;
 #[cfg(feature = "go")]
 mod doctor;
 mod drawings;
-mod error;
-mod estimate;
 mod explain;
 mod failed;
-mod gate;
 #[cfg(all(unix, feature = "grade"))]
 mod grade;
 mod grep;
-mod interrupt;
 mod list;
-mod locate;
 mod merge;
 mod new;
-mod new_go;
-mod newest;
-mod output;
-mod partition;
-mod plan;
 mod replay;
 mod report;
+mod resolve;
 mod show;
 mod shrink;
 mod single_run;
-mod solution;
 mod spelling;
-mod subject;
-#[cfg(all(unix, feature = "grade"))]
-mod task;
 mod test;
 mod trace_files;
 mod version;
@@ -79,10 +52,11 @@ use clap::{CommandFactory as _, Parser as _};
 use crate::api::{MakeRaft, Submission};
 #[cfg(all(unix, feature = "grade"))]
 use crate::grade::{Task, become_confined, parsed_for_a_grader};
+use crate::workflow::campaign::subject::Own;
+pub use crate::workflow::error::Exit;
+use crate::workflow::error::Failed;
+use crate::workflow::output;
 use args::{Args, BugsArgs, Command};
-pub use error::Exit;
-use error::Failed;
-use subject::Own;
 
 /// Runs the command line with an implementation. `name` is its name in messages.
 pub fn main(name: &str, make: MakeRaft) -> ExitCode {
@@ -128,7 +102,7 @@ fn serve_a_grader() -> Option<ExitCode> {
         return Some(output::print(&answer).map_or_else(|failed| failed.exit.into(), ExitCode::from));
     }
     if let Some(task) = Task::of_this_process() {
-        return Some(task::run(task));
+        return Some(crate::workflow::grading::task::run(task));
     }
     let error = become_confined()?;
     output::error(&format!("cannot start a confined program: {error}"));
@@ -137,11 +111,11 @@ fn serve_a_grader() -> Option<ExitCode> {
 
 fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed> {
     let Args { color, command } = args;
-    output::decide_colour(color);
+    crate::cli::colour::decide_colour(color);
     match command {
         Command::New(args) => new::run(&args),
         Command::Check(args) => check::run(*args, own),
-        Command::Test(args) => test::run(&plan::resolve(*args, own)?),
+        Command::Test(args) => test::run(&crate::cli::resolve::resolve(*args, own)?),
         #[cfg(feature = "go")]
         Command::Doctor(args) => doctor::run(args),
         #[cfg(not(feature = "go"))]

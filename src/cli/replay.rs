@@ -6,16 +6,17 @@ use std::io::{self, Write as _};
 use std::rc::Rc;
 
 use super::args::{ColorChoice, ReplayArgs};
-use super::error::{Exit, Failed};
-use super::locate::summary_of;
 use super::single_run::SingleRun;
-use super::subject::Own;
-use super::{output, view};
+use super::view;
 use crate::api::install_logger;
 use crate::cluster::Figures;
 use crate::report::{ReplayCommand, View, run_text};
 use crate::runner::{Explanation, RunResult, Summary};
 use crate::trace::{Destination, Scene, TextSink, WithStates};
+use crate::workflow::campaign::locate::summary_of;
+use crate::workflow::campaign::subject::Own;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
     let single = SingleRun::find(&args.test, &mut args.run, own, 1)?;
@@ -103,8 +104,8 @@ struct Output {
 impl Output {
     fn open(args: &ReplayArgs, color: ColorChoice) -> Result<Output, Failed> {
         let coloured = match args.out {
-            None => output::colours_stdout(color),
-            Some(_) => output::is_coloured(color, false),
+            None => crate::cli::colour::colours_stdout(color),
+            Some(_) => crate::cli::colour::is_coloured(color, false),
         };
         let view = view::resolve(&args.view, coloured)?;
         let writer: Box<dyn io::Write> = match &args.out {

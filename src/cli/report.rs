@@ -4,20 +4,24 @@ use std::fs::OpenOptions;
 use std::io::Write as _;
 use std::path::Path;
 
-use super::args::{ReportArgs, Reports};
-use super::error::{Exit, Failed};
-use super::{drawings, gate, merge, output};
+use super::args::ReportArgs;
+use super::drawings;
 use crate::gate::Comparison;
 use crate::report::{self, Account, ReplayCommand};
-use crate::runner::{StoredCampaign, write_whole};
+use crate::runner::StoredCampaign;
+use crate::workflow::campaign::gate;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::options::Reports;
+use crate::workflow::output;
+use crate::workflow::output::write_one;
 
 /// The variable with the path of the step's summary on GitHub.
 const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 
 /// The exit code does not depend on the campaign's outcome, which `raftlab test` has already returned.
 pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
-    let stored = StoredCampaign::open(&args.folder).map_err(merge::wrong)?;
-    let summary = stored.progress().map_err(merge::wrong)?.summary;
+    let stored = StoredCampaign::open(&args.folder).map_err(crate::workflow::error::wrong)?;
+    let summary = stored.progress().map_err(crate::workflow::error::wrong)?.summary;
     let mut baseline = args.baseline.as_deref();
     if let Some(baseline) = baseline.take_if(|_| summary.is_incomplete()) {
         output::warning(&format!("not compared with {}: the campaign is incomplete", baseline.display()));
@@ -51,12 +55,6 @@ pub(super) fn write(reports: &Reports, account: &Account<'_>) -> bool {
 fn page(path: &Path, account: &Account<'_>) -> Result<String, String> {
     let diagrams = drawings::draw(path, account)?;
     report::html(account, &diagrams).map_err(|error| error.to_string())
-}
-
-/// Writes a report. Returns an error message if that fails.
-pub(super) fn write_one(path: &Path, text: Result<String, String>) -> Result<(), String> {
-    let written = text.and_then(|text| write_whole(path, text.as_bytes()).map_err(|error| error.to_string()));
-    written.map_err(|error| format!("cannot write the report {}: {error}", path.display()))
 }
 
 /// Prints annotations to stdout.

@@ -5,14 +5,15 @@ use std::io::{self, BufWriter, Write as _};
 use std::path::Path;
 
 use super::args::{ColorChoice, ShowArgs};
-use super::error::{Exit, Failed};
-use super::{output, trace_files, view};
+use super::{trace_files, view};
 use crate::runner::lines_of;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
 
 pub(super) fn run(args: &ShowArgs, color: ColorChoice) -> Result<Exit, Failed> {
     let trace = trace_files::find(&args.trace);
     let path = trace.display();
-    let mut view = view::resolve(&args.view, output::colours_stdout(color))?;
+    let mut view = view::resolve(&args.view, crate::cli::colour::colours_stdout(color))?;
     check_file(&trace)?;
     let mut stdout = BufWriter::new(io::stdout().lock());
     let (mut lines, mut shown, mut text, mut written) = (0_u64, 0_u64, Vec::new(), Ok(()));

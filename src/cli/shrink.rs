@@ -9,12 +9,7 @@ use std::time::Instant;
 use indicatif::ProgressBar;
 
 use super::args::ShrinkArgs;
-use super::error::{Exit, Failed};
-use super::interrupt::stop_on_ctrl_c;
-use super::output;
-use super::plan::cores;
 use super::single_run::SingleRun;
-use super::subject::Own;
 use crate::api::install_logger;
 use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
@@ -22,6 +17,11 @@ use crate::report::{Origin, count, quoted, scenario_file, scenario_name};
 use crate::runner::{
     Effort, FailedSteps, Finding, Obstacle, Run, RunConfig, Shrunk, fails_alike, play, shrink, story, write_whole,
 };
+use crate::workflow::campaign::plan::cores;
+use crate::workflow::campaign::subject::Own;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::interrupt::stop_on_ctrl_c;
+use crate::workflow::output;
 
 /// A failed run.
 pub(super) struct FailedRun {

@@ -5,11 +5,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::args::{LabArgs, RunArgs};
-use super::error::Failed;
-use super::locate::{lines_of, summary_of};
-use super::plan::without_snapshots;
-use super::subject::{Own, Subject};
+use super::args::RunArgs;
+use super::resolve::without_snapshots;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
@@ -19,6 +16,10 @@ use crate::runner::{
 };
 use crate::sources::Listing;
 use crate::trace::Sink;
+use crate::workflow::campaign::locate::{lines_of, summary_of};
+use crate::workflow::campaign::subject::{Own, Subject};
+use crate::workflow::error::Failed;
+use crate::workflow::options::LabArgs;
 
 /// A run that is ready to be played.
 #[derive(Clone)]

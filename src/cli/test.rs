@@ -7,20 +7,22 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use super::error::{Exit, Failed};
-use super::gate::Gate;
-use super::interrupt::stop_on_signals;
-use super::locate::{first_cause, locate};
-use super::newest::previous_campaign;
-use super::plan::Plan;
+use super::report;
 use super::shrink::{Destination, FailedRun, shrink_to};
-use super::{estimate, output, report};
 use crate::gate::{Comparison, Verdict};
 use crate::report::{Account, Human, Json, comparison_text, count, fixes_text, vet_text};
 use crate::runner::{
     self, Controls, Effort, Ending, Explanation, Listener, Manifest, Options, Progress, RunResult, Store, StoreError,
     StoredCampaign, Summary, Symptom, TraceFolder, explain,
 };
+use crate::workflow::campaign::estimate;
+use crate::workflow::campaign::gate::Gate;
+use crate::workflow::campaign::locate::{first_cause, locate};
+use crate::workflow::campaign::newest::previous_campaign;
+use crate::workflow::campaign::plan::Plan;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::interrupt::stop_on_signals;
+use crate::workflow::output;
 
 /// Real time that `--shrink` takes at most for each cause.
 const SHRINK_TIME: Duration = Duration::from_secs(60);

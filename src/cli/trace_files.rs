@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use super::error::Failed;
-use super::newest::{RUNS, campaigns_in};
 use crate::runner::StoredCampaign;
+use crate::workflow::campaign::newest::{RUNS, campaigns_in};
+use crate::workflow::error::Failed;
 
 /// The endings of a plain trace and of a compressed one.
 const ENDINGS: [&str; 2] = [".log", ".log.zst"];

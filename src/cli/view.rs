@@ -1,9 +1,9 @@
 //! Turns arguments into a view of a trace.
 
 use super::args::{Topics, ViewArgs};
-use super::error::Failed;
 use crate::report::{Filter, View};
 use crate::trace::Topic;
+use crate::workflow::error::Failed;
 
 /// Total width of all columns in characters, if there is no terminal.
 const WIDTH: u16 = 120;

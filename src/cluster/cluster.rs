@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use super::actions::{Action, Actions};
 use super::deployment::Deployment;
-use super::kv::Kv;
 use super::lab_kind::LabKind;
 use super::record::Record;
 use super::sampler::Sampler;
+use super::services::kv::Kv;
 use super::settings::Settings;
 use super::{Failure, Step};
 use crate::api::{KvServer, Life};

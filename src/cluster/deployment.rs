@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use super::Step;
 use super::cluster::Cluster;
-use super::instances::Instances;
 use super::lab_kind::{LabKind, Layout};
+use super::services::instances::Instances;
 use crate::base::Gid;
 use crate::trace::{Event, Trace};
 

@@ -5,21 +5,17 @@
 //!
 //! | File | Content |
 //! |---|---|
+//! | `services/` | The implementation's own services, and their clients |
 //! | `cluster` | The cluster |
-//! | `setup` | The settings that are fixed when a cluster is made |
+//! | `settings` | The settings that are fixed when a cluster is made |
 //! | `actions` | What a scenario does, as data |
 //! | `lifecycle` | Construct, start, crash, connect, disconnect; the kind of network |
 //! | `faults` | Faults that the course's tester lacks: crashes at certain steps, pauses, held messages |
 //! | `sampler` | Checks a server's state after each of its steps |
 //! | `glass_box` | Reports changes of the internal state that a server shows |
-//! | `above` | The implementation's own service on top of each Raft |
-//! | `kv` | What the tester remembers about that service |
-//! | `sharded` | Several groups of servers, each of them a cluster, and their shard controller |
-//! | `surroundings` | What a group knows of the other parts of a sharded service |
-//! | `go_lab`, `deployment`, `caller` | The labs that only exist in Go, their groups, and their clients |
-//! | `below` | The tester's layer between that service and its Raft |
-//! | `client` | What all clients of services have in common |
-//! | `kv_client`, `controller_client` | Clients of the key/value service and of the shard controller |
+//! | `deployment` | The groups of a run, each of them a cluster |
+//! | `lab_kind` | What a test can be about, and which groups that needs |
+//! | `factory` | Makes the servers and clerks of the implementation |
 //! | `service` | The tester's own service: receives what Raft applies, and checks it |
 //! | `record` | What each server has applied |
 //! | `leaders` | `check_one_leader`, `check_terms`, `check_no_leader` |
@@ -32,17 +28,13 @@
 //!
 //! This module does not use `oracle`. It only checks what the course checks.
 
-mod above;
 mod actions;
 mod agreement;
-mod below;
 mod circumstances;
-mod client;
 #[expect(clippy::module_inception, reason = "the cluster is what this layer is about")]
 mod cluster;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
 mod concurrency;
-mod controller_client;
 mod deadlock;
 mod deployment;
 mod factory;
@@ -50,19 +42,14 @@ mod failure;
 mod faults;
 mod glass_box;
 mod gob_snapshots;
-#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
-mod instances;
-mod invocations;
-mod kv;
-mod kv_client;
 mod lab_kind;
 mod leaders;
 mod lifecycle;
 mod record;
 mod sampler;
 mod service;
+mod services;
 mod settings;
-mod sharded;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
 mod stalls;
 #[cfg(test)]
@@ -71,10 +58,8 @@ mod tests;
 pub use actions::{Action, Actions};
 pub use agreement::Retry;
 pub use circumstances::{Circumstances, Phase};
-pub use client::Client;
 pub use cluster::{Cluster, Figures};
 pub(crate) use concurrency::{Concurrency, Observation};
-pub use controller_client::ControllerClient;
 pub use deadlock::Deadlocked;
 pub(crate) use deployment::Deployment;
 pub(crate) use factory::Factory;
@@ -84,14 +69,16 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
+pub use services::client::Client;
+pub use services::controller_client::ControllerClient;
+pub use services::sharded::Sharded;
 pub(crate) use settings::Settings;
-pub use sharded::Sharded;
 pub use stalls::{Stall, Stalling};
 #[cfg(feature = "go")]
 pub(crate) use {
     concurrency::Probe,
     factory::{Placement, ServerBoot},
-    instances::{Remote, Request},
+    services::instances::{Remote, Request},
     stalls::{Drawn, StallPlan},
 };
 

@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::go::{GoTools, is_go};
+use super::compiling::go::{GoTools, is_go};
+use super::compiling::library::Library;
 use super::hand_in::HandIn;
-use super::library::Library;
-use super::task::Language;
+use super::processes::task::Language;
 use crate::base::Seed;
 use crate::lab::{Conditions, LabTexts, Policy, Preset, Test};
 

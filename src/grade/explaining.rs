@@ -7,9 +7,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use super::crew::{Crew, Part, Turn};
-use super::protocol::Attachment;
-use super::score::{Grade, State, diagram_of};
+use super::processes::crew::{Crew, Part, Turn};
+use super::processes::protocol::Attachment;
+use super::scores::score::{Grade, State, diagram_of};
 use crate::runner::{Outcome, Problem, RunResult, Symptom};
 
 /// Maximum numbers of symptoms whose lines are searched, and of mistakes that are drawn.

@@ -8,48 +8,20 @@ use std::sync::{Arc, Mutex};
 
 use rayon::prelude::*;
 
-use super::building::{Book, build_all};
 use super::class::{Class, Setup};
-use super::crew::{Crew, Part, Playing, Report};
+use super::compiling::building::{Book, build_all};
 use super::explaining::{self, Artist};
-use super::job::Job;
-use super::protocol::Hello;
-use super::quota::{Quota, usual};
-use super::score::Grade;
+use super::listener::{GradeError, Listener};
+use super::processes::crew::{Crew, Part, Playing, Report};
+use super::processes::job::Job;
+use super::processes::protocol::Hello;
+use super::processes::quota::{Quota, usual};
+use super::processes::task::Language;
+use super::scores::score::Grade;
 use super::shown::shown;
-use super::task::Language;
 use crate::lab::Test;
-use crate::runner::{Ending, Event, Order, RunResult, Stop, StoreError, Worker, Workers};
-use crate::sandbox::{Confinement, Gap};
-
-/// Receives the progress of [`grade_class`].
-pub trait Listener {
-    /// A build has finished. If it failed, `error` contains the reason.
-    fn built(&mut self, name: &str, error: Option<&str>);
-    /// All builds have finished. `runs` runs will be played.
-    fn begins(&mut self, runs: u64);
-    /// A run has finished.
-    fn run_finished(&mut self, name: &str, result: &RunResult);
-    /// At least one more test of the submission `grades[place]` is graded.
-    fn graded(&mut self, grades: &[Grade], place: usize);
-    /// This system cannot enforce a restriction.
-    fn not_enforced(&mut self, gap: &Gap);
-    /// A submission cannot be graded, for a reason that is not its fault.
-    fn trouble(&mut self, name: &str, text: &str);
-    /// Called regularly while nothing else happens.
-    fn tick(&mut self) {}
-}
-
-/// Why a class cannot be graded at all.
-#[derive(Debug, thiserror::Error)]
-pub enum GradeError {
-    /// A submission's output folder cannot be used.
-    #[error("{0}")]
-    Store(#[from] StoreError),
-    /// Threads or processes cannot be started.
-    #[error("{0}")]
-    System(#[from] io::Error),
-}
+use crate::runner::{Ending, Event, Order, Stop, Worker, Workers};
+use crate::sandbox::Confinement;
 
 /// Grades a class. Returns all grades, in the order of the submissions, and why grading ended.
 ///

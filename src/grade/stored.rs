@@ -12,11 +12,11 @@ use quick_junit::{Property, Report};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::go::is_go;
+use super::compiling::go::is_go;
 use super::hand_in::Origin;
-use super::iterations::Iterations;
-use super::ledger::{TRACES, empty, scoring, timeless};
-use super::score::{Grade, Mark, State};
+use super::scores::iterations::Iterations;
+use super::scores::ledger::{TRACES, empty, scoring, timeless};
+use super::scores::score::{Grade, Mark, State};
 use crate::lab::{
     Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, Statement, Test, Visibility, read_text,
 };

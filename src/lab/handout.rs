@@ -153,7 +153,7 @@ mod tests {
         }
     }
 
-    /// The order is that of the lab files and of `oracle/table.rs`.
+    /// The order is that of the lab files and of `oracle/rules/mod.rs`.
     #[test]
     fn every_test_and_rule_has_a_section() {
         let chapters = chapters();

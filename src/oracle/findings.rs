@@ -1,8 +1,8 @@
 //! The violations found so far, and which oracles are still checking.
 
-use super::glass::reads::variables_of;
 use super::rule::Rule;
-use super::{Oracle, RuleSet, Severity, Stage, Violation, World, heartbeats, properties};
+use super::rules::traffic::heartbeats;
+use super::{Oracle, RuleSet, Severity, Stage, Violation, World, properties};
 use crate::base::Instant;
 use crate::fact::Fact;
 use crate::trace::{Event, RpcKind, Variables};
@@ -72,7 +72,7 @@ pub(super) struct Watched<O> {
 impl<O: Oracle + Default> Watched<O> {
     /// Creates the oracle. It only checks events if one of its rules was chosen.
     pub(super) fn new(is_chosen: impl Fn(&Rule) -> bool) -> Watched<O> {
-        Watched { oracle: O::default(), is_on: O::RULES.iter().any(is_chosen), reads: variables_of(O::RULES[0].name) }
+        Watched { oracle: O::default(), is_on: O::RULES.iter().any(is_chosen), reads: O::RULES[0].properties().reads }
     }
 }
 

@@ -1,6 +1,6 @@
-//! What the runner and the reports need to know about a rule. Each row of `table` states these properties.
+//! What the runner and the reports need to know about a rule. Each row of the table in `rules` states these properties.
 
-use super::rule::{Rule, Severity};
+use crate::trace::Variables;
 
 /// The parts of the Raft lab, in the order in which the course asks for them. The services need all of them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -74,6 +74,8 @@ pub(crate) struct Properties {
     pub(crate) is_liveness: bool,
     /// Whether it judges the history of the clients, as some of the course's tests do.
     pub(crate) is_linearizability: bool,
+    /// The variables of a server without which it cannot judge, besides the term.
+    pub(crate) reads: Variables,
 }
 
 /// Returns the properties of a rule with these subjects that applies to one group from the first part on.
@@ -85,6 +87,7 @@ pub(super) const fn about(subjects: &'static [Subject]) -> Properties {
         is_at_once: false,
         is_liveness: false,
         is_linearizability: false,
+        reads: Variables::NONE,
     }
 }
 
@@ -95,6 +98,10 @@ impl Properties {
 
     pub(super) const fn across(self, scope: Scope) -> Properties {
         Properties { scope, ..self }
+    }
+
+    pub(super) const fn reads(self, reads: Variables) -> Properties {
+        Properties { reads, ..self }
     }
 
     pub(super) const fn at_once(self) -> Properties {
@@ -116,27 +123,5 @@ impl Properties {
     /// Returns whether the rule is checked inside of a server in Go, which also knows the lines.
     pub(crate) fn is_of_go(&self) -> bool {
         self.is_about(Subject::Goroutines) || self.is_about(Subject::Gob)
-    }
-}
-
-impl Rule {
-    /// Returns the rule's row of the table.
-    pub(crate) fn properties(&self) -> Properties {
-        super::table::properties(self.name).expect("every rule is in the table")
-    }
-
-    /// Returns how serious a violation is in a test of this part.
-    pub(crate) fn severity_in(&self, stage: Stage) -> Severity {
-        if stage < self.properties().first_part { Severity::Advice } else { self.severity }
-    }
-
-    /// Returns the rank of a violation in a test of this part.
-    pub(crate) fn rank_in(&self, stage: Stage) -> Rank {
-        match self.severity_in(stage) {
-            Severity::Safety => Rank::Safety,
-            Severity::Requirement if self.properties().is_about(Subject::Goroutines) => Rank::Race,
-            Severity::Requirement => Rank::Limit,
-            Severity::Advice => Rank::Warning,
-        }
     }
 }

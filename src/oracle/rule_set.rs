@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use super::properties::Properties;
 use super::rule::Rule;
-use super::table::{COUNT, rules};
+use super::rules::{COUNT, rules};
 
 /// A set of rules.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

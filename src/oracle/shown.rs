@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use super::glass::reads::variables_of;
 use super::{Needs, Rule};
 use crate::trace::{Description, Event, ReplyDescription, Variables};
 
@@ -132,7 +131,8 @@ impl Shown {
 
     /// Returns what a rule lacks, in words, or none if it could be checked.
     pub fn lack_of(self, rule: &Rule) -> Option<String> {
-        let unknown = self.unknown.among(variables_of(rule.name)).names();
+        let reads = super::properties(rule.name).map_or(Variables::NONE, |properties| properties.reads);
+        let unknown = self.unknown.among(reads).names();
         self.lacks(rule.needs).map(str::to_owned).or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }
 

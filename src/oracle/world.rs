@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use super::configurations::Configurations;
-use super::groups::ShardGroups;
-use super::members::Members;
-use super::stalls::Stalls;
-use super::term_runs::TermRuns;
-use super::unanswered::Unanswered;
+use super::tracking::configurations::Configurations;
+use super::tracking::groups::ShardGroups;
+use super::tracking::members::Members;
+use super::tracking::stalls::Stalls;
+use super::tracking::term_runs::TermRuns;
+use super::tracking::unanswered::Unanswered;
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::trace::{Call, Description, Event, Inspection, LogChange, Progress, Role, SavedState, Variables};
 

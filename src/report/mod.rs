@@ -7,8 +7,7 @@
 //! | `human` | a campaign on the terminal |
 //! | `checklist` | the results of `raftlab check`, as they come |
 //! | `watch` | the screen of `raftlab watch` |
-//! | `json` | a campaign as JSON lines |
-//! | `junit`, `markdown`, `html`, `github` | reports of a finished campaign |
+//! | `formats`, `html` | a campaign as JSON lines, JUnit, Markdown, annotations for GitHub, and HTML |
 //! | `grades` | reports about grades |
 //! | `account` | the input of reports |
 //! | `description`, `finding`, `explanation` | the description of a finding, short or full |
@@ -35,16 +34,13 @@ mod explanation;
 mod failure;
 mod finding;
 mod fixes;
-mod github;
+mod formats;
 #[cfg(feature = "grade")]
 mod grades;
 mod html;
 mod human;
-mod json;
-mod junit;
 mod likely;
 mod limits;
-mod markdown;
 mod plain;
 mod problems;
 mod replay;
@@ -68,7 +64,10 @@ pub use failure::{
 };
 pub use finding::beside;
 pub(crate) use fixes::fixes_text;
-pub use github::annotations;
+pub use formats::github::annotations;
+pub use formats::json::Json;
+pub use formats::junit::junit;
+pub use formats::markdown::markdown;
 #[cfg(feature = "grade")]
 pub use grades::{
     ClassroomContext, class_csv, class_json, class_junit, class_markdown, classroom, feedback_markdown, grade_junit,
@@ -78,10 +77,7 @@ pub use grades::{
 pub(crate) use grades::{Gradebook, Row, Verdicts, feedback_html};
 pub use html::{html, shown_failures};
 pub use human::Human;
-pub use json::Json;
-pub use junit::junit;
 pub use likely::{likely, supported};
-pub use markdown::markdown;
 pub(crate) use plain::{link, without_commands};
 pub use problems::vet_text;
 pub(crate) use problems::{first_text, run_text};

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::config::RunConfig;
-use super::run_result::Run;
-use super::slice::Slice;
+use super::run::config::RunConfig;
+use super::run::run_result::Run;
+use super::scheduling::slice::Slice;
 use crate::base::Seed;
 use crate::lab::{Test, TestInfo};
 

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::Tester;
-use super::persistence::restart;
+use super::raft::persistence::restart;
 use crate::base::{ServerId, Term};
 use crate::cluster::{Paused, Step};
 use crate::fact::Fact;

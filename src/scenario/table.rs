@@ -3,12 +3,7 @@
 use std::sync::OnceLock;
 
 use super::tester::{Play, Tester};
-use super::{
-    controller_basic, controller_directed, controller_minimal, controller_multi, controller_swarm, crash_points,
-    deposed, divergent_tails, election, figure8_steps, go_labs, hard_networks, kv_calls, kv_deposed, kv_generic,
-    kv_late_copies, kv_partition, kv_simple, kv_snapshots, kv_swarm, late_messages, late_snapshots, log, persistence,
-    restarts, shard_challenges, shard_clients, shard_faults, shard_moves, snapshots, swarm, timers,
-};
+use super::{controller, go_labs, kv, raft, shards};
 use crate::api::ServiceKind;
 use crate::cluster::LabKind;
 
@@ -29,7 +24,7 @@ pub(crate) static REJECTION: Scenario = Scenario {
     name: "shards-rejection",
     parameters: &["max_raft_state"],
     service: Some(ServiceKind::Sharded),
-    play: |tester| Box::pin(shard_moves::rejection(tester)),
+    play: |tester| Box::pin(shards::moves::rejection(tester)),
 };
 
 macro_rules! scenarios {
@@ -48,86 +43,86 @@ macro_rules! scenarios {
 
 scenarios! {
     Raft => {
-        "initial-election" => election::initial_election();
-        "many-elections" => election::many_elections("rounds");
-        "basic-agree" => log::basic_agree("commands");
-        "rpc-bytes" => log::rpc_bytes("commands", "command_bytes", "extra_bytes_max");
-        "concurrent-starts" => log::concurrent_starts("tries", "commands");
-        "backup" => log::backup("commands");
-        "count" => log::count(
+        "initial-election" => raft::election::initial_election();
+        "many-elections" => raft::election::many_elections("rounds");
+        "basic-agree" => raft::log::basic_agree("commands");
+        "rpc-bytes" => raft::log::rpc_bytes("commands", "command_bytes", "extra_bytes_max");
+        "concurrent-starts" => raft::log::concurrent_starts("tries", "commands");
+        "backup" => raft::log::backup("commands");
+        "count" => raft::log::count(
             "tries", "commands", "election_rpcs_max", "rpcs_per_command_max", "extra_commands", "idle_rpcs_max"
         );
-        "persist2" => persistence::persist2("rounds");
-        "figure8" => persistence::figure8("steps");
-        "unreliable-agree" => hard_networks::unreliable_agree("rounds", "clients");
-        "figure8-unreliable" => hard_networks::figure8_unreliable("steps", "reordering_from");
-        "churn" => hard_networks::churn("rounds", "clients");
-        "snapshot" => snapshots::snapshot("rounds", "log_size_max");
-        "snapshot-install" => snapshots::snapshot_install("rounds", "log_size_max");
-        "snapshot-install-crash" => snapshots::snapshot_install_crash("rounds", "log_size_max");
-        "snapshot-all-crash" => snapshots::snapshot_all_crash("rounds");
-        "figure8-steps" => figure8_steps::figure8_steps();
-        "vote-after-restart" => restarts::vote_after_restart("rounds");
-        "term-after-restart" => restarts::term_after_restart("rounds");
-        "crash-at-saves" => crash_points::crash_at_saves("rounds");
-        "deposed-one-way" => deposed::deposed_one_way();
-        "pauses" => deposed::pauses("rounds");
-        "divergent-tails" => divergent_tails::divergent_tails("rounds", "entries");
-        "tails-and-heartbeats" => divergent_tails::tails_and_heartbeats("entries");
-        "replaced-tail" => divergent_tails::replaced_tail("rounds", "entries");
-        "late-messages" => late_messages::late_messages("rounds");
-        "stale-replies" => late_messages::stale_replies();
-        "timer-ties" => timers::timer_ties("rounds");
-        "quiet-minute" => timers::quiet_minute("commands");
-        "unequal-logs" => timers::unequal_logs("rounds");
-        "many-snapshots" => late_snapshots::many_snapshots("rounds");
-        "slow-snapshots" => late_snapshots::slow_snapshots();
-        "late-snapshot" => late_snapshots::late_snapshot();
-        "swarm" => swarm::swarm("rounds");
+        "persist2" => raft::persistence::persist2("rounds");
+        "figure8" => raft::persistence::figure8("steps");
+        "unreliable-agree" => raft::hard_networks::unreliable_agree("rounds", "clients");
+        "figure8-unreliable" => raft::hard_networks::figure8_unreliable("steps", "reordering_from");
+        "churn" => raft::hard_networks::churn("rounds", "clients");
+        "snapshot" => raft::snapshots::snapshot("rounds", "log_size_max");
+        "snapshot-install" => raft::snapshots::snapshot_install("rounds", "log_size_max");
+        "snapshot-install-crash" => raft::snapshots::snapshot_install_crash("rounds", "log_size_max");
+        "snapshot-all-crash" => raft::snapshots::snapshot_all_crash("rounds");
+        "figure8-steps" => raft::figure8_steps::figure8_steps();
+        "vote-after-restart" => raft::restarts::vote_after_restart("rounds");
+        "term-after-restart" => raft::restarts::term_after_restart("rounds");
+        "crash-at-saves" => raft::crash_points::crash_at_saves("rounds");
+        "deposed-one-way" => raft::deposed::deposed_one_way();
+        "pauses" => raft::deposed::pauses("rounds");
+        "divergent-tails" => raft::divergent_tails::divergent_tails("rounds", "entries");
+        "tails-and-heartbeats" => raft::divergent_tails::tails_and_heartbeats("entries");
+        "replaced-tail" => raft::divergent_tails::replaced_tail("rounds", "entries");
+        "late-messages" => raft::late_messages::late_messages("rounds");
+        "stale-replies" => raft::late_messages::stale_replies();
+        "timer-ties" => raft::timers::timer_ties("rounds");
+        "quiet-minute" => raft::timers::quiet_minute("commands");
+        "unequal-logs" => raft::timers::unequal_logs("rounds");
+        "many-snapshots" => raft::late_snapshots::many_snapshots("rounds");
+        "slow-snapshots" => raft::late_snapshots::slow_snapshots();
+        "late-snapshot" => raft::late_snapshots::late_snapshot();
+        "swarm" => raft::swarm::swarm("rounds");
     }
     KeyValue => {
-        "kv-generic" => kv_generic::generic("clients", "crash", "partitions", "random_keys", "max_raft_state");
-        "kv-speed" => kv_simple::speed("operations", "operation_us_max", "max_raft_state");
-        "kv-one-key" => kv_simple::one_key("clients", "operations", "max_raft_state");
-        "kv-one-partition" => kv_partition::one_partition("max_raft_state");
-        "kv-snapshot-rpc" => kv_snapshots::install("operations", "max_raft_state", "log_size_max");
-        "kv-snapshot-size" => kv_snapshots::size("rounds", "max_raft_state", "log_size_max", "snapshot_size_max");
-        "kv-late-copies" => kv_late_copies::late_copies("clients", "max_raft_state");
-        "kv-copies-and-snapshots" => kv_late_copies::copies_and_snapshots("rounds", "operations", "max_raft_state");
-        "kv-deposed-reads" => kv_deposed::deposed_reads("rounds", "max_raft_state");
-        "kv-new-leader-reads" => kv_deposed::new_leader_reads("rounds", "max_raft_state");
-        "kv-replaced-commands" => kv_deposed::replaced_commands("rounds", "operations", "max_raft_state");
-        "kv-calls" => kv_calls::calls(
+        "kv-generic" => kv::generic::generic("clients", "crash", "partitions", "random_keys", "max_raft_state");
+        "kv-speed" => kv::simple::speed("operations", "operation_us_max", "max_raft_state");
+        "kv-one-key" => kv::simple::one_key("clients", "operations", "max_raft_state");
+        "kv-one-partition" => kv::partition::one_partition("max_raft_state");
+        "kv-snapshot-rpc" => kv::snapshots::install("operations", "max_raft_state", "log_size_max");
+        "kv-snapshot-size" => kv::snapshots::size("rounds", "max_raft_state", "log_size_max", "snapshot_size_max");
+        "kv-late-copies" => kv::late_copies::late_copies("clients", "max_raft_state");
+        "kv-copies-and-snapshots" => kv::late_copies::copies_and_snapshots("rounds", "operations", "max_raft_state");
+        "kv-deposed-reads" => kv::deposed::deposed_reads("rounds", "max_raft_state");
+        "kv-new-leader-reads" => kv::deposed::new_leader_reads("rounds", "max_raft_state");
+        "kv-replaced-commands" => kv::deposed::replaced_commands("rounds", "operations", "max_raft_state");
+        "kv-calls" => kv::calls::calls(
             "clients", "operations", "calls_per_hundred_max", "calls_per_second_max", "max_raft_state"
         );
-        "kv-swarm" => kv_swarm::swarm("rounds", "clients", "max_raft_state");
+        "kv-swarm" => kv::swarm::swarm("rounds", "clients", "max_raft_state");
     }
     Controller => {
-        "controller-basic" => controller_basic::basic("clients");
-        "controller-multi" => controller_multi::multi("clients");
-        "controller-minimal" => controller_minimal::minimal("moves_max");
-        "controller-late-copies" => controller_directed::late_copies("rounds");
-        "controller-deposed-queries" => controller_directed::deposed_queries("rounds");
-        "controller-swarm" => controller_swarm::swarm("rounds", "clients");
+        "controller-basic" => controller::basic::basic("clients");
+        "controller-multi" => controller::multi::multi("clients");
+        "controller-minimal" => controller::minimal::minimal("moves_max");
+        "controller-late-copies" => controller::directed::late_copies("rounds");
+        "controller-deposed-queries" => controller::directed::deposed_queries("rounds");
+        "controller-swarm" => controller::swarm::swarm("rounds", "clients");
     }
     Sharded => {
-        "shards-static" => shard_moves::static_shards("max_raft_state");
-        "shards-join-leave" => shard_moves::join_leave("max_raft_state");
-        "shards-snapshot" => shard_moves::snapshot("max_raft_state");
-        "shards-miss-change" => shard_moves::miss_change("max_raft_state");
-        "shards-concurrent-restarts" => shard_clients::concurrent_restarts("max_raft_state");
-        "shards-concurrent-leaves" => shard_clients::concurrent_leaves("max_raft_state");
-        "shards-constant-restarts" => shard_clients::constant_restarts("max_raft_state");
-        "shards-unreliable" => shard_moves::unreliable("max_raft_state");
-        "shards-unreliable-appends" => shard_clients::unreliable_appends("max_raft_state");
-        "shards-unreliable-mix" => shard_clients::unreliable_mix("clients", "max_raft_state");
-        "shards-delete" => shard_challenges::delete("max_raft_state", "saved_max");
-        "shards-unaffected" => shard_challenges::unaffected("max_raft_state");
-        "shards-partial" => shard_challenges::partial("max_raft_state");
-        "shards-without-majority" => shard_faults::without_majority("rounds", "max_raft_state");
-        "shards-back-and-forth" => shard_faults::back_and_forth("rounds", "max_raft_state");
-        "shards-late-transfers" => shard_faults::late_transfers("rounds", "max_raft_state");
-        "shards-crashes" => shard_faults::crashes("saves", "max_raft_state");
+        "shards-static" => shards::moves::static_shards("max_raft_state");
+        "shards-join-leave" => shards::moves::join_leave("max_raft_state");
+        "shards-snapshot" => shards::moves::snapshot("max_raft_state");
+        "shards-miss-change" => shards::moves::miss_change("max_raft_state");
+        "shards-concurrent-restarts" => shards::clients::concurrent_restarts("max_raft_state");
+        "shards-concurrent-leaves" => shards::clients::concurrent_leaves("max_raft_state");
+        "shards-constant-restarts" => shards::clients::constant_restarts("max_raft_state");
+        "shards-unreliable" => shards::moves::unreliable("max_raft_state");
+        "shards-unreliable-appends" => shards::clients::unreliable_appends("max_raft_state");
+        "shards-unreliable-mix" => shards::clients::unreliable_mix("clients", "max_raft_state");
+        "shards-delete" => shards::challenges::delete("max_raft_state", "saved_max");
+        "shards-unaffected" => shards::challenges::unaffected("max_raft_state");
+        "shards-partial" => shards::challenges::partial("max_raft_state");
+        "shards-without-majority" => shards::faults::without_majority("rounds", "max_raft_state");
+        "shards-back-and-forth" => shards::faults::back_and_forth("rounds", "max_raft_state");
+        "shards-late-transfers" => shards::faults::late_transfers("rounds", "max_raft_state");
+        "shards-crashes" => shards::faults::crashes("saves", "max_raft_state");
     }
     Single2024 => {
         "kvsrv-generic" => go_labs::single_2024::generic("clients");

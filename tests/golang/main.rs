@@ -5,6 +5,7 @@
 mod common;
 mod concurrency;
 mod courses;
+mod library;
 mod lines;
 mod search;
 mod services;

@@ -140,13 +140,49 @@ mod usage {
     fn lists_show_every_rule() {
         let ended = Bench::new().run(&["list", "--rules"]);
         ended.says(0, &[]);
-        let page = include_str!("../../docs/rules.md");
         for rule in raftlab::oracle::rules() {
             assert!(ended.text().contains(rule.name), "{} is not in:\n{}", rule.name, ended.text());
-            let mark = if rule.severity.is_error() { "" } else { "*" };
-            let row = format!("| {mark}{}{mark} | {} |", rule.name, rule.says);
-            assert!(page.contains(&row), "docs/rules.md does not have: {row}");
         }
+    }
+
+    /// With `UPDATE_DOCS=1`, this writes the tables.
+    #[test]
+    fn tables_of_rules_in_the_docs_are_up_to_date() {
+        use raftlab::oracle::{Needs, OF_GOB, OF_GOROUTINES, Rule, rules};
+
+        const HEAD: &str = "| Rule | Requirement | Source |\n|---|---|---|\n";
+        let is_of_go = |rule: &Rule| OF_GOROUTINES.contains(rule) || OF_GOB.contains(rule);
+        let needing = |needs| rules().filter(|rule| rule.needs == needs && !is_of_go(rule)).collect::<Vec<_>>();
+        let tables =
+            [Needs::Nothing, Needs::Shards, Needs::Descriptions, Needs::Inspection, Needs::SavedState].map(needing);
+        let tables = [&tables[..], &[OF_GOROUTINES.to_vec(), OF_GOB.to_vec()]].concat();
+
+        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/rules.md");
+        let page = std::fs::read_to_string(&file).expect("the page is there");
+        let sections: Vec<&str> = page.split(HEAD).collect();
+        assert_eq!(sections.len(), tables.len() + 1);
+        let mut wanted = sections[0].to_owned();
+        for (table, section) in tables.iter().zip(&sections[1..]) {
+            wanted += HEAD;
+            for Rule { name, says, source, severity, .. } in table {
+                let mark = if severity.is_error() { "" } else { "*" };
+                wanted += &format!("| {mark}{name}{mark} | {says} | {} |\n", source.replace("Raft paper, ", ""));
+            }
+            wanted += &section[section.find("\n\n").expect("text follows each table") + 1..];
+        }
+        if std::env::var_os("UPDATE_DOCS").is_some() {
+            std::fs::write(&file, &wanted).expect("the page can be written");
+        } else {
+            assert!(page == wanted, "run this test with UPDATE_DOCS=1 to update docs/rules.md");
+        }
+    }
+
+    #[test]
+    fn later_year_uses_the_newest_edition() {
+        let later = Bench::new().run(&["list", "--edition", "2999"]);
+        later.says(0, &["does not know the labs of 2999, so it uses the 20"]);
+        assert!(later.text().contains("4A/rsm-basic"), "{}", later.text());
+        Bench::new().run(&["list", "--edition", "24"]).says(2, &["expected a year from 2016 on"]);
     }
 
     #[test]

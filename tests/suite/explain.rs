@@ -88,11 +88,14 @@ fn lines_are_wrapped_and_styles_are_optional() {
 fn checks() -> BTreeSet<String> {
     let named = Regex::new(r#"(?:fail\(|expect\([^";]+, |check: )"([A-Za-z ]+)""#).expect("it is sound");
     let mut checks = BTreeSet::new();
-    for folder in ["src/scenario", "src/scenario/go_labs", "src/cluster"] {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-        for entry in fs::read_dir(folder).expect("the sources are there").flatten() {
-            let text = fs::read_to_string(entry.path()).unwrap_or_default();
+    let mut open =
+        ["src/scenario", "src/cluster"].map(|folder| Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).to_vec();
+    while let Some(path) = open.pop() {
+        if path.is_file() {
+            let text = fs::read_to_string(&path).expect("it is text");
             checks.extend(named.captures_iter(&text).map(|found| found[1].to_owned()));
+        } else if !path.ends_with("tests") && !path.ends_with("steps") {
+            open.extend(fs::read_dir(path).expect("the sources are there").flatten().map(|entry| entry.path()));
         }
     }
     checks

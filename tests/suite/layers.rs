@@ -1,5 +1,5 @@
 //! Checks the layers of `ARCHITECTURE.md`. A module only imports from lower layers. The binary, the reference and the
-//! skeleton only use `api` and the `main` functions of `cli`. No layer below `report` prints.
+//! skeleton only use `api` and the `main` functions of `cli`. Only `report`, `cli` and one file of `workflow` print.
 //!
 //! The check reads the sources as tokens, without comments and strings. A macro could hide an import from it, but
 //! none here should.
@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The layer of every module. Modules in the same layer do not import from each other.
-const LAYERS: [(&str, u32); 21] = [
+const LAYERS: [(&str, u32); 23] = [
     ("base", 0),
     ("trace", 1),
     ("fact", 2),
@@ -29,7 +29,9 @@ const LAYERS: [(&str, u32); 21] = [
     ("gate", 9),
     ("grade", 9),
     ("report", 10),
-    ("cli", 11),
+    ("workflow", 11),
+    ("cli", 12),
+    ("compat", 13),
 ];
 
 /// The modules that may print.
@@ -43,7 +45,10 @@ fn modules_only_import_from_lower_layers() {
     let sources = sources_below("src").into_iter().filter(|source| source.module.len() > 1 || source.is_module_head());
     let mut checked = 0;
     for source in sources {
-        let wrong = upward_imports(&source.module, &source.text);
+        // The head of a module gives the adapters for earlier releases their old paths.
+        let text =
+            if source.is_module_head() { source.text.replace("pub use crate::compat::", "") } else { source.text };
+        let wrong = upward_imports(&source.module, &text);
         assert!(wrong.is_empty(), "{}: {}", source.path.display(), wrong.join("; "));
         checked += 1;
     }
@@ -72,9 +77,40 @@ fn binary_and_labs_only_use_the_public_api() {
 #[test]
 fn only_report_and_cli_print() {
     for source in sources_below("src").into_iter().chain(submissions()) {
-        let may_print = PRINTERS.contains(&source.module.first().map_or("", String::as_str));
+        let may_print = PRINTERS.contains(&source.module.first().map_or("", String::as_str))
+            || source.module == ["workflow", "output"];
         let printing = printing(&source.text);
         assert!(may_print || printing.is_empty(), "{}: {}", source.path.display(), printing.join(", "));
+    }
+}
+
+#[test]
+fn no_folder_has_more_than_25_files() {
+    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("src")];
+    while let Some(folder) = folders.pop() {
+        let entries = fs::read_dir(&folder).expect("the folder can be read").flatten().map(|entry| entry.path());
+        let (inner, files): (Vec<PathBuf>, Vec<PathBuf>) = entries.partition(|path| path.is_dir());
+        assert!(
+            files.len() <= 25,
+            "{} has {} files; move those of one subject to a folder",
+            folder.display(),
+            files.len()
+        );
+        folders.extend(inner);
+    }
+}
+
+/// `tests/golang` breaks the rules in the folder `go`.
+#[test]
+fn every_rule_is_tested_in_its_file_or_by_an_impostor() {
+    let impostors = include_str!("rules.rs");
+    let name = regex::Regex::new(r#"const RULE: &str = ("[^"]+")"#).expect("valid regex");
+    for source in
+        sources_below("src/oracle/rules").iter().filter(|source| source.module.len() == 2 && source.module[0] != "go")
+    {
+        let has_impostor =
+            name.captures(&source.text).is_some_and(|found| impostors.contains(&format!("rule: {}", &found[1])));
+        assert!(source.text.contains("#[test]") || has_impostor, "{} needs a test", source.path.display());
     }
 }
 

@@ -40,6 +40,7 @@ mod package;
 mod parsers;
 mod pinned;
 mod reference;
+mod released;
 mod reports;
 mod rules;
 mod shard_controller;

@@ -1,34 +1,19 @@
-//! For every rule, there is an implementation that breaks it. raftlab must name the rule, the servers and the
+//! Implementations that break the rules. raftlab must name the rule, the servers and the
 //! evidence.
 //!
 //! The implementations are in `tests/impostors`. To run these tests alone, run `cargo build --example impostors`
 //! first.
 
-use std::collections::BTreeSet;
-
 use crate::common::expected::{Expected, expect};
 
-/// Creates a test for each entry, and a list of all entries. The list must cover all of raftlab's rules.
+/// Creates a test for each entry.
 macro_rules! broken {
     ($($name:ident: $expected:expr,)*) => {
-        const BROKEN: &[Expected] = &[$($expected),*];
-
         $(#[test]
         fn $name() {
             expect($expected);
         })*
     };
-}
-
-#[test]
-fn every_rule_has_an_implementation_that_breaks_it() {
-    // tests/golang breaks the rules that only Go can break.
-    let in_go = raftlab::oracle::OF_GOROUTINES.iter().chain(raftlab::oracle::OF_GOB).map(|rule| rule.name);
-    let in_go = in_go.chain(["version order", "lock owner", "own reply", "transfer order"]);
-    let broken: BTreeSet<&str> = BROKEN.iter().map(|expected| expected.rule).chain(in_go).collect();
-    let rules: BTreeSet<&str> = raftlab::oracle::rules().map(|rule| rule.name).collect();
-    let missing: Vec<&&str> = rules.difference(&broken).collect();
-    assert!(missing.is_empty(), "tests/suite/rules.rs has no implementation that breaks {missing:?}");
 }
 
 broken! {

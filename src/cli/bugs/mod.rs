@@ -1,39 +1,28 @@
 //! `raftlab bugs`: plays the gallery of known bugs. Each bug is a patch on the reference implementation. raftlab
 //! builds it as a separate program, plays it, and reports the first run that catches it.
 
-mod build;
-mod findings;
-mod gallery;
-mod header;
-mod markdown;
-mod matrix;
-mod patch;
-mod play;
 mod progress;
-mod root;
-mod row;
-mod subject;
-mod totals;
-mod workspace;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use super::args::{BugsArgs, MessageFormat};
-use super::error::{Exit, Failed};
-use super::interrupt::stop_on_ctrl_c;
-use super::output;
-use super::plan::cores;
+use super::args::BugsArgs;
 use crate::report::count;
 use crate::runner::Stop;
-use findings::Findings;
-use gallery::Gallery;
-use markdown::Page;
-use patch::Sources;
-use play::{Player, Report};
+use crate::workflow::campaign::plan::cores;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::gallery::findings::Findings;
+use crate::workflow::gallery::markdown::Page;
+use crate::workflow::gallery::patch::Sources;
+use crate::workflow::gallery::patches::Gallery;
+use crate::workflow::gallery::play::{Player, Report};
+use crate::workflow::gallery::workspace::Workspace;
+use crate::workflow::gallery::{matrix, root};
+use crate::workflow::interrupt::stop_on_ctrl_c;
+use crate::workflow::options::MessageFormat;
+use crate::workflow::output;
 use progress::Progress;
-use workspace::Workspace;
 
 pub(super) fn run(args: &BugsArgs) -> Result<Exit, Failed> {
     let root = root::find(args.root.as_deref())?;
@@ -80,7 +69,7 @@ fn build_and_play(
     workspace.write()?;
     let bugs = gallery.bugs.len();
     let progress = Progress::new(bugs, "built", !args.no_progress);
-    let programs = match workspace.build(jobs, &progress) {
+    let programs = match workspace.build(jobs, &|| progress.done()) {
         Err(_) if was_interrupted(interrupted) => return Ok(Vec::new()),
         built => built?,
     };

@@ -4,8 +4,8 @@ use std::io::{self, IsTerminal as _};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::super::output;
 use crate::report::count;
+use crate::workflow::output;
 
 /// A progress bar that counts bugs. It disappears when it is dropped.
 pub(super) struct Progress {

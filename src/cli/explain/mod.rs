@@ -6,13 +6,14 @@ mod topic;
 
 use std::io::{self, IsTerminal as _};
 
-use super::args::{ColorChoice, ExplainArgs, SubjectArgs};
-use super::error::{Exit, Failed};
-use super::output;
-use super::solution::solution;
+use super::args::{ColorChoice, ExplainArgs};
 use crate::fact::speak_go;
 use crate::golang::Solution;
 use crate::lab::Year;
+use crate::workflow::campaign::solution::solution;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::options::SubjectArgs;
+use crate::workflow::output;
 use terminal::Page;
 use topic::Topics;
 
@@ -26,7 +27,7 @@ pub(super) fn run(args: &ExplainArgs, color: ColorChoice) -> Result<Exit, Failed
     if solution.is_some() {
         speak_go(&[]);
     }
-    let page = Page { width: width(), styled: output::colours_stdout(color) };
+    let page = Page { width: width(), styled: crate::cli::colour::colours_stdout(color) };
     let services =
         solution.as_ref().map(Solution::surroundings).or(args.edition.map(Year::services)).unwrap_or_default();
     let year =

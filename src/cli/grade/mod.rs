@@ -1,47 +1,23 @@
 //! `raftlab grade`: builds, plays and marks the submissions of a class.
-//!
-//! | file | content |
-//! |---|---|
-//! | `intake` | the hand-ins |
-//! | `labs`, `starter` | what is graded; `--write-lab` |
-//! | `policy` | what costs points |
-//! | `libraries` | `--download-libraries` |
-//! | `plan` | from the arguments to a class |
-//! | `tools`, `place`, `self_check` | the compilers, and whether they work |
-//! | `secret` | the seed of secret runs |
-//! | `earlier` | grades that are already in the folder |
-//! | `merge` | `raftlab merge` for grades |
-//! | `show`, `files`, `diagrams` | progress and results |
 
-mod diagrams;
-mod earlier;
-mod files;
-mod intake;
-mod labs;
-mod libraries;
-mod merge;
-mod place;
-mod plan;
-mod policy;
-mod secret;
-mod self_check;
 mod show;
-mod starter;
-mod tools;
 
 use std::path::Path;
 use std::sync::Arc;
 
-use super::args::GradeArgs;
-use super::error::{Exit, Failed};
-use super::interrupt::stop_on_ctrl_c;
+use super::args::MergeArgs;
 use crate::fact::speak_go;
-use crate::grade::{ClassFolder, Grade, GradeError, grade_with};
+use crate::grade::{Grade, GradeError, grade_with};
 use crate::runner::{Ending, StoreError};
-use earlier::Earlier;
-use files::Files;
-use intake::Intake;
-pub(super) use merge::merge;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::grade_options::GradeArgs;
+use crate::workflow::grading::earlier::Earlier;
+use crate::workflow::grading::files::Files;
+use crate::workflow::grading::folder::{open, taken};
+use crate::workflow::grading::intake::Intake;
+use crate::workflow::grading::{diagrams, earlier, intake, labs, libraries, plan, starter, tools};
+use crate::workflow::interrupt::stop_on_ctrl_c;
+use crate::workflow::options::MessageFormat;
 use show::Show;
 
 pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
@@ -65,14 +41,14 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     let labs = labs::select(args, &intake.editions, &earlier.precedent)?;
     let mut class = plan::class(args, &labs, &intake, &folder.path)?;
     earlier.join(&class, &labs, args.resume)?;
-    let mut files = Files::of_class(args, folder, &labs, &intake, earlier)?;
+    let mut files = Files::of_class(args, folder, &labs, &intake, earlier.grades, earlier.is_rescored)?;
     tools::provide(args, &mut class, &mut intake)?;
     if class.library.is_none() {
         speak_go(&[]);
     }
     files.begin(&intake)?;
     let (class, interrupted) = (Arc::new(class), stop_on_ctrl_c()?);
-    let diagrams = files.diagrams(show::has_progress(args));
+    let diagrams = diagrams::Diagrams::new(&files, show::has_progress(args));
     let mut show = Show::new(args, &class, &labs, files);
     let graded = grade_with(&class, &intake.setup(&labs.policy), &interrupted, &mut show, Some(&diagrams));
     drop(diagrams);
@@ -81,24 +57,12 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     Ok(exit(&grades, ending, show.lost_something()))
 }
 
-/// Opens the folder for grades. Creates it if it does not exist.
-fn open(out: &Path) -> Result<ClassFolder, Failed> {
-    std::fs::create_dir_all(out)
-        .map_err(|error| Failed::trouble(format!("cannot write grades to {}: {error}", out.display())))?;
-    ClassFolder::open(out).map_err(super::merge::wrong)
-}
-
 fn failed(error: &GradeError, out: &Path) -> Failed {
     match error {
         GradeError::Store(StoreError::Taken { .. }) => taken(out),
         GradeError::Store(StoreError::Io { .. }) | GradeError::System(_) => Failed::trouble(error),
         GradeError::Store(_) => Failed::usage(error),
     }
-}
-
-fn taken(folder: &Path) -> Failed {
-    let text = "already contains grades; continue with --resume, or start again with another --out";
-    Failed::usage(format!("{} {text}", folder.display()))
 }
 
 /// Low grades are not an error. The exit code only says whether grading worked.
@@ -110,4 +74,16 @@ fn exit(grades: &[Grade], ending: Ending, lost_something: bool) -> Exit {
     } else {
         Exit::Passed
     }
+}
+
+/// `raftlab merge` for grades.
+pub(super) fn merge(args: &MergeArgs) -> Result<Exit, Failed> {
+    let out = args
+        .out
+        .as_deref()
+        .ok_or_else(|| Failed::usage("these are grades; name a folder for the whole class with --out"))?;
+    if args.message_format == MessageFormat::Json {
+        return Err(Failed::usage("these are grades, whose JSON is the file grades.json; leave out --message-format"));
+    }
+    crate::workflow::grading::merge::merge(&args.folders, out)
 }

@@ -4,17 +4,17 @@ use std::collections::BTreeSet;
 use std::io::IsTerminal as _;
 
 use colored::Colorize as _;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::ProgressBar;
 
-use super::super::args::GradeArgs;
-use super::super::output;
-use super::files::Files;
-use super::labs::Labs;
 use crate::grade::{Class, Grade, Listener, Mark, State};
 use crate::lab::{Points, Visibility};
 use crate::report::{Verdicts, count};
 use crate::runner::{Ending, RunResult, TestSummary};
 use crate::sandbox::Gap;
+use crate::workflow::grade_options::GradeArgs;
+use crate::workflow::grading::files::Files;
+use crate::workflow::grading::labs::Labs;
+use crate::workflow::output;
 
 /// Maximum number of lines of compiler output that are shown. `build.log` has all of them.
 const SAID: usize = 12;
@@ -41,17 +41,6 @@ pub(super) fn has_progress(args: &GradeArgs) -> bool {
     !args.no_progress && !args.quiet && std::io::stderr().is_terminal()
 }
 
-pub(super) fn bar(is_shown: bool, length: u64, what: &'static str) -> ProgressBar {
-    let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
-    let bar = ProgressBar::with_draw_target(Some(length), target);
-    let template = "{elapsed_precise} {wide_bar} {human_pos}/{human_len} {msg}, {eta} left";
-    if let Ok(style) = ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar.set_message(what);
-    bar
-}
-
 impl Show {
     pub(super) fn new(args: &GradeArgs, class: &Class, labs: &Labs, files: Files) -> Show {
         let show = Show {
@@ -72,7 +61,7 @@ impl Show {
             show.say(&format!("policy: {}", labs.policy));
         }
         show.say(&format!("{submissions}, {} and {} each", count(tests, "test"), count(runs, "run")));
-        Show { bar: bar(show.shown, class.submissions.len() as u64, "submissions built"), ..show }
+        Show { bar: output::progress_bar(show.shown, class.submissions.len() as u64, "submissions built"), ..show }
     }
 
     fn say(&self, text: &str) {
@@ -158,7 +147,7 @@ impl Listener for Show {
 
     fn begins(&mut self, runs: u64) {
         self.bar.finish_and_clear();
-        self.bar = bar(self.shown, runs, "runs");
+        self.bar = output::progress_bar(self.shown, runs, "runs");
     }
 
     fn run_finished(&mut self, _name: &str, _result: &RunResult) {

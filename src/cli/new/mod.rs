@@ -1,21 +1,17 @@
 //! `raftlab new`: creates the crate that a student starts with, or a crate with the reference implementation.
 
-mod files;
 mod name;
 mod settings;
-mod source;
 mod write;
-
-#[cfg(all(unix, feature = "grade"))]
-pub(super) use {files::solution as reference_files, source::folder as raftlab_in};
 
 use std::path::Path;
 
 use super::args::NewArgs;
-use super::error::{Exit, Failed};
-use super::output;
 use crate::report::{count, quoted};
 use crate::sources::Raftlab;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
+use crate::workflow::student_crate::{files, source};
 
 pub(super) fn run(args: &NewArgs) -> Result<Exit, Failed> {
     let name = name::of_folder(&args.folder)?;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use super::super::error::Failed;
 use crate::sources::is_dependency;
+use crate::workflow::error::Failed;
 
 /// Names that cargo rejects or that would shadow something essential: Rust's keywords and standard crates, cargo's
 /// folders, and device names of Windows.

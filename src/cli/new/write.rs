@@ -4,7 +4,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use super::super::error::Failed;
+use crate::workflow::error::Failed;
 
 /// Checks that no file would be overwritten.
 pub(super) fn check_vacant(folder: &Path) -> Result<(), Failed> {

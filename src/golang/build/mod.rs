@@ -13,7 +13,7 @@
 //! | `overlay` | how Go gets the changed files |
 //! | `other_systems` | packages that have no files for WASI |
 //! | `sealed` | notices damage in the caches |
-//! | `rewrite` | makes the result faster when it is loaded, with `jumps`, `dispatcher` and `detector` |
+//! | `optimise` | makes the result faster when it is loaded |
 //! | `settings` | `raftlab.toml` |
 //! | `list`, `vet` | run `go list` and `go vet` |
 //! | `leftovers` | keeps Go's cache small over many edits |
@@ -21,18 +21,15 @@
 
 pub(super) mod compile;
 pub(super) mod compiler;
-pub(super) mod detector;
-mod dispatcher;
 pub(super) mod guest;
-mod jumps;
 pub(super) mod leftovers;
 pub(super) mod libraries;
 mod list;
+pub(super) mod optimise;
 mod other_systems;
 mod overlay;
 mod paths;
 pub(super) mod proof;
-pub(super) mod rewrite;
 mod rewriter;
 pub(super) mod runtime;
 mod sealed;

@@ -25,6 +25,19 @@ pub(crate) enum Found {
     Nothing,
 }
 
+impl Solution {
+    /// Finds the solution in `folder`, in its subfolder `src`, or in a folder around it. If there is none, returns the
+    /// only one in a folder inside.
+    pub fn find(folder: &Path) -> Option<Solution> {
+        match search(folder) {
+            Found::One(solution) => Some(solution),
+            // One copy of the labs with the packages of two editions. The newer one comes first.
+            Found::Choice(all) if all.iter().all(|one| one.root == all[0].root) => all.into_iter().next(),
+            _ => None,
+        }
+    }
+}
+
 /// Searches in a folder, then below it, and then in the repository around it.
 pub(crate) fn search(folder: &Path) -> Found {
     // On Windows, the standard function returns paths with `\\?\`, which Go does not find in an overlay.

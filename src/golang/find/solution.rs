@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use super::edition::year_of;
 use super::interface::Interface;
 use super::labs::{folders, is_skeleton, labs_in};
-use super::search::{Found, search};
 use super::source::{Source, sources};
 use crate::api::ServiceKind;
 use crate::cluster::LabKind;
@@ -58,17 +57,6 @@ const SERVICES: [(ServiceKind, &str); 4] = [
 pub(super) const ABOVE: usize = 4;
 
 impl Solution {
-    /// Finds the solution in `folder`, in its subfolder `src`, or in a folder around it. If there is none, returns the
-    /// only one in a folder inside.
-    pub fn find(folder: &Path) -> Option<Solution> {
-        match search(folder) {
-            Found::One(solution) => Some(solution),
-            // One copy of the labs with the packages of two editions. The newer one comes first.
-            Found::Choice(all) if all.iter().all(|one| one.root == all[0].root) => all.into_iter().next(),
-            _ => None,
-        }
-    }
-
     /// Returns whether a folder, or its subfolder `src`, contains Go code or a Go module.
     pub fn is_go(folder: &Path) -> bool {
         let is_go = |entry: std::fs::DirEntry| {

@@ -14,7 +14,7 @@ use wasmtime::{
 
 use super::guest::Guest;
 use super::{door, wasi};
-use crate::golang::build::rewrite::{Calls, rewrite};
+use crate::golang::build::optimise::rewrite::{Calls, rewrite};
 use crate::trace::Digest;
 
 /// Number of instances of a program for each run that is played at the same time. The largest run has three groups of

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::engine::Program;
+use super::labs::{controller, deployed, kv, raft, service, shards};
 use super::messages::Outside;
-use super::{controller, deployed, kv, raft, service, shards};
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
 use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
 use crate::golang::Solution;

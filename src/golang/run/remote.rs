@@ -7,7 +7,6 @@ use std::rc::Rc;
 use bytes::Bytes;
 
 use super::frame::{Deed, Frame, Kind};
-use super::instance::Instance;
 use super::words::{Reader, Writer};
 use crate::api::Pending;
 use crate::base::ClientId;
@@ -54,10 +53,10 @@ impl Calls {
         Calls { servers: servers as u64, last: Cell::new(0), open: RefCell::default() }
     }
 
-    /// Gives a request to the instance.
+    /// Turns a request into a frame, which `tell` gives to the instance.
     pub(super) fn begin(
         &self,
-        instance: &Instance,
+        tell: impl FnOnce(Frame),
         client: ClientId,
         request: Request<'_>,
     ) -> Pending<'static, Answer> {
@@ -68,7 +67,7 @@ impl Calls {
         self.last.set(id);
         self.open.borrow_mut().insert(id, open.clone());
         let (numbers, data) = ([id, operation as u32, client.number()], [words.bytes().into(), Bytes::new()]);
-        instance.tell(Frame { numbers, data, ..Frame::new(Kind::Operate) });
+        tell(Frame { numbers, data, ..Frame::new(Kind::Operate) });
         Box::pin(async move {
             open.has_returned.notified().await;
             decode(operation, &open.result.take()).unwrap_or_default()

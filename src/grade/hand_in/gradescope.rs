@@ -5,7 +5,7 @@ use std::path::Path;
 
 use saphyr::{LoadableYamlNode as _, Yaml};
 
-use crate::grade::gather::read_bytes;
+use crate::grade::compiling::gather::read_bytes;
 use crate::grade::student::Student;
 
 pub(super) const METADATA: &str = "submission_metadata.yml";

@@ -9,10 +9,10 @@ use super::archive::{self, Budget, SKIPPED};
 use super::upload::{Files, Upload, file_name};
 use super::{Completeness, Content, HandIn, IntakeError};
 use crate::golang::assemble::{self, into_packages, is_of_lab, on_skeleton};
-use crate::grade::gather::{BYTES_MAX, Gathered, Wanted, gather, open_file, read_bytes, write_all};
-use crate::grade::go::{has_go, is_base};
-use crate::grade::remarks::named;
-use crate::grade::submission::is_rust;
+use crate::grade::compiling::gather::{BYTES_MAX, Gathered, Wanted, gather, open_file, read_bytes, write_all};
+use crate::grade::compiling::go::{has_go, is_base};
+use crate::grade::compiling::remarks::named;
+use crate::grade::compiling::submission::is_rust;
 
 /// Limits of the search for sources: the depth, and the number of folders.
 const DEPTH: usize = 6;

@@ -18,8 +18,8 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
+use super::processes::task::Language;
 use super::student::Student;
-use super::task::Language;
 use crate::lab::Services;
 pub(crate) use layout::Unpacker;
 pub(crate) use upload::{Upload, uploads};

@@ -1,7 +1,7 @@
 //! Tests of the bookkeeping that the rules rely on.
 
 use super::*;
-use crate::oracle::glass::fixture::{committed, led};
+use crate::oracle::fixture::{committed, led};
 use crate::oracle::history::{History, Look, follower, leader, server};
 use crate::oracle::{Heard, Oracle, Rule, Violation};
 

@@ -3,7 +3,7 @@
 //! | file | content |
 //! |---|---|
 //! | `page.html` | the page, with placeholders |
-//! | `style.css`, `*.js` | what the page looks like, and what it does |
+//! | `style.css`, `scripts` | what the page looks like, and what it does |
 //! | `about` | the description of the run |
 //! | `states` | the states of all servers |
 //! | `sources` | the statement behind each event |
@@ -37,30 +37,30 @@ const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");
 /// The scripts, in the order in which they are loaded.
 const SCRIPTS: [&str; 24] = [
-    include_str!("base.js"),
-    include_str!("trace.js"),
-    include_str!("scale.js"),
-    include_str!("history.js"),
-    include_str!("causes.js"),
-    include_str!("words.js"),
-    include_str!("states.js"),
-    include_str!("failure.js"),
-    include_str!("filters.js"),
-    include_str!("layout.js"),
-    include_str!("lanes.js"),
-    include_str!("messages.js"),
-    include_str!("operations.js"),
-    include_str!("callouts.js"),
-    include_str!("diagram.js"),
-    include_str!("minimap.js"),
-    include_str!("logs.js"),
-    include_str!("servers.js"),
-    include_str!("lines.js"),
-    include_str!("sources.js"),
-    include_str!("search.js"),
-    include_str!("export.js"),
-    include_str!("keys.js"),
-    include_str!("page.js"),
+    include_str!("scripts/base.js"),
+    include_str!("scripts/trace.js"),
+    include_str!("scripts/scale.js"),
+    include_str!("scripts/history.js"),
+    include_str!("scripts/causes.js"),
+    include_str!("scripts/words.js"),
+    include_str!("scripts/states.js"),
+    include_str!("scripts/failure.js"),
+    include_str!("scripts/filters.js"),
+    include_str!("scripts/layout.js"),
+    include_str!("scripts/lanes.js"),
+    include_str!("scripts/messages.js"),
+    include_str!("scripts/operations.js"),
+    include_str!("scripts/callouts.js"),
+    include_str!("scripts/diagram.js"),
+    include_str!("scripts/minimap.js"),
+    include_str!("scripts/logs.js"),
+    include_str!("scripts/servers.js"),
+    include_str!("scripts/lines.js"),
+    include_str!("scripts/sources.js"),
+    include_str!("scripts/search.js"),
+    include_str!("scripts/export.js"),
+    include_str!("scripts/keys.js"),
+    include_str!("scripts/page.js"),
 ];
 
 /// A run, and everything that its diagram shows.

@@ -9,7 +9,7 @@ use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, Te
 use super::verdicts::Verdicts;
 use super::{account, arithmetic, feedback, mark};
 use crate::grade::{Grade, Mark, State};
-use crate::report::junit::{case, failure, skipped};
+use crate::report::formats::junit::{case, failure, skipped};
 use crate::report::plain::{line, rule_name};
 use crate::report::{Account, ReplayCommand};
 use crate::runner::TestSummary;
@@ -32,7 +32,7 @@ pub(super) fn report(name: &str, suites: impl Iterator<Item = TestSuite>) -> Res
     let mut report = Report::new(format!("raftlab: {}", line(name)));
     report.set_time(Duration::ZERO);
     report.add_test_suites(suites);
-    crate::report::junit::xml(&report)
+    crate::report::formats::junit::xml(&report)
 }
 
 /// Creates a suite with tests of a submission.

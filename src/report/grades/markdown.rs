@@ -10,7 +10,7 @@ use crate::grade::{Grade, Mark};
 use crate::lab::Points;
 use crate::oracle::Rule;
 use crate::report::ReplayCommand;
-use crate::report::markdown::{escaped, fenced, table};
+use crate::report::formats::markdown::{escaped, fenced, table};
 use crate::report::verdict::{share_of_failures, verdict};
 use crate::runner::TestSummary;
 

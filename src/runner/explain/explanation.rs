@@ -12,12 +12,12 @@ use super::within;
 use crate::base::{Instant, PerServer, Seed, ServerId};
 use crate::fact::References;
 use crate::lab::Test;
-use crate::runner::config::RunConfig;
-use crate::runner::finding_line::CITED;
-use crate::runner::outcome::{Finding, NOT_WRITTEN, Outcome};
-use crate::runner::play::play;
-use crate::runner::referee::Rules;
-use crate::runner::run_result::Run;
+use crate::runner::run::config::RunConfig;
+use crate::runner::run::finding_line::CITED;
+use crate::runner::run::outcome::{Finding, NOT_WRITTEN, Outcome};
+use crate::runner::run::play::play;
+use crate::runner::run::referee::Rules;
+use crate::runner::run::run_result::Run;
 use crate::runner::shrink::fails_alike;
 use crate::trace::{Description, Event, Lines, Loss, ReplyDescription, Scene, Sink, Subject};
 
@@ -120,7 +120,7 @@ pub(crate) fn cited_lines(attempt: &crate::runner::PreparedRun<'_>, run: &Run) -
         return vec![];
     };
     let witness = Rc::new(RefCell::new(Witness::of(finding, at)));
-    crate::runner::play::play_until(
+    crate::runner::run::play::play_until(
         attempt.test,
         attempt.config,
         attempt.seed,

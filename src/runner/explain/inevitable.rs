@@ -20,10 +20,10 @@ use rayon::prelude::*;
 use super::symptom::{Kind, Symptom};
 use crate::base::{Instant, Seed, Turn};
 use crate::lab::Test;
-use crate::runner::config::RunConfig;
-use crate::runner::files::write_whole;
-use crate::runner::play::{play, play_measured};
-use crate::runner::run_result::Run;
+use crate::runner::run::config::RunConfig;
+use crate::runner::run::play::{play, play_measured};
+use crate::runner::run::run_result::Run;
+use crate::runner::storage::files::write_whole;
 use crate::trace::{Event, Lines, Sink, Subject, Topic};
 
 /// How many continuations must fail.

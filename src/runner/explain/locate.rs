@@ -11,10 +11,10 @@ use crate::base::Seed;
 use crate::fact::{Fact, Value};
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
-use crate::runner::config::RunConfig;
-use crate::runner::determinism::Pulse;
-use crate::runner::outcome::{Finding, Outcome};
-use crate::runner::run_result::Run;
+use crate::runner::run::config::RunConfig;
+use crate::runner::run::determinism::Pulse;
+use crate::runner::run::outcome::{Finding, Outcome};
+use crate::runner::run::run_result::Run;
 use crate::sources::Listing;
 
 /// Finds lines of one implementation.

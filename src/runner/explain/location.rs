@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::base::{Instant, Seed};
-use crate::runner::outcome::Finding;
+use crate::runner::run::outcome::Finding;
 use crate::sources::Listing;
 
 /// Maximum number of characters of each text, and of locations of a finding.

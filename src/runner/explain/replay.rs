@@ -12,10 +12,10 @@ use super::location::Search;
 use super::steps::{Step, Steps};
 use crate::base::{Instant, Seed};
 use crate::lab::Test;
-use crate::runner::outcome::Finding;
-use crate::runner::play::play_until;
-use crate::runner::run_result::{Patience, Run};
-use crate::runner::watch::Watch;
+use crate::runner::run::outcome::Finding;
+use crate::runner::run::play::play_until;
+use crate::runner::run::run_result::{Patience, Run};
+use crate::runner::scheduling::watch::Watch;
 use crate::trace::{Event, Sink};
 
 /// How often the waiting thread looks at the replay.

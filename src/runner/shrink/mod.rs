@@ -11,20 +11,20 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use crate::runner::config::RunConfig;
-use crate::runner::engine::{Event, Worker, Workers};
-use crate::runner::outcome::Outcome;
-use crate::runner::play::{play, play_recorded};
-use crate::runner::run_result::Run;
-use crate::runner::schedule::Schedule;
+use super::run::config::RunConfig;
+use super::run::outcome::Outcome;
+use super::run::play::{play, play_recorded};
+use super::run::run_result::Run;
+use super::scheduling::engine::{Event, Worker, Workers};
+use super::scheduling::schedule::Schedule;
 pub use search::{FailedSteps, fails_alike};
 use search::{Search, try_steps};
 pub use story::{Milestone, Story, story};
 
+use super::scheduling::stop::Stop;
 use crate::base::{self, Seed};
 use crate::cluster::{Action, LabKind};
 use crate::lab::Test;
-use crate::runner::stop::Stop;
 use crate::scenario::{Check, Steps};
 
 /// Number of seeds with which the search tries to repeat the run. The original one nearly always suffices.

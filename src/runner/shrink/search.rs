@@ -15,9 +15,9 @@ use rayon::prelude::*;
 use crate::base::Seed;
 use crate::fact::Fact;
 use crate::lab::Test;
-use crate::runner::config::RunConfig;
-use crate::runner::play::{play, play_recorded};
-use crate::runner::run_result::Run;
+use crate::runner::run::config::RunConfig;
+use crate::runner::run::play::{play, play_recorded};
+use crate::runner::run::run_result::Run;
 use crate::scenario::{Frame, Script, Steps};
 
 /// Number of seeds that are tried for each scenario.

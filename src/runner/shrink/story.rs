@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use super::search::FailedSteps;
 use crate::base::{Index, Instant, ServerId, Term};
-use crate::runner::config::RunConfig;
-use crate::runner::play::play;
+use crate::runner::run::config::RunConfig;
+use crate::runner::run::play::play;
 use crate::trace::{Event, Sink};
 
 /// An event that helps to follow a run.

@@ -13,7 +13,7 @@ use super::machine::Counter;
 use crate::cluster::Step;
 use crate::net::Messages;
 use crate::scenario::Tester;
-use crate::scenario::kv_generic::partition_at_random;
+use crate::scenario::kv::generic::partition_at_random;
 use crate::trace::{Invocation, Submitted};
 
 /// Requests with different replies wait side by side, also on a leader that is deposed.

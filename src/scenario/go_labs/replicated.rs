@@ -10,7 +10,7 @@ use crate::base::{Gid, ServerId};
 use crate::cluster::{Client, Step};
 use crate::fact::Fact;
 use crate::oracle::LIMIT_FACTOR;
-use crate::scenario::kv_generic::{check_sizes, partition_at_random};
+use crate::scenario::kv::generic::{check_sizes, partition_at_random};
 use crate::scenario::{Tester, Variant};
 use crate::trace::Answer;
 

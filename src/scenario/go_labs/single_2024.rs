@@ -6,7 +6,7 @@ use super::calls::SECOND;
 use super::clients::{Clients, Worker};
 use crate::cluster::{Client, Step};
 use crate::scenario::Tester;
-use crate::scenario::kv_checks::{check_appends, element};
+use crate::scenario::kv::checks::{check_appends, element};
 use crate::trace::{Answer, Invocation};
 
 const MIB: usize = 1 << 20;

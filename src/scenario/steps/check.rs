@@ -4,11 +4,12 @@
 
 use std::time::Duration;
 
+use super::acting::clients;
 use super::block::{Block, Line};
 use super::messages::Side;
 use super::table::Step;
 use super::value::Commands;
-use super::{Frame, SyntaxError, clients};
+use super::{Frame, SyntaxError};
 use crate::api::ServiceKind;
 
 /// Maximum number of steps that a test performs. A submitted command counts as a step.

@@ -5,6 +5,7 @@
 //!
 //! | File | Content |
 //! |---|---|
+//! | `acting/` | Performs steps |
 //! | `table` | All steps, with their clauses and explanations |
 //! | `define` | The macro that creates [`Step`] and the entries of the guide from this table |
 //! | `part` | What the parts of a step have in common, and how optional ones are marked |
@@ -23,30 +24,19 @@
 //! | `operations` | Such variants for clients of the key/value service |
 //! | `fair` | Whether correct implementations can pass |
 //! | `guide` | The explanation of the language |
-//! | `play` | Performs steps one after another, or beside each other |
-//! | `act` | Performs a single step |
-//! | `cast` | Finds the servers that a step refers to |
-//! | `commands` | Submits commands, and checks what servers apply |
-//! | `faults` | Faults that last until a later step |
-//! | `clients` | Clients of the key/value service and of the shard controller |
 
+mod acting;
 #[macro_use]
 mod define;
-mod act;
 mod block;
-mod cast;
 mod check;
-mod clients;
-mod commands;
 mod controller;
 mod fair;
-mod faults;
 mod guide;
 mod messages;
 mod names;
 mod operations;
 mod part;
-mod play;
 mod recorded;
 mod servers;
 mod smaller;
@@ -134,12 +124,12 @@ impl Steps {
 
     /// Returns the service that the steps need above Raft, if they need one.
     pub fn service(&self) -> Option<ServiceKind> {
-        clients::service(&self.block)
+        acting::clients::service(&self.block)
     }
 
     /// Performs the steps.
     pub fn play(&self, tester: Tester) -> Play {
-        play::play(self.block.clone(), tester)
+        acting::play::play(self.block.clone(), tester)
     }
 }
 

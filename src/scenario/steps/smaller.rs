@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops;
 use std::time::Duration;
 
+use super::Steps;
+use super::acting::clients;
 use super::block::{Block, Line};
 use super::names::KnownFault;
 use super::servers::{Client, Role, Server, Servers, Sides};
 use super::table::Step;
 use super::value::{Commands, Range, Time, Times, Value};
 use super::words::Name;
-use super::{Steps, clients};
 use crate::base::ServerId;
 
 /// Times that are easy to read, in ms.

@@ -6,9 +6,9 @@ use super::causes::{ClassCause, causes, most_frequent};
 use super::gradebook::{Gradebook, Row};
 use super::tests_of::{ClassTest, tests_of};
 use crate::grade::Grade;
+use crate::report::formats::markdown::{escaped, table};
 use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{arithmetic, mark};
-use crate::report::markdown::{escaped, table};
 use crate::report::plain::rule_name;
 use crate::report::units::count;
 

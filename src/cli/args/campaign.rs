@@ -1,0 +1,240 @@
+//! The arguments of the commands that run a campaign.
+
+use std::path::PathBuf;
+
+use clap::{Parser, ValueEnum};
+
+use crate::workflow::options::{
+    GateArgs, LabArgs, MessageFormat, Partition, Reports, RulesArgs, SeedChoice, SubjectArgs, parse_jobs,
+    parse_partition, parse_positive, parse_seed, parse_size,
+};
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct TestArgs {
+    /// Parts (2C), tests (2C/figure8-unreliable), course names (TestFigure8Unreliable2C) or `all`. The default is `all`. With
+    /// files of your own (mine.toml), these are the tests in them. `raftlab explain steps` describes such files.
+    #[arg(value_name = "PART|TEST|FILE")]
+    pub(in crate::cli) names: Vec<String>,
+
+    /// Run only tests whose name matches this regular expression.
+    #[arg(short = 'k', long = "filter", value_name = "REGEX", help_heading = "Tests and runs")]
+    pub(in crate::cli) filter: Option<String>,
+
+    /// Number of runs per test. The default is 100, or no limit with --until-failure.
+    #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>, help_heading = "Tests and runs")]
+    pub(in crate::cli) iterations: Option<u64>,
+
+    /// The seed of the campaign: a number, or `random`. The default is 0x5eed.
+    #[arg(long, value_name = "SEED", value_parser = parse_seed, help_heading = "Tests and runs")]
+    pub(in crate::cli) seed: Option<SeedChoice>,
+
+    /// Number of threads. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs, help_heading = "Tests and runs")]
+    pub(in crate::cli) jobs: Option<u16>,
+
+    /// Repeat the failures of the last campaign, or of the one in DIR, and continue if all of them pass. Tests, iterations
+    /// and other options are the same as there unless you change them.
+    #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume", help_heading = "Tests and runs")]
+    pub(in crate::cli) failed: Option<Option<PathBuf>>,
+
+    /// Play every run twice to check that it only depends on the seed. Without this option, raftlab checks the first run of
+    /// each test, unless it is an expensive one in Go.
+    #[arg(long, help_heading = "Tests and runs")]
+    pub(in crate::cli) check_determinism: bool,
+
+    /// Only play each run once, even the first one of a test, and do not search for the source lines of failures. This saves up to
+    /// half of a short campaign whose verdict is all that matters.
+    #[arg(long, conflicts_with = "check_determinism", help_heading = "Tests and runs")]
+    pub(in crate::cli) verdict_only: bool,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(in crate::cli) subject: SubjectArgs,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(in crate::cli) lab: LabArgs,
+
+    #[command(flatten, next_help_heading = "Rules")]
+    pub(in crate::cli) rules: RulesArgs,
+
+    /// Stop after the first failure.
+    #[arg(long, conflicts_with_all = ["max_fail", "no_fail_fast"], help_heading = "When to stop")]
+    pub(in crate::cli) fail_fast: bool,
+
+    /// Continue after failures. This is the default.
+    #[arg(long, help_heading = "When to stop")]
+    pub(in crate::cli) no_fail_fast: bool,
+
+    /// Stop after N failures.
+    #[arg(long, value_name = "N", conflicts_with = "no_fail_fast", value_parser = parse_positive::<u64>, help_heading = "When to stop")]
+    pub(in crate::cli) max_fail: Option<u64>,
+
+    /// Run tests until one fails, or until --max-fail is reached. Earlier failures and cheap, productive tests come first.
+    #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"], help_heading = "When to stop")]
+    pub(in crate::cli) until_failure: bool,
+
+    /// Start no new runs after this time, for example 10m. The order is that of --until-failure.
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
+    pub(in crate::cli) time_budget: Option<std::time::Duration>,
+
+    /// Abort a run if one of its steps takes longer than this in real time.
+    #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
+    pub(in crate::cli) stuck_after: std::time::Duration,
+
+    /// At the end, search the smallest test that fails like the shortest failure of each cause, for up to a minute per
+    /// cause. Write these tests to the folder with the results.
+    #[arg(long, help_heading = "Traces and results")]
+    pub(in crate::cli) shrink: bool,
+
+    /// Which runs write a trace.
+    #[arg(long, value_enum, default_value_t, value_name = "WHICH", help_heading = "Traces and results")]
+    pub(in crate::cli) traces: Traces,
+
+    /// Do not compress the traces of runs that pass, so that any program can search them. They need ten times the space.
+    #[arg(long, help_heading = "Traces and results")]
+    pub(in crate::cli) plain_traces: bool,
+
+    /// Disk space for traces. When it is used up, passing runs write no traces. Failing runs can use another 1 GiB.
+    #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_size, help_heading = "Traces and results")]
+    pub(in crate::cli) trace_budget: u64,
+
+    /// Write results to this folder instead of a new one in raftlab-runs.
+    #[arg(long, value_name = "DIR", help_heading = "Traces and results")]
+    pub(in crate::cli) out: Option<PathBuf>,
+
+    /// Continue the campaign in --out, or start it if there is none.
+    #[arg(long, requires = "out", help_heading = "Traces and results")]
+    pub(in crate::cli) resume: bool,
+
+    /// Play only this part of the runs, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the part from
+    /// the variables of Slurm, Kubernetes or the CI system.
+    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
+    pub(in crate::cli) partition: Option<Partition>,
+
+    #[command(flatten, next_help_heading = "Baseline")]
+    pub(in crate::cli) gate: GateArgs,
+
+    #[command(flatten, next_help_heading = "Reports")]
+    pub(in crate::cli) reports: Reports,
+
+    #[command(flatten)]
+    pub(in crate::cli) output: OutputArgs,
+
+    /// Whether each test gets an equal share of work, and the course's tests come first.
+    #[arg(skip)]
+    pub(in crate::cli) is_check: bool,
+}
+
+impl TestArgs {
+    /// Returns the arguments of a plain `raftlab test`.
+    pub(in crate::cli) fn defaults() -> TestArgs {
+        #[derive(Parser)]
+        struct Defaults {
+            #[command(flatten)]
+            test: TestArgs,
+        }
+        Defaults::parse_from(["raftlab"]).test
+    }
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct CheckArgs {
+    /// Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started.
+    #[arg(value_name = "PART|TEST|FILE")]
+    pub(in crate::cli) names: Vec<String>,
+
+    /// Run only tests whose name matches this regular expression.
+    #[arg(short = 'k', long = "filter", value_name = "REGEX")]
+    pub(in crate::cli) filter: Option<String>,
+
+    /// The seed of the campaign: a number, or `random`. The default is 0x5eed.
+    #[arg(long, value_name = "SEED", value_parser = parse_seed)]
+    pub(in crate::cli) seed: Option<SeedChoice>,
+
+    /// Number of threads. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(in crate::cli) jobs: Option<u16>,
+
+    /// Stop after the first failure.
+    #[arg(long)]
+    pub(in crate::cli) fail_fast: bool,
+
+    /// Write results to this folder instead of a new one in raftlab-runs.
+    #[arg(long, value_name = "DIR")]
+    pub(in crate::cli) out: Option<PathBuf>,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(in crate::cli) subject: SubjectArgs,
+
+    #[command(flatten, next_help_heading = "Solution and labs")]
+    pub(in crate::cli) lab: LabArgs,
+
+    #[command(flatten, next_help_heading = "Rules")]
+    pub(in crate::cli) rules: RulesArgs,
+
+    #[command(flatten, next_help_heading = "Reports")]
+    pub(in crate::cli) reports: Reports,
+
+    #[command(flatten)]
+    pub(in crate::cli) output: OutputArgs,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct WatchArgs {
+    /// Parts, tests or files of your own, as for `raftlab test`. The default is `all`.
+    #[arg(value_name = "PART|TEST|FILE")]
+    pub(in crate::cli) names: Vec<String>,
+
+    /// Run only tests whose name matches this regular expression.
+    #[arg(short = 'k', long = "filter", value_name = "REGEX")]
+    pub(in crate::cli) filter: Option<String>,
+
+    /// Number of threads. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(in crate::cli) jobs: Option<u16>,
+
+    /// Look at the files twice a second, for a folder whose changes the system does not report. On Linux, raftlab does this by
+    /// itself on network file systems, and for Windows' drives in WSL 2.
+    #[arg(long)]
+    pub(in crate::cli) poll: bool,
+
+    /// Watch the Go solution in this folder. The default is the solution in, below or around the current folder.
+    #[arg(long, value_name = "DIR")]
+    pub(in crate::cli) go: Option<PathBuf>,
+
+    #[command(flatten)]
+    pub(in crate::cli) rules: RulesArgs,
+
+    #[command(flatten)]
+    pub(in crate::cli) lab: LabArgs,
+}
+
+/// How a campaign is shown.
+#[derive(clap::Args)]
+pub(in crate::cli) struct OutputArgs {
+    /// `json` prints one JSON object per event to stdout.
+    #[arg(long, value_enum, default_value_t, value_name = "FORMAT", help_heading = "Output")]
+    pub(in crate::cli) message_format: MessageFormat,
+
+    /// Show only failures and the last line.
+    #[arg(short, long, conflicts_with = "verbose", help_heading = "Output")]
+    pub(in crate::cli) quiet: bool,
+
+    /// Show every run, and all details of each cause.
+    #[arg(short, long, help_heading = "Output")]
+    pub(in crate::cli) verbose: bool,
+
+    /// Show no progress bar, and no lines about the progress without a terminal.
+    #[arg(long, help_heading = "Output")]
+    pub(in crate::cli) no_progress: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
+pub(in crate::cli) enum Traces {
+    /// Every run.
+    #[default]
+    All,
+    /// Runs that fail.
+    Failed,
+    /// No run.
+    None,
+}

@@ -1,0 +1,100 @@
+//! Raw arguments, as they are typed.
+
+mod campaign;
+mod others;
+mod results;
+mod run;
+mod traces;
+
+use clap::{Parser, Subcommand, ValueEnum};
+
+pub(super) use self::{campaign::*, others::*, results::*, run::*, traces::*};
+use super::version;
+use crate::workflow::grade_options::GradeArgs;
+
+/// Exit codes, shown below every help text.
+const EXIT_CODES: &str = "\
+Exit codes:
+    0  all runs passed            3  raftlab or its environment failed
+    1  a run failed               4  nothing was selected
+    2  wrong usage or input       5  worse than the baseline
+                                130  interrupted";
+
+/// Test implementations of the MIT 6.824 / 6.5840 Raft labs in deterministic virtual time.
+#[derive(Parser)]
+#[command(name = "raftlab", version, long_version = version::LONG.as_str(), after_help = EXIT_CODES, infer_subcommands = true)]
+pub(super) struct Args {
+    /// When to use colours.
+    #[arg(long, value_enum, default_value_t, global = true, value_name = "WHEN")]
+    pub(super) color: ColorChoice,
+
+    #[command(subcommand)]
+    pub(super) command: Command,
+}
+
+#[derive(Clone, Copy, Default, ValueEnum)]
+pub(super) enum ColorChoice {
+    /// On a terminal, unless NO_COLOR is set.
+    #[default]
+    Auto,
+    Always,
+    Never,
+}
+
+#[derive(Subcommand)]
+pub(super) enum Command {
+    /// Create a crate with a skeleton of the labs.
+    New(NewArgs),
+    /// Find out in minutes whether a solution passes, and what is wrong with it.
+    ///
+    /// Runs each of the course's tests once, the cheapest first. Then it spends a fixed amount of work on more seeds and on
+    /// raftlab's own tests. The same solution always gets the same runs.
+    Check(Box<CheckArgs>),
+    /// Run tests many times.
+    Test(Box<TestArgs>),
+    /// Test a Go solution whenever a file is saved, and show the first failure.
+    Watch(Box<WatchArgs>),
+    /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
+    Doctor(DoctorArgs),
+    /// Repeat one run and print its trace.
+    Replay(ReplayArgs),
+    /// Find the smallest scenario that fails like a run, and write it as a test.
+    Shrink(ShrinkArgs),
+    /// Print a stored trace.
+    Show(ShowArgs),
+    /// Draw a run as an interactive diagram in the browser.
+    View(DiagramArgs),
+    /// Grade the submissions of a class.
+    Grade(Box<GradeArgs>),
+    /// Merge the parts of a campaign, or of a class, that several machines have run.
+    Merge(MergeArgs),
+    /// Write reports about a finished campaign.
+    Report(ReportArgs),
+    /// Compare two campaigns.
+    Compare(CompareArgs),
+    /// Search the traces of a campaign.
+    Grep(GrepArgs),
+    /// List all tests or all rules.
+    List(ListArgs),
+    /// Explain a part, test, rule, check, outcome or mistake, or how to write your own tests.
+    Explain(ExplainArgs),
+    /// Measure which known bugs the tests find. Needs a clone of raftlab's repository.
+    Bugs(BugsArgs),
+    /// Print a completion script for a shell.
+    Completions {
+        /// The shell.
+        shell: clap_complete::Shell,
+    },
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+
+    #[test]
+    fn command_line_definition_is_valid() {
+        Args::command().debug_assert();
+    }
+}

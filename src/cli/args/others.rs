@@ -1,0 +1,100 @@
+//! The arguments of the remaining commands.
+
+use std::path::PathBuf;
+
+use crate::lab::Year;
+use crate::workflow::options::{LabArgs, MessageFormat, parse_jobs, parse_positive, parse_year};
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct NewArgs {
+    /// The crate's folder, which must be new or empty. It gives the crate its name.
+    #[arg(value_name = "DIR")]
+    pub(in crate::cli) folder: PathBuf,
+
+    /// Depend on the raftlab in this folder. The default is the clone that this program was built from. If that is
+    /// gone, give this option.
+    #[arg(long, value_name = "PATH")]
+    pub(in crate::cli) raftlab: Option<PathBuf>,
+
+    /// Write the reference implementation instead of a skeleton.
+    #[arg(long)]
+    pub(in crate::cli) solution: bool,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct DoctorArgs {
+    /// Examine the Go solution in this folder. The default is the solution in, below or around the current folder.
+    #[arg(long, value_name = "DIR")]
+    pub(in crate::cli) go: Option<PathBuf>,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct ListArgs {
+    /// List only these parts or tests (2C), or the tests in these files (mine.toml).
+    #[arg(value_name = "PART|TEST|FILE", conflicts_with = "rules")]
+    pub(in crate::cli) files: Vec<PathBuf>,
+
+    /// List the rules that watch every run.
+    #[arg(long)]
+    pub(in crate::cli) rules: bool,
+
+    #[command(flatten)]
+    pub(in crate::cli) lab: LabArgs,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct ExplainArgs {
+    /// A part (2C), a test (figure8-unreliable), a rule (election safety), a check (one), an outcome (stuck), a mistake
+    /// (vote-not-persisted), or `steps` for the language of your own tests. Without a name, list all names.
+    #[arg(value_name = "NAME")]
+    pub(in crate::cli) name: Vec<String>,
+
+    /// Number the parts as in this year. Since 2024, Raft is lab 3. The default is the year of the Go solution in the
+    /// current folder, or 2023.
+    #[arg(long, value_name = "YEAR", value_parser = parse_year)]
+    pub(in crate::cli) edition: Option<Year>,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct BugsArgs {
+    /// Names of bugs (vote-not-persisted), which include their variants, numbers (11), or parts (3X). The default is all bugs.
+    #[arg(value_name = "ID")]
+    pub(in crate::cli) ids: Vec<String>,
+
+    /// Maximum number of runs per test. A part ends after the first iteration that fails.
+    #[arg(short = 'n', long, default_value_t = 100, value_name = "N", value_parser = parse_positive::<u64>)]
+    pub(in crate::cli) iterations: u64,
+
+    /// Number of bugs at the same time. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(in crate::cli) jobs: Option<u16>,
+
+    /// The clone of raftlab's repository. The default is the one around the current folder.
+    #[arg(long, value_name = "DIR")]
+    pub(in crate::cli) root: Option<PathBuf>,
+
+    /// Compile raftlab and its libraries in this folder, which can be that of `raftlab grade`. The default is in the
+    /// repository's `target`.
+    #[arg(long, value_name = "DIR")]
+    pub(in crate::cli) cache: Option<PathBuf>,
+
+    /// Only check the patches. Build nothing.
+    #[arg(long, conflicts_with_all = ["write", "findings"])]
+    pub(in crate::cli) check: bool,
+
+    /// Update the table in this Markdown page. Rows of other bugs stay.
+    #[arg(long, value_name = "FILE")]
+    pub(in crate::cli) write: Option<PathBuf>,
+
+    /// Update this file with what each rule reported, one JSON object per line. Lines about other bugs stay.
+    #[arg(long, value_name = "FILE")]
+    pub(in crate::cli) findings: Option<PathBuf>,
+
+    /// `json` prints one JSON object per bug to stdout.
+    #[arg(long, value_enum, default_value_t, value_name = "FORMAT")]
+    pub(in crate::cli) message_format: MessageFormat,
+
+    /// Show no progress bar.
+    #[arg(long)]
+    pub(in crate::cli) no_progress: bool,
+}

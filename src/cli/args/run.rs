@@ -1,0 +1,115 @@
+//! The arguments of the commands that repeat one run.
+
+use std::path::PathBuf;
+
+use super::traces::ViewArgs;
+use crate::base::{Instant, Seed};
+use crate::workflow::options::{LabArgs, RulesArgs, SubjectArgs, parse_jobs, parse_positive};
+
+/// Which run of a test is played, and how.
+#[derive(clap::Args)]
+pub(in crate::cli) struct RunArgs {
+    /// The seed of the run, which the report of the failure contains.
+    #[arg(long, value_name = "SEED")]
+    pub(in crate::cli) seed: Option<Seed>,
+
+    /// Play this iteration of the campaign with the seed --campaign-seed.
+    #[arg(long, value_name = "K", conflicts_with = "seed", value_parser = parse_positive::<u64>)]
+    pub(in crate::cli) iteration: Option<u64>,
+
+    /// The seed of the campaign for --iteration.
+    #[arg(long, default_value = "0x5eed", value_name = "SEED")]
+    pub(in crate::cli) campaign_seed: Seed,
+
+    #[command(flatten)]
+    pub(in crate::cli) rules: RulesArgs,
+
+    /// Abort a run if one of its steps takes longer than this in real time.
+    #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub(in crate::cli) stuck_after: std::time::Duration,
+
+    #[command(flatten)]
+    pub(in crate::cli) subject: SubjectArgs,
+
+    #[command(flatten)]
+    pub(in crate::cli) lab: LabArgs,
+}
+
+impl RunArgs {
+    /// Returns the options that play the same run.
+    pub(in crate::cli) fn options(&self) -> Vec<String> {
+        [self.subject.options(), self.lab.options(), self.rules.options()].concat()
+    }
+}
+
+#[derive(clap::Args)]
+#[command(group(clap::ArgGroup::new("which").args(["seed", "iteration"]).required(true)))]
+pub(in crate::cli) struct ReplayArgs {
+    /// The test, or a file with one test (mine.toml).
+    #[arg(value_name = "TEST")]
+    pub(in crate::cli) test: String,
+
+    #[command(flatten)]
+    pub(in crate::cli) run: RunArgs,
+
+    /// Play the run twice and compare the results.
+    #[arg(long)]
+    pub(in crate::cli) check_determinism: bool,
+
+    /// Write the trace to this file instead of stdout.
+    #[arg(short, long, value_name = "FILE")]
+    pub(in crate::cli) out: Option<PathBuf>,
+
+    /// Instead of the trace, show the state of every server at this instant, in seconds of virtual time.
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["columns", "only", "ignore", "server", "from", "to"])]
+    pub(in crate::cli) until: Option<Instant>,
+
+    /// Add a line whenever the state of a server changes: its role, vote, log, indices or timer.
+    #[arg(long, conflicts_with = "until")]
+    pub(in crate::cli) states: bool,
+
+    // This is the last field, because clap puts all later options below its heading.
+    #[command(flatten)]
+    pub(in crate::cli) view: ViewArgs,
+}
+
+#[derive(clap::Args)]
+#[command(group(clap::ArgGroup::new("which").args(["seed", "iteration"]).required(true)))]
+pub(in crate::cli) struct ShrinkArgs {
+    /// The test, or a file with one test (mine.toml).
+    #[arg(value_name = "TEST")]
+    pub(in crate::cli) test: String,
+
+    #[command(flatten)]
+    pub(in crate::cli) run: RunArgs,
+
+    /// Stop the search after this time, and keep the best result. Ctrl-C does the same.
+    #[arg(long, default_value = "1m", value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub(in crate::cli) time_budget: std::time::Duration,
+
+    /// Number of threads. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(in crate::cli) jobs: Option<u16>,
+
+    /// Write the test to this file. The default is a new file with the name of the rule.
+    #[arg(short, long, value_name = "FILE")]
+    pub(in crate::cli) out: Option<PathBuf>,
+}
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct DiagramArgs {
+    /// A test with --seed or --iteration, or the file of a stored trace. The file can be compressed.
+    #[arg(value_name = "TEST|FILE")]
+    pub(in crate::cli) source: String,
+
+    #[command(flatten)]
+    pub(in crate::cli) run: RunArgs,
+
+    /// Write the page to this file, and do not open it. The default is a new file in the system's temporary folder.
+    #[arg(short, long, value_name = "FILE")]
+    pub(in crate::cli) out: Option<PathBuf>,
+
+    /// Only write the page and print its path.
+    #[arg(long)]
+    pub(in crate::cli) no_open: bool,
+}

@@ -1,0 +1,249 @@
+//! Turns the arguments of `raftlab test` into a plan. Reports every mistake that a user can make.
+#![expect(clippy::disallowed_types, reason = "folder names depend on the wall clock, which no run sees")]
+
+use std::io::IsTerminal as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::SystemTime;
+
+use regex::Regex;
+
+use super::args::{TestArgs, Traces};
+use super::failed::Last;
+use crate::base::Seed;
+use crate::lab::Test;
+use crate::report::ReplayCommand;
+use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
+use crate::workflow::campaign::newest::RUNS;
+use crate::workflow::campaign::plan::{Plan, SEED, cores, fresh_seed};
+use crate::workflow::campaign::subject::{Own, Subject};
+use crate::workflow::error::Failed;
+use crate::workflow::options::{MessageFormat, Partition, SeedChoice};
+use crate::workflow::{output, partition};
+
+/// Default number of iterations of each test.
+const ITERATIONS: u64 = 100;
+
+/// Turns arguments into a plan. `own` is the implementation that this program was built with.
+pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> {
+    check_stdout(&args)?;
+    args.lab.take_files(&mut args.names);
+    args.names = super::spelling::split_lists(&args.names);
+    let last = args.failed.clone().map(|folder| Last::find(folder.as_deref())).transpose()?;
+    if let Some(Some(last)) = &last {
+        last.fill(&mut args)?;
+    }
+    let mut subject = Subject::find(&args.subject, own)?;
+    let tests = select(&args, &subject)?;
+    if let Some(folder) = args.out.as_deref().filter(|_| !args.resume) {
+        // A solution in Go takes seconds to compile. The user should learn this before.
+        Store::check_free(folder).map_err(Failed::usage)?;
+    }
+    let slice = match args.partition {
+        None => Slice::WHOLE,
+        Some(Partition::Given(slice)) => slice,
+        Some(Partition::Auto) => partition::of_engine(|name| std::env::var(name).ok())?,
+    };
+    let seed = match args.seed {
+        None => SEED,
+        Some(SeedChoice::Given(seed)) => seed,
+        Some(SeedChoice::Random) => fresh_seed(),
+    };
+    if slice.of() > 1 && matches!(args.seed, Some(SeedChoice::Random)) {
+        return Err(Failed::usage(
+            "--seed random with --partition: every slice would draw its own seed; give all slices the same number",
+        ));
+    }
+    let iterations = iterations(&args);
+    // More workers than runs would only waste threads.
+    let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
+    let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
+    let selection = selection(&args);
+    subject.prepare(&tests, &mut args.subject, jobs)?;
+    let title = title(&tests, &args, &subject.name, (seed, slice), jobs);
+    let keep = match args.traces {
+        Traces::All => Keep::All,
+        Traces::Failed => Keep::Failed,
+        Traces::None => Keep::Nothing,
+    };
+    let rules = Rules::from(args.rules);
+    let options = [args.subject.options(), args.lab.options(), args.rules.options()].concat();
+    let folder = args.out.clone().unwrap_or_else(|| new_folder(&tests));
+    let tests: Vec<Planned> = tests.into_iter().map(|test| Planned { test, iterations }).collect();
+    let (first, mut note) = match &last {
+        None => (vec![], None),
+        Some(None) => (vec![], Some(format!("there is no campaign in {RUNS} yet"))),
+        Some(Some(last)) => {
+            let first = last.among(&tests, seed, slice, rules)?;
+            let note = last.note(first.len());
+            (first, Some(note))
+        }
+    };
+    let mut suspected = vec![];
+    // The order is only a help, so a damaged campaign is no error.
+    if last.is_none()
+        && (args.until_failure || args.time_budget.is_some())
+        && let Ok(Some(last)) = Last::find(None)
+    {
+        suspected = last.suspected(&tests);
+        note = (!suspected.is_empty()).then(|| "what has failed in the last campaign comes first".to_owned());
+    }
+    Ok(Plan {
+        subject,
+        title,
+        first,
+        suspected,
+        note,
+        seed,
+        is_check: args.is_check,
+        selection,
+        slice,
+        jobs,
+        check_determinism: args.check_determinism,
+        verdict_only: args.verdict_only,
+        max_failures: args.max_fail.or((args.fail_fast || args.until_failure).then_some(1)),
+        time_budget: args.time_budget,
+        patience: args.stuck_after,
+        rules,
+        traces: TraceOptions { keep, folder, budget: args.trace_budget },
+        // `--traces none` without `--out` writes nothing to disk.
+        keeps_results: keep != Keep::Nothing || args.out.is_some(),
+        plain_traces: args.plain_traces,
+        resume: args.resume,
+        shrinks: args.shrink,
+        reports: args.reports.clone(),
+        gate: args.gate,
+        json: args.output.message_format == MessageFormat::Json,
+        quiet: args.output.quiet,
+        verbose: args.output.verbose,
+        progress: !args.output.no_progress && std::io::stderr().is_terminal(),
+        progress_lines: !args.output.no_progress && !std::io::stderr().is_terminal(),
+        replay: ReplayCommand::of_this_program(&options),
+        options,
+        tests,
+    })
+}
+
+/// Returns the arguments that select the tests, the solution and the rules.
+fn selection(args: &TestArgs) -> Vec<String> {
+    let filter = args.filter.iter().map(|filter| format!("--filter={filter}")).collect();
+    [args.names.clone(), filter, args.subject.options(), args.lab.options(), args.rules.options()].concat()
+}
+
+/// Rejects two formats on stdout, which no program could parse.
+fn check_stdout(args: &TestArgs) -> Result<(), Failed> {
+    if args.reports.github && args.output.message_format == MessageFormat::Json {
+        return Err(Failed::usage(
+            "--github with --message-format json: both write to stdout; use `raftlab report DIR --github` after the \
+             campaign instead",
+        ));
+    }
+    Ok(())
+}
+
+/// Returns the number of iterations of each test, or none if the campaign continues until a run fails.
+fn iterations(args: &TestArgs) -> Option<u64> {
+    args.iterations.or((!args.until_failure).then_some(ITERATIONS))
+}
+
+fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> {
+    let filter = args.filter.as_deref().map(pattern).transpose()?;
+    let mut tests = subject.select(&args.lab, &args.names, filter.as_ref())?;
+    let all = tests.clone();
+    // Lab 2 comes before Raft.
+    let is_playable = |test: &Test| subject.has_service_of(test) && !subject.has_not_started(test);
+    let goes_on_without_raft = all.iter().any(|test| is_playable(test));
+    leave_out(&mut tests, |test| !subject.has_service_of(test), |test| subject.without_service(test))?;
+    tests.retain(|test| is_playable(test) || !goes_on_without_raft);
+    let not_started = not_started(&all, &tests, subject);
+    if !subject.has_snapshots() {
+        leave_out(&mut tests, Test::needs_snapshots, without_snapshots)?;
+    }
+    if args.lab.labs.is_empty() {
+        subject.keep_edition(&mut tests, &args.names);
+    }
+    if !not_started.is_empty() {
+        output::say(&format!("not started: {}", not_started.join(" ")));
+    }
+    if tests.is_empty() {
+        let filter = args.filter.as_deref().unwrap_or_default();
+        return Err(Failed::nothing(format!("no test matches `{filter}`; `raftlab list` shows all tests")));
+    }
+    Ok(tests)
+}
+
+/// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.
+fn not_started(all: &[Arc<Test>], left: &[Arc<Test>], subject: &Subject) -> Vec<String> {
+    let is_left = |part: &str| left.iter().any(|test| test.info.part == part);
+    let name = |test: &Arc<Test>| {
+        if !is_left(&test.info.part) {
+            return Some(test.info.part.clone());
+        }
+        test.lab().is_go_only().then(|| test.lab().name().to_owned())
+    };
+    let mut names: Vec<String> = Vec::new();
+    for name in all.iter().filter(|test| subject.has_not_started(test)).filter_map(name) {
+        names.extend((!names.contains(&name)).then_some(name));
+    }
+    names
+}
+
+/// Removes the tests that need a feature which the implementation lacks. Fails if no other test is left.
+fn leave_out(
+    tests: &mut Vec<Arc<Test>>,
+    asks_for_it: impl Fn(&Test) -> bool,
+    refusal: impl Fn(&Test) -> Failed,
+) -> Result<(), Failed> {
+    let wanted = tests.iter().find(|test| asks_for_it(test)).cloned();
+    tests.retain(|test| !asks_for_it(test));
+    match wanted {
+        Some(test) if tests.is_empty() => Err(refusal(&test)),
+        _ => Ok(()),
+    }
+}
+
+/// The error for a test with snapshots, if the implementation does not support them.
+pub(super) fn without_snapshots(test: &Test) -> Failed {
+    Failed::usage(format!(
+        "{} needs Raft's method `Snapshot`, which the course introduced in 2021, but this solution is older",
+        test.path()
+    ))
+}
+
+/// Parses a regular expression.
+pub(super) fn pattern(text: &str) -> Result<Regex, Failed> {
+    Regex::new(text).map_err(|error| Failed::usage(format!("`{text}` is not a regular expression: {error}")))
+}
+
+fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed, Slice), jobs: usize) -> String {
+    let tests = match tests {
+        [one] => one.path(),
+        many => format!("{}: {} tests", parts(many).join(" "), many.len()),
+    };
+    let slice = if slice == Slice::WHOLE { String::new() } else { format!(", {slice}") };
+    let often = match iterations(args) {
+        _ if args.is_check => String::new(),
+        Some(often) => format!(" x {often} iterations"),
+        None => " until a run fails,".to_owned(),
+    };
+    let budget = args.time_budget.map(|budget| format!(", {} at most", humantime::format_duration(budget)));
+    let budget = budget.unwrap_or_default();
+    format!("{tests}{often} of {name}, seed {seed}{slice}, {jobs} workers{budget}")
+}
+
+fn parts(tests: &[Arc<Test>]) -> Vec<&str> {
+    let mut parts: Vec<&str> = tests.iter().map(|test| test.info.part.as_str()).collect();
+    parts.dedup();
+    parts
+}
+
+/// Returns a new folder's path, such as `raftlab-runs/20261121-091500-2C`. Appends a number if the folder exists.
+fn new_folder(tests: &[Arc<Test>]) -> PathBuf {
+    let now = humantime::format_rfc3339_seconds(SystemTime::now()).to_string();
+    let digits: String = now.chars().filter(char::is_ascii_digit).collect();
+    let (day, time) = digits.split_at(8);
+    let name = format!("{day}-{time}-{}", parts(tests).join("-"));
+    let folder = Path::new(RUNS).join(&name);
+    let numbered = (2..).map(|number| Path::new(RUNS).join(format!("{name}.{number}")));
+    std::iter::once(folder).chain(numbered).find(|folder| !folder.exists()).expect("numbers do not end")
+}

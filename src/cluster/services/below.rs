@@ -1,0 +1,124 @@
+//! The tester's layer between a server of a key/value service and its Raft. It reports everything that passes.
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::{Rc, Weak};
+
+use bytes::Bytes;
+
+use crate::api::{ApplyMsg, ApplyReceiver, Inspect, Raft, ServerState, Started};
+use crate::base::{Command, Incarnation, Index};
+use crate::cluster::cluster::Cluster;
+use crate::cluster::sampler::Sampler;
+use crate::sim::Taker;
+use crate::trace::{Effect, Event, Stack, Trace};
+
+/// The snapshot that a server has restored.
+pub(in crate::cluster) struct Restored {
+    pub(in crate::cluster) snapshot: Bytes,
+    /// The indices that the snapshot may go through. The first message that Raft applies shows which one is right.
+    pub(in crate::cluster) indices: BTreeSet<Index>,
+    /// The index that was reported.
+    pub(in crate::cluster) index: Index,
+}
+
+/// Returns the Raft that `sampler` observes, and the receiver of what it sends through `channel`, as the service sees
+/// them.
+pub(in crate::cluster) fn place(
+    cluster: &Rc<Cluster>,
+    server: Incarnation,
+    sampler: Rc<Sampler>,
+    channel: Taker<ApplyMsg>,
+    restored: Option<Restored>,
+) -> (Rc<dyn Raft>, ApplyReceiver) {
+    let trace = cluster.trace.clone();
+    let above = Above { server, trace: trace.clone(), restored: RefCell::new(restored) };
+    let below = Below { server, cluster: Rc::downgrade(cluster), trace, sampler };
+    let origin = channel.origin();
+    let taken = move |message: &ApplyMsg| {
+        above.trace.act(server, || Effect::Applies(Stack::default()), &origin);
+        above.applied(message);
+    };
+    (Rc::new(below), ApplyReceiver::new(channel, taken))
+}
+
+impl Restored {
+    /// Returns the snapshot's real index, which follows from the first message that Raft applies. None if the
+    /// reported index is right, or if no index fits.
+    fn correction(&self, first: &ApplyMsg) -> Option<Index> {
+        let index = match first {
+            ApplyMsg::Command { index, .. } => index.checked_sub(1)?,
+            ApplyMsg::Snapshot { index, .. } => *index,
+        };
+        (index != self.index && self.indices.contains(&index)).then_some(index)
+    }
+}
+
+/// Reports everything that the service receives from its Raft.
+struct Above {
+    server: Incarnation,
+    trace: Rc<Trace>,
+    /// The snapshot that the server has restored, until Raft applies something.
+    restored: RefCell<Option<Restored>>,
+}
+
+impl Above {
+    fn applied(&self, message: &ApplyMsg) {
+        let server = self.server;
+        if let Some(restored) = self.restored.take()
+            && let Some(index) = restored.correction(message)
+        {
+            self.trace.emit(&Event::SnapshotRestored { server, index, snapshot: &restored.snapshot });
+        }
+        match message {
+            ApplyMsg::Command { index, command } => {
+                self.trace.emit(&Event::Applied { server, index: *index, command });
+            }
+            ApplyMsg::Snapshot { index, term, snapshot } => {
+                self.trace.emit(&Event::SnapshotApplied { server, index: *index, term: *term, snapshot });
+            }
+        }
+    }
+}
+
+/// A Raft as the service sees it. Calls that can change the Raft's state sample it afterwards, before their result is
+/// reported.
+struct Below {
+    server: Incarnation,
+    /// Weak, because the cluster owns the servers, and they own this.
+    cluster: Weak<Cluster>,
+    trace: Rc<Trace>,
+    sampler: Rc<Sampler>,
+}
+
+impl Raft for Below {
+    fn start(&self, command: Command) -> Option<Started> {
+        let started = self.sampler.raft().start(command.clone());
+        self.sampler.sample();
+        if let Some(Started { index, term }) = started {
+            self.trace.emit(&Event::CommandAccepted { server: self.server, index, term, command: &command });
+        }
+        started
+    }
+
+    fn state(&self) -> ServerState {
+        self.sampler.raft().state()
+    }
+
+    fn snapshot(&self, index: Index, snapshot: Bytes) {
+        self.trace.emit(&Event::SnapshotTaken { server: self.server, index, snapshot: &snapshot });
+        if let Some(cluster) = self.cluster.upgrade() {
+            cluster.kv().took(&snapshot, index);
+        }
+        self.sampler.raft().snapshot(index, snapshot);
+        self.sampler.sample();
+    }
+
+    fn kill(&self) {
+        self.sampler.raft().kill();
+    }
+
+    fn inspect(&self) -> Option<&dyn Inspect> {
+        self.sampler.raft().inspect()
+    }
+}

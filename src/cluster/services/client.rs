@@ -1,0 +1,115 @@
+//! A client of any service: an identity, connections, and tasks (`lab-spec/kv.md` §3.3, §3.6).
+//!
+//! Its operations are in `kv_client`, `controller_client` and `invocations`.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use super::kv::Waiting;
+use crate::api::{Clerk, ClerkBoot};
+use crate::base::{Alive, ClientId, ServerId};
+use crate::cluster::actions::Action;
+use crate::cluster::cluster::Cluster;
+use crate::net::{Caller, Network};
+use crate::sim::{GroupId, Sim};
+
+/// A client of the service. Clones are the same client.
+#[derive(Clone)]
+pub struct Client {
+    pub(crate) id: ClientId,
+    /// Group 0 of the run.
+    pub(in crate::cluster) cluster: Rc<Cluster>,
+    /// None if it only sends invocations, whose code runs in the tasks of the program.
+    tasks: Option<Rc<Tasks>>,
+    /// What performs its Gets, Puts and Appends, if it has such operations.
+    pub(in crate::cluster) clerk: Option<Rc<dyn Clerk>>,
+    /// Whether the test has stopped waiting for its calls.
+    pub(super) is_dismissed: Rc<Cell<bool>>,
+}
+
+/// The tasks of a clerk. They end with the last clone of its client.
+struct Tasks {
+    sim: Sim,
+    group: GroupId,
+    alive: Alive,
+}
+
+impl Drop for Tasks {
+    fn drop(&mut self) {
+        self.alive.end();
+        self.sim.cancel(self.group);
+    }
+}
+
+impl Client {
+    /// Creates a client that has no clerk, and reaches no server.
+    pub(in crate::cluster) fn new(cluster: Rc<Cluster>, id: ClientId) -> Client {
+        Client { id, cluster, tasks: None, clerk: None, is_dismissed: Rc::default() }
+    }
+
+    /// Creates a client that can reach these servers. `make` makes its clerk, which calls the servers of `network`.
+    pub(super) fn with_clerk<C>(
+        cluster: &Rc<Cluster>,
+        network: &Network,
+        to: &[ServerId],
+        make: impl FnOnce(ClerkBoot, &Caller) -> C,
+    ) -> (Client, C) {
+        let id = cluster.kv().next_client();
+        let mut random = cluster.settings.streams.numbered_stream("clerk", u64::from(id.number()));
+        let mut order: Vec<ServerId> = cluster.servers().collect();
+        random.shuffle(&mut order);
+
+        let group = cluster.sim.group(&id.to_string());
+        let alive = Alive::new();
+        let caller = Caller::client(id, group, alive.clone());
+        let boot = ClerkBoot::new(&cluster.sim, network, caller.clone(), order, random);
+        let clerk = cluster.sim.enter(group, || make(boot, &caller));
+
+        let tasks = Rc::new(Tasks { sim: cluster.sim.clone(), group, alive });
+        let client = Client { tasks: Some(tasks), ..Client::new(cluster.clone(), id) };
+        client.connect(to);
+        (client, clerk)
+    }
+
+    pub(super) fn using(self, clerk: Rc<dyn Clerk>) -> Client {
+        Client { clerk: Some(clerk), ..self }
+    }
+
+    /// Returns the client's identity.
+    pub fn id(&self) -> ClientId {
+        self.id
+    }
+
+    /// Lets the clerk also reach these servers.
+    pub fn connect(&self, to: &[ServerId]) {
+        self.cluster.record(|| Action::Reach(self.id, to.to_vec()));
+        for server in to {
+            self.cluster.kv().ends.connect(self.id, *server);
+        }
+    }
+
+    /// Lets the clerk reach no server any more.
+    pub fn disconnect(&self) {
+        self.cluster.kv().ends.disconnect(self.id);
+    }
+
+    /// Counts a completed operation.
+    pub fn count(&self) {
+        self.cluster.kv().count_operation();
+    }
+
+    /// Performs an operation in a task of the client. `name` and `key` describe it if it never ends.
+    pub(in crate::cluster) async fn run<T: 'static>(
+        &self,
+        name: &'static str,
+        key: String,
+        operation: impl Future<Output = T> + 'static,
+    ) -> T {
+        let tasks = self.tasks.as_ref().expect("a client with a clerk has tasks");
+        let kv = self.cluster.kv();
+        kv.begin_operation(self.id, Waiting { since: self.cluster.now(), name, key });
+        let result = self.cluster.sim.spawn(tasks.group, operation).await;
+        kv.end_operation(self.id);
+        result
+    }
+}

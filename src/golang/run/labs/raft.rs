@@ -1,0 +1,68 @@
+//! Solutions of the Raft labs, which implement [`Raft`] like any other solution.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::api::{Blocked, Boot, Command, Inspect, Raft, ServerState, SnapshotFormat, Started, Submitted};
+use crate::base::{Index, Instant};
+use crate::golang::run::engine::Program;
+use crate::golang::run::instance::Living as _;
+use crate::golang::run::server::Server;
+
+/// Starts one life of a server.
+pub(in crate::golang::run) fn make(program: Arc<Program>, boot: Boot) -> Rc<dyn Raft> {
+    let server = Server::new(program, boot, vec![]);
+    server.begin(None, &[]);
+    Rc::new(Door(server))
+}
+
+/// The interface that raftlab calls.
+struct Door(Rc<Server>);
+
+impl Raft for Door {
+    fn start(&self, _: Command) -> Option<Started> {
+        unreachable!("the tester calls `submit`, because `Start` may wait")
+    }
+
+    fn submit(&self, command: Command) -> Submitted {
+        Submitted::Waits(self.0.start(&command))
+    }
+
+    fn answer(&self, call: u32) -> Result<Option<Started>, Instant> {
+        self.0.answer(call)
+    }
+
+    fn state(&self) -> ServerState {
+        self.0.reported_state()
+    }
+
+    fn acting_state(&self) -> ServerState {
+        self.0.state()
+    }
+
+    fn snapshot(&self, index: Index, snapshot: Bytes) {
+        self.0.snapshot(index, snapshot);
+    }
+
+    fn kill(&self) {
+        self.0.kill();
+    }
+
+    fn inspect(&self) -> Option<&dyn Inspect> {
+        self.0.inspect()
+    }
+
+    fn snapshot_format(&self) -> SnapshotFormat {
+        self.0.snapshot_format()
+    }
+
+    fn negative_index(&self) -> Option<i64> {
+        self.0.instance().guest.open().negative_index
+    }
+
+    fn blocked(&self) -> Vec<Blocked> {
+        self.0.blocked()
+    }
+}

@@ -1,0 +1,11 @@
+//! Whose fault it is that a submission is not built.
+#![cfg(unix)]
+
+/// Why a submission cannot be played.
+#[derive(Debug)]
+pub(super) enum Failure {
+    /// It earns no points.
+    Own(String),
+    /// It is not graded.
+    Obstacle(String),
+}

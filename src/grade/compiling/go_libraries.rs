@@ -1,0 +1,29 @@
+//! Downloads the libraries of a hand-in in Go. Go only gets the descriptions of its modules, and none of its code.
+#![cfg(unix)]
+
+use std::path::Path;
+
+use super::gather::{Wanted, gather, write_all};
+use super::go::base;
+use crate::golang::download;
+use crate::grade::shown::shown;
+
+/// Downloads the libraries of the sources in `folder`. It can write to `work`.
+///
+/// # Errors
+/// Says why some are missing.
+pub(crate) fn download_libraries(folder: &Path, work: &Path) -> Result<(), String> {
+    let Some(base) = base(folder) else { return Ok(()) };
+    let mut files = gather(&base, Path::new(""), Wanted::Go)?.files;
+    files.retain(|path, _| path.ends_with("go.mod") || path.ends_with("go.sum"));
+    let Some(module) = ["src", ""].into_iter().find(|module| files.contains_key(&Path::new(module).join("go.mod")))
+    else {
+        return Ok(());
+    };
+    write_all(&files, work).map_err(|error| format!("cannot write to {}: {error}", work.display()))?;
+    match download(&work.join("src").join(module), work) {
+        Ok(None) => Ok(()),
+        Ok(Some(errors)) => Err(shown(errors.trim_end())),
+        Err(trouble) => Err(trouble.to_string()),
+    }
+}

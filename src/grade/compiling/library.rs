@@ -1,0 +1,217 @@
+//! Compiles raftlab and the libraries that submissions may use to WebAssembly, once for all submissions.
+//!
+//! Cargo compiles them as dependencies of an empty package. Each submission is then compiled with rustc alone, which
+//! links these libraries. This takes seconds, and runs no build scripts.
+#![cfg(unix)]
+
+use std::fmt::Write as _;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::sources::{PROFILE, Raftlab, package_manifest};
+
+/// The target that submissions are compiled for.
+pub(super) const TARGET: &str = "wasm32-unknown-unknown";
+
+/// Name of the empty package.
+const PACKAGE: &str = "raftlab-submission";
+
+/// Compiled libraries for submissions.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Library {
+    /// The compiler that compiled the libraries.
+    pub(in crate::grade) compiler: PathBuf,
+    /// Folder with the compiler's own files.
+    pub(super) sysroot: PathBuf,
+    /// Folder with the compiled libraries and their dependencies.
+    pub(in crate::grade) folder: PathBuf,
+    /// Folder with the compiled macros, which run on this machine.
+    pub(super) macros: PathBuf,
+    /// Optimisation level of the libraries. Submissions use the same one.
+    pub(super) opt_level: String,
+    /// The libraries that submissions can import, with their files.
+    pub(in crate::grade) names: Vec<(String, PathBuf)>,
+}
+
+/// Compiles the libraries below `cache`, unless this has been done before. `more` contains libraries in addition to
+/// those of the skeleton, as `name` or `name@version`. Downloads what is missing. Like cargo, this uses the compiler that
+/// the environment variable `RUSTC` names, if it is set.
+///
+/// # Errors
+/// If cargo is missing or fails, or if the compiler does not support WebAssembly. Cargo prints its messages to stderr.
+pub fn library(raftlab: &Raftlab, more: &[String], cache: &Path) -> Result<Library, String> {
+    let (package, target) = (cache.join("package"), cache.join("target"));
+    write(&package, raftlab, more).map_err(|error| format!("cannot write to {}: {error}", package.display()))?;
+    let chosen = std::env::var_os("RUSTC").filter(|compiler| !compiler.is_empty()).map(PathBuf::from);
+    let rustc = chosen.as_deref().unwrap_or(Path::new("rustc"));
+    let sysroot = PathBuf::from(ask(rustc, &["--print", "sysroot"], &package)?);
+    if !sysroot.join("lib/rustlib").join(TARGET).join("lib").is_dir() {
+        add_target(chosen.as_deref(), &package)?;
+    }
+    // This usually works offline. Otherwise, it needs a network once.
+    let built = build(&package, &target, true).or_else(|_| build(&package, &target, false))?;
+    let [folder, macros] = [target.join(TARGET), target].map(|folder| folder.join("release").join("deps"));
+    let (names, opt_level) = named(&package, &built)?;
+    // Not rustup's program of the same name, which needs a home folder.
+    let compiler = chosen.unwrap_or_else(|| sysroot.join("bin").join("rustc"));
+    Ok(Library { compiler, sysroot, folder, macros, opt_level, names })
+}
+
+/// Installs the standard library for WebAssembly.
+fn add_target(chosen: Option<&Path>, package: &Path) -> Result<(), String> {
+    if let Some(compiler) = chosen {
+        let compiler = compiler.display();
+        return Err(format!("RUSTC is {compiler}, which has no standard library for {TARGET}; submissions need one"));
+    }
+    ask(Path::new("rustup"), &["target", "add", TARGET], package).map(drop).map_err(|error| {
+        format!(
+            "submissions are compiled to WebAssembly, but Rust's standard library for it is not installed: {}\nInstall it with \
+             `rustup target add {TARGET}`, or set RUSTC to a compiler that has it",
+            error.trim_end()
+        )
+    })
+}
+
+/// Returns the names of additional libraries, without their versions.
+pub(super) fn names_of(more: &[String]) -> Vec<String> {
+    more.iter().map(|library| split(library).0.to_owned()).collect()
+}
+
+fn split(library: &str) -> (&str, &str) {
+    library.split_once('@').unwrap_or((library, "*"))
+}
+
+fn write(package: &Path, raftlab: &Raftlab, more: &[String]) -> io::Result<()> {
+    let mut manifest = package_manifest(PACKAGE, raftlab);
+    for library in more {
+        let (name, version) = split(library);
+        // A lab file may ask for another version of a library that all submissions can use.
+        let own = format!("{name} = ");
+        manifest = manifest.split_inclusive('\n').filter(|line| !line.starts_with(&own)).collect();
+        let _ = writeln!(manifest, "{name} = {}", toml::Value::from(version));
+    }
+    manifest.push_str("\n[workspace]\n");
+    manifest.push_str(PROFILE);
+    fs::create_dir_all(package.join("src"))?;
+    // Use the library versions that raftlab was tested with, if they are known.
+    if let Raftlab::Folder(folder) = raftlab
+        && let Ok(lock) = fs::read(folder.join("Cargo.lock"))
+        && more.is_empty()
+    {
+        fs::write(package.join("Cargo.lock"), lock)?;
+    }
+    fs::write(package.join("Cargo.toml"), manifest)?;
+    fs::write(package.join("src/main.rs"), "fn main() {}\n")
+}
+
+/// Runs cargo. Returns one artifact per compiled target. Cargo prints its errors, except offline, where missing
+/// packages are expected.
+fn build(package: &Path, target: &Path, is_offline: bool) -> Result<Vec<Artifact>, String> {
+    let mut cargo = cargo(package);
+    cargo.args(["build", "--release", "--target", TARGET, "--message-format", "json-render-diagnostics"]);
+    cargo.arg("--target-dir").arg(target);
+    if is_offline {
+        cargo.arg("--offline").stderr(Stdio::piped());
+    } else {
+        cargo.stderr(Stdio::inherit());
+    }
+    let output = cargo.stdin(Stdio::null()).stdout(Stdio::piped()).output();
+    let output = output.map_err(|error| format!("cannot start cargo, which compiles submissions: {error}"))?;
+    if !output.status.success() {
+        return Err("the libraries that submissions need could not be compiled; see above".to_owned());
+    }
+    let messages = serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>();
+    let artifacts = messages.flatten().filter(|message| message["reason"] == "compiler-artifact");
+    Ok(artifacts.filter_map(|message| serde_json::from_value(message).ok()).collect())
+}
+
+#[derive(Deserialize)]
+struct Artifact {
+    package_id: String,
+    target: Target,
+    /// Compiler options. Libraries that only build scripts and macros need have different ones.
+    profile: Value,
+    filenames: Vec<PathBuf>,
+}
+
+#[derive(Deserialize)]
+struct Target {
+    kind: Vec<String>,
+}
+
+impl Artifact {
+    fn is_library(&self) -> bool {
+        self.target.kind.iter().any(|kind| kind == "lib" || kind == "rlib")
+    }
+
+    fn is_macros(&self) -> bool {
+        self.target.kind.iter().any(|kind| kind == "proc-macro")
+    }
+}
+
+/// Returns the libraries that the package depends on, with their files, and their optimisation level.
+fn named(package: &Path, artifacts: &[Artifact]) -> Result<(Vec<(String, PathBuf)>, String), String> {
+    let used = used(package)?;
+    let (_, raftlab) = used.iter().find(|(name, _)| name == "raftlab").ok_or("cargo does not know raftlab")?;
+    let own =
+        compiled(artifacts, raftlab).find(|artifact| artifact.is_library()).ok_or("cargo did not compile raftlab")?;
+    let file = |(name, id): &(String, String)| {
+        let is_it =
+            |artifact: &&Artifact| artifact.is_macros() || (artifact.is_library() && artifact.profile == own.profile);
+        let path = compiled(artifacts, id).find(is_it).and_then(|artifact| artifact.filenames.first());
+        path.map(|path| (name.clone(), path.clone())).ok_or_else(|| format!("cargo did not compile {name}"))
+    };
+    let opt_level = own.profile["opt_level"].as_str().unwrap_or("3").to_owned();
+    Ok((used.iter().map(file).collect::<Result<_, _>>()?, opt_level))
+}
+
+/// Returns the artifacts of a package.
+fn compiled<'a>(artifacts: &'a [Artifact], id: &'a str) -> impl Iterator<Item = &'a Artifact> {
+    artifacts.iter().filter(move |artifact| artifact.package_id == id)
+}
+
+/// Returns the direct dependencies of the package: their names in code, and their ids in cargo.
+fn used(package: &Path) -> Result<Vec<(String, String)>, String> {
+    // Without a platform, cargo would need the libraries of all platforms, but only those of this one are available.
+    let mut cargo = cargo(package);
+    cargo.args(["metadata", "--format-version", "1", "--offline", "--filter-platform", TARGET]);
+    cargo.stdin(Stdio::null()).stderr(Stdio::null());
+    let output = cargo.output().map_err(|error| format!("cannot start cargo: {error}"))?;
+    let metadata: Value = serde_json::from_slice(&output.stdout).map_err(|_| "cargo did not report what it built")?;
+    let root = &metadata["resolve"]["root"];
+    let nodes = metadata["resolve"]["nodes"].as_array().into_iter().flatten();
+    let own = nodes.filter(|node| node["id"] == *root).flat_map(|node| node["deps"].as_array()).flatten();
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    Ok(own.filter_map(|library| Some((text(&library["name"])?, text(&library["pkg"])?))).collect())
+}
+
+/// Returns a command that runs cargo in the package's folder, as if a user had started it there.
+fn cargo(package: &Path) -> Command {
+    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    cargo.current_dir(package);
+    // If cargo started this program, it has set variables that must not affect the inner cargo.
+    for (variable, _) in std::env::vars_os() {
+        let name = variable.to_string_lossy();
+        if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+            cargo.env_remove(&variable);
+        }
+    }
+    cargo
+}
+
+/// Runs a program in a folder, and returns the line that it prints.
+fn ask(program: &Path, arguments: &[&str], folder: &Path) -> Result<String, String> {
+    let output = Command::new(program).args(arguments).current_dir(folder).stdin(Stdio::null()).output();
+    let program = program.display();
+    let output =
+        output.map_err(|error| format!("cannot start {program}, which is needed to compile submissions: {error}"))?;
+    if !output.status.success() {
+        return Err(format!("{program} {}: {}", arguments.join(" "), String::from_utf8_lossy(&output.stderr)));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
+}

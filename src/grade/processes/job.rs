@@ -1,0 +1,57 @@
+//! What the processes of a submission in Go have to compile and load.
+#![cfg(unix)]
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use crate::cluster::LabKind;
+use crate::lab::Test;
+
+/// The variable that lists the parts.
+const PARTS: &str = "RAFTLAB_PARTS";
+
+/// The variable that chooses the compiler for native code.
+const COMPILER: &str = "RAFTLAB_COMPILER";
+
+/// Estimated milliseconds of runs from which Cranelift's faster code makes up for its slower compilation.
+const WORTH_OPTIMISING: u64 = 7_000;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Job {
+    parts: String,
+    compiler: String,
+}
+
+impl Job {
+    /// Returns the job for these tests, each with its number of iterations.
+    pub(in crate::grade) fn new(tests: &[(Arc<Test>, u64)]) -> Job {
+        let needed: BTreeSet<LabKind> = tests.iter().flat_map(|(test, _)| test.lab().programs()).collect();
+        let parts: Vec<&str> = needed.into_iter().map(LabKind::name).collect();
+        let work =
+            tests.iter().map(|(test, iterations)| iterations.saturating_mul(millis(test))).fold(0, u64::saturating_add);
+        let fitting = if work < WORTH_OPTIMISING { "quick" } else { "cranelift" };
+        let chosen = std::env::var(COMPILER).ok().filter(|compiler| !compiler.is_empty());
+        Job { parts: parts.join(","), compiler: chosen.unwrap_or_else(|| fitting.to_owned()) }
+    }
+
+    pub(in crate::grade) fn environment(&self) -> [(&'static str, &str); 2] {
+        [(PARTS, &self.parts), (COMPILER, &self.compiler)]
+    }
+
+    /// Returns whether the grader that has started this process needs a part.
+    pub(crate) fn needs(part: LabKind) -> bool {
+        std::env::var(PARTS).map_or(true, |parts| parts.split(',').any(|name| name == part.name()))
+    }
+}
+
+/// Returns roughly how long a run takes with Cranelift's code. Both compilers play the same runs, so an error only costs time.
+fn millis(test: &Test) -> u64 {
+    let is_busy = test.unreliable
+        || test.snapshots
+        || ["churn", "figure8"].iter().any(|word| test.scenario_name().contains(word));
+    match test.service() {
+        Some(_) => 1_000,
+        None if is_busy => 500,
+        None => 20,
+    }
+}

@@ -1,0 +1,67 @@
+//! Limits the processor time that all runs of one submission use together.
+//!
+//! A submission can stay within the limits of a single run, and still keep the grader busy for days.
+#![cfg(unix)]
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use super::death::{Death, SPENT};
+use crate::fact::Fact;
+
+/// Average processor time of a run that every submission may use. Correct solutions in Go need a quarter of it for the
+/// runs of lab 3C, which are the slowest.
+const PER_RUN: Duration = Duration::from_secs(5);
+
+/// Smallest quota. It lets a few runs be much slower than the average.
+const LEAST: Duration = Duration::from_secs(600);
+
+/// Returns the quota of a submission that will play so many runs.
+pub(in crate::grade) fn usual(runs: u64) -> Duration {
+    PER_RUN.saturating_mul(runs.try_into().unwrap_or(u32::MAX)).max(LEAST)
+}
+
+/// The processor time that a submission may use, and has used. All workers share it.
+pub(in crate::grade) struct Quota {
+    limit: Duration,
+    used_us: AtomicU64,
+}
+
+impl Quota {
+    pub(in crate::grade) fn new(limit: Duration) -> Quota {
+        Quota { limit, used_us: AtomicU64::new(0) }
+    }
+
+    /// Adds the processor time of a run.
+    pub(in crate::grade) fn add(&self, time: Duration) {
+        self.used_us.fetch_add(time.as_micros().try_into().unwrap_or(u64::MAX), Ordering::Relaxed);
+    }
+
+    /// Returns why the submission cannot play another run, if it has used up its quota.
+    pub(super) fn spent(&self) -> Option<Death> {
+        let spent = || Fact::ProcessorTimeSpent { limit: humantime::format_duration(self.limit).to_string() };
+        let used = Duration::from_micros(self.used_us.load(Ordering::Relaxed));
+        (used >= self.limit).then(|| Death::over(SPENT, spent()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quota_counts_the_time_of_all_runs() {
+        let quota = Quota::new(Duration::from_secs(3));
+        quota.add(Duration::from_millis(1_500));
+        assert_eq!(quota.spent(), None);
+        quota.add(Duration::from_millis(1_500));
+        let finding = quota.spent().expect("it is used up").run().outcome.finding().expect("it failed").clone();
+        assert!(finding.rule == SPENT && finding.evidence[0].to_string().contains("3s"), "{finding:?}");
+    }
+
+    #[test]
+    fn many_runs_get_more_time() {
+        assert_eq!(usual(1), LEAST);
+        assert_eq!(usual(2_800), Duration::from_secs(14_000));
+    }
+}

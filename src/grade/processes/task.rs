@@ -1,0 +1,50 @@
+//! Tasks that raftlab itself performs for a submission, in separate, confined processes.
+#![cfg(unix)]
+
+/// The language of a submission.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Language {
+    /// The submission is one WebAssembly module, `build/submission.wasm`.
+    Rust,
+    /// The `build` folder also describes how to read the state of the servers.
+    Go,
+}
+
+/// A task for a separate process. Its working directory is the submission's output folder, with the sources in `src`
+/// and the compiled files in `build`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Task {
+    /// Compile sources in Go to WebAssembly. For sources in Rust, the compiler runs directly.
+    CompileGo,
+    /// Compile the WebAssembly to native code, and check that the submission starts.
+    Prepare(Language),
+    /// Play runs on request of the grader.
+    Play(Language),
+}
+
+impl Task {
+    const ALL: [Task; 5] = [
+        Task::CompileGo,
+        Task::Prepare(Language::Rust),
+        Task::Prepare(Language::Go),
+        Task::Play(Language::Rust),
+        Task::Play(Language::Go),
+    ];
+
+    /// Returns the task for which this process was started, if there is one.
+    pub fn of_this_process() -> Option<Task> {
+        let argument = std::env::args_os().nth(1)?;
+        Task::ALL.into_iter().find(|task| argument == task.argument())
+    }
+
+    /// Returns the argument that starts a process for this task.
+    pub(in crate::grade) const fn argument(self) -> &'static str {
+        match self {
+            Task::CompileGo => "compiles-go-for-raftlab-grade",
+            Task::Prepare(Language::Rust) => "prepares-rust-for-raftlab-grade",
+            Task::Prepare(Language::Go) => "prepares-go-for-raftlab-grade",
+            Task::Play(Language::Rust) => "plays-rust-for-raftlab-grade",
+            Task::Play(Language::Go) => "plays-go-for-raftlab-grade",
+        }
+    }
+}

@@ -1,0 +1,407 @@
+//! The results of one submission, on disk and as a summary.
+#![cfg(unix)]
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::cut::Cut;
+use super::iterations::Iterations;
+use super::score::{Grade, Mark, State};
+use crate::grade::shown::shown;
+use crate::lab::{Grading, Points, Policy, Preset, Test};
+use crate::runner::{
+    Ending, Locations, Manifest, RunResult, Scoring, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole,
+};
+
+/// What only the first failures of a test come with.
+#[derive(Default)]
+pub(in crate::grade) struct Attached {
+    /// The compressed trace.
+    pub(in crate::grade) trace: Option<Vec<u8>>,
+    pub(in crate::grade) locations: Locations,
+}
+
+/// Number of failures of a test that keep a trace. These are the failures with the lowest iterations.
+pub(in crate::grade) const TRACES: usize = 3;
+
+/// Maximum size of a stored trace in bytes. A submission can write log lines of any length, and the traces of a class
+/// must fit on the disk.
+const TRACE_MAX: usize = 32 << 20;
+
+/// The results of one submission.
+pub(in crate::grade) struct Ledger {
+    folder: PathBuf,
+    pages: Vec<Page>,
+    store: Store,
+}
+
+/// The state of one test.
+#[derive(Default)]
+struct Page {
+    planned: u64,
+    done: Iterations,
+    cut: Cut,
+}
+
+impl Page {
+    /// Adds a run. Returns false if it had already been played.
+    fn add(&mut self, result: &RunResult) -> bool {
+        self.cut.add(result);
+        self.done.insert(result.iteration)
+    }
+
+    /// Returns the state of the test, if all iterations that count have been played.
+    fn end(&self) -> Option<State> {
+        let (is_complete, state) = match self.cut.end() {
+            None => (self.done.has_all(self.planned), State::Complete),
+            Some(last) => (self.done.has_all(last), State::GivenUp),
+        };
+        is_complete.then_some(state)
+    }
+
+    fn counts(&self, iteration: u64) -> bool {
+        self.cut.counts(iteration)
+    }
+}
+
+impl Ledger {
+    /// Opens the ledger in `folder`, and returns it with the current grade. If `goes_on` is set, it continues with
+    /// the existing results, unless they are those of another program.
+    pub(in crate::grade) fn open(
+        folder: &Path,
+        manifest: &Manifest,
+        tests: &[Arc<Test>],
+        policy: &Policy,
+        remarks: Vec<String>,
+        goes_on: bool,
+    ) -> Result<(Ledger, Grade), StoreError> {
+        let is_another = goes_on && !is_the_same(folder, manifest)?;
+        if is_another {
+            begin_anew(folder, tests)?;
+        }
+        let goes_on = goes_on && !is_another;
+        if let Ok(mut stored) = StoredCampaign::open(folder)
+            && goes_on
+            && manifest.is_of_same_release(&stored.manifest)
+        {
+            stored.set_points(&manifest.tests)?;
+        }
+        let page = |plan: &TestPlan| Page { planned: plan.iterations.unwrap_or(0), ..Page::default() };
+        let mut pages: Vec<Page> = manifest.tests.iter().map(page).collect();
+        let mut summary = empty(manifest, Some(scoring(manifest, policy, tests.iter().map(|test| test.grading))));
+        let store = if goes_on {
+            Store::resume(folder, manifest, |result| {
+                let place = summary.place_of(&result);
+                if pages[place].add(&result) {
+                    summary.add_graded(&timeless(result));
+                }
+            })
+        } else {
+            Store::create(folder, manifest)
+        }?;
+        summary.locations = store.locations();
+        let name = manifest.implementation.clone();
+        let mark = |test: &Arc<Test>| Mark {
+            grading: test.grading,
+            state: State::Open,
+            score: Points::default(),
+            max: test.points(),
+        };
+        let marks = tests.iter().map(mark).collect();
+        let manifest = manifest.clone();
+        let mut grade = Grade { name, build_error: None, manifest, summary, marks, remarks };
+        let mut ledger = Ledger { folder: folder.to_owned(), pages, store };
+        for place in 0..ledger.pages.len() {
+            ledger.settle(&mut grade, place)?;
+        }
+        Ok((ledger, grade))
+    }
+
+    /// Returns the folder that contains the ledger.
+    pub(in crate::grade) fn folder(&self) -> &Path {
+        &self.folder
+    }
+
+    /// Returns the iterations of a test that have been played.
+    pub(in crate::grade) fn done(&self, place: usize) -> Iterations {
+        self.pages[place].done.clone()
+    }
+
+    /// Returns the number of runs that may still have to be played.
+    pub(in crate::grade) fn left(&self, grade: &Grade) -> u64 {
+        let open = self.pages.iter().zip(&grade.summary.tests).filter(|(page, _)| page.end().is_none());
+        open.map(|(page, test)| page.planned.saturating_sub(test.played)).fold(0, u64::saturating_add)
+    }
+
+    /// Returns the failures of a test so far that can end it early.
+    pub(in crate::grade) fn cut(&self, place: usize) -> Cut {
+        self.pages[place].cut.clone()
+    }
+
+    /// Adds a run, with its trace, if it counts. Returns whether this run completes its test.
+    pub(in crate::grade) fn add(
+        &mut self,
+        grade: &mut Grade,
+        place: usize,
+        mut result: RunResult,
+        Attached { trace, locations }: Attached,
+    ) -> Result<bool, StoreError> {
+        if !self.pages[place].counts(result.iteration) {
+            return Ok(false);
+        }
+        let io = |error| StoreError::Io { path: self.folder.clone(), error };
+        if let Some(trace) = trace {
+            result.trace = Some(self.store_trace(&result, &trace).map_err(io)?);
+        }
+        // A stored run is never played again, so its locations must be stored first.
+        self.store.add_locations(&locations).map_err(io)?;
+        grade.summary.locations.extend(locations);
+        self.store.append(&result).map_err(io)?;
+        if self.pages[place].add(&result) {
+            grade.summary.add_graded(&timeless(result));
+        }
+        self.settle(grade, place)
+    }
+
+    /// If the test is complete, sets the score, and removes the runs that do not count. Returns whether it is.
+    fn settle(&mut self, grade: &mut Grade, place: usize) -> Result<bool, StoreError> {
+        let page = &self.pages[place];
+        let Some(state) = page.end() else { return Ok(false) };
+        if !page.counts(page.done.last()) {
+            let (obstacle, locations) = (grade.summary.obstacle.take(), std::mem::take(&mut grade.summary.locations));
+            grade.summary = self.without_surplus(grade)?;
+            (grade.summary.obstacle, grade.summary.locations) = (obstacle, locations);
+        }
+        grade.marks[place].settle(&grade.summary.tests[place], state);
+        self.tidy_traces(grade, place);
+        self.tidy_locations(grade)?;
+        grade.summary.forget_histograms();
+        Ok(true)
+    }
+
+    /// Removes the runs that do not count, and summarises the others.
+    fn without_surplus(&mut self, grade: &Grade) -> Result<Summary, StoreError> {
+        let mut summary = empty(&grade.manifest, grade.summary.scoring.as_ref().map(Scoring::emptied));
+        let pages = &mut self.pages;
+        let mut seen = vec![Iterations::default(); pages.len()];
+        self.store.retain(|result| {
+            let (place, iteration) = (summary.place_of(&result), result.iteration);
+            let is_kept = pages[place].counts(iteration) && seen[place].insert(iteration);
+            if is_kept {
+                summary.add_graded(&timeless(result));
+            }
+            is_kept
+        })?;
+        for (page, seen) in pages.iter_mut().zip(seen) {
+            page.done = seen;
+        }
+        Ok(summary)
+    }
+
+    /// Ends grading. If the time budget is used up, the score of an incomplete test depends on the runs that were
+    /// played. A test without any would cost points that the submission has not lost, so it is not graded then.
+    pub(in crate::grade) fn close(&mut self, grade: &mut Grade, ending: Ending) -> Result<(), StoreError> {
+        let open = (0..self.pages.len()).filter(|place| grade.marks[*place].state == State::Open);
+        for place in open.collect::<Vec<usize>>() {
+            self.tidy_traces(grade, place);
+            if ending == Ending::TimeBudget {
+                grade.marks[place].settle(&grade.summary.tests[place], State::Cut);
+            }
+        }
+        self.tidy_locations(grade)?;
+        let unplayed = grade.tests().filter(|(test, mark)| mark.state == State::Cut && test.played == 0).count();
+        if unplayed > 0 {
+            let reason = || {
+                format!("the time budget ended before the first run of {unplayed} of its {} tests", grade.marks.len())
+            };
+            grade.summary.obstacle = grade.summary.obstacle.take().or_else(|| Some(reason()));
+        }
+        let ending = if grade.is_final() { Ending::Complete } else { ending };
+        grade.summary.ending = Some(ending);
+        grade.summary.forget_histograms();
+        self.store.set_ending(Some(ending))
+    }
+
+    /// Returns whether all tests are complete.
+    pub(in crate::grade) fn is_complete(&self) -> bool {
+        self.pages.iter().all(|page| page.end().is_some())
+    }
+
+    fn store_trace(&self, result: &RunResult, trace: &[u8]) -> io::Result<PathBuf> {
+        let folder = self.folder.join(&result.test.name);
+        fs::create_dir_all(&folder)?;
+        let path = folder.join(format!("{:06}-{}.log", result.iteration, result.seed));
+        let mut text = Vec::new();
+        // An invalid trace does not affect the grade.
+        if zstd::Decoder::new(trace).and_then(|trace| trace.take(TRACE_MAX as u64 + 1).read_to_end(&mut text)).is_err()
+        {
+            text = b"the process that played the run did not send a trace\n".to_vec();
+        }
+        // The submission has printed some of it.
+        write_whole(&path, beginning(shown(&String::from_utf8_lossy(&text))).as_bytes())?;
+        Ok(path)
+    }
+
+    /// Keeps only the traces of the first failures by iteration. The order in which runs are played is random.
+    fn tidy_traces(&self, grade: &mut Grade, place: usize) {
+        let test = &mut grade.summary.tests[place];
+        for failure in test.failures.iter_mut().skip(TRACES) {
+            failure.trace = None;
+        }
+        let kept: BTreeSet<&Path> = test.failures.iter().filter_map(|failure| failure.trace.as_deref()).collect();
+        let entries = fs::read_dir(self.folder.join(&test.test.name)).into_iter().flatten().flatten();
+        let traces =
+            entries.map(|entry| entry.path()).filter(|path| path.extension().is_none_or(|kind| kind != "html"));
+        for path in traces.filter(|path| !kept.contains(path.as_path())) {
+            // A superfluous trace does no harm.
+            let _ = fs::remove_file(path);
+        }
+    }
+
+    /// Keeps only the locations of the same failures, and of the examples of mistakes.
+    pub(in crate::grade) fn tidy_locations(&self, grade: &mut Grade) -> Result<(), StoreError> {
+        let origins = grade.summary.origins();
+        let examples = origins.iter().map(|origin| (&origin.lead().result, &origin.lead().finding));
+        let failures = grade.summary.tests.iter().flat_map(|test| test.failures.iter().take(TRACES));
+        let failures = failures.filter_map(|failure| Some((failure, failure.run.outcome.finding()?)));
+        let mut locations = Locations::default();
+        for (result, finding) in failures.chain(examples) {
+            if let Some(found) = grade.summary.locations.found(result.seed, finding) {
+                locations.insert_found(result.seed, finding, found.clone());
+            }
+        }
+        grade.summary.locations = locations;
+        let locations = &grade.summary.locations;
+        self.store.set_locations(locations).map_err(|error| StoreError::Io { path: self.folder.clone(), error })
+    }
+}
+
+/// Shortens a trace that is too long.
+fn beginning(mut trace: String) -> String {
+    if trace.len() > TRACE_MAX {
+        let end = (0..=TRACE_MAX).rev().find(|end| trace.is_char_boundary(*end));
+        trace.truncate(end.unwrap_or_default());
+        trace.push_str("\nthe rest of the trace is not stored, because it is too long\n");
+    }
+    trace
+}
+
+/// Removes the processor time, because grades must not depend on the machine.
+pub(in crate::grade) fn timeless(result: RunResult) -> RunResult {
+    RunResult { cpu: Duration::ZERO, ..result }
+}
+
+pub(in crate::grade) fn empty(manifest: &Manifest, scoring: Option<Scoring>) -> Summary {
+    let mut summary =
+        Summary::new(manifest.seed(), manifest.tests.iter().map(|test| (test.info.clone(), test.iterations)));
+    summary.scoring = scoring;
+    summary
+}
+
+/// Earlier releases only played runs with the rules that cost points. Under that policy, the stored outcomes stand, even
+/// where a rule has changed since.
+pub(in crate::grade) fn scoring(manifest: &Manifest, policy: &Policy, tests: impl Iterator<Item = Grading>) -> Scoring {
+    let is_judged = policy.preset() == Preset::Strict && manifest.rules == policy.rules().to_string();
+    Scoring::new(policy.clone(), is_judged, tests)
+}
+
+/// Returns whether the results in a folder belong to the same program, and were played in the same way. Also true if there are no results.
+fn is_the_same(folder: &Path, manifest: &Manifest) -> Result<bool, StoreError> {
+    match StoredCampaign::open(folder) {
+        // The results of another release must stay. `Store::resume` explains why it cannot continue them.
+        Ok(stored) if !manifest.is_of_same_release(&stored.manifest) => Ok(true),
+        Ok(stored) => Ok((&stored.manifest.program, &stored.manifest.rules) == (&manifest.program, &manifest.rules)),
+        Err(StoreError::Missing { .. }) => Ok(true),
+        Err(error) => Err(error),
+    }
+}
+
+/// Removes the results of another program.
+fn begin_anew(folder: &Path, tests: &[Arc<Test>]) -> Result<(), StoreError> {
+    let io = |error| StoreError::Io { path: folder.to_owned(), error };
+    let is_gone = |removed: io::Result<()>| match removed {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(io(error)),
+        _ => Ok(()),
+    };
+    is_gone(fs::remove_file(folder.join(crate::grade::stored::FILE)))?;
+    is_gone(fs::remove_file(folder.join("campaign.json")))?;
+    tests.iter().try_for_each(|test| is_gone(fs::remove_dir_all(folder.join(&test.info.name))))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::ops::RangeInclusive;
+
+    use super::*;
+    use crate::base::Seed;
+    use crate::grade::processes::death::FINAL;
+    use crate::lab::{Edition, Lab};
+    use crate::runner::{Finding, Outcome, Run};
+
+    fn result(iteration: u64, rule: Option<&str>) -> RunResult {
+        let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
+        let finding = rule.map(|rule| Outcome::Stuck(Finding::new(rule, vec![])));
+        let run = Run::without_end(finding.unwrap_or(Outcome::Passed));
+        RunResult { test, iteration, seed: Seed(1), run, cpu: Duration::ZERO, trace: None }
+    }
+
+    #[test]
+    fn long_traces_are_shortened() {
+        let long = beginning("é".repeat(TRACE_MAX));
+        assert!((TRACE_MAX..TRACE_MAX + 100).contains(&long.len()) && long.ends_with("it is too long\n"));
+        assert_eq!(beginning("short".to_owned()), "short");
+    }
+
+    /// Returns a test with ten planned runs after these runs, in this order.
+    fn page(played: &[(u64, Option<&str>)]) -> Page {
+        let mut page = Page { planned: 10, ..Page::default() };
+        for (iteration, rule) in played {
+            page.add(&result(*iteration, *rule));
+        }
+        page
+    }
+
+    const ENDLESS: Option<&str> = Some("never yields");
+
+    /// Returns these iterations, which failed but did not take long.
+    fn failed(iterations: RangeInclusive<u64>) -> Vec<(u64, Option<&'static str>)> {
+        iterations.map(|iteration| (iteration, Some("deadlock"))).collect()
+    }
+
+    #[test]
+    fn third_endless_run_is_the_last_that_counts() {
+        let forwards = [(1, None), (2, ENDLESS), (3, None), (4, ENDLESS), (5, ENDLESS), (6, None)];
+        let mut backwards = forwards;
+        backwards.reverse();
+        for played in [forwards, backwards] {
+            let page = page(&played);
+            assert_eq!(page.end(), Some(State::GivenUp));
+            assert!(page.counts(5) && !page.counts(6));
+        }
+    }
+
+    #[test]
+    fn all_runs_before_the_cut_are_needed() {
+        let page = page(&[(1, None), (3, ENDLESS), (4, ENDLESS), (5, ENDLESS)]);
+        assert!(!page.counts(6));
+        assert_eq!(page.end(), None, "the second run may be endless, too");
+    }
+
+    #[test]
+    fn other_failures_do_not_end_a_test() {
+        assert_eq!(page(&failed(1..=10)).end(), Some(State::Complete));
+        assert_eq!(page(&failed(1..=9)).end(), None);
+        assert_eq!(page(&[(1, ENDLESS), (2, ENDLESS)]).end(), None);
+    }
+
+    #[test]
+    fn final_failures_end_a_test_early() {
+        for rule in FINAL {
+            assert_eq!(page(&[(1, Some(rule))]).end(), Some(State::GivenUp));
+        }
+    }
+}

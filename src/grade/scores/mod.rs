@@ -1,0 +1,15 @@
+//! Turns runs into grades, and stores them.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `score` | The grade of one submission |
+//! | `cost` | What each of its mistakes costs |
+//! | `ledger` | The results of one submission, on disk and as a summary |
+//! | `iterations` | The runs that were played |
+//! | `cut` | When a test ends early |
+
+pub(super) mod cost;
+pub(super) mod cut;
+pub(super) mod iterations;
+pub(super) mod ledger;
+pub(super) mod score;

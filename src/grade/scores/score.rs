@@ -1,0 +1,180 @@
+//! The grade of one submission.
+
+use std::path::{Path, PathBuf};
+
+use crate::lab::{Charge, Credit, Grading, Points, Policy, Preset};
+use crate::runner::{Manifest, Summary, Symptom, TestSummary};
+
+/// The rule for runs that could not start, because the submission lacks something that the test needs.
+pub(crate) const NOT_STARTED: &str = "not started";
+
+/// The grade of one submission, which may be incomplete. The same submission always gets the same grade, so this
+/// contains nothing that depends on the machine, such as processor time.
+#[derive(Debug)]
+pub struct Grade {
+    /// Name of the submission, which is that of its folder.
+    pub name: String,
+    /// Why the build failed, if it did. Usually the compiler's output.
+    pub build_error: Option<String>,
+    /// The campaign that was played.
+    pub manifest: Manifest,
+    /// Results of the runs. All processor times are 0.
+    pub summary: Summary,
+    /// Scores of the tests, in the order of `summary.tests`.
+    pub marks: Vec<Mark>,
+    /// Remarks on the sources and the runs for the grader, one sentence each.
+    pub remarks: Vec<String>,
+}
+
+/// The score of one test.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Mark {
+    /// How the test is graded.
+    pub grading: Grading,
+    /// The state of grading.
+    pub state: State,
+    /// Points that the submission has earned. 0 while the state is [`State::Open`].
+    pub score: Points,
+    /// Maximum number of points.
+    pub max: Points,
+}
+
+/// How far a test has been graded.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum State {
+    /// Some runs still have to be played.
+    Open,
+    /// The time budget ended before all runs were played. Only the runs that were played count.
+    Cut,
+    /// The program did not start, too many runs only ended at a limit, or all runs together took too long. The
+    /// remaining runs were not played, and count as failed.
+    GivenUp,
+    /// The test has lost its points, and several runs have failed. The remaining runs were not played. Only grades of earlier
+    /// releases have this state.
+    Lost,
+    /// All runs were played.
+    Complete,
+    /// The build failed, so there is no program to test.
+    NotBuilt,
+}
+
+impl Mark {
+    /// Returns whether the score can no longer change.
+    pub fn is_final(&self) -> bool {
+        matches!(self.state, State::GivenUp | State::Lost | State::Complete | State::NotBuilt)
+    }
+
+    /// Returns whether the test earned all its points.
+    pub fn is_full(&self) -> bool {
+        self.state != State::Open && self.score == self.max
+    }
+
+    /// Returns the number of runs on which the credit is based.
+    pub(crate) fn counted(&self, test: &TestSummary) -> u64 {
+        match self.state {
+            State::GivenUp | State::Lost => test.planned.unwrap_or(0).max(test.played),
+            _ => test.played,
+        }
+    }
+
+    /// Returns the points that the test earns with this credit if so many of its runs pass.
+    fn earns(&self, test: &TestSummary, credit: Credit, passed: u64) -> Points {
+        if self.state == State::Open {
+            Points::default()
+        } else {
+            credit.share_of(self.max, passed, self.counted(test))
+        }
+    }
+
+    /// Sets the state, and the score that follows from it.
+    pub(in crate::grade) fn settle(&mut self, test: &TestSummary, state: State) {
+        self.state = state;
+        self.score = self.earns(test, self.grading.credit, test.passed);
+    }
+}
+
+impl Grade {
+    /// Records that the build failed, and why.
+    pub(in crate::grade) fn set_build_error(&mut self, said: String) {
+        self.build_error = Some(said);
+        self.marks.iter_mut().for_each(|mark| mark.state = State::NotBuilt);
+    }
+
+    /// Returns why the submission has no score, if that is not its fault.
+    pub fn not_graded(&self) -> Option<&str> {
+        self.summary.obstacle.as_deref()
+    }
+
+    /// Returns the score for a gradebook, or none if the submission is not graded, or not yet.
+    pub fn final_score(&self) -> Option<Points> {
+        let is_open = self.marks.iter().any(|mark| mark.state == State::Open);
+        (!is_open && self.not_graded().is_none()).then(|| self.score())
+    }
+
+    /// Returns the points that all tests earned, less the deductions.
+    pub fn score(&self) -> Points {
+        self.charge().applied_to(self.earned())
+    }
+
+    /// Returns the points that all tests earned.
+    pub fn earned(&self) -> Points {
+        self.marks.iter().map(|mark| mark.score).sum()
+    }
+
+    /// Returns what costs points. A grade that a program has put together itself has no policy.
+    pub(crate) fn policy(&self) -> Option<&Policy> {
+        self.summary.scoring.as_ref().map(|scoring| &scoring.policy)
+    }
+
+    pub(crate) fn charge(&self) -> Charge {
+        self.charge_in(|_| true)
+    }
+
+    /// Returns the deductions for what was broken in those tests that `counts` accepts.
+    pub(crate) fn charge_in(&self, counts: impl Fn(&Mark) -> bool) -> Charge {
+        let Some(scoring) = &self.summary.scoring else { return Charge::default() };
+        scoring.charge(&scoring.policy, |test| counts(&self.marks[test]))
+    }
+
+    /// Returns whether its runs ended at their first error, as in earlier releases.
+    pub(crate) fn has_short_runs(&self) -> bool {
+        self.manifest.failing_rules() == self.manifest.rules
+    }
+
+    /// Returns the final score under a policy without any settings, or none if the runs do not tell.
+    pub(crate) fn score_under(&self, preset: Preset) -> Option<Points> {
+        let (scoring, policy) = (self.summary.scoring.as_ref()?, Policy::named(preset));
+        if self.final_score().is_none()
+            || self.has_short_runs() && (self.summary.failed() > 0 || self.summary.broken_rules().next().is_some())
+        {
+            return None;
+        }
+        let earns = |(place, (test, mark)): (usize, (&TestSummary, &Mark))| {
+            mark.earns(test, policy.credit(&test.test.name), scoring.passed(place, preset))
+        };
+        Some(scoring.charge(&policy, |_| true).applied_to(self.tests().enumerate().map(earns).sum()))
+    }
+
+    /// Returns the maximum number of points for all tests.
+    pub fn max(&self) -> Points {
+        self.marks.iter().map(|mark| mark.max).sum()
+    }
+
+    /// Returns whether no score can change any more.
+    pub fn is_final(&self) -> bool {
+        self.marks.iter().all(Mark::is_final)
+    }
+
+    /// Returns the tests with their scores.
+    pub fn tests(&self) -> impl Iterator<Item = (&TestSummary, &Mark)> {
+        self.summary.tests.iter().zip(&self.marks)
+    }
+}
+
+/// Returns the path of the diagram of a mistake, below the folder of its submission. One run can show several mistakes.
+pub(crate) fn diagram_of(Symptom { result, finding, .. }: &Symptom) -> PathBuf {
+    let rule: String = finding.rule.chars().filter(char::is_ascii_alphanumeric).take(24).collect();
+    let at = finding.at.unwrap_or_default().as_micros();
+    Path::new(&result.test.name).join(format!("{:06}-{}-{rule}-{at}.html", result.iteration, result.seed))
+}

@@ -1,0 +1,120 @@
+//! Histories that all rules which look inside servers check together.
+
+use crate::base::Instant;
+use crate::oracle::history::{History, Look, candidate, follower, leader};
+use crate::oracle::{Heard, Oracle, Rule, RuleSet, Violation, Watch, World, rules};
+use crate::trace::{Event, Sink as _};
+
+/// All rules.
+struct All(Watch);
+
+impl Default for All {
+    fn default() -> All {
+        All(Watch::new(RuleSet::ALL))
+    }
+}
+
+impl All {
+    /// Returns the first violation of a rule in this folder. The others need histories with more details.
+    fn first(&self) -> Result<(), Violation> {
+        let is_here =
+            |violation: &Violation| rules().any(|rule| rule.name == violation.rule && rule.needs.is_inspection());
+        self.0.violations().into_iter().find(is_here).map_or(Ok(()), Err)
+    }
+}
+
+impl Oracle for All {
+    const RULES: &'static [Rule] = &[];
+    const HEARS: Heard = Heard::STATE;
+
+    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+        self.0.event(at, event);
+        self.first()
+    }
+
+    fn finish(&mut self, _: &World, at: Instant) -> Result<(), Violation> {
+        self.0.finish(at);
+        self.first()
+    }
+}
+
+const NONE: (u64, u64) = (0, 0);
+
+/// S0 is elected, replicates two entries to S1 and commits them. S1 compacts them.
+fn first_leader(history: &mut History<All>) {
+    for number in 0..3 {
+        history.seen_as(number, follower(0).deadline(300 + 100 * number as u64)).disk(number, 0, None, NONE, &[], b"");
+    }
+    history.at(300).save(0).ask(0, 1, 1).ask(0, 2, 1).seen_as(0, candidate(1).deadline(650));
+    history.disk(0, 1, Some(0), NONE, &[], b"");
+    for voter in [1, 2] {
+        history.again(voter).delivered().save(voter).seen_as(voter, follower(1).vote(0).deadline(700));
+        history.disk(voter, 1, Some(0), NONE, &[], b"").vote(1, true);
+    }
+    let leads = |entries: &[u64], of_s1| leader(1).log(entries).progress(&[NONE, of_s1, (1, 0)]);
+    history.heartbeat(0, 2, 1).seen_as(0, leads(&[], (1, 0))).at(301).delivered();
+    history.seen_as(2, follower(1).vote(0).deadline(720)).append_reply(1, true);
+
+    history.at(400).save(0).append_after((0, 1), 1, NONE, 2, 0).seen_as(0, leads(&[1, 1], (3, 0)));
+    history.disk(0, 1, Some(0), NONE, &[1, 1], b"").at(401).delivered().save(1);
+    let has = || follower(1).vote(0).log(&[1, 1]).deadline(800);
+    history.seen_as(1, has()).disk(1, 1, Some(0), NONE, &[1, 1], b"").append_reply(1, true);
+    history.at(402).append_after((0, 1), 1, (2, 1), 0, 2).seen_as(0, leads(&[1, 1], (3, 2)).commit(2));
+    history.at(403).delivered().seen_as(1, has().commit(2)).append_reply(1, true).apply(1, 1, 7).apply(1, 2, 8);
+    history.seen_as(1, has().commit(2).applied(2)).take_snapshot(1, 2, b"7 8").save(1);
+    history.seen_as(1, follower(1).vote(0).deadline(800).base(2, 1).commit(2).applied(2));
+    history.disk(1, 1, Some(0), (2, 1), &[], b"7 8");
+}
+
+/// S0 crashes. S1 is elected by S2, and sends it the snapshot. S0 restarts and follows S1.
+fn second_leader(history: &mut History<All>) {
+    let compacted = |look: Look| look.base(2, 1).commit(2).applied(2);
+    history
+        .at(500)
+        .crash(0)
+        .at(800)
+        .save(1)
+        .ask_with(1, 2, 2, (2, 1))
+        .seen_as(1, compacted(candidate(2)).deadline(1_100));
+    history.disk(1, 2, Some(1), (2, 1), &[], b"7 8").delivered().save(2);
+    history.seen_as(2, follower(2).vote(1).deadline(1_150)).disk(2, 2, Some(1), NONE, &[], b"").vote(2, true);
+    history.install(1, 2, 2, (2, 1)).seen_as(1, compacted(leader(2)).progress(&[(3, 0), NONE, (3, 0)]));
+    history.at(801).delivered().save(2).seen_as(2, compacted(follower(2).vote(1)).deadline(1_160));
+    history.disk(2, 2, Some(1), (2, 1), &[], b"7 8").installed(2);
+    history.seen_as(1, compacted(leader(2)).progress(&[(3, 0), NONE, (3, 2)]));
+
+    history.at(900).start(0).seen_as(0, follower(1).vote(0).log(&[1, 1]).deadline(1_200));
+    history
+        .disk(0, 1, Some(0), NONE, &[1, 1], b"")
+        .connect(0)
+        .append_after((1, 0), 2, (2, 1), 0, 2)
+        .delivered()
+        .save(0);
+    history.seen_as(0, follower(2).log(&[1, 1]).commit(2).deadline(1_250)).disk(0, 2, None, NONE, &[1, 1], b"");
+    history.append_reply(2, true);
+}
+
+#[test]
+fn rules_need_inspection_of_all_servers() {
+    // S0 assumes that S1 and S2 have its entry. This is only known to be wrong if they show their logs.
+    let tell = |history: &mut History<All>| {
+        history.seen_as(0, leader(1).log(&[1]).commit(1).progress(&[NONE, (2, 1), (2, 1)]));
+    };
+    let mut all = History::new(All::default(), 3);
+    for number in 0..3 {
+        all.seen_as(number, follower(0));
+    }
+    tell(all.at(300).seen_as(0, candidate(1)));
+    assert_eq!(all.violation().rule, super::rules::log::match_truth::RULE);
+    let mut some = History::new(All::default(), 3);
+    tell(some.seen_as(0, follower(0)).at(300).seen_as(0, candidate(1)).ask(0, 1, 1).delivered().vote(1, true));
+    some.at(400).legal();
+}
+
+#[test]
+fn legal_history_with_two_leaders_breaks_no_rule() {
+    let mut history = History::new(All::default(), 3);
+    first_leader(&mut history);
+    second_leader(&mut history);
+    history.legal();
+}

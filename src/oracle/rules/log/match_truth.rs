@@ -1,0 +1,216 @@
+//! Match truth: the entries that a leader considers replicated are in the follower's log.
+//!
+//! Source: Raft paper, Figure 2, `matchIndex[]` and `nextIndex[]`. Needs `Raft::inspect` with `Inspect::progress`.
+//! Whenever one of the two indices changes, the rule compares the match index with the follower's log at that time.
+//! It also checks that the next index is at most one beyond the end of the leader's own log.
+//!
+//! Deliberately not judged:
+//!
+//! - Followers in a later term. Another leader may have truncated their logs already.
+//! - A match index that falls, and a next index at or below it. Both only cost time.
+//! - A match index in a snapshot that the follower has accepted. In the editions of 2021 and 2022, it only installs the
+//!   snapshot when its service asks for that (`CondInstallSnapshot`). The entries are committed, so this is safe.
+//! - A new leader that starts with a match index in its own snapshot. These entries are committed, so no commit depends
+//!   on it. To raise a match index there later is an error: the leader then never sends the snapshot again.
+
+use crate::base::{Incarnation, Index, Instant, PerServer, ServerId};
+use crate::fact::Fact;
+use crate::oracle::world::{Seen, World};
+use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
+use crate::trace::{Description, Event, Progress, ReplyDescription, Role};
+
+pub(in crate::oracle) const RULE: &str = "match truth";
+
+/// Checks what leaders assume about their followers.
+#[derive(Debug, Default)]
+pub(in crate::oracle) struct MatchTruth {
+    /// By server, its life and the index of the last snapshot that it has accepted.
+    accepted: PerServer<(u32, Index)>,
+}
+
+impl MatchTruth {
+    fn answered(&mut self, world: &World, server: Incarnation, reply: &ReplyDescription) {
+        if let Some(request) = world.answered()
+            && let Description::InstallSnapshot { term, last_included_index, .. } = request.what
+            && reply.term().is_some_and(|replied| replied <= term)
+        {
+            *self.accepted.of(server.server) = (server.life, last_included_index);
+        }
+    }
+
+    /// Returns the fact that contradicts what a leader believes about a follower, if there is one.
+    fn contradiction(
+        &self,
+        world: &World,
+        leader: &Seen,
+        follower: ServerId,
+        Progress { next_index, match_index }: Progress,
+        before: Option<&Progress>,
+    ) -> Option<Fact> {
+        let last_index = leader.log.last_index();
+        if next_index > last_index + 1 {
+            return Some(Fact::LeaderLogEnds { index: last_index });
+        }
+        // A new leader may assume that everybody has what its own snapshot covers.
+        let is_raised = before.is_some_and(|before| before.match_index < match_index);
+        if !is_raised && match_index <= leader.now.base_index {
+            return None;
+        }
+        let seen = world.seen(follower).filter(|seen| seen.now.current_term <= leader.now.current_term)?;
+        if match_index > last_index {
+            return Some(Fact::LeaderLogEnds { index: last_index });
+        }
+        let expected = leader.log.term(match_index)?;
+        if seen.log.holds(match_index, expected) || self.has_accepted(world, follower, match_index) {
+            return None;
+        }
+        Some(match seen.log.term(match_index) {
+            Some(term) => Fact::FollowerEntryDiffers { follower, term, leader_term: expected },
+            None => Fact::LogOfServerEnds { server: follower, index: seen.log.last_index() },
+        })
+    }
+
+    fn has_accepted(&self, world: &World, follower: ServerId, index: Index) -> bool {
+        let (life, accepted) = self.accepted.get(follower).copied().unwrap_or_default();
+        index <= accepted && world.life(Incarnation { server: follower, life }).is_some()
+    }
+}
+
+impl Oracle for MatchTruth {
+    const RULES: &'static [Rule] = &[Rule {
+        name: RULE,
+        says: "A follower has every entry that the leader's `matchIndex` covers.",
+        source: "Raft paper, Figure 2",
+        needs: Needs::Inspection,
+        severity: Severity::Safety,
+        of_course: false,
+    }];
+    const HEARS: Heard = Heard::INSPECTED.and(Heard::ANSWERED);
+
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+        if let Event::ReplySent { server, description, .. } = *event {
+            self.answered(world, server, description);
+        }
+        let Event::Inspected { server, progress, .. } = *event else { return Ok(()) };
+        let Some(leader) = world.life(server).filter(|seen| seen.now.role == Role::Leader) else { return Ok(()) };
+        let term = leader.now.current_term;
+        for (number, now) in progress.iter().enumerate() {
+            let follower = ServerId::new(number);
+            let before = leader.progress_before.get(number);
+            if follower == server.server || before == Some(now) {
+                continue;
+            }
+            if let Some(truth) = self.contradiction(world, leader, follower, *now, before) {
+                let Progress { next_index, match_index } = *now;
+                let belief = Fact::LeaderBelieves { at, leader: server, term, match_index, next_index, follower };
+                let servers = vec![server.server, follower];
+                return Err(Violation { rule: RULE, at, servers, evidence: vec![belief, truth] });
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::fixture::led;
+    use crate::oracle::history::{History, Look, assert_says, follower, leader};
+
+    /// S0 leads term 1 with three entries. S1 has two of them.
+    fn replicated() -> History<MatchTruth> {
+        let mut history = led();
+        history.at(400).shows(0, believes((1, 0))).shows(1, follower(1).vote(0).log(&[1, 1])).at(401);
+        history
+    }
+
+    /// Returns what S0 shows if it has this next index and match index for S1.
+    fn believes(of_s1: (u64, u64)) -> Look {
+        leader(1).log(&[1, 1, 1]).progress(&[(0, 0), of_s1, (1, 0)])
+    }
+
+    #[test]
+    fn match_index_may_be_correct_or_too_low() {
+        for belief in [(3, 2), (2, 1), (4, 2), (1, 0)] {
+            replicated().shows(0, believes(belief)).legal();
+        }
+    }
+
+    #[test]
+    fn match_index_must_not_exceed_the_followers_log() {
+        let violation = replicated().shows(0, believes((4, 3))).illegal(401, &[0, 1]);
+        assert_says(&violation, "at 000.401000 S0.1, leader of term 1, has match_index 3 and next_index 4 for S1");
+        assert_says(&violation, "the log of S1 ends at index 2");
+    }
+
+    #[test]
+    fn match_index_must_not_cover_conflicting_entries() {
+        let mut history = replicated();
+        history.shows(1, follower(1).vote(0).log(&[1, 0])).shows(0, believes((3, 2)));
+        assert_says(&history.illegal(401, &[0, 1]), "S1 has an entry of term 0 there, the leader one of term 1");
+    }
+
+    #[test]
+    fn indices_must_not_exceed_the_leaders_log() {
+        for belief in [(5, 2), (4, 4)] {
+            let violation = replicated().shows(0, believes(belief)).illegal(401, &[0, 1]);
+            assert_says(&violation, "its own log ends at index 3");
+        }
+    }
+
+    #[test]
+    fn match_index_may_decrease() {
+        replicated().shows(0, believes((3, 2))).shows(0, believes((1, 1))).shows(0, believes((1, 0))).legal();
+    }
+
+    #[test]
+    fn follower_in_a_later_term_may_lose_entries() {
+        replicated().shows(1, follower(2).log(&[1])).shows(0, believes((3, 2))).legal();
+        // Indices that do not change are not checked again.
+        replicated()
+            .shows(0, believes((3, 2)))
+            .shows(1, follower(1).vote(0).log(&[1]))
+            .shows(0, believes((3, 2)).commit(1))
+            .legal();
+    }
+
+    #[test]
+    fn compacted_entries_match() {
+        replicated().shows(1, follower(1).vote(0).base(2, 1)).shows(0, believes((2, 1))).legal();
+        let compacted = || leader(1).base(2, 1).log(&[1]);
+        replicated().shows(0, compacted().progress(&[(0, 0), (2, 1), (1, 0)])).legal();
+    }
+
+    #[test]
+    fn accepted_snapshot_counts_before_it_is_installed() {
+        let believes = |of_s1| leader(1).base(2, 1).log(&[1]).progress(&[(0, 0), of_s1, (1, 0)]);
+        let accepted = || {
+            let mut history = led::<MatchTruth>();
+            history.at(400).shows(1, follower(1).vote(0).log(&[1])).shows(0, believes((1, 0)));
+            history.install(0, 1, 1, (2, 1)).delivered().installed(1).at(401);
+            history
+        };
+        accepted().shows(0, believes((3, 2))).legal();
+        accepted().shows(0, believes((4, 3))).illegal(401, &[0, 1]);
+        accepted().crash(1).start(1).shows(1, follower(1).log(&[1])).shows(0, believes((3, 2))).illegal(401, &[0, 1]);
+    }
+
+    #[test]
+    fn only_the_initial_match_index_may_assume_the_snapshot() {
+        let believes = |of_s1| leader(1).base(2, 1).log(&[1]).progress(&[(0, 0), of_s1, (1, 0)]);
+        let behind = || {
+            let mut history = led::<MatchTruth>();
+            history.at(400).shows(1, follower(1).vote(0).log(&[1])).at(401);
+            history
+        };
+        behind().shows(0, believes((3, 2))).shows(0, believes((2, 2))).legal();
+        behind().shows(0, believes((4, 3))).illegal(401, &[0, 1]);
+        behind().shows(0, believes((1, 0))).shows(0, believes((3, 2))).illegal(401, &[0, 1]);
+    }
+
+    #[test]
+    fn crashed_follower_keeps_its_log() {
+        replicated().crash(1).shows(0, believes((3, 2))).legal();
+        replicated().crash(1).shows(0, believes((4, 3))).illegal(401, &[0, 1]);
+    }
+}

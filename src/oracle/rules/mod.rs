@@ -1,0 +1,279 @@
+//! All rules: their files by subject, and their table. `ARCHITECTURE.md` has the recipe for a new one.
+//!
+//! The order matters if one event breaks several equally serious rules: the run then reports the first one. So causes
+//! come before their consequences.
+
+use super::findings::{Findings, Watched};
+use super::properties::Subject::*;
+use super::properties::{Properties, Rank, Scope, Stage, about};
+use super::rule::Rule;
+use super::{Heard, Oracle, Severity, World};
+use crate::base::Instant;
+use crate::trace::{Event, Variables};
+
+/// Terms, votes and roles.
+pub(super) mod elections {
+    pub(crate) mod election_safety;
+    pub(crate) mod grants;
+    pub(crate) mod message_roles;
+    pub(crate) mod quorum;
+    pub(crate) mod reply_term;
+    pub(crate) mod roles;
+    pub(crate) mod state_truth;
+    pub(crate) mod term_monotonic;
+    pub(crate) mod term_rule;
+    pub(crate) mod timer_rule;
+    pub(crate) mod vote_reset;
+    pub(crate) mod vote_uniqueness;
+}
+
+/// Replicating, committing, saving, compacting and applying entries.
+pub(super) mod log {
+    pub(crate) mod apply_order;
+    pub(crate) mod commit_certificate;
+    pub(crate) mod commit_rule;
+    pub(crate) mod durability;
+    pub(crate) mod falling_commit;
+    pub(crate) mod leader_append_only;
+    pub(crate) mod leader_completeness;
+    pub(crate) mod ledger;
+    pub(crate) mod log_matching;
+    pub(crate) mod match_truth;
+    pub(crate) mod refusals;
+    pub(crate) mod reply_truth;
+    pub(crate) mod request_truth;
+    pub(crate) mod snapshot_pair;
+    pub(crate) mod snapshot_prefix;
+    pub(crate) mod state_machine_safety;
+}
+
+/// What has to happen in time.
+pub(super) mod liveness {
+    pub(crate) mod catch_up;
+    pub(crate) mod first_heartbeat;
+    pub(crate) mod reelection;
+    pub(crate) mod stable_leader;
+}
+
+/// Too many messages.
+pub(super) mod traffic {
+    pub(crate) mod heartbeats;
+    pub(crate) mod idle_traffic;
+    pub(crate) mod repeated_request;
+    pub(crate) mod snapshot_traffic;
+}
+
+/// What the clients of a service see.
+pub(super) mod services {
+    pub(crate) mod linearizable;
+    pub(crate) mod lock_owner;
+    pub(crate) mod own_reply;
+    pub(crate) mod size_limit;
+    pub(crate) mod unconfirmed_result;
+    pub(crate) mod versions;
+}
+
+/// Configurations, and the groups that serve shards.
+pub(super) mod shards {
+    pub(crate) mod configuration_agreement;
+    pub(crate) mod configuration_order;
+    pub(crate) mod minimal_moves;
+    pub(crate) mod shard_balance;
+    pub(crate) mod shard_deletion;
+    pub(crate) mod shard_owner;
+    pub(crate) mod shard_progress;
+    pub(crate) mod transfer_order;
+}
+
+/// The rules that `golang/monitor` checks inside of a server.
+pub(super) mod go {
+    pub(crate) mod encoding;
+    pub(crate) mod goroutines;
+}
+
+const LOG_AND_COMMIT: Variables = Variables::LOG.and(Variables::COMMIT);
+
+/// Creates the struct with all rules, and the code that passes events to them. The rules see each event in the order
+/// of the table.
+macro_rules! rules {
+    ($($(#[$comment:meta])* $name:ident: $($path:ident)::+ => $properties:expr,)*) => {
+        /// All rules of a run.
+        #[derive(Debug)]
+        pub(super) struct Rules {
+            $($(#[$comment])* pub(super) $name: Watched<$($path)::+>,)*
+        }
+
+        /// The descriptions of the rules of each oracle.
+        const ALL: &[&[Rule]] = &[$(<$($path)::+ as Oracle>::RULES),*];
+
+        /// The properties of the rules of each oracle.
+        const PROPERTIES: &[Properties] = &[$($properties),*];
+
+        /// The events that each oracle needs.
+        const HEARS: &[Heard] = &[$(<$($path)::+ as Oracle>::HEARS),*];
+
+        /// Passes an event to one oracle each.
+        const TELL: &[Tell] = &[$(|rules, findings, world, at, event| {
+            rules.$name.observe(findings, world, at, event);
+        }),*];
+
+        impl Rules {
+            pub(super) fn new(is_chosen: impl Fn(&Rule) -> bool) -> Rules {
+                Rules { $($name: Watched::new(&is_chosen)),* }
+            }
+
+            /// Lets the rules check the time, before `world` records the next event.
+            #[inline]
+            pub(super) fn check_clocks(&mut self, findings: &mut Findings, world: &World, at: Instant) {
+                $(self.$name.check_clock(findings, world, at);)*
+            }
+
+            /// Informs the rules that the run has ended at `at`.
+            pub(super) fn finish(&mut self, findings: &mut Findings, world: &World, at: Instant) {
+                $(self.$name.finish(findings, world, at);)*
+            }
+        }
+    };
+}
+
+/// A function that passes an event to one oracle.
+type Tell = fn(&mut Rules, &mut Findings, &World, Instant, &Event<'_>);
+
+/// For each kind of event, the places in the table of the oracles that need it, as bits. Most events concern few
+/// rules, so this is much faster than asking every rule.
+const LISTENERS: [u64; Heard::KINDS] = {
+    let mut listeners = [0; Heard::KINDS];
+    let mut place = 0;
+    while place < HEARS.len() {
+        let mut kind = 0;
+        while kind < Heard::KINDS {
+            if HEARS[place].has(kind) {
+                listeners[kind] |= 1 << place;
+            }
+            kind += 1;
+        }
+        place += 1;
+    }
+    listeners
+};
+
+impl Rules {
+    /// Passes an event to the rules that need it. `world` has already recorded it.
+    pub(super) fn observe(&mut self, findings: &mut Findings, world: &World, at: Instant, event: &Event<'_>) {
+        let mut listeners = Heard::of(event, world).kinds().fold(0, |all, kind| all | LISTENERS[kind]);
+        while listeners != 0 {
+            TELL[listeners.trailing_zeros() as usize](self, findings, world, at, event);
+            // Remove the lowest bit.
+            listeners &= listeners - 1;
+        }
+    }
+}
+
+rules! {
+    election_safety: elections::election_safety::ElectionSafety => about(&[Elections]),
+    term_monotonic: elections::term_monotonic::TermMonotonic => about(&[Elections, Persistence]).at_once(),
+    state_machine_safety: log::state_machine_safety::StateMachineSafety => about(&[Applying]),
+    apply_order: log::apply_order::ApplyOrder => about(&[Applying, Snapshots]).at_once(),
+    snapshot_prefix: log::snapshot_prefix::SnapshotPrefix => about(&[Applying, Snapshots]).from(Stage::Snapshots),
+    vote_uniqueness: elections::vote_uniqueness::VoteUniqueness => about(&[Elections, Persistence]).at_once(),
+    quorum: elections::quorum::QuorumCertificate => about(&[Elections]).at_once(),
+    message_roles: elections::message_roles::MessageRoles => about(&[Elections]).at_once(),
+    term_rule: elections::term_rule::TermRule => about(&[Elections]).at_once(),
+    heartbeats: traffic::heartbeats::HeartbeatRate => about(&[Traffic]),
+    repeated_request: traffic::repeated_request::RepeatedRequest => about(&[Traffic, Progress]),
+    idle_traffic: traffic::idle_traffic::IdleTraffic => about(&[Traffic]),
+    reelection: liveness::reelection::Reelection => about(&[Progress]).liveness(),
+    stable_leader: liveness::stable_leader::StableLeader => about(&[Progress]),
+    catch_up: liveness::catch_up::CatchUp => about(&[Progress]).liveness().from(Stage::Log),
+    first_heartbeat: liveness::first_heartbeat::FirstHeartbeat => about(&[Progress]),
+    snapshot_traffic: traffic::snapshot_traffic::SnapshotTraffic => about(&[Traffic]).from(Stage::Snapshots),
+    unconfirmed_result: services::unconfirmed_result::UnconfirmedResult => about(&[Service]).across(Scope::Shards),
+    linearizable: services::linearizable::Linearizable => about(&[Service]).across(Scope::Invocations).linearizability(),
+    size_limit: services::size_limit::SizeLimit => about(&[Sizes]),
+    configuration_agreement: shards::configuration_agreement::ConfigurationAgreement => about(&[Service]),
+    shard_balance: shards::shard_balance::ShardBalance => about(&[Service]),
+    minimal_moves: shards::minimal_moves::MinimalMoves => about(&[Service]),
+    configuration_order: shards::configuration_order::ConfigurationOrder => about(&[Service]),
+    shard_owner: shards::shard_owner::ShardOwner => about(&[Service]).across(Scope::Shards),
+    shard_progress: shards::shard_progress::ShardProgress => about(&[Progress]).across(Scope::Shards),
+    shard_deletion: shards::shard_deletion::ShardDeletion => about(&[Sizes]).across(Scope::Shards),
+    lock_owner: services::lock_owner::LockOwner => about(&[Service]).across(Scope::Invocations),
+    own_reply: services::own_reply::OwnReply => about(&[Service]).across(Scope::Invocations),
+    transfer_order: shards::transfer_order::TransferOrder => about(&[Service]).across(Scope::Invocations),
+
+    // These rules look inside servers.
+    state_truth: elections::state_truth::StateTruth => about(&[Elections]).at_once(),
+    durability: log::durability::Durability => about(&[Persistence]).at_once().from(Stage::Persistence),
+    request_truth: log::request_truth::RequestTruth => about(&[Log]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
+    grants: elections::grants::Grants => about(&[Elections]).at_once().reads(Variables::VOTE),
+    vote_reset: elections::vote_reset::VoteReset => about(&[Elections]).at_once().reads(Variables::VOTE),
+    roles: elections::roles::Roles => about(&[Elections]).at_once().reads(Variables::VOTE),
+    snapshot_pair: log::snapshot_pair::SnapshotPair => about(&[Snapshots]).at_once().from(Stage::Snapshots).reads(LOG_AND_COMMIT),
+    leader_append_only: log::leader_append_only::LeaderAppendOnly => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG),
+    log_matching: log::log_matching::LogMatching => about(&[Log]).from(Stage::Log).reads(Variables::LOG),
+    reply_truth: log::reply_truth::ReplyTruth => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG),
+    reply_term: elections::reply_term::ReplyTerm => about(&[Elections]).at_once(),
+    refusals: log::refusals::Refusals => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG),
+    ledger: log::ledger::Ledger => about(&[Log, Persistence]).from(Stage::Log).reads(Variables::LOG),
+    leader_completeness: log::leader_completeness::LeaderCompleteness => about(&[Commits]).from(Stage::Log).reads(LOG_AND_COMMIT),
+    match_truth: log::match_truth::MatchTruth => about(&[Log, Commits]).at_once().from(Stage::Log).reads(Variables::LOG.and(Variables::PROGRESS)),
+    commit_certificate: log::commit_certificate::CommitCertificate => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
+    commit_rule: log::commit_rule::CommitRule => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
+    falling_commit: log::falling_commit::FallingCommit => about(&[Commits]).at_once().from(Stage::Log).reads(Variables::COMMIT),
+    timer_rule: elections::timer_rule::TimerRule => about(&[Elections]).at_once(),
+    goroutines: go::goroutines::Goroutines => about(&[Goroutines]),
+    encoding: go::encoding::Encoding => about(&[Gob]),
+}
+
+/// Returns all rules that can be checked.
+pub fn rules() -> impl Iterator<Item = Rule> {
+    ALL.iter().copied().flatten().copied()
+}
+
+/// Returns the rule with this name, if there is one.
+pub(crate) fn rule_named(name: &str) -> Option<Rule> {
+    rules().find(|known| known.name == name)
+}
+
+/// Returns the severity of the rule with this name, or none if there is no such rule.
+pub fn severity(rule: &str) -> Option<Severity> {
+    rule_named(rule).map(|known| known.severity)
+}
+
+/// Returns the properties of the rule with this name, or none if there is no such rule.
+pub(crate) fn properties(rule: &str) -> Option<Properties> {
+    let place = ALL.iter().position(|rules| rules.iter().any(|known| known.name == rule))?;
+    Some(PROPERTIES[place])
+}
+
+/// Number of rules.
+pub(super) const COUNT: usize = {
+    let (mut count, mut place) = (0, 0);
+    while place < ALL.len() {
+        count += ALL[place].len();
+        place += 1;
+    }
+    count
+};
+
+impl Rule {
+    /// Returns the rule's row of the table.
+    pub(crate) fn properties(&self) -> Properties {
+        properties(self.name).expect("every rule is in the table")
+    }
+
+    /// Returns how serious a violation is in a test of this part.
+    pub(crate) fn severity_in(&self, stage: Stage) -> Severity {
+        if stage < self.properties().first_part { Severity::Advice } else { self.severity }
+    }
+
+    /// Returns the rank of a violation in a test of this part.
+    pub(crate) fn rank_in(&self, stage: Stage) -> Rank {
+        match self.severity_in(stage) {
+            Severity::Safety => Rank::Safety,
+            Severity::Requirement if self.properties().is_about(Goroutines) => Rank::Race,
+            Severity::Requirement => Rank::Limit,
+            Severity::Advice => Rank::Warning,
+        }
+    }
+}

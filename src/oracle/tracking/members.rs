@@ -1,0 +1,242 @@
+//! Which servers run and are connected, what they report, and the state of the network.
+//!
+//! The rules about live servers and their leader (`lab-spec` §4.2) share this bookkeeping. A server is *live* while
+//! it runs and is connected. Any two live servers can communicate. This file contains no rule.
+
+use crate::base::{Incarnation, PerServer, ServerId, Term};
+use crate::trace::Event;
+
+/// The state of the cluster according to the events so far.
+#[derive(Debug, Default)]
+pub(in crate::oracle) struct Members {
+    /// What the latest event changed.
+    change: Change,
+    members: PerServer<Member>,
+    /// Number of servers in the cluster, or 0 before the run's first event.
+    servers: usize,
+    constructed: bool,
+    unreliable: bool,
+    reordering: bool,
+}
+
+/// One server.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Member {
+    /// The current life, or none while the server is down.
+    life: Option<u32>,
+    connected: bool,
+    /// The term that the server reports, or 0 before its first report.
+    term: Term,
+    leads: bool,
+    has_reported: bool,
+    /// The term that the previous life led when it ended.
+    led_before: Option<Term>,
+    /// Whether the current life has led that term since its first report.
+    resumed: bool,
+}
+
+impl Member {
+    fn is_live(self) -> bool {
+        self.life.is_some() && self.connected
+    }
+
+    /// Returns what remains when the life ends.
+    fn ended(self) -> Member {
+        let led_before = if self.life.is_some() { self.leads.then_some(self.term) } else { self.led_before };
+        Member { connected: self.connected, led_before, ..Member::default() }
+    }
+}
+
+/// What an event changed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(in crate::oracle) enum Change {
+    /// Nothing that is recorded here.
+    #[default]
+    Nothing,
+    /// Whether this server is live.
+    Live(ServerId),
+    /// The state that this running server reports.
+    Report(Incarnation),
+    /// Whether the network is reliable, or whether it reorders messages.
+    Network,
+    /// The cluster is now complete.
+    Constructed,
+}
+
+impl Members {
+    /// Records an event, and returns what it has changed.
+    pub(in crate::oracle) fn observe(&mut self, event: &Event<'_>) -> Change {
+        self.change = self.record(event);
+        self.change
+    }
+
+    /// Returns what the latest event has changed.
+    pub(in crate::oracle) fn change(&self) -> Change {
+        self.change
+    }
+
+    fn record(&mut self, event: &Event<'_>) -> Change {
+        match *event {
+            Event::Began { servers } => self.servers = servers,
+            Event::Constructed => {
+                self.constructed = true;
+                return Change::Constructed;
+            }
+            Event::Started { server } => {
+                let life = Some(server.life);
+                return self.update(server.server, |member| {
+                    *member = Member { life, connected: false, ..member.ended() };
+                });
+            }
+            Event::Crashed { server } => return self.crash(server),
+            Event::Connected { server } => return self.update(server, |member| member.connected = true),
+            Event::Disconnected { server } => return self.update(server, |member| member.connected = false),
+            Event::NetworkChanged { reliable, reordering } => return self.network(!reliable, reordering),
+            Event::StateChanged { server, term, is_leader } => return self.report(server, term, is_leader),
+            _ => {}
+        }
+        Change::Nothing
+    }
+
+    fn crash(&mut self, server: Incarnation) -> Change {
+        if !self.runs(server) {
+            return Change::Nothing;
+        }
+        self.update(server.server, |member| *member = member.ended())
+    }
+
+    fn update(&mut self, server: ServerId, change: impl FnOnce(&mut Member)) -> Change {
+        let member = self.slot(server);
+        let was_live = member.is_live();
+        change(member);
+        if was_live == member.is_live() { Change::Nothing } else { Change::Live(server) }
+    }
+
+    fn network(&mut self, unreliable: bool, reordering: bool) -> Change {
+        if (self.unreliable, self.reordering) == (unreliable, reordering) {
+            return Change::Nothing;
+        }
+        (self.unreliable, self.reordering) = (unreliable, reordering);
+        Change::Network
+    }
+
+    fn report(&mut self, server: Incarnation, term: Term, is_leader: bool) -> Change {
+        if !self.runs(server) {
+            return Change::Nothing;
+        }
+        let member = self.slot(server.server);
+        member.resumed = !member.has_reported && is_leader && member.led_before == Some(term);
+        (member.term, member.leads, member.has_reported) = (term, is_leader, true);
+        Change::Report(server)
+    }
+
+    fn slot(&mut self, server: ServerId) -> &mut Member {
+        self.members.of(server)
+    }
+
+    /// Whether this life of the server is the running one.
+    pub(in crate::oracle) fn runs(&self, server: Incarnation) -> bool {
+        self.members.get(server.server).is_some_and(|member| member.life == Some(server.life))
+    }
+
+    /// Whether a running server has led its term since it started, because it has saved that it is the leader.
+    pub(in crate::oracle) fn has_resumed(&self, server: Incarnation) -> bool {
+        self.runs(server) && self.members.get(server.server).is_some_and(|member| member.resumed)
+    }
+
+    pub(in crate::oracle) fn is_live(&self, server: ServerId) -> bool {
+        self.members.get(server).is_some_and(|member| member.is_live())
+    }
+
+    /// Returns all live servers with the terms that they report.
+    pub(in crate::oracle) fn live(&self) -> impl Iterator<Item = (Incarnation, Term)> + '_ {
+        self.live_members()
+            .filter_map(|(server, member)| Some((Incarnation { server, life: member.life? }, member.term)))
+    }
+
+    fn live_members(&self) -> impl Iterator<Item = (ServerId, &Member)> + '_ {
+        self.members.iter().filter(|(_, member)| member.is_live())
+    }
+
+    pub(in crate::oracle) fn is_constructed(&self) -> bool {
+        self.constructed
+    }
+
+    /// Whether the network is reliable and does not reorder messages.
+    pub(in crate::oracle) fn is_network_steady(&self) -> bool {
+        !self.unreliable && !self.reordering
+    }
+
+    pub(in crate::oracle) fn has_quorum(&self) -> bool {
+        self.servers > 0 && self.live_members().count() > self.servers / 2
+    }
+
+    /// Number of servers in the cluster.
+    pub(in crate::oracle) fn servers(&self) -> usize {
+        self.servers
+    }
+
+    /// Returns the serving leader and its term: a live leader whose term is the highest of all live servers.
+    pub(in crate::oracle) fn serving_leader(&self) -> Option<(Incarnation, Term)> {
+        let highest = self.live_members().map(|(_, member)| member.term).max()?;
+        let (server, leader) = self.live_members().find(|(_, member)| member.leads && member.term == highest)?;
+        Some((Incarnation { server, life: leader.life? }, highest))
+    }
+
+    /// Whether exactly one live server leads, and all live servers are in its term.
+    pub(super) fn is_leader_acknowledged(&self) -> bool {
+        let Some((_, term)) = self.serving_leader() else { return false };
+        let leaders = self.live_members().filter(|(_, member)| member.leads).count();
+        leaders == 1 && self.live_members().all(|(_, member)| member.term == term)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const fn life(number: u8, life: u32) -> Incarnation {
+        Incarnation { server: ServerId::new_const(number), life }
+    }
+
+    fn pair() -> Members {
+        let mut members = Members::default();
+        members.observe(&Event::Began { servers: 3 });
+        for server in [life(0, 1), life(1, 1)] {
+            members.observe(&Event::Started { server });
+            members.observe(&Event::Connected { server: server.server });
+        }
+        members
+    }
+
+    #[test]
+    fn live_servers_are_running_and_connected() {
+        let mut members = pair();
+        assert!(members.has_quorum());
+        let disconnected = members.observe(&Event::Disconnected { server: life(1, 1).server });
+        assert_eq!(disconnected, Change::Live(life(1, 1).server));
+        assert_eq!(members.observe(&Event::Crashed { server: life(1, 1) }), Change::Nothing, "it was not live");
+        assert_eq!(members.observe(&Event::Connected { server: life(1, 1).server }), Change::Nothing, "it is down");
+        assert!(!members.has_quorum());
+    }
+
+    #[test]
+    fn leader_serves_until_a_live_server_is_ahead() {
+        let mut members = pair();
+        members.observe(&Event::StateChanged { server: life(0, 1), term: 2, is_leader: true });
+        assert_eq!(members.serving_leader(), Some((life(0, 1), 2)));
+        assert!(!members.is_leader_acknowledged());
+        members.observe(&Event::StateChanged { server: life(1, 1), term: 2, is_leader: false });
+        assert!(members.is_leader_acknowledged());
+        members.observe(&Event::StateChanged { server: life(1, 1), term: 3, is_leader: false });
+        assert_eq!(members.serving_leader(), None);
+    }
+
+    #[test]
+    fn reports_from_stopped_incarnations_are_ignored() {
+        let mut members = pair();
+        let ghost = Event::StateChanged { server: life(0, 7), term: 9, is_leader: true };
+        assert_eq!(members.observe(&ghost), Change::Nothing);
+        assert_eq!(members.serving_leader(), None);
+    }
+}

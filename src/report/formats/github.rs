@@ -1,0 +1,94 @@
+//! Annotations for GitHub. These are workflow commands on stdout, which GitHub's runner interprets.
+
+use crate::gate::Verdict;
+use crate::report::Account;
+use crate::report::plain::clipped;
+use crate::report::units::count;
+use crate::report::verdict::{failed_runs, verdict};
+use crate::runner::{Location, Problem, TestSummary};
+
+/// GitHub shows at most this many errors per step. The summary has more.
+const SHOWN: usize = 10;
+/// Maximum number of characters in an annotation. GitHub folds longer ones.
+const TEXT_MAX: usize = 1_500;
+
+/// Returns the annotations, one per line. There is an error if the campaign is worse than its baseline, an error with
+/// the first failure of each failed test, and a warning for each other broken rule. If there are too many errors, the
+/// last one says how many are missing.
+pub fn annotations(account: &Account<'_>) -> String {
+    let tests = account.failing().map(|test| failing(account, test));
+    let mut errors: Vec<String> = worse(account).into_iter().chain(tests).collect();
+    if errors.len() > SHOWN {
+        let more = errors.len() - (SHOWN - 1);
+        errors.truncate(SHOWN - 1);
+        errors.push(error(&format!("{more} more tests failed"), &format!("In all, {}.", verdict(account.summary))));
+    }
+    errors.concat() + &warnings(account)
+}
+
+/// Returns a warning for each mistake that the errors do not describe, because it was not the outcome of its run.
+fn warnings(account: &Account<'_>) -> String {
+    let is_hidden = |(problem, _): &(Problem<'_>, String)| {
+        problem.lead().result.run.outcome.finding() != Some(&problem.lead().finding)
+    };
+    let problems = account.problems(|_| true).into_iter().filter(is_hidden);
+    let warning = |(problem, text): (Problem<'_>, String)| {
+        let title = format!("{} in {}", problem.lead().finding.rule, count(problem.runs().values().sum(), "run"));
+        annotation("warning", &title, problem.locations().first(), &text)
+    };
+    let of_vet = account
+        .summary
+        .locations
+        .vet()
+        .iter()
+        .map(|remark| annotation("warning", "go vet", Some(remark), &remark.says));
+    of_vet.chain(problems.map(warning)).take(SHOWN).collect()
+}
+
+fn worse(account: &Account<'_>) -> Option<String> {
+    let sides = account.side_by_side().filter(|sides| sides.verdict == Verdict::Worse)?;
+    Some(error(&sides.head, sides.detail.trim_start_matches(": ")))
+}
+
+fn failing(account: &Account<'_>, test: &TestSummary) -> String {
+    let title = format!("{}: {}", test.test.path(), failed_runs(test));
+    let text = test.failures.first().map(|first| account.block(first)).unwrap_or_default();
+    annotation(
+        "error",
+        &title,
+        test.failures.first().and_then(|first| account.summary.locations_like(first).first()),
+        &text,
+    )
+}
+
+fn error(title: &str, text: &str) -> String {
+    annotation("error", title, None, text)
+}
+
+fn annotation(level: &str, title: &str, location: Option<&Location>, text: &str) -> String {
+    let line = location
+        .map(|location| format!(",file={},line={}", property(&location.path), location.line))
+        .unwrap_or_default();
+    format!("::{level} title={}{line}::{}\n", property(title), data(clipped(text.trim_end(), TEXT_MAX).trim_end()))
+}
+
+/// Escapes the text after the second `::`.
+fn data(text: &str) -> String {
+    text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
+}
+
+/// Escapes a title or a path. Colons and commas would end it.
+fn property(text: &str) -> String {
+    data(text).replace(':', "%3A").replace(',', "%2C")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn special_characters_are_escaped() {
+        assert_eq!(data("100 %\r\n::error::x"), "100 %25%0D%0A::error::x");
+        assert_eq!(property("a: 1, 50 %"), "a%3A 1%2C 50 %25");
+    }
+}

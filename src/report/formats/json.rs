@@ -1,0 +1,237 @@
+//! Reports a campaign as JSON lines while it runs.
+
+use std::collections::BTreeSet;
+use std::io::{self, Write};
+
+use serde_json::{Value, json};
+
+use crate::gate::{Comparison, FailedRun, Row, TestComparison, Verdict};
+use crate::oracle::{Severity, severity};
+use crate::report::ReplayCommand;
+use crate::runner::{
+    BrokenRule, Ending, Group, Problem, Record, RunResult, Summary, TestSummary, failure_rate_upper_95,
+};
+
+/// Writes JSON lines for another program. After an error, writes nothing more. The campaign still continues, because
+/// its exit code matters.
+pub struct Json<W> {
+    output: W,
+    replay: ReplayCommand,
+    error: Option<io::Error>,
+}
+
+impl<W: Write> Json<W> {
+    /// Creates a writer of lines to `output`.
+    pub fn new(output: W, replay: ReplayCommand) -> Json<W> {
+        Json { output, replay, error: None }
+    }
+
+    /// Writes a finished run.
+    pub fn run(&mut self, result: &RunResult) {
+        let line = self.run_object(result);
+        self.write(&line);
+    }
+
+    /// Writes the results of a finished campaign: a line for each test, cause and broken rule, and then the summary.
+    pub fn summary(&mut self, summary: &Summary) {
+        for test in &summary.tests {
+            self.write(&test_object(test));
+        }
+        for group in summary.groups() {
+            let line = self.cause_object(group, summary);
+            self.write(&line);
+        }
+        for broken in summary.broken_rules() {
+            self.write(&rule_object(broken, summary));
+        }
+        self.write(&json!({
+            "type": "summary",
+            "seed": summary.seed.to_string(),
+            "runs": summary.played(),
+            "failed": summary.failed(),
+            "failure_rate_upper_95": rounded(failure_rate_upper_95(summary.failed(), summary.played())),
+            "interrupted": summary.is_incomplete(),
+            "ending": summary.ending.map(Ending::name),
+            "digest": summary.digest().to_string(),
+            "problems": summary.problems().iter().map(|problem| self.problem_object(problem, summary)).collect::<Vec<_>>(),
+            "most_heartbeats_per_second": summary.shown.most_heartbeats(),
+            "longest_limited_election_us": summary.shown.longest_election().map(|time| time.as_micros()),
+            "vet": summary.locations.vet(),
+            "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
+        }));
+    }
+
+    /// Writes the comparison with another campaign: a line for each figure and each failure, and then the verdict.
+    pub fn comparison(&mut self, comparison: &Comparison) {
+        for (test, row) in comparison.rows() {
+            self.write(&figure_object(test, row));
+        }
+        let failures = &comparison.failures;
+        for (change, runs) in [("new", &failures.new), ("gone", &failures.gone), ("shared", &failures.shared)] {
+            for run in runs {
+                let line = self.failure_object(change, run);
+                self.write(&line);
+            }
+        }
+        self.write(&json!({
+            "type": "comparison",
+            "baseline": comparison.names[0],
+            "campaign": comparison.names[1],
+            "verdict": comparison.verdict().name(),
+            "paired": comparison.is_paired(),
+            "pairs": comparison.pairs(),
+            "identical": comparison.identical(),
+            "new_failures": failures.new.len(),
+            "gone_failures": failures.gone.len(),
+            "shared_failures": failures.shared.len(),
+            "remarks": comparison.remarks,
+        }));
+    }
+
+    /// Returns the error that stopped the output, if there was one.
+    pub fn error(&self) -> Option<&io::Error> {
+        self.error.as_ref()
+    }
+
+    fn run_object(&self, result: &RunResult) -> Value {
+        let mut record = json!(Record::of(result));
+        record["type"] = json!("run");
+        if let Some(failure) = record["failure"].as_object_mut() {
+            failure.insert("replay".to_owned(), json!(self.replay.of(result)));
+        }
+        record
+    }
+
+    fn cause_object(&self, group: &Group, summary: &Summary) -> Value {
+        let Group { cause, count, tests, shortest } = group;
+        let played = summary.played_of(tests);
+        let circumstances = cause.circumstances.as_ref();
+        json!({
+            "type": "cause",
+            "outcome": cause.outcome,
+            "rule": cause.rule,
+            "severity": severity(&cause.rule).unwrap_or(Severity::Safety).name(),
+            "place": cause.place,
+            "locations": summary.locations_like(shortest),
+            "phase": circumstances.map(|circumstances| circumstances.phase),
+            "roles": circumstances.map(|circumstances| &circumstances.roles),
+            "failed": count,
+            "played": played,
+            "failure_rate_upper_95": rounded(failure_rate_upper_95(*count, played)),
+            "tests": tests.iter().map(|place| summary.tests[*place].test.path()).collect::<Vec<String>>(),
+            "shortest": {
+                "part": shortest.test.part,
+                "test": shortest.test.name,
+                "iteration": shortest.iteration,
+                "seed": shortest.seed.to_string(),
+                "replay": self.replay.of(shortest),
+            },
+        })
+    }
+
+    /// Returns a mistake with all its symptoms.
+    fn problem_object(&self, problem: &Problem<'_>, summary: &Summary) -> Value {
+        let path = |test: &usize| summary.tests[*test].test.path();
+        let (lead, runs) = (problem.lead(), problem.runs());
+        let also: BTreeSet<&str> = problem.symptoms.iter().map(|(symptom, _)| &*symptom.finding.rule).collect();
+        json!({
+            "rule": lead.finding.rule,
+            "rank": problem.rank,
+            "runs": runs.values().sum::<u64>(),
+            "tests": runs.keys().map(path).collect::<Vec<_>>(),
+            "fails": problem.failed_tests().iter().map(path).collect::<Vec<_>>(),
+            "also": also.into_iter().filter(|rule| *rule != lead.finding.rule).collect::<Vec<_>>(),
+            "causes": problem.consequences.iter().map(|symptom| &symptom.finding.rule).collect::<BTreeSet<_>>(),
+            "locations": problem.locations(),
+            "replay": self.replay.of(&lead.result),
+        })
+    }
+
+    fn failure_object(&self, change: &str, run: &FailedRun) -> Value {
+        json!({
+            "type": "failure",
+            "change": change,
+            "part": run.test.part,
+            "test": run.test.name,
+            "iteration": run.iteration,
+            "seed": run.seed.to_string(),
+            "failure": run.failure,
+            "replay": self.replay.of_seed(&run.test.path(), run.seed, run.is_nondeterministic()),
+        })
+    }
+
+    fn write(&mut self, line: &Value) {
+        if self.error.is_some() {
+            return;
+        }
+        self.error = writeln!(self.output, "{line}").and_then(|()| self.output.flush()).err();
+    }
+}
+
+/// Rounds to nine decimals, because mathematical libraries differ in the last ones.
+fn rounded(rate: Option<f64>) -> Option<f64> {
+    rate.map(|rate| (rate * 1e9).round() / 1e9)
+}
+
+/// Returns a figure of a test. `part` and `test` are null for all tests together. Times are in microseconds.
+fn figure_object(test: Option<&TestComparison>, row: &Row) -> Value {
+    json!({
+        "type": "figure",
+        "part": test.map(|test| &test.test.part),
+        "test": test.map(|test| &test.test.name),
+        "pairs": test.map(|test| test.pairs),
+        "identical": test.map(|test| test.identical),
+        "figure": row.figure.key(),
+        "baseline": row.baseline,
+        "campaign": row.campaign,
+        "change": row.change,
+        "chance": row.chance,
+        "verdict": row.verdict.map(Verdict::name),
+    })
+}
+
+/// Returns a broken rule, whether or not a run failed because of it.
+fn rule_object(broken: &BrokenRule, summary: &Summary) -> Value {
+    let BrokenRule { rule, severity, runs, failed, tests, first, finding, .. } = broken;
+    json!({
+        "type": "rule",
+        "rule": rule,
+        "severity": severity.name(),
+        "runs": runs,
+        "locations": summary.locations_for(first, finding),
+        "failed": failed,
+        "played": summary.played_of(tests),
+        "tests": tests.iter().map(|place| summary.tests[*place].test.path()).collect::<Vec<String>>(),
+        "first": { "part": first.test.part, "test": first.test.name, "iteration": first.iteration, "seed": first.seed.to_string() },
+    })
+}
+
+fn test_object(summary: &TestSummary) -> Value {
+    let micros = |percent| summary.reelections.percentile(percent).map(|millis| millis * 1_000);
+    json!({
+        "type": "test",
+        "part": summary.test.part,
+        "test": summary.test.name,
+        "course_name": summary.test.course_name,
+        "points": summary.test.points,
+        "planned": summary.planned,
+        "played": summary.played,
+        "passed": summary.passed,
+        "failed": summary.failed(),
+        "checks_met": summary.checks_met,
+        "checks_failed": summary.checks_failed(),
+        "cut_short": summary.cut_short,
+        "rule_errors": summary.runs_with_errors(),
+        "failure_rate_upper_95": rounded(summary.failure_rate_upper_95()),
+        "virtual_time_us": summary.virtual_time.as_micros(),
+        "rpcs": summary.rpcs,
+        "bytes": summary.bytes,
+        "ops": summary.ops,
+        "reelections": {
+            "count": summary.reelections.total(),
+            "p50_us": micros(50),
+            "p99_us": micros(99),
+            "max_us": micros(100),
+        },
+    })
+}

@@ -1,0 +1,154 @@
+//! JUnit's XML, which most CI servers read.
+//!
+//! There is one `testcase` per test, not per run, because viewers are not made for thousands of cases. Its properties
+//! contain the results of its runs. If a run failed, the message describes the failures. `time` is processor time in
+//! seconds. Virtual time would look as if a campaign had taken hours.
+
+use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
+
+use crate::gate::Verdict;
+use crate::lab::TestInfo;
+use crate::report::Account;
+use crate::report::plain::{line, rule_name};
+use crate::report::units::{count, percent};
+use crate::report::verdict::{failed_runs, share_of_failures};
+use crate::runner::TestSummary;
+
+/// Maximum number of failing seeds that are named.
+const NAMED: usize = 10;
+/// Maximum number of failures that are shown in full.
+const SHOWN: usize = 3;
+
+/// Returns the report of a campaign.
+///
+/// # Errors
+/// If the report cannot be written as XML. No input is known to cause this.
+pub fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
+    let tests = &account.summary.tests;
+    let mut report = Report::new(account.name());
+    report.set_time(tests.iter().map(|test| test.cpu).sum());
+    for part in tests.chunk_by(|one, other| one.test.part == other.test.part) {
+        report.add_test_suite(suite(account, part));
+    }
+    report.add_test_suites(gate(account));
+    xml(&report)
+}
+
+/// Returns a suite with one case for the comparison with a baseline, if there is one. CI servers only show failed cases.
+fn gate(account: &Account<'_>) -> Option<TestSuite> {
+    let sides = account.side_by_side()?;
+    let mut status = TestCaseStatus::success();
+    if sides.verdict == Verdict::Worse {
+        status = TestCaseStatus::non_success(NonSuccessKind::Failure);
+        status.set_type("worse").set_message(line(&format!("{}{}", sides.head, sides.detail)));
+        let worse = sides.rows.iter().filter(|row| row.verdict == Some(Verdict::Worse));
+        status.set_description(worse.map(|row| line(&row.cells().join("  ")) + "\n").collect::<String>());
+    }
+    let mut case = TestCase::new("not worse than the baseline", status);
+    case.set_classname("raftlab.gate").add_property(Property::new("baseline", line(&sides.baseline)));
+    let mut suite = TestSuite::new("gate");
+    suite.add_test_case(case);
+    Some(suite)
+}
+
+/// Writes a report. Replaces the characters that XML 1.0 forbids, which can come from the implementation.
+pub(in crate::report) fn xml(report: &Report) -> Result<String, SerializeError> {
+    let is_allowed = |letter| matches!(letter, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..);
+    Ok(report.to_string()?.replace(|letter| !is_allowed(letter), "\u{fffd}"))
+}
+
+/// Creates the suite of one part.
+fn suite(account: &Account<'_>, tests: &[TestSummary]) -> TestSuite {
+    let mut suite = TestSuite::new(&*tests[0].test.part);
+    suite.set_time(tests.iter().map(|test| test.cpu).sum());
+    suite.add_property(Property::new("seed", account.summary.seed.to_string()));
+    suite.add_property(Property::new("digest", account.summary.digest().to_string()));
+    suite.add_property(Property::new("raftlab", &*account.manifest.raftlab));
+    suite.add_property(Property::new("implementation", &*account.manifest.implementation));
+    suite.add_property(Property::new("time", "processor seconds"));
+    for broken in account.summary.broken_rules() {
+        let told = format!("{} in {}", broken.rule, count(broken.runs, "run"));
+        suite.add_property(Property::new(broken.severity.name(), told));
+    }
+    suite.add_test_cases(tests.iter().map(|test| case(test, status(account, test))));
+    suite
+}
+
+/// Creates the case of a test, with the figures of its runs.
+pub(in crate::report) fn case(test: &TestSummary, status: TestCaseStatus) -> TestCase {
+    let TestInfo { part, name, .. } = &*test.test;
+    let mut case = TestCase::new(&**name, status);
+    case.set_classname(format!("raftlab.{part}")).set_time(test.cpu);
+    let figures = [
+        ("course-name", test.test.course_name.clone()),
+        ("played", test.played.to_string()),
+        ("passed", test.passed.to_string()),
+        ("failed", test.failed().to_string()),
+        ("checks-met", test.checks_met.to_string()),
+        ("checks-failed", test.checks_failed().to_string()),
+        ("checks-unknown", test.cut_short.to_string()),
+        ("rule-errors", test.runs_with_errors().to_string()),
+        ("virtual-seconds", format!("{:.6}", test.virtual_time.as_secs_f64())),
+        ("rpcs", test.rpcs.to_string()),
+        ("bytes", test.bytes.to_string()),
+    ];
+    case.add_properties(figures.map(|(name, value)| Property::new(name, value)));
+    if let Some(planned) = test.planned {
+        case.add_property(Property::new("planned", planned.to_string()));
+    }
+    if let Some(bound) = test.failure_rate_upper_95() {
+        case.add_property(Property::new("failure-rate-upper-95", format!("{bound:.9}")));
+    }
+    if test.failed() > 0 {
+        case.add_property(Property::new("failing-seeds", seeds(test)));
+    }
+    case
+}
+
+fn status(account: &Account<'_>, test: &TestSummary) -> TestCaseStatus {
+    failure(account, test).unwrap_or_else(|| match test.played {
+        0 => skipped("no run was played"),
+        _ => TestCaseStatus::success(),
+    })
+}
+
+/// Returns the status of a test that was not run, and the reason.
+pub(in crate::report) fn skipped(why: &str) -> TestCaseStatus {
+    let mut status = TestCaseStatus::skipped();
+    status.set_message(why);
+    status
+}
+
+/// Returns the status of a test with failures, or none if no run failed.
+pub(in crate::report) fn failure(account: &Account<'_>, test: &TestSummary) -> Option<TestCaseStatus> {
+    let first = test.failures.first()?;
+    let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
+    status.set_type(first.run.outcome.name());
+    status.set_message(message(account, test));
+    let blocks: Vec<String> = test.failures.iter().take(SHOWN).map(|result| account.block(result)).collect();
+    let share = share_of_failures(blocks.len(), test.failed());
+    let share = share.map_or_else(String::new, |share| format!("\n{share}\n"));
+    status.set_description(format!("\n{}{share}", blocks.join("\n")));
+    Some(status)
+}
+
+/// Names the rule, the number of failures, their seeds, and the command that repeats the first one.
+fn message(account: &Account<'_>, test: &TestSummary) -> String {
+    let Some(first) = test.failures.first() else { return String::new() };
+    let rule = first.run.outcome.finding().map_or("", |finding| &finding.rule);
+    let bound = test.failure_rate_upper_95().map_or_else(String::new, percent);
+    format!(
+        "{}: {} (at most {bound} do, with 95 % confidence); seeds {}; {}",
+        rule_name(rule),
+        failed_runs(test),
+        seeds(test),
+        account.replay.of(first),
+    )
+}
+
+fn seeds(test: &TestSummary) -> String {
+    let named: Vec<String> = test.failures.iter().take(NAMED).map(|result| result.seed.to_string()).collect();
+    let more = test.failed() - named.len() as u64;
+    let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+    format!("{}{more}", named.join(", "))
+}

@@ -1,0 +1,183 @@
+//! Finds the mistakes behind the symptoms of a campaign, and the order in which to fix them.
+//!
+//! A symptom that only ever follows others is their consequence. The remaining ones are the same mistake if they break the
+//! same rule, or begin at the same line. Races are the same mistake if they have the same variable, or lack the lock in the
+//! same function.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::consequence::DEADLOCK;
+use super::summary::Summary;
+use super::symptoms::{Kind, Symptom};
+use crate::fact::Fact;
+use crate::oracle::{Rank, Subject, properties};
+use crate::runner::explain::Location;
+
+/// One mistake, as far as raftlab can tell.
+pub(crate) struct Problem<'a> {
+    pub(crate) rank: Rank,
+    /// Its symptoms with their source lines, the one that shows it best first.
+    pub(crate) symptoms: Vec<(&'a Symptom, &'a [Location])>,
+    /// What has only ever followed them.
+    pub(crate) consequences: Vec<&'a Symptom>,
+}
+
+impl Symptom {
+    /// Returns the variable of a data race.
+    pub(crate) fn variable(&self) -> Option<&str> {
+        match self.finding.evidence.first() {
+            Some(Fact::DataRace { variable }) => Some(variable),
+            _ => None,
+        }
+    }
+}
+
+impl<'a> Problem<'a> {
+    pub(crate) fn lead(&self) -> &'a Symptom {
+        self.symptoms[0].0
+    }
+
+    pub(crate) fn locations(&self) -> &'a [Location] {
+        self.symptoms[0].1
+    }
+
+    /// Returns the number of runs that break the rule of the first symptom, by the index of their test.
+    pub(crate) fn runs(&self) -> BTreeMap<usize, u64> {
+        let mut all = BTreeMap::new();
+        for (symptom, _) in self.symptoms.iter().filter(|(symptom, _)| symptom.finding.rule == self.lead().finding.rule)
+        {
+            for (test, runs) in &symptom.runs {
+                let sum: &mut u64 = all.entry(*test).or_default();
+                // A run can have several races, but only one finding of each other rule.
+                *sum = if symptom.variable().is_some() { *runs.max(sum) } else { *sum + runs };
+            }
+        }
+        all
+    }
+
+    /// Returns the tests of the course that fail because of it.
+    pub(crate) fn failed_tests(&self) -> BTreeSet<usize> {
+        self.all_symptoms().flat_map(|symptom| &symptom.failed_tests).copied().collect()
+    }
+
+    /// Returns its own symptoms, and then the consequences.
+    pub(crate) fn all_symptoms(&self) -> impl Iterator<Item = &'a Symptom> {
+        self.symptoms.iter().map(|(symptom, _)| *symptom).chain(self.consequences.iter().copied())
+    }
+
+    fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
+        self.symptoms.iter().any(|own| other.symptoms.iter().any(|other| have_one_cause(*own, *other)))
+    }
+}
+
+fn have_one_cause((one, own): (&Symptom, &[Location]), (other, theirs): (&Symptom, &[Location])) -> bool {
+    let lines = own.first().zip(theirs.first());
+    match (one.variable(), other.variable()) {
+        (Some(variable), Some(other)) => {
+            variable == other
+                || lines.is_some_and(|(own, other)| (&own.file, &own.function) == (&other.file, &other.function))
+        }
+        _ => one.finding.rule == other.finding.rule || lines.is_some_and(|(own, other)| own.place() == other.place()),
+    }
+}
+
+impl Summary {
+    /// Returns the mistakes of the implementation in the order in which to fix them. It needs the locations of
+    /// [`Summary::origins`] to recognise all symptoms of one mistake.
+    pub(crate) fn problems(&self) -> Vec<Problem<'_>> {
+        let mut origins = self.origins();
+        // A rule says more about a mistake than the check that fails because of it.
+        origins.sort_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
+        origins.sort_by_key(|problem| problem.lead().rank == Rank::Warning);
+        let mut problems: Vec<Problem<'_>> = Vec::new();
+        for origin in origins {
+            problems.push(origin);
+            // A race can join two others, one by its variable and one by its function.
+            while let Some((kept, merged)) = first_pair(&problems) {
+                let Problem { rank, symptoms, consequences } = problems.remove(merged);
+                let kept = &mut problems[kept];
+                kept.rank = kept.rank.min(rank);
+                kept.symptoms.extend(symptoms);
+                kept.consequences.extend(consequences);
+            }
+        }
+        sort(&mut problems);
+        problems
+    }
+
+    /// Returns each symptom that is no consequence of another one as a problem of its own, the most urgent first.
+    pub(crate) fn origins(&self) -> Vec<Problem<'_>> {
+        let owners = self.owners();
+        let mut origins = Vec::new();
+        for (kind, symptom) in self.symptoms.0.iter().filter(|(kind, _)| owners[kind] == *kind) {
+            let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
+            let mut problem = Problem {
+                rank: symptom.rank,
+                symptoms: vec![(symptom, self.locations.of(symptom.result.seed, &symptom.finding))],
+                consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
+            };
+            problem.rank = problem.all_symptoms().map(|symptom| symptom.rank).min().unwrap_or(symptom.rank);
+            if !problem.failed_tests().is_empty() {
+                problem.rank = Rank::CourseFailure;
+            }
+            origins.push(problem);
+        }
+        sort(&mut origins);
+        origins
+    }
+
+    /// Returns for each kind of symptom the one with which it begins. That is the kind itself unless it is a consequence.
+    fn owners(&self) -> BTreeMap<&Kind, &Kind> {
+        let all = &self.symptoms.0;
+        let mut owners: BTreeMap<&Kind, &Kind> =
+            all.iter().filter(|(_, symptom)| !self.always_follows(symptom)).map(|(kind, _)| (kind, kind)).collect();
+        loop {
+            let adopted = all.iter().filter(|(kind, _)| !owners.contains_key(kind)).find_map(|(kind, symptom)| {
+                let known = symptom.parents.iter().filter(|(parent, _)| owners.contains_key(parent));
+                Some((kind, owners[known.max_by_key(|(_, runs)| **runs)?.0]))
+            });
+            let Some((kind, owner)) = adopted else { break };
+            owners.insert(kind, owner);
+        }
+        // Symptoms that only follow each other have no better owner.
+        for kind in all.keys() {
+            owners.entry(kind).or_insert(kind);
+        }
+        owners
+    }
+
+    fn always_follows(&self, symptom: &Symptom) -> bool {
+        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
+        let explained = known.filter(|(parent, _)| !self.is_coincidence(parent, symptom));
+        explained.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
+    }
+
+    /// Returns whether a failed check or a standstill only follows a broken rule because most runs break it. Almost any
+    /// mistake can cause these, so the rule must be more frequent in their runs than in the others.
+    fn is_coincidence(&self, parent: &Kind, symptom: &Symptom) -> bool {
+        let is_unspecific = properties(&symptom.finding.rule).is_none_or(|rule| rule.is_about(Subject::Progress));
+        let shares_subject = properties(&parent.rule)
+            .is_some_and(|rule| rule.subjects.iter().any(|subject| symptom.finding.is_about(*subject)));
+        if !is_unspecific || shares_subject || parent.rule == DEADLOCK {
+            return false;
+        }
+        let tests: BTreeSet<usize> = symptom.runs.keys().copied().collect();
+        let broken = self.symptoms.0.iter().filter(|(kind, _)| kind.rule == parent.rule);
+        let with_rule: u64 = broken.flat_map(|(_, other)| tests.iter().filter_map(|test| other.runs.get(test))).sum();
+        let other_runs = self.played_of(&tests).saturating_sub(symptom.count());
+        2 * with_rule.saturating_sub(symptom.count()) > other_runs
+    }
+}
+
+/// Returns the places of the first two problems that are the same mistake.
+fn first_pair(problems: &[Problem<'_>]) -> Option<(usize, usize)> {
+    let mut pairs = (0..problems.len()).rev().flat_map(|later| (0..later).map(move |earlier| (earlier, later)));
+    pairs.find(|(earlier, later)| problems[*earlier].is_same_mistake(&problems[*later]))
+}
+
+fn sort(problems: &mut [Problem<'_>]) {
+    problems.sort_by_cached_key(|problem| {
+        (problem.rank, Reverse(problem.failed_tests().len()), Reverse(problem.runs().values().sum::<u64>()))
+    });
+}

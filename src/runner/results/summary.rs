@@ -1,0 +1,333 @@
+//! Sums up all runs of a campaign. The size of a summary does not depend on the number of runs.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::broken::{BrokenRule, BrokenRules};
+use super::cause::{Cause, Causes, Group};
+use super::histogram::Histogram;
+use super::rate::failure_rate_upper_95;
+use super::symptoms::Symptoms;
+use crate::base::Seed;
+use crate::lab::TestInfo;
+use crate::oracle::{Rule, Shown, rules, severity};
+use crate::runner::campaign::RunResult;
+use crate::runner::ending::Ending;
+use crate::runner::explain::{Location, Locations};
+use crate::runner::run::outcome::Finding;
+use crate::trace::Digest;
+
+/// Number of causes that are described.
+const MAIN: usize = 5;
+
+/// Number of failures per test that are kept in full.
+const KEPT: usize = 10;
+
+/// The summary of a campaign.
+#[derive(Debug)]
+pub struct Summary {
+    /// The campaign's seed.
+    pub seed: Seed,
+    /// One summary per test, in the order of the plan.
+    pub tests: Vec<TestSummary>,
+    /// Which information the implementation gave to the rules in any run.
+    pub shown: Shown,
+    /// Why the campaign ended, or none if that is unknown.
+    pub ending: Option<Ending>,
+    /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
+    pub obstacle: Option<String>,
+    /// The lines behind the findings that reports describe, as far as they are known.
+    pub locations: Locations,
+    causes: Causes,
+    broken: BrokenRules,
+    pub(in crate::runner) symptoms: Symptoms,
+    /// How the runs earn points, if they are those of a graded submission.
+    #[cfg(feature = "grade")]
+    pub(crate) scoring: Option<crate::runner::Scoring>,
+}
+
+/// The summary of one test.
+#[derive(Debug)]
+pub struct TestSummary {
+    /// The test.
+    pub test: Arc<TestInfo>,
+    /// Number of planned runs, or none if there is no limit.
+    pub planned: Option<u64>,
+    /// Number of runs that were played.
+    pub played: u64,
+    /// Number of runs that passed.
+    pub passed: u64,
+    /// Number of runs in which the test's own checks passed, regardless of the rules.
+    pub checks_met: u64,
+    /// Number of runs that ended before the result of the test's own checks was known.
+    pub cut_short: u64,
+    /// The failures with the lowest iterations, in order.
+    pub failures: Vec<RunResult>,
+    /// Sum of virtual time.
+    pub virtual_time: Duration,
+    /// Sum of processor time.
+    pub cpu: Duration,
+    /// Sum of RPCs.
+    pub rpcs: u64,
+    /// Sum of bytes.
+    pub bytes: u64,
+    /// RPCs per run.
+    pub rpcs_per_run: Histogram,
+    /// Bytes per run.
+    pub bytes_per_run: Histogram,
+    /// Sum of ops.
+    pub ops: u64,
+    /// For each election, the time until a leader served again, in milliseconds.
+    pub reelections: Histogram,
+    /// Number of runs that broke a rule whose severity is an error.
+    runs_with_errors: u64,
+    /// Sum of all runs' digests, so that their order does not matter.
+    digest: u64,
+}
+
+impl Summary {
+    /// Creates an empty summary for these tests and their planned numbers of runs.
+    pub fn new(seed: Seed, tests: impl Iterator<Item = (Arc<TestInfo>, Option<u64>)>) -> Summary {
+        let tests = tests.map(|(test, planned)| TestSummary::new(test, planned)).collect();
+        Summary {
+            seed,
+            tests,
+            shown: Shown::default(),
+            ending: None,
+            obstacle: None,
+            locations: Locations::default(),
+            causes: Causes::default(),
+            broken: BrokenRules::default(),
+            symptoms: Symptoms::default(),
+            #[cfg(feature = "grade")]
+            scoring: None,
+        }
+    }
+
+    /// Adds a run. It must belong to one of the tests, and must not have been added before.
+    pub fn add(&mut self, result: &RunResult) {
+        let place = self.place_of(result);
+        self.count(place, result);
+        self.symptoms.add(place, result, 0);
+    }
+
+    /// Adds a run to everything except the symptoms.
+    pub(in crate::runner) fn count(&mut self, place: usize, result: &RunResult) {
+        self.shown = self.shown.or(result.run.shown);
+        self.tests[place].add(result);
+        self.causes.add(place, result);
+        self.broken.add(place, result);
+    }
+
+    /// Returns a summary that only has the [problems](Summary::problems) of some tests, and names no traces.
+    #[cfg(feature = "grade")]
+    pub(crate) fn problems_of(&self, is_kept: impl Fn(usize) -> bool) -> Summary {
+        let mut part = Summary::new(self.seed, self.tests.iter().map(|test| (test.test.clone(), test.planned)));
+        for (own, all) in part.tests.iter_mut().zip(&self.tests) {
+            own.played = all.played;
+        }
+        Summary { locations: self.locations.clone(), symptoms: self.symptoms.of_tests(is_kept), ..part }
+    }
+
+    /// Returns the failures grouped by cause, the most serious cause first.
+    pub fn groups(&self) -> Vec<&Group> {
+        self.causes.groups()
+    }
+
+    /// Returns the groups that deserve a description, and all others. Causes that only differ in their circumstances
+    /// usually have the same explanation.
+    pub fn main_groups(&self) -> (Vec<&Group>, Vec<&Group>) {
+        let (mut main, mut others): (Vec<&Group>, Vec<&Group>) = (vec![], vec![]);
+        for group in self.groups() {
+            let is_known = main.iter().any(|known| known.cause.is_like(&group.cause));
+            if is_known || main.len() >= MAIN { others.push(group) } else { main.push(group) }
+        }
+        (main, others)
+    }
+
+    /// Returns the source lines of a run's failure, if they are known.
+    pub fn locations_of(&self, result: &RunResult) -> &[Location] {
+        result.run.outcome.finding().map_or(&[], |finding| self.locations.of(result.seed, finding))
+    }
+
+    /// Returns those, or else the lines of another finding of the same kind.
+    pub fn locations_like(&self, result: &RunResult) -> &[Location] {
+        result.run.outcome.finding().map_or(&[], |finding| self.locations_for(result, finding))
+    }
+
+    /// Returns the source lines of any finding of a run, or else those of another finding of the same kind.
+    pub(crate) fn locations_for(&self, result: &RunResult, finding: &Finding) -> &[Location] {
+        let cause = Cause::of(result).filter(|_| result.run.outcome.finding() == Some(finding));
+        let groups = self.groups().into_iter().filter(|group| Some(&group.cause) == cause.as_ref());
+        let of_groups = groups.map(|group| self.locations_of(&group.shortest));
+        let example = self.symptoms.of(finding, result);
+        let of_example = example.map(|symptom| self.locations.of(symptom.result.seed, &symptom.finding));
+        let mut all = std::iter::once(self.locations.of(result.seed, finding)).chain(of_groups).chain(of_example);
+        all.find(|locations| !locations.is_empty()).unwrap_or_default()
+    }
+
+    /// Returns each pair of lines with a data race, the most frequent first.
+    pub fn races(&self) -> Vec<&BrokenRule> {
+        let mut races: Vec<&BrokenRule> = self.broken.races.values().collect();
+        races.sort_by_key(|race| std::cmp::Reverse(race.runs));
+        races
+    }
+
+    /// Returns all broken rules, the most serious first.
+    pub fn broken_rules(&self) -> impl Iterator<Item = &BrokenRule> {
+        self.broken.all()
+    }
+
+    /// Returns the number of runs that broke a rule whose severity is an error.
+    pub fn runs_with_errors(&self) -> u64 {
+        self.tests.iter().map(TestSummary::runs_with_errors).sum()
+    }
+
+    /// Returns how many runs of these tests were played. Tests are given by their indices in the plan.
+    pub fn played_of(&self, tests: &BTreeSet<usize>) -> u64 {
+        tests.iter().map(|place| self.tests[*place].played).sum()
+    }
+
+    /// Removes the histograms, which need most of the memory. Sums and counts stay.
+    pub fn forget_histograms(&mut self) {
+        for test in &mut self.tests {
+            (test.rpcs_per_run, test.bytes_per_run, test.reelections) = Default::default();
+        }
+    }
+
+    /// Returns the index of a result's test.
+    ///
+    /// # Panics
+    /// If the result belongs to another campaign.
+    pub fn place_of(&self, result: &RunResult) -> usize {
+        let is_same = |test: &TestSummary| Arc::ptr_eq(&test.test, &result.test) || test.test == result.test;
+        self.tests.iter().position(is_same).expect("a result is of a test of the campaign")
+    }
+
+    /// Returns whether planned runs are missing. A campaign that was ended by its time budget is complete. One
+    /// without a limit is only incomplete if the user interrupted it.
+    pub fn is_incomplete(&self) -> bool {
+        match (self.ending, self.planned()) {
+            (Some(Ending::TimeBudget), _) => false,
+            (ending, None) => ending == Some(Ending::Interrupted),
+            (_, Some(planned)) => self.played() < planned,
+        }
+    }
+
+    /// Returns whether all planned runs were played.
+    pub(in crate::runner) fn has_all(&self) -> bool {
+        self.planned().is_some_and(|planned| self.played() >= planned)
+    }
+
+    /// Returns the number of planned runs, or none if there is no limit.
+    pub fn planned(&self) -> Option<u64> {
+        self.tests.iter().map(|test| test.planned).sum()
+    }
+
+    /// Returns the number of runs that were played.
+    pub fn played(&self) -> u64 {
+        self.tests.iter().map(|test| test.played).sum()
+    }
+
+    /// Returns the number of runs that did not pass.
+    pub fn failed(&self) -> u64 {
+        self.tests.iter().map(TestSummary::failed).sum()
+    }
+
+    /// Returns the rules that could not watch, because the implementation does not give them enough information.
+    pub fn not_watched(&self) -> impl Iterator<Item = Rule> {
+        rules().filter(|rule| !self.shown.meets(rule.needs) || self.shown.lack_of(rule).is_some())
+    }
+
+    /// Returns one digest for all runs. It is always the same for the same tests, seed and implementation, regardless
+    /// of the number of workers.
+    pub fn digest(&self) -> Digest {
+        let mut digest = Digest::EMPTY;
+        for test in &self.tests {
+            digest.bytes(test.test.path().as_bytes());
+            digest.word(test.digest);
+        }
+        digest
+    }
+}
+
+impl TestSummary {
+    fn new(test: Arc<TestInfo>, planned: Option<u64>) -> TestSummary {
+        TestSummary {
+            test,
+            planned,
+            played: 0,
+            passed: 0,
+            checks_met: 0,
+            cut_short: 0,
+            failures: Vec::new(),
+            virtual_time: Duration::ZERO,
+            cpu: Duration::ZERO,
+            rpcs: 0,
+            bytes: 0,
+            rpcs_per_run: Histogram::default(),
+            bytes_per_run: Histogram::default(),
+            ops: 0,
+            reelections: Histogram::default(),
+            runs_with_errors: 0,
+            digest: 0,
+        }
+    }
+
+    fn add(&mut self, result: &RunResult) {
+        self.played += 1;
+        let run = &result.run;
+        match run.checks_met {
+            Some(met) => self.checks_met += u64::from(met),
+            None => self.cut_short += 1,
+        }
+        let is_error =
+            |finding: &Finding| severity(&finding.rule).is_some() && finding.severity_in(&result.test).is_error();
+        self.runs_with_errors += u64::from(run.findings().any(is_error));
+        self.virtual_time += run.figures.virtual_time;
+        self.cpu += result.cpu;
+        self.rpcs += run.figures.rpcs;
+        self.bytes += run.figures.bytes;
+        self.rpcs_per_run.add(run.figures.rpcs);
+        self.bytes_per_run.add(run.figures.bytes);
+        self.ops += run.figures.ops;
+        run.reelections.iter().for_each(|duration| self.reelections.add(duration.as_millis() as u64));
+        let mut digest = run.digest;
+        digest.word(result.iteration);
+        self.digest = self.digest.wrapping_add(digest.bits());
+        if run.outcome.passed() {
+            self.passed += 1;
+        } else {
+            self.keep_failure(result);
+        }
+    }
+
+    fn keep_failure(&mut self, result: &RunResult) {
+        let place = self.failures.partition_point(|failure| failure.iteration < result.iteration);
+        if place < KEPT {
+            self.failures.insert(place, result.clone());
+            self.failures.truncate(KEPT);
+        }
+    }
+
+    /// Returns the number of runs that did not pass.
+    pub fn failed(&self) -> u64 {
+        self.played - self.passed
+    }
+
+    /// Returns the number of runs in which the test's own checks failed, regardless of the rules.
+    pub fn checks_failed(&self) -> u64 {
+        self.played - self.checks_met - self.cut_short
+    }
+
+    /// Returns the number of runs that broke a rule whose severity is an error.
+    pub fn runs_with_errors(&self) -> u64 {
+        self.runs_with_errors
+    }
+
+    /// Returns an upper bound of the failure rate with 95 % confidence, or none if nothing was played.
+    pub fn failure_rate_upper_95(&self) -> Option<f64> {
+        failure_rate_upper_95(self.failed(), self.played)
+    }
+}

@@ -1,0 +1,132 @@
+//! Counts all findings of a campaign by kind, whether or not they were the outcome of their run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::consequence::parent;
+use crate::base::Instant;
+use crate::fact::race_in;
+use crate::oracle::{Rank, properties};
+use crate::runner::campaign::RunResult;
+use crate::runner::run::outcome::Finding;
+
+/// What findings of the same kind share.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(in crate::runner) struct Kind {
+    rank: Rank,
+    pub(in crate::runner) rule: String,
+    /// The lines that the finding itself names.
+    place: Option<String>,
+    /// A wrong step of a leader and one of a follower are usually at different lines.
+    roles: Vec<String>,
+}
+
+/// All findings of one kind.
+#[derive(Clone, Debug)]
+pub(crate) struct Symptom {
+    /// The run that shows it best, and the finding in that run.
+    pub(crate) result: RunResult,
+    pub(crate) finding: Finding,
+    pub(crate) rank: Rank,
+    /// The number of runs with it, by the index of their test in the plan.
+    pub(crate) runs: BTreeMap<usize, u64>,
+    /// The tests of the course that it has failed.
+    pub(crate) failed_tests: BTreeSet<usize>,
+    /// The number of runs in which it can follow from a finding of another kind.
+    pub(super) parents: BTreeMap<Kind, u64>,
+    clarity: Clarity,
+}
+
+/// Orders the runs that show a symptom, the best one first. Test and iteration break ties, so that the order in which
+/// runs end does not matter.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Clarity {
+    secrecy: u8,
+    has_parent: bool,
+    passes_course: bool,
+    at: Option<Instant>,
+    test: usize,
+    iteration: u64,
+}
+
+/// The symptoms of a campaign. Their number depends on the rules and the implementation's source, not on the number of runs.
+#[derive(Debug, Default)]
+pub(in crate::runner) struct Symptoms(pub(in crate::runner) BTreeMap<Kind, Symptom>);
+
+impl Kind {
+    fn of(finding: &Finding, result: &RunResult) -> Kind {
+        let is_at_once = properties(&finding.rule).is_some_and(|rule| rule.is_at_once);
+        let circumstances = finding.circumstances.as_ref().filter(|_| is_at_once);
+        Kind {
+            rank: finding.rank_in(&result.test),
+            rule: finding.rule.clone(),
+            place: race_in(&finding.evidence).map(|lines| lines.join(" ")).or_else(|| finding.place.clone()),
+            roles: circumstances.and_then(|known| known.roles.first().cloned()).into_iter().collect(),
+        }
+    }
+}
+
+impl Symptoms {
+    /// Returns the symptom to which a finding of a run belongs.
+    pub(in crate::runner) fn of(&self, finding: &Finding, result: &RunResult) -> Option<&Symptom> {
+        self.0.get(&Kind::of(finding, result))
+    }
+
+    /// Returns what is known from some tests.
+    #[cfg(feature = "grade")]
+    pub(super) fn of_tests(&self, is_kept: impl Fn(usize) -> bool) -> Symptoms {
+        let mut kept = self.0.clone();
+        kept.retain(|_, symptom| is_kept(symptom.clarity.test));
+        for symptom in kept.values_mut() {
+            symptom.runs.retain(|test, _| is_kept(*test));
+            symptom.failed_tests.retain(|test| is_kept(*test));
+            symptom.result.trace = None;
+        }
+        Symptoms(kept)
+    }
+
+    /// Adds a run of the test with this index in the plan. Runs with less `secrecy` are preferred as examples.
+    pub(in crate::runner) fn add(&mut self, test: usize, result: &RunResult, secrecy: u8) {
+        let findings: Vec<&Finding> = result.run.findings().collect();
+        let has_failed = result.test.is_of_course() && result.run.checks_met == Some(false);
+        for (place, finding) in findings.iter().copied().enumerate() {
+            let parent = parent(&findings, place, &result.test).map(|parent| Kind::of(findings[parent], result));
+            let fails_course = has_failed && properties(&finding.rule).is_none_or(|rule| rule.is_linearizability);
+            let clarity = || Clarity {
+                secrecy,
+                has_parent: parent.is_some(),
+                passes_course: !fails_course,
+                at: finding.at,
+                test,
+                iteration: result.iteration,
+            };
+            let symptom = self.0.entry(Kind::of(finding, result)).or_insert_with_key(|kind| Symptom {
+                result: result.clone(),
+                finding: finding.clone(),
+                rank: kind.rank,
+                runs: BTreeMap::new(),
+                failed_tests: BTreeSet::new(),
+                parents: BTreeMap::new(),
+                clarity: clarity(),
+            });
+            if clarity() < symptom.clarity {
+                symptom.result = result.clone();
+                symptom.finding = finding.clone();
+                symptom.clarity = clarity();
+            }
+            *symptom.runs.entry(test).or_default() += 1;
+            if fails_course {
+                symptom.failed_tests.insert(test);
+            }
+            if let Some(parent) = parent {
+                *symptom.parents.entry(parent).or_default() += 1;
+            }
+        }
+    }
+}
+
+impl Symptom {
+    /// Returns the number of runs with this symptom.
+    pub(crate) fn count(&self) -> u64 {
+        self.runs.values().sum()
+    }
+}

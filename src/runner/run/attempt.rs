@@ -1,0 +1,90 @@
+//! Plays one run of a campaign. Records its trace if needed, and plays it twice to check determinism.
+
+use std::cell::RefCell;
+use std::io;
+use std::rc::Rc;
+use std::time::Duration;
+
+use cpu_time::ThreadTime;
+
+use super::config::RunConfig;
+use super::determinism::{self, Pulse};
+use super::play::play;
+use super::run_result::Run;
+use super::suspects::Suspects;
+use crate::base::Seed;
+use crate::lab::Test;
+use crate::runner::storage::traces::{Recorded, Recording};
+use crate::trace::TextSink;
+
+/// A run to play.
+pub(crate) struct PreparedRun<'a> {
+    /// The test.
+    pub(crate) test: &'a Test,
+    /// The implementation, and the rules that watch it.
+    pub(crate) config: &'a RunConfig,
+    /// The run's seed.
+    pub(crate) seed: Seed,
+    /// Advances with every step of the run.
+    pub(crate) pulse: Pulse,
+    /// Places in the sources that can make the run nondeterministic.
+    pub(crate) suspects: &'a Suspects,
+}
+
+/// The result of a run, with its cost and its trace.
+pub struct Played {
+    /// The run.
+    pub run: Run,
+    /// Processor time, in whole microseconds.
+    pub cpu: Duration,
+    /// The trace, if it was recorded.
+    pub trace: Option<Recorded>,
+    /// Why recording failed, if it did.
+    pub error: Option<io::Error>,
+}
+
+impl PreparedRun<'_> {
+    /// Plays the run. If `twice` is set, plays it again and compares both runs.
+    pub(crate) fn play(&self, recording: Recording, twice: bool) -> Played {
+        self.play_twice_if(recording, || twice)
+    }
+
+    /// Like [`PreparedRun::play`], but decides after the first play whether to repeat it.
+    pub(in crate::runner) fn play_twice_if(&self, recording: Recording, twice: impl FnOnce() -> bool) -> Played {
+        let began = ThreadTime::now();
+        let (mut run, mut trace) = match recording {
+            Recording::All => self.play_recorded(),
+            Recording::Failed | Recording::Nothing => (self.play_unrecorded(), Ok(None)),
+        };
+        // Rounded as in the results file, so that a result that is read back is equal.
+        let cpu = Duration::from_micros(u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX));
+        if twice() {
+            run = determinism::confirm(self.test, self.config, self.seed, run, &self.pulse, self.suspects);
+        }
+        if !run.outcome.passed() && recording == Recording::Failed {
+            let (again, recorded) = self.play_recorded();
+            if again.digest != run.digest {
+                run = determinism::differing(self.test, self.config, self.seed, run, &self.pulse, self.suspects);
+            }
+            trace = recorded;
+        }
+        let (trace, error) = trace.map_or_else(|error| (None, Some(error)), |trace| (trace, None));
+        Played { run, cpu, trace, error }
+    }
+
+    fn play_unrecorded(&self) -> Run {
+        play(self.test, self.config, self.seed, None, Some(self.pulse.clone()))
+    }
+
+    /// Plays the run and records its trace. Plays it without a trace if recording fails.
+    fn play_recorded(&self) -> (Run, io::Result<Option<Recorded>>) {
+        let recorded = match Recorded::new() {
+            Ok(recorded) => recorded,
+            Err(error) => return (self.play_unrecorded(), Err(error)),
+        };
+        let sink = Rc::new(RefCell::new(TextSink::new(recorded)));
+        let run = play(self.test, self.config, self.seed, Some(sink.clone()), Some(self.pulse.clone()));
+        let finished = sink.borrow_mut().finish();
+        (run, finished)
+    }
+}

@@ -1,0 +1,105 @@
+//! The finding of a failed run, as a line of its trace that programs can read.
+
+use serde::{Deserialize, Serialize};
+
+use super::outcome::Finding;
+use crate::base::{Instant, ServerId};
+use crate::fact::{Fact, References};
+use crate::trace::{FINDING, Topic};
+
+/// Maximum number of lines that are cited.
+pub(in crate::runner) const CITED: usize = 12;
+
+/// The parts of a finding that a trace contains. It has no sentences, because it is part of the run's digest.
+#[derive(Serialize, Deserialize)]
+struct Line {
+    rule: String,
+    servers: Vec<ServerId>,
+    facts: Vec<Fact>,
+    /// The instant of the finding, if the run has continued after it. Otherwise, it is that of the line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    at_us: Option<u64>,
+}
+
+/// Returns a finding in JSON, for a line at the `end` of its run.
+pub(in crate::runner) fn finding_line(finding: &Finding, end: Instant) -> String {
+    let Finding { rule, at, servers, evidence, .. } = finding.clone();
+    let at_us = at.filter(|at| *at != end).map(Instant::as_micros);
+    serde_json::to_string(&Line { rule, servers, facts: evidence, at_us }).expect("a finding has only text and numbers")
+}
+
+/// Returns whether a line of a trace contains a finding in JSON. People do not need it.
+pub fn is_finding_line(line: &[u8]) -> bool {
+    finding_in(line).is_some()
+}
+
+/// Splits a line with a finding into its instant and the finding.
+fn finding_in(line: &[u8]) -> Option<(&str, &str)> {
+    let (at, rest) = std::str::from_utf8(line).ok()?.split_once(' ')?;
+    let finding = rest.strip_prefix(Topic::Test.name())?.strip_prefix(' ')?.strip_prefix(FINDING)?;
+    Some((at, finding))
+}
+
+/// Finds the failure in a stored trace. Returns it with the lines that its evidence refers to, or none if the trace
+/// contains no failure.
+pub fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
+    let finding = typed_finding(trace).or_else(|| crate::runner::storage::migrate::finding(trace))?;
+    let references = finding.references(finding.at?);
+    let cited = trace.lines().filter(|line| is_cited(line, &references)).take(CITED).map(str::to_owned).collect();
+    Some((finding, cited))
+}
+
+fn typed_finding(trace: &str) -> Option<Finding> {
+    let (at, finding) = trace.lines().rev().find_map(|line| finding_in(line.as_bytes()))?;
+    let (end, Line { rule, servers, facts, at_us }) = (at.parse().ok()?, serde_json::from_str(finding).ok()?);
+    Some(Finding { at: Some(at_us.map_or(end, Instant::from_micros)), servers, ..Finding::new(&rule, facts) })
+}
+
+/// Returns whether the evidence refers to the event of this line.
+fn is_cited(line: &str, references: &References) -> bool {
+    let mut words = line.split(' ');
+    let (Some(at), Some(topic), Some(who)) = (words.next(), words.next(), words.next()) else { return false };
+    if topic == Topic::Test.name() {
+        return false;
+    }
+    let server = who.split_once('.').and_then(|(server, _)| server.parse::<ServerId>().ok());
+    let takes_part = server.is_some_and(|server| references.servers.contains(&server));
+    let call = words.find_map(|word| word.split_once('#')?.1.parse::<u64>().ok());
+    let is_at = at.parse::<Instant>().is_ok_and(|at| references.instants.contains(&at));
+    call.is_some_and(|call| references.calls.contains(&call)) || (takes_part && is_at)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TRACE: &str = "\
+000.300000 LOG1 S0.1 T1 -> S1 AppendEntries#3 term=1 prev=0/0 entries=1 commit=0 bytes=9
+000.300100 LOG2 S1.1 T1 <- S0 AppendEntries#3 answered term=1 ok
+000.300100 PERS S0.1 T1 saved state=9
+000.350000 PERS S1.1 T1 saved state=9
+000.400000 CMIT S0.1 T1 applied index=1 7
+";
+
+    #[test]
+    fn a_stored_trace_contains_its_failure() {
+        assert!(failure_in(TRACE).is_none());
+        let call = crate::fact::CallId {
+            name: "AppendEntries".to_owned(),
+            number: 3,
+            request: crate::trace::RpcKind::AppendEntries,
+        };
+        let (server, at) = ("S1.1".parse().expect("it is a server"), Instant::from_millis(350));
+        let fact = Fact::MessageSaid { server, is_answer: true, call, at, claim: crate::fact::Claim::Term(1) };
+        let failed = Finding { servers: vec![ServerId::new(1)], ..Finding::new("a rule", vec![fact]) };
+        let line = format!("000.400000 TEST finding {}\n", finding_line(&failed, Instant::from_millis(400)));
+        let earlier = Finding { at: Some(at), ..failed.clone() };
+        let continued = format!("000.400000 TEST finding {}\n", finding_line(&earlier, Instant::from_millis(400)));
+        assert_eq!(failure_in(&continued).map(|(finding, _)| finding), Some(earlier));
+        assert!(is_finding_line(line.as_bytes()) && !TRACE.lines().any(|line| is_finding_line(line.as_bytes())));
+        let (finding, cited) = failure_in(&format!("{TRACE}{line}")).expect("it failed");
+        assert_eq!(finding, Finding { at: Some(Instant::from_millis(400)), ..failed });
+        let lines: Vec<&str> = TRACE.lines().collect();
+        assert_eq!(cited, [lines[0], lines[1], lines[3]]);
+    }
+}

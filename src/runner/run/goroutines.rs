@@ -1,0 +1,65 @@
+//! Prepares a run for servers with goroutines, and adds what was found inside of them to its result.
+
+use super::outcome::{Finding, Outcome};
+use super::referee::Rules;
+use crate::base::{Instant, Random};
+use crate::cluster::{Action, Actions, Concurrency, Observation, Stalling};
+use crate::fact::Fact;
+use crate::lab::Test;
+use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
+
+fn stalling(test: &Test) -> Stalling {
+    if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
+}
+
+pub(in crate::runner) fn begin(run: &Concurrency, test: &Test, rules: Rules, random: Random) {
+    run.stalls.begin(stalling(test), random);
+    let level = |rule: &Rule| if rule.severity.is_error() { log::Level::Error } else { log::Level::Warn };
+    run.rules.replace(
+        OF_GOROUTINES
+            .iter()
+            .chain(OF_GOB)
+            .filter(|rule| rules.watching.has(rule.name))
+            .map(|rule| (rule.name, level(rule)))
+            .collect(),
+    );
+}
+
+/// Returns the actions with which a recording has to begin, so that steps stall in the same way.
+pub(in crate::runner) fn recorded(run: &Concurrency, test: &Test) -> Actions {
+    let first = run.is_used().then(|| Action::Stalling(stalling(test)));
+    first
+        .into_iter()
+        .chain(run.stalls.drawn().into_iter().map(Action::DrawnStall))
+        .map(|action| (Instant::START, action))
+        .collect()
+}
+
+/// Returns the deadlock that explains a finding, if a server has a lock that is never released.
+pub(in crate::runner) fn deadlock(run: &Concurrency, noticed: &Finding) -> Option<Finding> {
+    let mut finding = Finding { at: noticed.at, ..run.deadlock()?.into() };
+    finding.evidence.push(Fact::NoticedBy { rule: noticed.rule.clone() });
+    Some(finding)
+}
+
+/// Adds the findings about goroutines. One of them only becomes the outcome of a run that has otherwise passed.
+pub(super) fn conclude(run: &Concurrency, test: &Test, rules: Rules, outcome: &mut Outcome, also: &mut Vec<Finding>) {
+    let mut found: Vec<Finding> = run.observations.take().into_iter().map(Finding::from).collect();
+    found.sort_by_key(Finding::severity);
+    if outcome.passed() && found.first().is_some_and(|worst| rules.fail_for(&worst.rule)) {
+        *outcome = Outcome::Violated(found.remove(0));
+    }
+    let warnings =
+        also.iter().position(|finding| finding.severity_in(&test.info) == Severity::Advice).unwrap_or(also.len());
+    also.splice(warnings..warnings, found);
+    if let Some(finding) = outcome.finding_mut() {
+        finding.evidence.extend(run.stalls.facts());
+    }
+}
+
+impl From<Observation> for Finding {
+    fn from(Observation { rule, at, server, place, evidence }: Observation) -> Finding {
+        let servers = server.iter().map(|life| life.server).collect();
+        Finding { at: Some(at), servers, place: Some(place), ..Finding::new(rule, evidence) }
+    }
+}

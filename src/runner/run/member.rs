@@ -1,0 +1,77 @@
+//! The clusters of a run, each with the rules that watch it. Most runs have one. A sharded service has one for the shard
+//! controller, and one for each group.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use super::outcome::Finding;
+use super::referee::{Notes, Referee, Rules};
+use crate::base::{Clock, ServerId};
+use crate::cluster::{Cluster, Deadlocked, Settings};
+use crate::oracle::{Stage, Watch};
+use crate::sim::Sim;
+use crate::trace::{Sink, Trace, Wants, server_in_run};
+
+/// A cluster, and the rules that watch it.
+pub(super) struct Member {
+    pub(in crate::runner) cluster: Rc<Cluster>,
+    pub(in crate::runner) watch: Rc<RefCell<Watch>>,
+    notes: Rc<Notes>,
+    /// The number of the cluster's first server in the run.
+    first: usize,
+    /// Whether its servers have election timers. A single server without Raft has nothing to do between requests.
+    pub(super) has_raft: bool,
+}
+
+impl Member {
+    /// Creates a cluster without servers. `listener` receives its events after the rules.
+    pub(in crate::runner) fn new(
+        sim: &Sim,
+        clock: Rc<Clock>,
+        (rules, stage): (Rules, Stage),
+        listener: Option<Rc<RefCell<dyn Sink>>>,
+        wants: Wants,
+        settings: Settings,
+    ) -> Member {
+        let watch = Rc::new(RefCell::new(Watch::in_part(rules.watching, stage)));
+        let notes = Rc::new(Notes::in_part(stage));
+        let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![];
+        if !rules.watching.is_empty() {
+            let referee = Referee::new(rules, watch.clone(), sim.clone(), notes.clone());
+            sinks.extend([watch.clone() as Rc<RefCell<dyn Sink>>, Rc::new(RefCell::new(referee))]);
+        }
+        sinks.extend(listener);
+        let (trace, first) = (Trace::new(clock, sinks, wants), settings.first);
+        let cluster = Cluster::with_settings(sim.clone(), sim.group("harness"), trace.clone(), settings);
+        notes.watch_over(&cluster, &trace);
+        Member { cluster, watch, notes, first, has_raft: true }
+    }
+
+    /// Returns the violations of the rules, with the servers' numbers in the run.
+    pub(in crate::runner) fn findings(&self) -> Vec<Finding> {
+        let violations = self.watch.borrow().violations();
+        violations.iter().map(|violation| self.in_run(self.notes.finding(violation))).collect()
+    }
+
+    /// Gives the servers in a finding their numbers in the run.
+    pub(super) fn in_run(&self, mut finding: Finding) -> Finding {
+        if self.first > 0 {
+            finding.servers.iter_mut().for_each(|server| *server = server_in_run(*server, self.first));
+            finding.evidence.iter_mut().for_each(|fact| fact.renumber(self.first));
+        }
+        finding
+    }
+
+    /// Returns the cluster's own number of a server in the run. None if it belongs to another cluster.
+    pub(in crate::runner) fn own(&self, server: ServerId) -> Option<ServerId> {
+        let number = server.number().checked_sub(self.first)?;
+        (number < self.cluster.servers().count()).then(|| ServerId::new(number))
+    }
+
+    /// Returns the servers that cannot continue, with their numbers in the run.
+    pub(super) fn deadlocked(&self) -> Vec<Deadlocked> {
+        let mut dead = if self.has_raft { self.cluster.deadlocked() } else { vec![] };
+        dead.iter_mut().for_each(|dead| dead.server.server = server_in_run(dead.server.server, self.first));
+        dead
+    }
+}

@@ -1,0 +1,36 @@
+//! One run, from its seed to its result.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `play` | runs one test once, on one thread |
+//! | `config` | the implementation and the rules |
+//! | `parts` | builds the groups of a run |
+//! | `conclusion`, `run_result` | turns its end into its result |
+//! | `goroutines` | adds what was found inside of servers in Go |
+//! | `member` | the clusters of a run, each with its rules |
+//! | `referee` | ends a run when a rule is broken, or notes it in the trace |
+//! | `verdict` | the course's verdict on a run, and its outcome |
+//! | `outcome` | how a run can end |
+//! | `panics` | catches panics of an implementation |
+//! | `blocked` | describes tasks that are blocked or never yield |
+//! | `attempt` | plays one run of a campaign, with its trace and the check of determinism |
+//! | `determinism` | compares two plays of the same run |
+//! | `suspects` | places in the sources that can make runs nondeterministic |
+//! | `finding_line` | the finding of a failed run in its trace |
+
+pub(super) mod attempt;
+pub(super) mod blocked;
+pub(super) mod conclusion;
+pub(super) mod config;
+pub(super) mod determinism;
+pub(super) mod finding_line;
+pub(super) mod goroutines;
+pub(super) mod member;
+pub(super) mod outcome;
+pub(super) mod panics;
+pub(super) mod parts;
+pub(super) mod play;
+pub(super) mod referee;
+pub(super) mod run_result;
+pub(super) mod suspects;
+pub(super) mod verdict;

@@ -1,0 +1,177 @@
+//! How a run can end.
+
+use crate::base::{Instant, ServerId};
+use crate::cluster::{Circumstances, Failure};
+use crate::fact::{Fact, References};
+use crate::lab::TestInfo;
+use crate::oracle::{Rank, Severity, Violation, rule_named, severity};
+
+/// The name of the finding for runs that ended at a `todo!`.
+pub const NOT_WRITTEN: &str = "not written yet";
+
+/// The name of the finding for a history whose check has reached its limit.
+pub(in crate::runner) const UNDECIDED: &str = "limit linearizability_search";
+
+/// How a run ended.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Outcome {
+    /// All checks and rules passed.
+    Passed,
+    /// A check of the test failed.
+    Failed(Finding),
+    /// A rule was broken.
+    Violated(Finding),
+    /// The implementation panicked.
+    Panicked(Finding),
+    /// The run is deadlocked, or one of its steps did not end.
+    Stuck(Finding),
+    /// A limit was reached.
+    OverLimit(Finding),
+    /// The same seed gave two different runs.
+    Nondeterministic(Finding),
+    /// The process that played the run crashed or stopped answering. Only code that plays runs in separate processes
+    /// can report this.
+    Died(Finding),
+}
+
+/// Describes a problem of a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Finding {
+    /// The broken rule or the failed check.
+    pub rule: String,
+    /// The instant, or none if it is unknown.
+    pub at: Option<Instant>,
+    /// The servers that are involved.
+    pub servers: Vec<ServerId>,
+    /// The contradicting facts.
+    pub evidence: Vec<Fact>,
+    /// The place in the implementation's source, as `file:line:column`, if it is known.
+    pub place: Option<String>,
+    /// The circumstances, or none if they are unknown.
+    pub circumstances: Option<Circumstances>,
+}
+
+impl Finding {
+    /// Creates a finding that only has a rule or check and its evidence.
+    pub fn new(rule: &str, evidence: Vec<Fact>) -> Finding {
+        Finding { rule: rule.to_owned(), at: None, servers: vec![], evidence, place: None, circumstances: None }
+    }
+
+    /// Returns what the evidence refers to. If servers are involved, this includes the failure at `at`.
+    pub(in crate::runner) fn references(&self, at: Instant) -> References {
+        let mut references = References::of(&self.evidence);
+        references.servers.extend(&self.servers);
+        if !references.servers.is_empty() {
+            references.instants.insert(at);
+        }
+        references
+    }
+
+    pub(crate) fn is_race(&self) -> bool {
+        crate::fact::race_in(&self.evidence).is_some()
+    }
+
+    /// Returns the severity. Findings that are not about a rule, such as failed checks and panics, have the highest
+    /// severity.
+    pub fn severity(&self) -> Severity {
+        severity(&self.rule).unwrap_or(Severity::Safety)
+    }
+
+    /// Like [`Finding::severity`], but a rule is only a warning in the parts before the one that demands it.
+    pub fn severity_in(&self, test: &TestInfo) -> Severity {
+        rule_named(&self.rule).map_or(Severity::Safety, |rule| rule.severity_in(test.stage()))
+    }
+
+    /// Returns the rank that the finding has by itself, whether or not it has failed a test of the course.
+    pub(crate) fn rank_in(&self, test: &TestInfo) -> Rank {
+        rule_named(&self.rule).map_or(Rank::Safety, |rule| rule.rank_in(test.stage()))
+    }
+}
+
+impl Outcome {
+    /// Returns the outcome's name in JSON.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Outcome::Passed => "passed",
+            Outcome::Failed(_) => "failed",
+            Outcome::Violated(_) => "violated",
+            Outcome::Panicked(_) => "panicked",
+            Outcome::Stuck(_) => "stuck",
+            Outcome::OverLimit(_) => "over-limit",
+            Outcome::Nondeterministic(_) => "nondeterministic",
+            Outcome::Died(_) => "died",
+        }
+    }
+
+    /// Returns whether the run passed.
+    pub const fn passed(&self) -> bool {
+        matches!(self, Outcome::Passed)
+    }
+
+    /// Returns what is wrong, or none if the run passed.
+    pub const fn finding(&self) -> Option<&Finding> {
+        match self {
+            Outcome::Passed => None,
+            Outcome::Failed(finding)
+            | Outcome::Violated(finding)
+            | Outcome::Panicked(finding)
+            | Outcome::Stuck(finding)
+            | Outcome::OverLimit(finding)
+            | Outcome::Nondeterministic(finding)
+            | Outcome::Died(finding) => Some(finding),
+        }
+    }
+
+    /// Like [`Outcome::finding`], but mutable.
+    pub const fn finding_mut(&mut self) -> Option<&mut Finding> {
+        match self {
+            Outcome::Passed => None,
+            Outcome::Failed(finding)
+            | Outcome::Violated(finding)
+            | Outcome::Panicked(finding)
+            | Outcome::Stuck(finding)
+            | Outcome::OverLimit(finding)
+            | Outcome::Nondeterministic(finding)
+            | Outcome::Died(finding) => Some(finding),
+        }
+    }
+
+    /// Creates the outcome with this name. Returns none if the name is unknown, if a failure has no finding, or if
+    /// `passed` has one.
+    pub fn named(name: &str, finding: Option<Finding>) -> Option<Outcome> {
+        let wrong = match (name, finding) {
+            ("passed", None) => return Some(Outcome::Passed),
+            (_, finding) => finding?,
+        };
+        match name {
+            "failed" => Some(Outcome::Failed(wrong)),
+            "violated" => Some(Outcome::Violated(wrong)),
+            "panicked" => Some(Outcome::Panicked(wrong)),
+            "stuck" => Some(Outcome::Stuck(wrong)),
+            "over-limit" => Some(Outcome::OverLimit(wrong)),
+            "nondeterministic" => Some(Outcome::Nondeterministic(wrong)),
+            "died" => Some(Outcome::Died(wrong)),
+            _ => None,
+        }
+    }
+}
+
+impl From<&Failure> for Finding {
+    fn from(failure: &Failure) -> Finding {
+        let Failure { check, at, servers, evidence } = failure.clone();
+        Finding { at: Some(at), servers, ..Finding::new(check, evidence) }
+    }
+}
+
+impl From<&Violation> for Finding {
+    fn from(violation: &Violation) -> Finding {
+        let Violation { rule, at, servers, evidence } = violation.clone();
+        Finding { at: Some(at), servers, ..Finding::new(rule, evidence) }
+    }
+}
+
+/// Returns the server to which a group of tasks belongs, such as `S2.1`. Returns none for the harness.
+pub(super) fn server_of_group(name: &str) -> Option<ServerId> {
+    let (server, _life) = name.strip_prefix('S')?.split_once('.')?;
+    server.parse().ok().map(ServerId::new)
+}

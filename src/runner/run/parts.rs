@@ -1,0 +1,173 @@
+//! Builds a run: its groups of servers, the rules that check them, and its tester.
+
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
+
+use super::config::RunConfig;
+use super::member::Member;
+use super::referee::{Referee, Rules};
+use super::verdict;
+use crate::base::{Clock, Streams};
+use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
+use crate::lab::Test;
+use crate::oracle::{RuleSet, Scope, Watch};
+use crate::scenario::{Tester, Variant};
+use crate::sim::Sim;
+use crate::trace::{Disturbed, Forward, Sink, Trace, Wants};
+
+type Listener = Rc<RefCell<dyn Sink>>;
+
+/// The parts of a run, which outlive its simulation.
+pub(super) struct RunParts {
+    pub(in crate::runner) sim: Sim,
+    pub(super) deployment: Rc<Deployment>,
+    /// The groups so far, each with its rules.
+    members: Rc<RefCell<Vec<Rc<Member>>>>,
+    /// The rules that see the events of all groups, if the lab has any.
+    pub(super) across: Option<Rc<RefCell<Watch>>>,
+    tester: Tester,
+    /// The result of the test's script.
+    pub(in crate::runner) verdict: Rc<OnceCell<Step>>,
+    /// The rules that the user has chosen.
+    pub(in crate::runner) rules: Rules,
+}
+
+impl RunParts {
+    /// Creates the parts. No server is started yet.
+    ///
+    /// # Panics
+    /// If the implementation lacks the lab of the test. Callers must not select such tests.
+    pub(in crate::runner) fn new(
+        sim: Sim,
+        clock: Rc<Clock>,
+        listener: Option<Listener>,
+        test: &Test,
+        config: &RunConfig,
+        streams: Streams,
+    ) -> RunParts {
+        let lab = test.lab();
+        assert!(config.factory.has(lab), "{} needs a {}, and the implementation has none", test.path(), lab.title());
+        let rules = config.rules;
+        let mut checked = verdict::rules_of(test, rules);
+        let wants = Wants { log_lines: listener.is_some(), inspections: !rules.watching.is_empty() };
+
+        let mut across = None;
+        let output = match scope_across_groups(lab) {
+            None => Output::Direct(listener),
+            Some(scope) => {
+                let watch = Rc::new(RefCell::new(Watch::new(checked.watching.filter(|rule| rule.scope == scope))));
+                let referee = Referee::new(rules, watch.clone(), sim.clone(), Rc::default());
+                let mut sinks: Vec<Listener> = vec![watch.clone(), Rc::new(RefCell::new(referee))];
+                sinks.extend(listener);
+                across = Some(watch);
+                // A group does not know whether the others are up.
+                checked.watching = checked.watching.filter(|rule| rule.scope != Scope::Shards);
+                Output::Shared(Trace::new(clock.clone(), sinks, wants), Rc::default())
+            }
+        };
+        let shared_trace = if let Output::Shared(trace, _) = &output { Some(trace.clone()) } else { None };
+
+        let members = Rc::new(RefCell::new(Vec::new()));
+        let config = config.with_rules(checked);
+        let builder = GroupBuilder { sim: sim.clone(), clock, output, wants, test: test.clone(), config, streams };
+        let known = Rc::downgrade(&members);
+        let make = Box::new(move |position, lab| {
+            let member = Rc::new(builder.member(position, lab));
+            known.upgrade().expect("groups are only added during the run").borrow_mut().push(member.clone());
+            member.cluster.clone()
+        });
+        let deployment = Deployment::new(lab, test.servers, shared_trace, make);
+        let tester = Tester::of(&deployment, test.parameters.clone());
+        RunParts { sim, deployment, members, across, tester, verdict: Rc::default(), rules }
+    }
+
+    pub(super) fn members(&self) -> Vec<Rc<Member>> {
+        self.members.borrow().clone()
+    }
+
+    /// Starts the servers, runs the test's script, and stores its verdict. Records what it does if `records` is set.
+    pub(in crate::runner) fn scenario(&self, test: &Test, records: bool) -> impl Future<Output = ()> + 'static {
+        let tester = self.tester.clone();
+        if test.has(Variant::FreshRecord) {
+            tester.forget_applied_at_restarts();
+        }
+        let script = test.script.clone();
+        let steps = async move {
+            tester.start_servers().await?;
+            if records {
+                tester.cluster().record_actions();
+            }
+            script.play(tester).await
+        };
+        let verdict = self.verdict.clone();
+        async move {
+            let _ = verdict.set(steps.await);
+        }
+    }
+}
+
+/// Returns which rules need the events of all groups, or none if the rules of the only group see everything.
+fn scope_across_groups(lab: LabKind) -> Option<Scope> {
+    match lab.layout() {
+        _ if lab.is_go_only() => Some(Scope::Invocations),
+        Layout::FixedGroups => Some(Scope::Shards),
+        _ => None,
+    }
+}
+
+/// Where the events of a group go after its own rules have seen them.
+enum Output {
+    /// To the caller. Forwarding would slow down the most common tests.
+    Direct(Option<Listener>),
+    /// To the trace of the run.
+    Shared(Rc<Trace>, Rc<Disturbed>),
+}
+
+/// What all groups of a run have in common.
+struct GroupBuilder {
+    sim: Sim,
+    clock: Rc<Clock>,
+    output: Output,
+    wants: Wants,
+    test: Test,
+    config: RunConfig,
+    streams: Streams,
+}
+
+impl GroupBuilder {
+    /// Creates the group that has `position` others before it.
+    fn member(&self, position: usize, lab: LabKind) -> Member {
+        let test = &self.test;
+        let has_raft = position > 0 || matches!(lab.layout(), Layout::OneGroup | Layout::FixedGroups);
+        let mut rules = self.config.rules;
+        if !has_raft {
+            rules.watching = RuleSet::NONE;
+        }
+        // In lab files, 0 means that there is no limit. The shard controller never has one.
+        let limit = test.parameters.get("max_raft_state").copied().unwrap_or(0) as usize;
+        let has_limit = limit > 0 && has_raft && lab != LabKind::Controller;
+        let settings = Settings {
+            servers: if has_raft { test.servers } else { 1 },
+            unreliable: test.unreliable,
+            snapshots: test.snapshots,
+            latency: test.latency.clone(),
+            streams: if position == 0 { self.streams.clone() } else { self.streams.of_part("group", position as u64) },
+            factory: self.config.factory.clone(),
+            lab,
+            max_raft_state: has_limit.then_some(limit),
+            // All groups take equally many numbers, so that the number of a server tells its position.
+            first: position * test.servers,
+        };
+        let listener = match &self.output {
+            Output::Direct(listener) => listener.clone(),
+            Output::Shared(trace, disturbed) => {
+                Some(Rc::new(RefCell::new(Forward::new(trace.clone(), settings.first, disturbed.clone()))) as Listener)
+            }
+        };
+        let stage = test.info.stage();
+        let mut member = Member::new(&self.sim, self.clock.clone(), (rules, stage), listener, self.wants, settings);
+        member.has_raft = has_raft;
+        self.sim.shared::<Concurrency>().clusters.borrow_mut().push(Rc::downgrade(&member.cluster));
+        member
+    }
+}

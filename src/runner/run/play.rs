@@ -1,0 +1,137 @@
+//! Runs one test once: one implementation, one seed.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::conclusion::conclude;
+use super::config::RunConfig;
+use super::parts::RunParts;
+use super::run_result::Run;
+use super::{goroutines, panics};
+use crate::base::{Clock, Instant, Seed, Streams, Turn};
+use crate::cluster::Actions;
+use crate::lab::Test;
+use crate::sim::{Limits, Pulse, Sim, Simulation};
+use crate::trace::{Event, Sink};
+
+/// Plays one run from start to end on this thread.
+///
+/// `listener` receives every event after the rules. `pulse` advances with every step, so that another thread can
+/// watch the run.
+pub fn play(
+    test: &Test,
+    config: impl Into<RunConfig>,
+    seed: Seed,
+    listener: Option<Rc<RefCell<dyn Sink>>>,
+    pulse: Option<Arc<Pulse>>,
+) -> Run {
+    perform(test, &config.into(), seed, listener, pulse, Variation::default()).run
+}
+
+/// Like [`play`], but with other random decisions from `turn` on, if there is one. `listener` decides when it comes.
+/// Also returns how many WebAssembly instructions a solution in Go has executed.
+pub(in crate::runner) fn play_measured(
+    test: &Test,
+    config: &RunConfig,
+    seed: Seed,
+    turn: Option<Arc<Turn>>,
+    listener: Rc<RefCell<dyn Sink>>,
+) -> (Run, u64) {
+    let played = perform(test, config, seed, Some(listener), None, Variation { turn, ..Variation::default() });
+    (played.run, played.instructions)
+}
+
+/// Like [`play`], but stops the run after the instant `until`.
+pub(in crate::runner) fn play_until(
+    test: &Test,
+    config: &RunConfig,
+    seed: Seed,
+    until: Instant,
+    listener: Rc<RefCell<dyn Sink>>,
+    pulse: Arc<Pulse>,
+) -> Run {
+    perform(test, config, seed, Some(listener), Some(pulse), Variation { until: Some(until), ..Variation::default() })
+        .run
+}
+
+/// Like [`play`], but also returns what the scenario has done.
+pub(in crate::runner) fn play_recorded(test: &Test, config: &RunConfig, seed: Seed) -> (Run, Actions) {
+    let played = perform(test, config, seed, None, None, Variation { records: true, ..Variation::default() });
+    (played.run, played.actions)
+}
+
+/// A run, and what only some callers need.
+struct Played {
+    run: Run,
+    /// What the scenario has done.
+    actions: Actions,
+    /// Number of WebAssembly instructions of a solution in Go.
+    instructions: u64,
+}
+
+/// What differs from an ordinary run.
+#[derive(Default)]
+struct Variation {
+    /// Whether to record what the scenario does.
+    records: bool,
+    /// Where the random decisions change.
+    turn: Option<Arc<Turn>>,
+    /// The last instant that is of interest.
+    until: Option<Instant>,
+}
+
+/// Passes events on, and stops the run at the first one after `until`. A timer would change the run.
+struct Deadline {
+    until: Instant,
+    sim: Sim,
+    listener: Rc<RefCell<dyn Sink>>,
+}
+
+impl Sink for Deadline {
+    fn wants_acts(&self) -> bool {
+        self.listener.borrow().wants_acts()
+    }
+
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        if at > self.until {
+            self.sim.stop();
+        }
+        self.listener.borrow_mut().event(at, event);
+    }
+}
+
+fn perform(
+    test: &Test,
+    config: &RunConfig,
+    seed: Seed,
+    listener: Option<Rc<RefCell<dyn Sink>>>,
+    pulse: Option<Arc<Pulse>>,
+    variation: Variation,
+) -> Played {
+    let clock = Rc::new(Clock::default());
+    let streams = Streams::turning(seed, variation.turn);
+    // The course's tester checks the time limit when a test ends. A run that never ends is stopped at that limit.
+    let limits = Limits { virtual_time: test.time_limit, ..Limits::default() };
+    let simulation = Simulation::new(clock.clone(), streams.stream("scheduler"), limits, pulse.clone());
+    let listener = match (listener, variation.until) {
+        (Some(listener), Some(until)) => {
+            Some(Rc::new(RefCell::new(Deadline { until, sim: simulation.handle(), listener })) as Rc<RefCell<dyn Sink>>)
+        }
+        (listener, _) => listener,
+    };
+    let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone());
+    let sim = &parts.sim;
+    goroutines::begin(&sim.shared(), test, config.rules, streams.stream("stalls"));
+
+    let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
+    let run = conclude(&parts, test, ended, pulse.as_deref());
+    let mut actions = if variation.records { goroutines::recorded(&sim.shared(), test) } else { vec![] };
+    actions.extend(parts.deployment.first().recorded_actions());
+    let instructions = sim.instructions();
+
+    // The implementation's destructors run here, and can panic, too.
+    let _ = panics::catch(|| drop(simulation));
+    let _ = panics::catch(|| drop(parts));
+    Played { run, actions, instructions }
+}

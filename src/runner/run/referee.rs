@@ -1,0 +1,151 @@
+//! Decides what happens when a rule is broken: the run ends, or continues with a note in its trace.
+
+use std::cell::{OnceCell, RefCell};
+use std::fmt;
+use std::rc::{Rc, Weak};
+
+use super::outcome::Finding;
+use super::run_result::Run;
+use crate::base::Instant;
+use crate::cluster::{Circumstances, Cluster};
+use crate::fact::sentences;
+use crate::lab::TestInfo;
+use crate::oracle::{RuleSet, Severity, Stage, Violation, Watch, rule_named, severity};
+use crate::sim::Sim;
+use crate::trace::{Event, Sink, Trace};
+
+/// The rules that watch a run, and what happens when one is broken. The test's own checks always apply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Rules {
+    /// The rules that watch, if the implementation gives them enough information.
+    pub watching: RuleSet,
+    /// Whether warnings fail a run, too.
+    pub strict: bool,
+    /// Whether a run continues after it broke a rule that fails it.
+    pub keep_going: bool,
+}
+
+impl Rules {
+    /// All rules watch, and the first error ends the run.
+    pub const ALL: Rules = Rules { watching: RuleSet::ALL, strict: false, keep_going: false };
+
+    /// No rule watches. The durations of elections are not measured either.
+    pub const NONE: Rules = Rules { watching: RuleSet::NONE, ..Rules::ALL };
+
+    /// Returns the lowest severity that fails a run.
+    fn failing(self) -> Severity {
+        if self.strict { Severity::Advice } else { Severity::Requirement }
+    }
+
+    /// Returns whether a run fails if it breaks the rule with this name.
+    pub fn fail_for(self, rule: &str) -> bool {
+        severity(rule).is_none_or(|severity| severity <= self.failing())
+    }
+
+    /// Returns whether a finding fails a run of this test.
+    pub(super) fn fail_in(self, finding: &Finding, test: &TestInfo) -> bool {
+        finding.severity_in(test) <= self.failing()
+    }
+
+    /// Returns the rules with which a run ends at the finding that is its outcome. Whoever plays many variants of a failure
+    /// needs neither the rest of the run nor its other findings.
+    pub(crate) fn focused_on(self, run: &Run) -> Rules {
+        if !self.keep_going {
+            return self;
+        }
+        let is_in_the_way = |other: &&Finding| {
+            let is_before = run.outcome.finding().is_some_and(|own| own.rule != other.rule && other.at < own.at);
+            is_before && self.fail_for(&other.rule)
+        };
+        let others: Vec<&str> = run.also.iter().filter(is_in_the_way).map(|finding| finding.rule.as_str()).collect();
+        Rules { watching: self.watching.without(&others), keep_going: false, ..self }
+    }
+}
+
+/// Writes the rules as command-line options without `--rules`, such as `all` or `course --strict`.
+impl fmt::Display for Rules {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Rules { watching, strict, keep_going } = self;
+        let flag = |is_set: &bool, name: &'static str| if *is_set { name } else { "" };
+        write!(f, "{watching}{}{}", flag(strict, " --strict"), flag(keep_going, " --keep-going"))
+    }
+}
+
+/// Receives every event after the rules.
+pub(super) struct Referee {
+    rules: Rules,
+    watch: Rc<RefCell<Watch>>,
+    sim: Sim,
+    /// Number of broken rules that were already handled.
+    known: usize,
+    notes: Rc<Notes>,
+}
+
+/// The circumstances in which rules were broken, if the run continued.
+#[derive(Default)]
+pub(super) struct Notes {
+    /// Set when the cluster is created.
+    scene: OnceCell<(Weak<Cluster>, Weak<Trace>)>,
+    taken: RefCell<Vec<(&'static str, Circumstances)>>,
+    stage: Stage,
+}
+
+impl Referee {
+    pub(in crate::runner) fn new(rules: Rules, watch: Rc<RefCell<Watch>>, sim: Sim, notes: Rc<Notes>) -> Referee {
+        Referee { rules, watch, sim, known: 0, notes }
+    }
+}
+
+impl Sink for Referee {
+    fn event(&mut self, _: Instant, _: &Event<'_>) {
+        let found = self.watch.borrow().found();
+        if found == self.known {
+            return;
+        }
+        self.known = found;
+        if !self.rules.keep_going && self.watch.borrow().has_found(self.rules.failing()) {
+            // Stop at once, because the first evidence is the clearest.
+            return self.sim.stop();
+        }
+        // Take notes after the step. The code that emits this event can still hold borrows of the state that `take`
+        // reads.
+        let (watch, notes) = (self.watch.clone(), self.notes.clone());
+        self.sim.after_step(move || notes.take(&watch.borrow().violations()));
+    }
+}
+
+impl Notes {
+    /// Creates the notes of a test of this part.
+    pub(super) fn in_part(stage: Stage) -> Notes {
+        Notes { stage, ..Notes::default() }
+    }
+
+    pub(super) fn watch_over(&self, cluster: &Rc<Cluster>, trace: &Rc<Trace>) {
+        let _ = self.scene.set((Rc::downgrade(cluster), Rc::downgrade(trace)));
+    }
+
+    /// Stores the circumstances of new violations, and writes them to the trace.
+    fn take(&self, violations: &[Violation]) {
+        let Some((cluster, trace)) = self.scene.get() else { return };
+        let (Some(cluster), Some(trace)) = (cluster.upgrade(), trace.upgrade()) else { return };
+        for Violation { rule, servers, evidence, .. } in violations {
+            if self.of(rule).is_none() {
+                self.taken.borrow_mut().push((rule, cluster.circumstances(servers)));
+                let severity = rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_in(self.stage)).name();
+                trace.show(&Event::RuleBroken {
+                    severity,
+                    text: &format!("{rule}: {}", sentences(evidence).join("; ")),
+                });
+            }
+        }
+    }
+
+    fn of(&self, rule: &str) -> Option<Circumstances> {
+        self.taken.borrow().iter().find(|(noted, _)| *noted == rule).map(|(_, circumstances)| circumstances.clone())
+    }
+
+    /// Converts a violation into a finding. Adds the circumstances if they were noted.
+    pub(in crate::runner) fn finding(&self, violation: &Violation) -> Finding {
+        Finding { circumstances: self.of(violation.rule), ..violation.into() }
+    }
+}

@@ -1,0 +1,55 @@
+//! Finds places in a submission's sources that can make its runs nondeterministic.
+
+use std::sync::OnceLock;
+
+use crate::fact::Fact;
+use crate::sources::{NONDETERMINISM, Package, Sign, search};
+
+/// Maximum number of places that are listed.
+const TOLD: usize = 8;
+
+/// Places in the sources that usually make runs nondeterministic. The sources are searched on first use.
+#[derive(Debug, Default)]
+pub struct Suspects(OnceLock<Found>);
+
+#[derive(Debug)]
+enum Found {
+    /// The location of the sources is unknown.
+    NoSources,
+    /// Each place, and what the code does there.
+    Places(Vec<(String, &'static Sign)>),
+}
+
+impl Suspects {
+    /// Returns the most suspicious place, as `file:line:column`.
+    pub(in crate::runner) fn place(&self) -> Option<String> {
+        match self.found() {
+            Found::Places(places) => places.first().map(|(place, _)| place.clone()),
+            Found::NoSources => None,
+        }
+    }
+
+    /// Returns the suspicious places, or advice on what to look for.
+    pub(in crate::runner) fn facts(&self) -> Vec<Fact> {
+        let Found::Places(places) = self.found() else { return vec![Fact::SourcesUnknown {}] };
+        if places.is_empty() {
+            return vec![Fact::NothingSuspicious {}];
+        }
+        let told = places.iter().take(TOLD).map(|(place, sign)| Fact::Suspect {
+            place: place.clone(),
+            reason: sign.name.to_owned(),
+            does: sign.does.to_owned(),
+        });
+        let rest = places.len().saturating_sub(TOLD);
+        told.chain((rest > 0).then_some(Fact::MoreLeftOut { count: rest })).collect()
+    }
+
+    fn found(&self) -> &Found {
+        self.0.get_or_init(|| {
+            let Some(package) = Package::of_this_program() else { return Found::NoSources };
+            let sources = package.sources();
+            let sightings = search(&sources, NONDETERMINISM);
+            Found::Places(sightings.iter().map(|sighting| (sighting.place(), sighting.sign)).collect())
+        })
+    }
+}

@@ -1,0 +1,147 @@
+//! Shows what each worker is doing, so that another thread can abort stuck runs.
+
+use std::sync::{Mutex, PoisonError};
+
+use super::schedule::Next;
+use super::watch::Watch;
+use crate::runner::run::determinism::Pulse;
+use crate::runner::run::run_result::{Patience, Run};
+
+/// One place per worker.
+pub(super) struct Board {
+    places: Vec<Slot>,
+}
+
+#[derive(Default)]
+struct Slot {
+    pulse: Pulse,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+enum State {
+    #[default]
+    Idle,
+    Playing(Next, Watch),
+    /// The run was aborted and reported as stuck.
+    Stuck,
+    Gone,
+}
+
+impl Board {
+    pub(in crate::runner) fn new(workers: usize) -> Board {
+        Board { places: (0..workers).map(|_| Slot::default()).collect() }
+    }
+
+    /// Returns the pulse that a worker's runs advance.
+    pub(in crate::runner) fn pulse(&self, worker: usize) -> Pulse {
+        self.places[worker].pulse.clone()
+    }
+
+    /// Notes that a worker starts an item.
+    pub(in crate::runner) fn begin(&self, worker: usize, next: Next) {
+        self.set(worker, State::Playing(next, Watch::new(self.pulse(worker))));
+    }
+
+    /// Notes that a worker has finished its run. Returns false if the run was aborted before. Its result must then
+    /// be ignored.
+    pub(in crate::runner) fn end(&self, worker: usize) -> bool {
+        !matches!(self.set(worker, State::Idle), State::Stuck)
+    }
+
+    /// Notes that a worker has finished all its work.
+    pub(super) fn leave(&self, worker: usize) {
+        self.set(worker, State::Gone);
+    }
+
+    /// Returns whether every worker has left or is stuck.
+    pub(super) fn all_done(&self) -> bool {
+        self.places.iter().all(|place| matches!(*place.lock(), State::Gone | State::Stuck))
+    }
+
+    /// Stops all runs in this process.
+    pub(in crate::runner) fn cancel(&self) {
+        self.places.iter().for_each(|place| place.pulse.cancel());
+    }
+
+    /// Aborts every run of which a step exceeds `patience`. Returns their results.
+    pub(super) fn give_up(&self, patience: Patience) -> Vec<(Next, Run)> {
+        self.places.iter().filter_map(|place| place.give_up(patience)).collect()
+    }
+
+    fn set(&self, worker: usize, state: State) -> State {
+        std::mem::replace(&mut *self.places[worker].lock(), state)
+    }
+}
+
+impl Slot {
+    fn lock(&self) -> std::sync::MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn give_up(&self, patience: Patience) -> Option<(Next, Run)> {
+        let mut state = self.lock();
+        let State::Playing(next, watch) = &mut *state else { return None };
+        let given_up = (*next, watch.look(&[patience])?);
+        *state = State::Stuck;
+        Some(given_up)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::rc::Rc;
+    use std::time::Duration;
+
+    use super::*;
+    use crate::base::{Clock, Random};
+    use crate::sim::{End, Limits, Simulation};
+
+    const RUN: Next = Next { list: 3, item: 7 };
+    const NOW: Patience = Patience::RealTime(Duration::ZERO);
+
+    #[test]
+    fn stuck_run_is_abandoned_and_its_result_ignored() {
+        let board = Board::new(2);
+        board.begin(0, RUN);
+        assert_eq!(board.give_up(Patience::RealTime(Duration::from_secs(1_000))), []);
+        assert_eq!(board.give_up(NOW), [(RUN, Run::given_up(NOW, &board.pulse(0).beat()))]);
+        assert_eq!(board.give_up(NOW), [], "it is reported once");
+        assert!(!board.all_done());
+        board.leave(1);
+        assert!(board.all_done());
+        assert!(!board.end(0));
+    }
+
+    #[test]
+    fn run_is_not_abandoned_while_it_is_judged() {
+        let board = Board::new(1);
+        board.begin(0, RUN);
+        board.pulse(0).set_judged(true);
+        assert_eq!(board.give_up(NOW), []);
+        // After judging, the implementation's code is watched again. So is the next run.
+        board.pulse(0).set_judged(false);
+        assert_eq!(board.give_up(NOW).len(), 1);
+        assert!(!board.end(0));
+        board.pulse(0).set_judged(true);
+        board.begin(0, RUN);
+        drop(Simulation::new(Rc::default(), Random::new(1), Limits::default(), Some(board.pulse(0))));
+        assert_eq!(board.give_up(NOW).len(), 1);
+    }
+
+    #[test]
+    fn run_that_makes_progress_is_not_abandoned() {
+        let board = Board::new(1);
+        board.begin(0, RUN);
+        let clock = Rc::new(Clock::default());
+        let simulation = Simulation::new(clock, Random::new(1), Limits::default(), Some(board.pulse(0)));
+        let sim = simulation.handle();
+        let group = sim.group("S0.1");
+        assert_eq!(simulation.run(group, sim.sleep(Duration::from_millis(7))), End::Finished);
+        assert_eq!(board.give_up(NOW), []);
+        let beat = board.pulse(0).beat();
+        assert_eq!((beat.steps, beat.now.as_micros()), (3, 7_000), "two polls and a timer");
+        assert_eq!(board.give_up(NOW), [(RUN, Run::given_up(NOW, &beat))]);
+        assert!(!board.end(0));
+    }
+}

@@ -1,0 +1,27 @@
+//! Hands out runs to all cores, and ends those that are stuck.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `session` | plays the runs of a campaign in this process |
+//! | `engine` | plays items on all cores, also for `raftlab grade` and `raftlab bugs` |
+//! | `schedule`, `search` | choose the next item |
+//! | `budget` | gives each test an equal share of work |
+//! | `stop` | ends a campaign early |
+//! | `board`, `watch` | detect runs that are stuck |
+//! | `stopwatch` | measures real time while raftlab can run |
+//! | `child` | waits for child processes, and limits them |
+//! | `slice` | splits a campaign between several machines |
+//! | `watched` | plays one run and watches it from another thread |
+
+pub(super) mod board;
+pub(super) mod budget;
+pub(super) mod child;
+pub(super) mod engine;
+pub(super) mod schedule;
+pub(super) mod search;
+pub(super) mod session;
+pub(super) mod slice;
+pub(super) mod stop;
+pub(super) mod stopwatch;
+pub(super) mod watch;
+pub(super) mod watched;

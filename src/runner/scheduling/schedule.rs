@@ -1,0 +1,228 @@
+//! Chooses the next item.
+
+use std::cmp::Reverse;
+use std::iter::Peekable;
+use std::ops::Range;
+use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
+
+use super::search::Claim;
+
+/// An item that has not been played yet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Next {
+    /// Index of its list. A campaign has one list for each test.
+    pub list: usize,
+    /// Its number in the list, such as the iteration of a run.
+    pub item: u64,
+}
+
+/// Hands out the items of several lists, in the given [`Order`]. The order does not influence the runs themselves.
+pub struct Schedule {
+    order: Order,
+    plans: Mutex<Vec<Plan>>,
+}
+
+/// The order of the items.
+///
+/// Except for [`Order::OneByOne`], one item of each list comes first, to measure how long it takes. While it has not
+/// ended, the list's other items come last. If the first run of a test is stuck, the others would probably be stuck as
+/// well, and block one worker after another.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Order {
+    /// All items of the longest list come first. Otherwise, a long run that starts last could keep one core busy while
+    /// the others are idle.
+    LongestFirst,
+    /// Each list gets its next item before any list gets another one. A campaign that can end at any time needs this, so
+    /// that every test is played.
+    InTurn,
+    /// One list after the other. The first lists are complete early.
+    OneByOne,
+}
+
+/// The numbers of a list's items, in order.
+pub type Todo = Box<dyn Iterator<Item = u64> + Send>;
+
+/// The state of one list.
+struct Plan {
+    todo: Peekable<Todo>,
+    /// The first item that was handed out.
+    first: Option<u64>,
+    /// How long that item took, or none if it has not ended.
+    cost: Option<Duration>,
+    /// What decides the order in a search.
+    claim: Option<Claim>,
+    /// In [`Order::OneByOne`], lists with a lower rank come first.
+    rank: u64,
+}
+
+impl Schedule {
+    /// Creates a schedule from the items of each list.
+    pub fn new(order: Order, lists: impl Iterator<Item = Todo>) -> Schedule {
+        let plans = lists.map(|todo| Plan { todo: todo.peekable(), first: None, cost: None, claim: None, rank: 0 });
+        Schedule { order, plans: Mutex::new(plans.collect()) }
+    }
+
+    /// Creates a schedule that hands out the item with the best chance of a failure first.
+    pub(super) fn searching(lists: impl Iterator<Item = Todo>, claims: impl Iterator<Item = Claim>) -> Schedule {
+        let schedule = Schedule::new(Order::InTurn, lists);
+        schedule.plans().iter_mut().zip(claims).for_each(|(plan, claim)| plan.claim = Some(claim));
+        schedule
+    }
+
+    /// Creates a schedule that hands out one list after the other, the one with the lowest rank first.
+    pub(super) fn ranked(lists: impl Iterator<Item = Todo>, ranks: &[u64]) -> Schedule {
+        let schedule = Schedule::new(Order::OneByOne, lists);
+        schedule.plans().iter_mut().zip(ranks).for_each(|(plan, rank)| plan.rank = *rank);
+        schedule
+    }
+
+    /// Creates a schedule with a single list.
+    pub fn in_order(items: Range<u64>) -> Schedule {
+        Schedule::new(Order::OneByOne, std::iter::once(Box::new(items) as Todo))
+    }
+
+    /// Returns the next item, or none if all items were handed out.
+    pub(in crate::runner) fn next(&self) -> Option<Next> {
+        let mut plans = self.plans();
+        let open = plans.iter_mut().enumerate().filter_map(|(list, plan)| {
+            let next = *plan.todo.peek()?;
+            Some((list, next, plan))
+        });
+        // `None` is less than any cost. `max_by_key` returns the last of several equal items, so `rev` makes it
+        // return the first list.
+        let (list, _, plan) = open.rev().max_by_key(|(_, next, plan)| match (plan.claim, self.order) {
+            (Some(claim), _) => (plan.first.is_none() || plan.cost.is_some(), None, Reverse(claim.price())),
+            (_, Order::LongestFirst) => (plan.first.is_none(), plan.cost, Reverse(0)),
+            (_, Order::InTurn) => (plan.first.is_none(), plan.cost.map(|_| Duration::ZERO), Reverse((*next).into())),
+            (_, Order::OneByOne) => (false, None, Reverse(plan.rank.into())),
+        })?;
+        plan.claim.iter_mut().for_each(Claim::start);
+        let item = plan.todo.next()?;
+        plan.first.get_or_insert(item);
+        Some(Next { list, item })
+    }
+
+    /// Notes how long an item took, if it was the first one of its list.
+    pub(super) fn took(&self, next: Next, time: Duration) {
+        let plan = &mut self.plans()[next.list];
+        if plan.first == Some(next.item) {
+            plan.cost = Some(time);
+        }
+    }
+
+    /// Notes the number of events of a run, if it was the first one of its list.
+    pub(in crate::runner) fn counted(&self, next: Next, events: u64) {
+        let plan = &mut self.plans()[next.list];
+        if plan.first == Some(next.item) {
+            plan.claim.iter_mut().for_each(|claim| claim.measured(events));
+        }
+    }
+
+    fn plans(&self) -> MutexGuard<'_, Vec<Plan>> {
+        self.plans.lock().expect("nothing panics while it holds the schedule")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Creates a schedule from the number of iterations of each test.
+    fn schedule(iterations: &[u64]) -> Schedule {
+        Schedule::new(Order::LongestFirst, iterations.iter().map(|iterations| Box::new(1..=*iterations) as Todo))
+    }
+
+    /// Returns the list and the number of each item, in the order in which a schedule hands them out.
+    fn handed_out(order: Order, lists: Vec<Vec<u64>>) -> Vec<(usize, u64)> {
+        let schedule = Schedule::new(order, lists.into_iter().map(|list| Box::new(list.into_iter()) as Todo));
+        std::iter::from_fn(|| schedule.next()).map(|next| (next.list, next.item)).collect()
+    }
+
+    #[test]
+    fn only_remaining_iterations_are_played() {
+        let left = vec![vec![2, 5], vec![], vec![9]];
+        assert_eq!(handed_out(Order::LongestFirst, left), [(0, 2), (2, 9), (0, 5)]);
+    }
+
+    #[test]
+    fn first_runs_precede_those_of_the_longest_tests() {
+        let schedule = schedule(&[2, 3, 1, 0]);
+        let mut order = Vec::new();
+        while let Some(next) = schedule.next() {
+            order.push((next.list, next.item));
+            schedule.took(next, Duration::from_millis([5, 50, 500, 1][next.list]));
+        }
+        assert_eq!(order, [(0, 1), (1, 1), (2, 1), (1, 2), (1, 3), (0, 2)]);
+    }
+
+    #[test]
+    fn endless_campaign_plays_tests_in_turn() {
+        let without_end = [1u64, 1, 4].into_iter().map(|first| Box::new(first..) as Todo);
+        let schedule = Schedule::new(Order::InTurn, without_end);
+        let next = |_| {
+            let next = schedule.next().expect("there is no end");
+            schedule.took(next, Duration::from_millis([5, 50, 500][next.list]));
+            (next.list, next.item)
+        };
+        let order: Vec<(usize, u64)> = (0..10).map(next).collect();
+        // The third test starts at iteration 4, so the others catch up first.
+        let caught_up = [(0, 1), (1, 1), (2, 4), (0, 2), (1, 2), (0, 3), (1, 3), (0, 4), (1, 4), (0, 5)];
+        assert_eq!(order, caught_up);
+    }
+
+    #[test]
+    fn lists_can_be_played_one_by_one() {
+        let lists = vec![vec![3, 1], vec![], vec![2]];
+        assert_eq!(handed_out(Order::OneByOne, lists), [(0, 3), (0, 1), (2, 2)]);
+    }
+
+    #[test]
+    fn tests_of_unknown_duration_come_last() {
+        let schedule = schedule(&[2, 3, 2]);
+        let firsts: Vec<Next> = (0..3).filter_map(|_| schedule.next()).collect();
+        schedule.took(firsts[0], Duration::from_millis(5));
+        schedule.took(firsts[2], Duration::from_millis(1));
+        let order: Vec<usize> = std::iter::from_fn(|| schedule.next()).map(|next| next.list).collect();
+        assert_eq!(order, [0, 2, 1, 1]);
+    }
+
+    /// Returns the lists of a search's first items. Each test has its expected and real events, weight and earlier failures.
+    fn searched(tests: &[[u64; 4]], items: usize) -> Vec<usize> {
+        let claim =
+            |&[events, _, weight, earlier]: &[u64; 4]| Claim::new(crate::lab::Prospect { events, weight }, earlier);
+        let schedule = Schedule::searching(tests.iter().map(|_| Box::new(1u64..) as Todo), tests.iter().map(claim));
+        let next = |place: usize| {
+            let next = schedule.next().expect("there is no end");
+            schedule.counted(next, tests[next.list][1]);
+            schedule.took(next, Duration::from_millis(place as u64 * 7 % 11));
+            next.list
+        };
+        (0..items).map(next).collect()
+    }
+
+    #[test]
+    fn search_begins_with_earlier_failures_and_then_cheap_and_productive_tests() {
+        let tests = [[3_000, 3_000, 1, 0], [2_000, 2_000, 1, 0], [3_000, 3_000, 2, 0], [900_000, 900_000, 1, 2]];
+        assert_eq!(searched(&tests, 5), [3, 3, 2, 1, 0]);
+    }
+
+    #[test]
+    fn search_builds_a_lab_when_that_is_worth_it_or_has_failed_before() {
+        let first_run = |earlier| {
+            let prospect = crate::lab::Prospect { events: 0, weight: 1 };
+            let claims = [Claim::new(prospect, 0), Claim::new(prospect, earlier).unbuilt(1)];
+            let schedule = Schedule::searching((0..2).map(|_| Box::new(1u64..) as Todo), claims.into_iter());
+            let mut played =
+                std::iter::from_fn(|| schedule.next().inspect(|next| schedule.took(*next, Duration::ZERO)));
+            played.position(|next| next.list == 1)
+        };
+        assert_eq!([first_run(0), first_run(1)], [Some(7), Some(0)]);
+    }
+
+    #[test]
+    fn search_plays_a_test_less_often_if_it_turns_out_to_be_expensive() {
+        let order = searched(&[[0, 99_000, 1, 0], [0, 0, 1, 0]], 110);
+        assert_eq!(order.iter().filter(|list| **list == 0).count(), 10);
+    }
+}

@@ -1,0 +1,59 @@
+//! Ends a campaign early: after an interruption, at the end of its time, or after too many failures.
+#![expect(clippy::disallowed_types, reason = "a campaign has a budget of real time, which no run sees")]
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use crate::runner::ending::Ending;
+
+/// Decides whether another run may start. All clones share the same state.
+#[derive(Clone, Default)]
+pub struct Stop {
+    interrupted: Arc<AtomicBool>,
+    deadline: Option<Instant>,
+    max_failures: Option<u64>,
+    failures: Arc<AtomicU64>,
+}
+
+impl Stop {
+    /// Ends the campaign when the caller sets `interrupted`, and after `deadline`.
+    pub fn new(interrupted: &Arc<AtomicBool>, deadline: Option<Instant>) -> Stop {
+        Stop { interrupted: interrupted.clone(), deadline, ..Stop::default() }
+    }
+
+    /// Also ends the campaign after `max` failures. There have been `failures` already.
+    pub(super) fn after_failures(self, max: Option<u64>, failures: u64) -> Stop {
+        Stop { max_failures: max, failures: Arc::new(failures.into()), ..self }
+    }
+
+    /// Ends the campaign, as if the user had interrupted it.
+    pub fn interrupt(&self) {
+        self.interrupted.store(true, Ordering::Relaxed);
+    }
+
+    /// Counts a failure. Workers do this at once, because many more runs could start before the campaign's thread
+    /// receives the result.
+    pub(super) fn count_failure(&self) {
+        self.failures.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// Returns why no new run may start, or none if runs may start.
+    pub fn reason(&self) -> Option<Ending> {
+        self.reason_after(Duration::ZERO)
+    }
+
+    /// Like [`Stop::reason`], but allows `grace` after the deadline.
+    pub fn reason_after(&self, grace: Duration) -> Option<Ending> {
+        let is_interrupted = self.interrupted.load(Ordering::Relaxed);
+        let enough = self.max_failures.is_some_and(|max| self.failures.load(Ordering::Relaxed) >= max);
+        let late = || self.deadline.is_some_and(|deadline| Instant::now() >= deadline + grace);
+        if is_interrupted {
+            Some(Ending::Interrupted)
+        } else if enough {
+            Some(Ending::Failures)
+        } else {
+            late().then_some(Ending::TimeBudget)
+        }
+    }
+}

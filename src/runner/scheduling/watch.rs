@@ -1,0 +1,43 @@
+//! Detects steps of a run that take too long.
+//!
+//! raftlab cannot stop a run that never yields, because none of raftlab's code runs in it. But another thread can see
+//! that the run makes no progress, and report it.
+
+use cpu_time::ProcessTime;
+
+use super::stopwatch::Stopwatch;
+use crate::runner::run::determinism::Pulse;
+use crate::runner::run::run_result::{Patience, Run};
+
+/// Watches the pulse of a run.
+pub struct Watch {
+    pulse: Pulse,
+    /// The number of steps when it last changed, and the real time and this process's processor time then.
+    steps: u64,
+    real: Stopwatch,
+    processor: ProcessTime,
+}
+
+impl Watch {
+    /// Starts to watch a run.
+    pub fn new(pulse: Pulse) -> Watch {
+        Watch { steps: pulse.steps(), pulse, real: Stopwatch::start(), processor: ProcessTime::now() }
+    }
+
+    /// If the current step exceeds one of the `limits`, returns the result of the run, which has to be aborted.
+    pub fn look(&mut self, limits: &[Patience]) -> Option<Run> {
+        let steps = self.pulse.steps();
+        // While rules judge a run, it makes no steps. Searching a long history can take a while, and has its own
+        // budget.
+        if steps != self.steps || self.pulse.is_judged() {
+            (self.steps, self.real, self.processor) = (steps, Stopwatch::start(), ProcessTime::now());
+            return None;
+        }
+        let passed = self.real.read();
+        let exceeded = limits.iter().find(|limit| match limit {
+            Patience::RealTime(time) => passed >= *time,
+            Patience::ProcessorTime(time) => self.processor.elapsed() >= *time,
+        })?;
+        Some(Run::given_up(*exceeded, &self.pulse.beat()))
+    }
+}

@@ -1,0 +1,45 @@
+//! Plays one run on this thread, and watches it from another.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::thread;
+use std::time::Duration;
+
+use super::board::Board;
+use super::schedule::Next;
+use crate::base::Seed;
+use crate::lab::Test;
+use crate::runner::run::config::RunConfig;
+use crate::runner::run::play::play;
+use crate::runner::run::run_result::{Patience, Run};
+use crate::trace::Sink;
+
+/// How often the other thread checks the run.
+const WATCH_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Like [`play`], but aborts the run if one step takes longer than `patience` in real time: another thread calls `stuck`
+/// with the result, and `play_watched` may never return.
+pub fn play_watched(
+    test: &Test,
+    config: impl Into<RunConfig>,
+    seed: Seed,
+    listener: Option<Rc<RefCell<dyn Sink>>>,
+    patience: Duration,
+    stuck: impl FnOnce(Run) + Send + 'static,
+) -> Run {
+    let board = Arc::new(Board::new(1));
+    board.begin(0, Next { list: 0, item: 1 });
+    let watched = board.clone();
+    thread::spawn(move || {
+        while !watched.all_done() {
+            thread::sleep(WATCH_INTERVAL);
+            if let Some((_, run)) = watched.give_up(Patience::RealTime(patience)).pop() {
+                return stuck(run);
+            }
+        }
+    });
+    let run = play(test, config, seed, listener, Some(board.pulse(0)));
+    board.leave(0);
+    run
+}

@@ -1,0 +1,206 @@
+//! Describes a campaign, so that raftlab can check whether results belong together.
+
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::Seed;
+use crate::lab::TestInfo;
+#[cfg(feature = "grade")]
+use crate::lab::{Edition, Services, Year};
+use crate::oracle::RuleSet;
+use crate::runner::campaign::CampaignSpec;
+use crate::runner::ending::Ending;
+use crate::runner::results::summary::Summary;
+use crate::runner::scheduling::slice::Slice;
+use crate::trace::Digest;
+
+/// The part of `campaign.json` that never changes. Files without it have format 1.
+#[derive(Deserialize)]
+pub(super) struct Format {
+    #[serde(default = "first_format")]
+    pub(in crate::runner) format: u32,
+    pub(super) raftlab: String,
+}
+
+fn first_format() -> u32 {
+    1
+}
+
+/// The content of `campaign.json`.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Manifest {
+    /// The version of this file and of the results. Baselines contain this manifest, but no facts, so all versions of
+    /// them can be read.
+    #[serde(default = "first_format")]
+    pub format: u32,
+    /// The version of raftlab.
+    pub raftlab: String,
+    /// The name of the implementation.
+    pub implementation: String,
+    /// Digest of the program's file. Empty if the file could not be read.
+    pub program: String,
+    /// The campaign's seed.
+    pub seed: String,
+    /// The rules that watched the runs, and their options. See [`Rules`](crate::runner::Rules).
+    pub rules: String,
+    /// Whether every run was played twice.
+    pub determinism_checked: bool,
+    /// The command-line options that select the same labs and rules.
+    pub options: Vec<String>,
+    /// The slice of the campaign that was played.
+    pub slice: String,
+    /// The tests.
+    pub tests: Vec<TestPlan>,
+    /// Why the campaign ended, or none if it has not ended. Two campaigns can differ in this field and still belong
+    /// together.
+    #[serde(default)]
+    pub ending: Option<Ending>,
+}
+
+/// One test of a campaign.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct TestPlan {
+    /// The test.
+    #[serde(flatten)]
+    pub info: Arc<TestInfo>,
+    /// Number of runs in all slices together, or none if there is no limit.
+    pub iterations: Option<u64>,
+    /// Digest of everything that influences how the test is played.
+    pub digest: String,
+}
+
+impl Manifest {
+    /// The version of the files of a campaign. If their form changes, for example because a kind of fact has another
+    /// name, increase it, and convert the earlier form in `migrate.rs`.
+    pub const FORMAT: u32 = 3;
+
+    /// Describes a campaign that tests `implementation`. `options` are the command-line options that select the same
+    /// labs and rules.
+    pub(crate) fn new(campaign: &CampaignSpec, implementation: &str, options: &[String]) -> Manifest {
+        let tests = campaign.tests.iter().map(|planned| TestPlan {
+            info: planned.test.info.clone(),
+            iterations: planned.iterations,
+            digest: planned.test.digest().to_string(),
+        });
+        Manifest {
+            format: Manifest::FORMAT,
+            raftlab: env!("CARGO_PKG_VERSION").to_owned(),
+            implementation: implementation.to_owned(),
+            program: this_program().map(|digest| digest.to_string()).unwrap_or_default(),
+            seed: campaign.seed.to_string(),
+            rules: campaign.config.rules.to_string(),
+            determinism_checked: campaign.check_determinism,
+            options: options.to_vec(),
+            slice: campaign.slice.to_string(),
+            tests: tests.collect(),
+            ending: None,
+        }
+    }
+
+    /// Returns the campaign's seed, or 0 if the text is not a seed.
+    pub fn seed(&self) -> Seed {
+        self.seed.parse().unwrap_or(Seed(0))
+    }
+
+    /// Returns the slice, or the whole campaign if the text is not a slice.
+    pub fn slice(&self) -> Slice {
+        self.slice.parse().unwrap_or(Slice::WHOLE)
+    }
+
+    /// Takes the numbers of runs from the summary of a campaign with a budget of work, which has no slices.
+    pub(crate) fn set_iterations(&mut self, summary: &Summary) {
+        for (plan, test) in self.tests.iter_mut().zip(&summary.tests) {
+            plan.iterations = test.planned;
+        }
+    }
+
+    pub(crate) fn is_of_same_release(&self, other: &Manifest) -> bool {
+        (&self.raftlab, self.format) == (&other.raftlab, other.format)
+    }
+
+    /// Returns [`Manifest::rules`] without the option that lets runs continue, which changes no run that passes.
+    pub(crate) fn failing_rules(&self) -> &str {
+        self.rules.trim_end_matches(" --keep-going")
+    }
+
+    /// Returns the rules that were chosen, or none if this release does not know one of them.
+    pub(crate) fn rule_set(&self) -> Option<RuleSet> {
+        self.rules.split(" --").next()?.parse().ok()
+    }
+
+    /// Returns the version of Go that compiled the solution, if it is known.
+    pub(crate) fn go_version(&self) -> Option<&str> {
+        self.options.iter().skip_while(|option| *option != "--go-version").nth(1).map(String::as_str)
+    }
+
+    /// Returns how the parts are numbered, as far as the options say.
+    #[cfg(feature = "grade")]
+    pub(crate) fn numbering(&self) -> Edition {
+        self.services().numbering()
+    }
+
+    /// Returns the labs around Raft of the year that the options name.
+    #[cfg(feature = "grade")]
+    pub(crate) fn services(&self) -> Services {
+        let year = self.options.windows(2).find(|pair| pair[0] == "--edition").and_then(|pair| pair[1].parse().ok());
+        year.map(|year| Year::of(year).services()).unwrap_or_default()
+    }
+
+    /// Returns the differences between two campaigns, one clause each, with the value of `self` first. Ignores the
+    /// slice. If the result is empty, the results of both campaigns belong together.
+    pub fn differences(&self, other: &Manifest) -> Vec<String> {
+        let mut differences = Vec::new();
+        let mut compare = |what: &str, own: &str, theirs: &str| {
+            if own != theirs {
+                differences.push(format!("{what} is {own} here and {theirs} there"));
+            }
+        };
+        compare("the version of raftlab", &self.raftlab, &other.raftlab);
+        compare("the implementation", &self.implementation, &other.implementation);
+        compare("the seed", &self.seed, &other.seed);
+        compare("--rules", self.failing_rules(), other.failing_rules());
+        let yes = |checked: bool| if checked { "on" } else { "off" };
+        let stops = |manifest: &Manifest| yes(manifest.failing_rules() == manifest.rules);
+        compare("--stop-at-error", stops(self), stops(other));
+        compare("--check-determinism", yes(self.determinism_checked), yes(other.determinism_checked));
+        if self.program != other.program {
+            differences.push("the programs are not the same build".to_owned());
+        }
+        let names =
+            |manifest: &Manifest| -> Vec<String> { manifest.tests.iter().map(|test| test.info.path()).collect() };
+        if names(self) != names(other) {
+            differences.push("they play other tests".to_owned());
+            return differences;
+        }
+        for (own, theirs) in self.tests.iter().zip(&other.tests) {
+            if own.iterations != theirs.iterations {
+                let often = |iterations: Option<u64>| {
+                    iterations
+                        .map_or_else(|| "until a run fails".to_owned(), |iterations| format!("{iterations} times"))
+                };
+                let (path, own, theirs) = (own.info.path(), often(own.iterations), often(theirs.iterations));
+                differences.push(format!("{path} is played {own} here and {theirs} there"));
+            } else if (&own.info, &own.digest) != (&theirs.info, &theirs.digest) {
+                differences.push(format!("{} is not the same test", own.info.path()));
+            }
+        }
+        differences
+    }
+}
+
+/// Returns the digest of the running program's file.
+fn this_program() -> io::Result<Digest> {
+    // Read the file in chunks. A program with debug information is larger than everything else that a campaign keeps
+    // in memory.
+    let mut file = File::open(std::env::current_exe()?)?;
+    let (mut digest, mut piece) = (Digest::EMPTY, vec![0; 1 << 16]);
+    loop {
+        match file.read(&mut piece)? {
+            0 => return Ok(digest),
+            length => digest.bytes(&piece[..length]),
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! Merges the slices of a campaign.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use super::manifest::Manifest;
+use super::progress::Progress;
+use super::store::{Store, StoreError, StoredCampaign};
+use crate::runner::campaign::RunResult;
+use crate::runner::ending::Ending;
+use crate::runner::results::summary::Summary;
+use crate::runner::scheduling::slice::Slice;
+use crate::trace::Digest;
+
+/// The merged slices of one campaign.
+#[derive(Debug)]
+pub struct Merged {
+    /// The manifest of the whole campaign.
+    pub manifest: Manifest,
+    /// The summary of all runs.
+    pub summary: Summary,
+    /// Number of runs that are in more than one slice, with equal digests.
+    pub doubled: u64,
+    /// Runs that differ between two slices.
+    pub contradictions: Vec<Contradiction>,
+    /// What is missing, in words: slices that are in no folder, and slices that were not played completely.
+    pub missing: Vec<String>,
+    slices: Vec<StoredCampaign>,
+}
+
+/// A run that is in two slices, but with different digests.
+#[derive(Debug)]
+pub struct Contradiction {
+    /// The test's path.
+    pub test: String,
+    /// The iteration.
+    pub iteration: u64,
+    /// The folders that contain the run.
+    pub folders: [PathBuf; 2],
+}
+
+impl Merged {
+    /// Merges the campaigns in these folders.
+    ///
+    /// # Errors
+    /// If a folder cannot be read, or its campaign differs from the first one.
+    pub fn of(folders: &[PathBuf]) -> Result<Merged, StoreError> {
+        let slices: Vec<StoredCampaign> =
+            folders.iter().map(|folder| StoredCampaign::open(folder)).collect::<Result<_, _>>()?;
+        let first = &slices[0];
+        for slice in &slices {
+            let differences = first.manifest.differences(&slice.manifest);
+            if !differences.is_empty() {
+                let differences =
+                    differences.into_iter().map(|text| format!("{text} (seen from {})", first.folder.display()));
+                let folder = slice.folder.clone();
+                return Err(StoreError::Another { folder, differences: differences.collect() });
+            }
+        }
+        let ending = slices.iter().filter_map(|slice| slice.manifest.ending).max();
+        let manifest = Manifest { slice: Slice::WHOLE.to_string(), ending, ..first.manifest.clone() };
+        let mut sums = Sums::new(&manifest);
+        let mut missing = Vec::new();
+        for (place, slice) in slices.iter().enumerate() {
+            let mut played = BTreeSet::new();
+            slice.read(|result| {
+                played.insert(sums.add(place, &result));
+            })?;
+            sums.progress.summary.locations.extend(slice.locations());
+            missing.extend(lacks(slice, played.len() as u64));
+        }
+        missing.extend(absent(&slices));
+        let summary = &mut sums.progress.summary;
+        if summary.has_all() {
+            summary.ending = Some(Ending::Complete);
+        }
+        let manifest = Manifest { ending: summary.ending, ..manifest };
+        let contradictions = sums.contradictions.into_iter().map(|(test, iteration, places)| Contradiction {
+            test: manifest.tests[test].info.path(),
+            iteration,
+            folders: places.map(|place| slices[place].folder.clone()),
+        });
+        Ok(Merged {
+            summary: sums.progress.summary,
+            doubled: sums.doubled,
+            contradictions: contradictions.collect(),
+            missing,
+            manifest,
+            slices,
+        })
+    }
+
+    /// Writes all runs to `folder`, ordered by test and iteration, as if they had been played there.
+    ///
+    /// # Errors
+    /// If the folder already contains a campaign, or those of the file system.
+    pub fn write(&self, folder: &Path) -> Result<(), StoreError> {
+        let mut store = Store::create(folder, &Manifest { format: Manifest::FORMAT, ..self.manifest.clone() })?;
+        let mut runs: BTreeMap<(usize, u64), RunResult> = BTreeMap::new();
+        for slice in &self.slices {
+            slice.read(|result| {
+                runs.entry((self.summary.place_of(&result), result.iteration)).or_insert(result);
+            })?;
+        }
+        for result in runs.values() {
+            store.append(result).map_err(|error| StoreError::Io { path: folder.to_owned(), error })?;
+        }
+        store.add_locations(&self.summary.locations).map_err(|error| StoreError::Io { path: folder.to_owned(), error })
+    }
+}
+
+/// The runs that were read so far.
+struct Sums {
+    progress: Progress,
+    /// For each test and iteration, the slice in which it was found first, and its digest.
+    seen: BTreeMap<(usize, u64), (usize, Digest)>,
+    doubled: u64,
+    contradictions: Vec<(usize, u64, [usize; 2])>,
+}
+
+impl Sums {
+    fn new(manifest: &Manifest) -> Sums {
+        Sums { progress: Progress::planned(manifest), seen: BTreeMap::new(), doubled: 0, contradictions: Vec::new() }
+    }
+
+    /// Adds a run, and returns its test and iteration.
+    fn add(&mut self, slice: usize, result: &RunResult) -> (usize, u64) {
+        let key = (self.progress.summary.place_of(result), result.iteration);
+        if self.progress.add(result) {
+            self.seen.insert(key, (slice, result.run.digest));
+            return key;
+        }
+        let (first, digest) = self.seen[&key];
+        if digest == result.run.digest {
+            self.doubled += 1;
+        } else {
+            self.contradictions.push((key.0, key.1, [first, slice]));
+        }
+        key
+    }
+}
+
+/// Returns a message if a slice lacks planned runs. Nothing is missing if the time budget ended the campaign, or if
+/// the number of runs has no limit.
+fn lacks(campaign: &StoredCampaign, played: u64) -> Option<String> {
+    if campaign.manifest.ending == Some(Ending::TimeBudget) {
+        return None;
+    }
+    let slice = campaign.manifest.slice();
+    let planned: u64 = campaign.manifest.tests.iter().map(|test| slice.count(test.iterations)).sum::<Option<u64>>()?;
+    let left = planned.saturating_sub(played);
+    let folder = campaign.folder.display();
+    (left > 0).then(|| format!("{folder} ({slice}) lacks {left} of its {planned} runs; --resume plays them"))
+}
+
+/// Returns messages about slices that are in no folder. Returns none if the campaigns were split into different
+/// numbers of slices.
+fn absent(campaigns: &[StoredCampaign]) -> Vec<String> {
+    let slices: Vec<Slice> = campaigns.iter().map(|campaign| campaign.manifest.slice()).collect();
+    let of = slices[0].of();
+    if slices.iter().any(|slice| slice.of() != of) {
+        return Vec::new();
+    }
+    let all = (1..=of).filter_map(|number| Slice::new(number, of));
+    all.filter(|slice| !slices.contains(slice)).map(|slice| format!("no folder contains {slice}")).collect()
+}

@@ -1,0 +1,21 @@
+//! The folder of a campaign.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `migrate` | converts earlier formats |
+//! | `traces` | the folder in which runs store their traces |
+//! | `record` | the JSON form of a run |
+//! | `files` | writes files atomically |
+//! | `manifest` | describes a campaign in its folder |
+//! | `store` | a campaign's folder with its manifest and results |
+//! | `merge` | merges the slices of a campaign |
+//! | `progress` | which runs of a campaign were played, and which come first |
+
+pub(super) mod files;
+pub(super) mod manifest;
+pub(super) mod merge;
+pub(super) mod migrate;
+pub(super) mod progress;
+pub(super) mod record;
+pub(super) mod store;
+pub(super) mod traces;

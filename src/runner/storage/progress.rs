@@ -1,0 +1,89 @@
+//! Which runs of a campaign were played, and which come first.
+
+use std::collections::BTreeSet;
+
+use super::manifest::Manifest;
+use crate::runner::campaign::{CampaignSpec, RunResult};
+use crate::runner::results::summary::Summary;
+
+/// The progress of a campaign, which can be played in several sessions.
+#[derive(Debug)]
+pub struct Progress {
+    /// The summary of all runs so far.
+    pub summary: Summary,
+    /// For each test, the iterations that were played.
+    done: Vec<BTreeSet<u64>>,
+    /// For each test, the iterations that are played before all others.
+    first: Vec<BTreeSet<u64>>,
+    /// For each test, the iterations with which a search begins.
+    suspected: Vec<BTreeSet<u64>>,
+    /// Whether the first iteration of each test is played twice, to check that it only depends on the seed.
+    pub(crate) repeats_first: bool,
+}
+
+impl Progress {
+    /// The progress of a campaign of which nothing was played.
+    pub(crate) fn new(campaign: &CampaignSpec) -> Progress {
+        let planned = campaign.tests.iter().map(|planned| {
+            let count = campaign.slice.count(planned.iterations);
+            (planned.test.info.clone(), count)
+        });
+        Progress::of(Summary::new(campaign.seed, planned))
+    }
+
+    /// The progress of a stored campaign of which no run was read.
+    pub(in crate::runner) fn planned(manifest: &Manifest) -> Progress {
+        let slice = manifest.slice();
+        let planned = manifest.tests.iter().map(|test| (test.info.clone(), slice.count(test.iterations)));
+        let mut summary = Summary::new(manifest.seed(), planned);
+        summary.ending = manifest.ending;
+        Progress::of(summary)
+    }
+
+    /// An empty progress that adds runs to `summary`.
+    pub(in crate::runner) fn of(summary: Summary) -> Progress {
+        let none = vec![BTreeSet::new(); summary.tests.len()];
+        Progress { summary, done: none.clone(), first: none.clone(), suspected: none, repeats_first: true }
+    }
+
+    /// Adds a run. Returns false if the run was added before.
+    pub fn add(&mut self, result: &RunResult) -> bool {
+        let test = self.summary.place_of(result);
+        let is_new = self.done[test].insert(result.iteration);
+        if is_new {
+            self.summary.add(result);
+        }
+        is_new
+    }
+
+    /// Plays this iteration of the campaign's `test`-th test before all others. If a run that comes first fails, the
+    /// other runs are not played.
+    pub fn put_first(&mut self, test: usize, iteration: u64) {
+        self.first[test].insert(iteration);
+    }
+
+    /// Lets a search begin with this iteration of the campaign's `test`-th test, and prefer that test. Unlike
+    /// [`Progress::put_first`], this only changes the order.
+    pub fn suspect(&mut self, test: usize, iteration: u64) {
+        self.suspected[test].insert(iteration);
+    }
+
+    pub(in crate::runner) fn take_suspected(&mut self) -> Vec<BTreeSet<u64>> {
+        std::mem::take(&mut self.suspected)
+    }
+
+    /// Takes the iterations that come first, for each test.
+    pub(in crate::runner) fn take_first(&mut self) -> Vec<BTreeSet<u64>> {
+        std::mem::take(&mut self.first)
+    }
+
+    /// Takes the iterations that were played, for each test. Only the summary stays.
+    pub(in crate::runner) fn take_done(&mut self) -> Vec<BTreeSet<u64>> {
+        std::mem::take(&mut self.done)
+    }
+
+    /// Returns the number of runs that were played.
+    pub fn played(&self) -> u64 {
+        self.summary.played()
+    }
+}

@@ -1,0 +1,259 @@
+//! The JSON form of a run.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::{Instant, ServerId};
+use crate::cluster::{Circumstances, Figures, Phase};
+use crate::fact::{Fact, sentences};
+use crate::lab::TestInfo;
+use crate::oracle::Shown;
+use crate::runner::campaign::RunResult;
+use crate::runner::run::outcome::{Finding, Outcome};
+use crate::runner::run::run_result::Run;
+use crate::trace::Digest;
+
+/// One run in `results.jsonl`. Times are in microseconds.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Record {
+    /// The test's part.
+    pub part: String,
+    /// The test's name.
+    pub test: String,
+    /// The course's name for the test.
+    pub course_name: String,
+    /// The iteration, counted from 1.
+    pub iteration: u64,
+    /// The run's seed.
+    pub seed: String,
+    /// The outcome's name. See [`Outcome::name`].
+    pub outcome: String,
+    /// The digest of all events.
+    pub digest: String,
+    /// Number of events.
+    pub events: u64,
+    /// Virtual time that the run took.
+    pub virtual_time_us: u64,
+    /// Number of RPCs, counted as in the course's tester.
+    pub rpcs: u64,
+    /// Number of bytes, counted as in the course's tester.
+    pub bytes: u64,
+    /// Number of ops, counted as in the course's tester.
+    pub ops: u64,
+    /// For each election, the time until a leader served again.
+    pub reelections_us: Vec<u64>,
+    /// Processor time. Only this field differs when the run is repeated.
+    pub cpu_us: u64,
+    /// Which information the implementation gave to the rules.
+    pub gives: Shown,
+    /// Path of the trace, if the run wrote one.
+    pub trace: Option<String>,
+    /// What is wrong, if the run did not pass.
+    pub failure: Option<FindingRecord>,
+    /// Whether the test's own checks passed, regardless of the rules. None if that is unknown.
+    #[serde(default)]
+    pub checks_met: Option<bool>,
+    /// All other findings: warnings, and errors after which the run continued.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub also: Vec<FindingRecord>,
+}
+
+/// A finding in JSON.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FindingRecord {
+    /// The broken rule or the failed check.
+    pub rule: String,
+    /// `error` or `warning`.
+    #[serde(default)]
+    pub severity: String,
+    /// The instant, or none if it is unknown.
+    pub at_us: Option<u64>,
+    /// The servers that are involved, such as `S0`.
+    pub servers: Vec<String>,
+    /// The evidence.
+    pub facts: Vec<Fact>,
+    /// The same facts as sentences. They are only for people, and no code reads them.
+    pub evidence: Vec<String>,
+    /// The place in the implementation's source, if it is known.
+    pub place: Option<String>,
+    /// How far the test's faults had gone. None if that is unknown.
+    pub phase: Option<Phase>,
+    /// The roles of the servers, such as `restarted follower`.
+    #[serde(default)]
+    pub roles: Vec<String>,
+}
+
+impl Record {
+    /// Creates the record of a run.
+    pub fn of(result: &RunResult) -> Record {
+        let RunResult { test, iteration, seed, run, cpu, trace } = result;
+        Record {
+            part: test.part.clone(),
+            test: test.name.clone(),
+            course_name: test.course_name.clone(),
+            iteration: *iteration,
+            seed: seed.to_string(),
+            outcome: run.outcome.name().to_owned(),
+            digest: run.digest.to_string(),
+            events: run.events,
+            virtual_time_us: micros(run.figures.virtual_time),
+            rpcs: run.figures.rpcs,
+            bytes: run.figures.bytes,
+            ops: run.figures.ops,
+            reelections_us: run.reelections.iter().copied().map(micros).collect(),
+            cpu_us: micros(*cpu),
+            gives: run.shown,
+            trace: trace.as_ref().map(|path| path.display().to_string()),
+            failure: run.outcome.finding().map(|finding| FindingRecord::of(finding, test)),
+            checks_met: run.checks_met,
+            also: run.also.iter().map(|finding| FindingRecord::of(finding, test)).collect(),
+        }
+    }
+
+    /// Like [`Record::of`], but with the trace's path relative to `folder`, so that the folder can be moved. A trace
+    /// outside of `folder`, as in merged campaigns, gets an absolute path.
+    pub(in crate::runner) fn within(folder: &Path, result: &RunResult) -> Record {
+        let place = |path: &PathBuf| match path.strip_prefix(folder) {
+            Ok(within) => within.to_owned(),
+            Err(_) => std::path::absolute(path).unwrap_or_else(|_| path.clone()),
+        };
+        Record { trace: result.trace.as_ref().map(|path| place(path).display().to_string()), ..Record::of(result) }
+    }
+
+    /// Converts the record back into a run of `test`. The trace's path is relative to `folder`. Returns none if a
+    /// field is invalid.
+    pub fn result(self, test: Arc<TestInfo>, folder: &Path) -> Option<RunResult> {
+        let failure = match self.failure {
+            Some(failure) => Some(failure.finding()?),
+            None => None,
+        };
+        let figures = Figures {
+            virtual_time: Duration::from_micros(self.virtual_time_us),
+            rpcs: self.rpcs,
+            bytes: self.bytes,
+            ops: self.ops,
+        };
+        let run = Run {
+            outcome: Outcome::named(&self.outcome, failure)?,
+            checks_met: self.checks_met,
+            also: self.also.into_iter().map(FindingRecord::finding).collect::<Option<Vec<Finding>>>()?,
+            digest: Digest::from_bits(u64::from_str_radix(&self.digest, 16).ok()?),
+            events: self.events,
+            figures,
+            reelections: self.reelections_us.into_iter().map(Duration::from_micros).collect(),
+            shown: self.gives,
+        };
+        Some(RunResult {
+            test,
+            iteration: self.iteration,
+            seed: self.seed.parse().ok()?,
+            run,
+            cpu: Duration::from_micros(self.cpu_us),
+            trace: self.trace.map(|path| folder.join(PathBuf::from(path))),
+        })
+    }
+}
+
+impl FindingRecord {
+    fn of(finding: &Finding, test: &TestInfo) -> FindingRecord {
+        let Finding { rule, at, servers, evidence, place, circumstances } = finding;
+        FindingRecord {
+            rule: rule.clone(),
+            severity: finding.severity_in(test).name().to_owned(),
+            at_us: at.map(Instant::as_micros),
+            servers: servers.iter().map(ToString::to_string).collect(),
+            facts: evidence.clone(),
+            evidence: sentences(evidence),
+            place: place.clone(),
+            phase: circumstances.as_ref().map(|circumstances| circumstances.phase),
+            roles: circumstances.as_ref().map_or_else(Vec::new, |circumstances| circumstances.roles.clone()),
+        }
+    }
+
+    fn finding(self) -> Option<Finding> {
+        let number =
+            |name: &String| name.strip_prefix('S')?.parse().ok().map(|number: u8| ServerId::new(number.into()));
+        let roles = self.roles;
+        let circumstances = self.phase.map(|phase| Circumstances { phase, roles });
+        Some(Finding {
+            rule: self.rule,
+            at: self.at_us.map(Instant::from_micros),
+            servers: self.servers.iter().map(number).collect::<Option<Vec<ServerId>>>()?,
+            evidence: self.facts,
+            place: self.place,
+            circumstances,
+        })
+    }
+}
+
+/// Saturates after more than 500 000 years.
+fn micros(duration: Duration) -> u64 {
+    u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::Seed;
+    use crate::lab::{Edition, Lab};
+
+    /// A failed run in which every field has a value.
+    fn failed() -> RunResult {
+        let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
+        let finding = Finding {
+            rule: "one".to_owned(),
+            at: Some(Instant::from_micros(12_345_678)),
+            servers: vec![ServerId::new(0), ServerId::new(2)],
+            evidence: vec![
+                Fact::NotWritten { text: "a \"quoted\" text, and ε".to_owned() },
+                Fact::TermsRose { rise: 3 },
+            ],
+            place: Some("src/raft.rs:7:9".to_owned()),
+            circumstances: Some(Circumstances {
+                phase: Phase::Aftermath,
+                roles: vec!["leader".to_owned(), "restarted follower".to_owned()],
+            }),
+        };
+        let run = Run {
+            outcome: Outcome::Failed(finding.clone()),
+            checks_met: Some(false),
+            also: vec![Finding { rule: "timer rule".to_owned(), ..finding }],
+            digest: Digest::from_bits(0x0123_4567_89ab_cdef),
+            events: 7,
+            figures: Figures { virtual_time: Duration::from_micros(1), rpcs: 2, bytes: 3, ops: 4 },
+            reelections: vec![Duration::from_micros(300_001)],
+            shown: Shown::default(),
+        };
+        let trace = Some(PathBuf::from("runs/initial-election/000001.log"));
+        RunResult { test, iteration: 1, seed: Seed(0x5eed), run, cpu: Duration::from_micros(99), trace }
+    }
+
+    #[test]
+    fn written_record_is_read_back() {
+        let (result, folder) = (failed(), Path::new("runs"));
+        let line = serde_json::to_string(&Record::within(folder, &result)).expect("it can be written");
+        assert!(line.contains(r#""trace":"initial-election/000001.log""#), "{line}");
+        let record: Record = serde_json::from_str(&line).expect("it can be read");
+        let moved = record.result(result.test.clone(), Path::new("elsewhere")).expect("it makes sense");
+        assert_eq!(moved.trace.as_deref(), Some(Path::new("elsewhere/initial-election/000001.log")));
+        assert_eq!(RunResult { trace: result.trace.clone(), ..moved }, result);
+    }
+
+    #[test]
+    fn inconsistent_records_are_rejected() {
+        let result = failed();
+        let read = |change: fn(&mut Record)| {
+            let mut record = Record::of(&result);
+            change(&mut record);
+            record.result(result.test.clone(), Path::new(""))
+        };
+        assert!(read(|_| ()).is_some());
+        assert!(read(|record| record.outcome = "passed".to_owned()).is_none(), "a passed run has no failure");
+        assert!(read(|record| record.failure = None).is_none(), "a failed run has a failure");
+        assert!(read(|record| record.digest = "x".to_owned()).is_none());
+        assert!(read(|record| record.seed = "x".to_owned()).is_none());
+    }
+}

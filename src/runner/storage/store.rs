@@ -1,0 +1,392 @@
+//! A campaign's folder, with its manifest and results.
+//!
+//! `campaign.json` describes the campaign. `results.jsonl` has one line per run, in the order in which the runs
+//! ended. Each result is appended at once, so a crash only loses the runs in progress. If a crash cuts off a line,
+//! the line is removed when the campaign continues.
+
+use std::fs::{self, File, OpenOptions, TryLockError};
+use std::io::{self, BufRead as _, BufReader, Seek as _, SeekFrom, Write as _};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::files::{remove_unfinished, write_whole};
+use super::manifest::{Format, Manifest, TestPlan};
+use super::progress::Progress;
+use super::record::Record;
+use crate::lab::{TestInfo, read_text, utf8};
+use crate::runner::campaign::RunResult;
+use crate::runner::ending::Ending;
+use crate::runner::explain::Locations;
+use crate::runner::results::summary::Summary;
+
+/// The file that describes the campaign.
+const MANIFEST: &str = "campaign.json";
+/// The file with one line per run.
+const RESULTS: &str = "results.jsonl";
+
+/// The file that the writing process locks. On Windows, nobody else could read the results while they are locked.
+const LOCK: &str = ".lock";
+
+/// The file with the source lines of some findings. Only a campaign that has some has it.
+const LOCATIONS: &str = "locations.json";
+
+/// Why a campaign's folder cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum StoreError {
+    /// The file system returned an error.
+    #[error("{}: {error}", .path.display())]
+    Io {
+        /// The file or folder.
+        path: PathBuf,
+        /// The error.
+        error: io::Error,
+    },
+    /// A file does not have the content that raftlab writes.
+    #[error("{}{}: {text}", .path.display(), .line.map_or_else(String::new, |line| format!(":{line}")))]
+    Unreadable {
+        /// The file.
+        path: PathBuf,
+        /// The line, counted from 1.
+        line: Option<usize>,
+        /// What is wrong with it.
+        text: String,
+    },
+    /// The folder contains another campaign.
+    #[error("{} contains another campaign: {}", .folder.display(), .differences.join("; "))]
+    Another {
+        /// The folder.
+        folder: PathBuf,
+        /// The differences between both campaigns.
+        differences: Vec<String>,
+    },
+    /// The folder contains a campaign of a later version of raftlab.
+    #[error(
+        "{} contains a campaign of another version of raftlab ({raftlab}, format {format}; this one reads up to format {}): \
+         use that version, or play the campaign again in another folder",
+        .folder.display(),
+        Manifest::FORMAT
+    )]
+    Format {
+        /// The folder.
+        folder: PathBuf,
+        /// The version of the files.
+        format: u32,
+        /// The version of raftlab that wrote them.
+        raftlab: String,
+    },
+    /// The folder does not contain a campaign.
+    #[error("{} contains no campaign: {MANIFEST} is missing", .folder.display())]
+    Missing {
+        /// The folder.
+        folder: PathBuf,
+    },
+    /// The folder already contains a campaign, and the user did not ask to continue it.
+    #[error("{} already contains a campaign; continue it with --resume, or start a new one with another --out", .folder.display())]
+    Taken {
+        /// The folder.
+        folder: PathBuf,
+    },
+}
+
+/// An open campaign folder to which results are appended.
+#[derive(Debug)]
+pub struct Store {
+    folder: PathBuf,
+    manifest: Manifest,
+    results: File,
+    _lock: File,
+}
+
+impl Store {
+    /// Checks that a campaign can be created in `folder`.
+    ///
+    /// # Errors
+    /// If the folder already contains one.
+    pub fn check_free(folder: &Path) -> Result<(), StoreError> {
+        if folder.join(MANIFEST).exists() { Err(StoreError::Taken { folder: folder.to_owned() }) } else { Ok(()) }
+    }
+
+    /// Creates a campaign in `folder`. Creates the folder if it does not exist.
+    ///
+    /// # Errors
+    /// If the folder already contains a campaign, or those of the file system.
+    pub fn create(folder: &Path, manifest: &Manifest) -> Result<Store, StoreError> {
+        Store::check_free(folder)?;
+        fs::create_dir_all(folder).map_err(at(folder))?;
+        let lock = lock(folder)?;
+        remove_unfinished(folder);
+        let results = open_results(folder, Some(0))?;
+        // Lines of an earlier implementation must not appear with the new results. Usually there are none.
+        let _ = fs::remove_file(folder.join(LOCATIONS));
+        // Write the manifest last. If it exists, the results file exists, too.
+        write_manifest(folder, manifest)?;
+        Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results, _lock: lock })
+    }
+
+    /// Continues the campaign in `folder`, or creates it. Calls `each` for every run that is already there.
+    ///
+    /// # Errors
+    /// If the folder contains another campaign or cannot be read, or those of the file system.
+    pub fn resume(folder: &Path, manifest: &Manifest, mut each: impl FnMut(RunResult)) -> Result<Store, StoreError> {
+        if !folder.join(MANIFEST).exists() {
+            return Store::create(folder, manifest);
+        }
+        let lock = lock(folder)?;
+        remove_unfinished(folder);
+        let stored = StoredCampaign::open(folder)?;
+        if !manifest.is_of_same_release(&stored.manifest) {
+            let reason = format!(
+                "raftlab {} began it, and {} can play other runs with the same seeds, so it cannot continue it. Use that \
+                 version, or another --out. `report`, `compare` and `grep` still open this folder",
+                stored.manifest.raftlab, manifest.raftlab
+            );
+            return Err(StoreError::Another { folder: folder.to_owned(), differences: vec![reason] });
+        }
+        let mut differences = manifest.differences(&stored.manifest);
+        if manifest.slice != stored.manifest.slice {
+            differences.push(format!("it is {} here and {} there", manifest.slice, stored.manifest.slice));
+        }
+        if !differences.is_empty() {
+            return Err(StoreError::Another { folder: folder.to_owned(), differences });
+        }
+        let is_missing = !folder.join(RESULTS).exists();
+        let results = open_results(folder, Some(if is_missing { 0 } else { stored.read(&mut each)? }))?;
+        let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results, _lock: lock };
+        store.set_ending(manifest.ending)?;
+        Ok(store)
+    }
+
+    /// Stores why the campaign ended, or that it continues.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn set_ending(&mut self, ending: Option<Ending>) -> Result<(), StoreError> {
+        if self.manifest.ending != ending {
+            self.manifest.ending = ending;
+            write_manifest(&self.folder, &self.manifest)?;
+        }
+        Ok(())
+    }
+
+    /// Stores how many runs of each test are planned now.
+    pub(crate) fn set_iterations(&mut self, summary: &Summary) -> Result<(), StoreError> {
+        self.manifest.set_iterations(summary);
+        write_manifest(&self.folder, &self.manifest)
+    }
+
+    /// Appends a run.
+    ///
+    /// # Errors
+    /// Those of the file system. Part of the line may have been written, so do not append anything after an error.
+    pub fn append(&mut self, result: &RunResult) -> io::Result<()> {
+        let mut line = serde_json::to_vec(&Record::within(&self.folder, result)).map_err(io::Error::other)?;
+        line.push(b'\n');
+        self.results.write_all(&line)
+    }
+
+    /// Returns the source lines of findings.
+    pub fn locations(&self) -> Locations {
+        locations_in(&self.folder)
+    }
+
+    /// Adds the source lines of findings to those that are stored.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn add_locations(&self, locations: &Locations) -> io::Result<()> {
+        if locations.is_empty() {
+            return Ok(());
+        }
+        let mut all = locations_in(&self.folder);
+        all.extend(locations.clone());
+        self.set_locations(&all)
+    }
+
+    /// Replaces the stored source lines.
+    pub(crate) fn set_locations(&self, all: &Locations) -> io::Result<()> {
+        let path = self.folder.join(LOCATIONS);
+        if all.is_empty() {
+            return if path.exists() { std::fs::remove_file(path) } else { Ok(()) };
+        }
+        write_whole(&path, &serde_json::to_vec(all).map_err(io::Error::other)?)
+    }
+
+    /// Removes the runs for which `keep` returns false.
+    ///
+    /// # Errors
+    /// If the results cannot be read, or those of the file system.
+    pub fn retain(&mut self, mut keep: impl FnMut(RunResult) -> bool) -> Result<(), StoreError> {
+        let stored = StoredCampaign { folder: self.folder.clone(), manifest: self.manifest.clone() };
+        let path = self.folder.join(RESULTS);
+        // The results can be larger than the memory, and are replaced as a whole.
+        let unfinished = path.with_extension("new");
+        let (mut kept, mut written) = (io::BufWriter::new(File::create(&unfinished).map_err(at(&path))?), Ok(()));
+        stored.read_lines(|line, result| {
+            if keep(result) && written.is_ok() {
+                written = kept.write_all(line);
+            }
+        })?;
+        written.and_then(|()| kept.flush()).and_then(|()| fs::rename(&unfinished, &path)).map_err(at(&path))?;
+        self.results = open_results(&self.folder, None)?;
+        Ok(())
+    }
+
+    /// Returns the folder.
+    pub fn folder(&self) -> &Path {
+        &self.folder
+    }
+}
+
+/// A campaign that is stored in a folder.
+#[derive(Debug)]
+pub struct StoredCampaign {
+    /// The folder.
+    pub folder: PathBuf,
+    /// The description of the campaign.
+    pub manifest: Manifest,
+}
+
+impl StoredCampaign {
+    /// Opens the campaign in this folder.
+    ///
+    /// # Errors
+    /// If the folder does not contain a campaign, or it cannot be read.
+    pub fn open(folder: &Path) -> Result<StoredCampaign, StoreError> {
+        let path = folder.join(MANIFEST);
+        let text = read_text(&path).map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => StoreError::Missing { folder: folder.to_owned() },
+            _ => at(&path)(error),
+        })?;
+        let no_campaign = |error| unreadable(&path, None, format!("this is not a campaign: {error}"));
+        let Format { format, raftlab } = serde_json::from_str(&text).map_err(no_campaign)?;
+        if format > Manifest::FORMAT {
+            return Err(StoreError::Format { folder: folder.to_owned(), format, raftlab });
+        }
+        let manifest = serde_json::from_str(&text).map_err(no_campaign)?;
+        Ok(StoredCampaign { folder: folder.to_owned(), manifest })
+    }
+
+    /// Returns the source lines of findings.
+    pub fn locations(&self) -> Locations {
+        locations_in(&self.folder)
+    }
+
+    /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn set_points(&mut self, tests: &[TestPlan]) -> Result<(), StoreError> {
+        let before = self.manifest.clone();
+        for stored in &mut self.manifest.tests {
+            let is_same = |test: &&TestPlan| (test.info.path(), &test.digest) == (stored.info.path(), &stored.digest);
+            if let Some(test) = tests.iter().find(is_same) {
+                stored.info = test.info.clone();
+            }
+        }
+        if self.manifest == before { Ok(()) } else { write_manifest(&self.folder, &self.manifest) }
+    }
+
+    /// Calls `each` for every run, in the order in which the runs ended. Returns the length of all complete lines in
+    /// bytes.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or a complete line is not a valid result.
+    pub fn read(&self, mut each: impl FnMut(RunResult)) -> Result<u64, StoreError> {
+        self.read_lines(|_, result| each(result))
+    }
+
+    /// Like [`read`](StoredCampaign::read), but also passes the line of each run.
+    fn read_lines(&self, mut each: impl FnMut(&[u8], RunResult)) -> Result<u64, StoreError> {
+        let path = self.folder.join(RESULTS);
+        let mut reader = BufReader::new(File::open(&path).map_err(at(&path))?);
+        let (mut whole, mut line, mut number) = (0, Vec::new(), 0);
+        while reader.read_until(b'\n', &mut line).map_err(at(&path))? > 0 {
+            number += 1;
+            // The last line is incomplete. Its run counts as not played.
+            let Some(text) = line.strip_suffix(b"\n") else { break };
+            if !text.trim_ascii().is_empty() {
+                each(&line, self.result(text).map_err(|text| unreadable(&path, Some(number), text))?);
+            }
+            whole += line.len() as u64;
+            line.clear();
+        }
+        Ok(whole)
+    }
+
+    /// Returns the progress of the campaign.
+    ///
+    /// # Errors
+    /// If the results cannot be read, or a complete line is not a valid result.
+    pub fn progress(&self) -> Result<Progress, StoreError> {
+        let mut progress = Progress::planned(&self.manifest);
+        self.read(|result| {
+            progress.add(&result);
+        })?;
+        progress.summary.locations = self.locations();
+        Ok(progress)
+    }
+
+    fn result(&self, line: &[u8]) -> Result<RunResult, String> {
+        let line = utf8(line);
+        let record = match self.manifest.format {
+            Manifest::FORMAT => serde_json::from_slice(&line),
+            _ => serde_json::from_slice(&line)
+                .and_then(|old| serde_json::from_slice(super::migrate::record(old).to_string().as_bytes())),
+        };
+        let record: Record = record.map_err(|error| format!("this is not a result: {error}"))?;
+        let (test, iteration) = (self.test(&record)?, record.iteration);
+        let path = test.path();
+        record.result(test, &self.folder).ok_or_else(|| format!("iteration {iteration} of {path} makes no sense"))
+    }
+
+    fn test(&self, record: &Record) -> Result<Arc<TestInfo>, String> {
+        let mut tests = self.manifest.tests.iter().map(|test| &test.info);
+        let test = tests.find(|test| (&test.part, &test.name) == (&record.part, &record.test));
+        test.cloned().ok_or_else(|| format!("the campaign has no test {}/{}", record.part, record.test))
+    }
+}
+
+/// Locks the folder, so that no other raftlab writes to it.
+fn lock(folder: &Path) -> Result<File, StoreError> {
+    let file = File::create(folder.join(LOCK)).map_err(at(&folder.join(LOCK)))?;
+    let path = folder.join(RESULTS);
+    match file.try_lock() {
+        // Some file systems do not support locks. There, the user must make sure that only one raftlab uses the
+        // folder.
+        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+        Err(TryLockError::WouldBlock) => {
+            let error = io::Error::new(io::ErrorKind::ResourceBusy, "another raftlab process is using it");
+            Err(at(&path)(error))
+        }
+    }
+}
+
+/// Opens the results to write at their end, after cutting them to a `length`. Windows cannot cut a file that is open for appending.
+fn open_results(folder: &Path, length: Option<u64>) -> Result<File, StoreError> {
+    let path = folder.join(RESULTS);
+    let mut file = OpenOptions::new().create(true).truncate(false).write(true).open(&path).map_err(at(&path))?;
+    length
+        .map_or(Ok(()), |length| file.set_len(length))
+        .and_then(|()| file.seek(SeekFrom::End(0)))
+        .map_err(at(&path))?;
+    Ok(file)
+}
+
+/// The results are complete without locations, and `raftlab replay` finds them again. So a damaged file counts as none.
+fn locations_in(folder: &Path) -> Locations {
+    fs::read(folder.join(LOCATIONS)).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default()
+}
+
+fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), StoreError> {
+    let path = folder.join(MANIFEST);
+    let text = serde_json::to_string_pretty(manifest).map_err(|error| at(&path)(error.into()))?;
+    write_whole(&path, (text + "\n").as_bytes()).map_err(at(&path))
+}
+
+fn at(path: &Path) -> impl Fn(io::Error) -> StoreError {
+    move |error| StoreError::Io { path: path.to_owned(), error }
+}
+
+fn unreadable(path: &Path, line: Option<usize>, text: String) -> StoreError {
+    StoreError::Unreadable { path: path.to_owned(), line, text }
+}

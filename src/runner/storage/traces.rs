@@ -1,0 +1,259 @@
+//! Stores the traces of runs. Each test has a folder with one file per run. Traces of runs that passed are
+//! compressed.
+
+use std::fs;
+use std::io::{self, BufRead, BufReader, Write};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+use crate::base::Seed;
+use crate::lab::TestInfo;
+use crate::trace::Destination;
+
+/// File extension of compressed traces.
+const COMPRESSED: &str = "log.zst";
+/// File extension of uncompressed traces.
+const PLAIN: &str = "log";
+/// The fastest regular level of zstd. Traces are large, and most of them are never read.
+const LEVEL: i32 = 1;
+
+/// Disk space in bytes that only runs that did not pass can use, in addition to the budget.
+const RESERVE: u64 = 1 << 30;
+
+/// Which runs leave a trace.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Keep {
+    /// Every run.
+    All,
+    /// Runs that did not pass.
+    Failed,
+    /// No run.
+    Nothing,
+}
+
+/// Which traces to keep, and where.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TraceOptions {
+    /// Which runs leave a trace.
+    pub keep: Keep,
+    /// The folder for traces. It does not have to exist.
+    pub folder: PathBuf,
+    /// Disk space for traces, in bytes. When it is used up, runs that pass leave no trace. The other runs can use
+    /// another 1 GiB, because their traces are the useful ones.
+    pub budget: u64,
+}
+
+/// Which runs are recorded.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Recording {
+    /// Every run.
+    All,
+    /// Runs that do not pass. They are played again to record them.
+    Failed,
+    /// No run.
+    Nothing,
+}
+
+/// The trace folder of a campaign. All workers share it.
+pub struct TraceFolder {
+    options: TraceOptions,
+    used: AtomicU64,
+    written: AtomicU64,
+    /// Number of runs that left no trace because the budget was used up.
+    left_out: AtomicU64,
+    /// Whether this campaign created the parent folder. If not, `tidy` must not remove it.
+    made_parent: bool,
+    /// Set when writing has failed. No more traces are written then.
+    broken: AtomicBool,
+    /// Whether the traces of runs that pass are compressed.
+    compresses: bool,
+}
+
+impl TraceFolder {
+    /// Creates the folder, so that a folder that cannot be written is detected before any run starts. If the campaign
+    /// continues an earlier one, the traces that are already there count towards the budget.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn create(options: TraceOptions) -> io::Result<TraceFolder> {
+        let made_parent = options.folder.parent().is_some_and(|parent| !parent.exists());
+        let (mut written, mut used) = (0, 0);
+        if options.keep != Keep::Nothing {
+            fs::create_dir_all(&options.folder)?;
+            let probe = options.folder.join(".raftlab");
+            fs::write(&probe, b"probe")?;
+            fs::remove_file(&probe)?;
+            (written, used) = stored_in(&options.folder);
+        }
+        let [written, used, left_out] = [written, used, 0].map(AtomicU64::new);
+        let broken = AtomicBool::new(false);
+        Ok(TraceFolder { options, used, written, left_out, made_parent, broken, compresses: true })
+    }
+
+    /// Sets whether the traces of runs that pass are compressed, which is the default.
+    #[must_use]
+    pub fn compressing(self, compresses: bool) -> TraceFolder {
+        TraceFolder { compresses, ..self }
+    }
+
+    /// Returns whether the traces of runs that pass are compressed.
+    pub(crate) fn compresses(&self) -> bool {
+        self.compresses && self.options.keep == Keep::All
+    }
+
+    /// Returns what to record of the next run, before it is known whether the run passes.
+    pub(in crate::runner) fn recording(&self) -> Recording {
+        let used = self.used.load(Ordering::Relaxed);
+        if self.wants_all() && used < self.options.budget {
+            Recording::All
+        } else if self.wants_failed() && used < self.options.budget.saturating_add(RESERVE) {
+            Recording::Failed
+        } else {
+            Recording::Nothing
+        }
+    }
+
+    /// Counts a run that would have left a trace if the budget were larger.
+    pub(in crate::runner) fn note_unrecorded(&self, passed: bool) {
+        if self.wants_all() || (!passed && self.wants_failed()) {
+            self.left_out.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    fn wants_all(&self) -> bool {
+        self.options.keep == Keep::All && !self.broken.load(Ordering::Relaxed)
+    }
+
+    fn wants_failed(&self) -> bool {
+        self.options.keep != Keep::Nothing && !self.broken.load(Ordering::Relaxed)
+    }
+
+    /// Stores a run's trace, and returns its path.
+    pub(in crate::runner) fn store(
+        &self,
+        test: &TestInfo,
+        iteration: u64,
+        seed: Seed,
+        passed: bool,
+        trace: Recorded,
+    ) -> io::Result<PathBuf> {
+        let folder = self.options.folder.join(&test.name);
+        let is_compressed = passed && self.compresses;
+        let ending = if is_compressed { COMPRESSED } else { PLAIN };
+        let path = folder.join(format!("{iteration:06}-{seed}.{ending}"));
+        let stored = trace.compressed().and_then(|bytes| {
+            // The file can exist already. If raftlab is killed before it has written a result, the run is played
+            // again.
+            let before = fs::metadata(&path).ok().map(|file| file.len());
+            let bytes = if is_compressed { bytes } else { zstd::decode_all(bytes.as_slice())? };
+            fs::create_dir_all(&folder)?;
+            write_whole(&path, &bytes)?;
+            Ok((before, bytes.len() as u64))
+        });
+        match stored {
+            Ok((before, size)) => {
+                self.used.fetch_add(size, Ordering::Relaxed);
+                self.used.fetch_sub(before.unwrap_or(0), Ordering::Relaxed);
+                self.written.fetch_add(u64::from(before.is_none()), Ordering::Relaxed);
+                Ok(path)
+            }
+            Err(error) => {
+                self.broken.store(true, Ordering::Relaxed);
+                Err(io::Error::new(error.kind(), format!("{}: {error}", path.display())))
+            }
+        }
+    }
+
+    /// Returns the folder if it contains any trace.
+    pub fn path(&self) -> Option<&Path> {
+        (self.written.load(Ordering::Relaxed) > 0).then_some(self.options.folder.as_path())
+    }
+
+    /// Returns the number of traces in the folder, and their size in bytes.
+    pub fn stored(&self) -> (u64, u64) {
+        (self.written.load(Ordering::Relaxed), self.used.load(Ordering::Relaxed))
+    }
+
+    /// Returns the number of runs that left no trace because the budget was used up.
+    pub fn left_out(&self) -> u64 {
+        self.left_out.load(Ordering::Relaxed)
+    }
+
+    /// Removes the folder if it contains no trace.
+    pub fn tidy(&self) {
+        if self.path().is_none() && self.options.keep != Keep::Nothing {
+            // This fails if the folder contains other files. Then it stays.
+            let _ = fs::remove_dir(&self.options.folder);
+            if let Some(parent) = self.options.folder.parent().filter(|_| self.made_parent) {
+                let _ = fs::remove_dir(parent);
+            }
+        }
+    }
+}
+
+/// Returns the number of traces in a campaign's folder, and their size in bytes. Ignores files that cannot be read,
+/// because raftlab did not write them.
+fn stored_in(folder: &Path) -> (u64, u64) {
+    let entries = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten();
+    let files = entries(folder).flat_map(|test| entries(&test.path()));
+    let traces = files.filter(|file| is_trace(&file.file_name().to_string_lossy()));
+    let sizes = traces.filter_map(|trace| trace.metadata().ok()).map(|trace| trace.len());
+    sizes.fold((0, 0), |(files, bytes), size| (files + 1, bytes + size))
+}
+
+fn is_trace(name: &str) -> bool {
+    [COMPRESSED, PLAIN].iter().any(|ending| name.ends_with(&format!(".{ending}")))
+}
+
+/// Writes a file. Removes it after an error, because a partial trace would look like a complete one.
+fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let written = fs::File::create(path).and_then(|mut file| file.write_all(bytes));
+    if written.is_err() {
+        let _ = fs::remove_file(path);
+    }
+    written
+}
+
+/// A trace that is being recorded. It is compressed in memory, and takes a few hundred kilobytes for a long run.
+pub struct Recorded(zstd::Encoder<'static, Vec<u8>>);
+
+impl Recorded {
+    pub(in crate::runner) fn new() -> io::Result<Recorded> {
+        zstd::Encoder::new(Vec::new(), LEVEL).map(Recorded)
+    }
+
+    /// Returns the whole trace in zstd's format.
+    ///
+    /// # Errors
+    /// Those of the compressor.
+    pub fn compressed(self) -> io::Result<Vec<u8>> {
+        self.0.finish()
+    }
+}
+
+impl Destination for Recorded {
+    fn write(&mut self, text: &[u8]) -> io::Result<()> {
+        self.0.write_all(text)
+    }
+}
+
+/// Calls `each` for every line of a trace, until it returns `false`. The trace can be compressed.
+///
+/// # Errors
+/// If the file cannot be read.
+pub fn lines_of(path: &Path, mut each: impl FnMut(&[u8]) -> bool) -> io::Result<()> {
+    let file = fs::File::open(path)?;
+    let compressed = path.extension().is_some_and(|ending| ending == "zst");
+    let mut reader: Box<dyn BufRead> =
+        if compressed { Box::new(BufReader::new(zstd::Decoder::new(file)?)) } else { Box::new(BufReader::new(file)) };
+    let mut line = Vec::new();
+    while reader.read_until(b'\n', &mut line)? > 0 {
+        // An editor, or Git on Windows, may have saved the trace.
+        let text = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line);
+        if !each(text.strip_suffix(b"\r\n").or(text.strip_suffix(b"\n")).unwrap_or(text)) {
+            break;
+        }
+        line.clear();
+    }
+    Ok(())
+}

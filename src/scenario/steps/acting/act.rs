@@ -1,0 +1,125 @@
+//! Performs a single step.
+
+use std::time::Duration;
+
+use super::clients::join;
+use super::play::{FOREVER, Player};
+use crate::base::{ControllerRequest, ServerId};
+use crate::cluster::{Stall, Step as Outcome};
+use crate::scenario::steering::prefer;
+use crate::scenario::steps::names::ServerName;
+use crate::scenario::steps::servers::{Server, Servers};
+use crate::scenario::steps::table::Step;
+use crate::scenario::steps::value::{Text, Time};
+use crate::trace::Operation;
+
+impl Player {
+    /// Performs a step that contains no others.
+    pub(super) async fn act(&self, step: &Step) -> Outcome {
+        let (t, faults) = (&self.t, &self.shared.faults);
+        match step {
+            Step::One { command, count, index, once } => {
+                self.one(command.as_ref(), *count, *index, once.is_none()).await?;
+            }
+            Step::Start { commands, servers, index } => self.start(commands, servers, *index).await?,
+            Step::ExpectNothing { index } => self.expect_nothing(index.0)?,
+            Step::Expect { content, index, count, limit } => self.expect(content, index.0, *count, *limit).await?,
+            Step::ExpectLeader {} => drop(self.find_leader().await?),
+            Step::ExpectNoLeader {} => t.check_no_leader()?,
+            Step::ExpectSameTerm {} => drop(t.check_terms()?),
+
+            Step::Let { name, server } => self.name(name, server).await?,
+            Step::Disconnect { servers } => self.each(servers, |server| t.take_away(server)).await?,
+            Step::Connect { servers } => self.each(servers, |server| t.connect(server)).await?,
+            Step::Crash { servers, point: None } => self.each(servers, |server| t.crash(server)).await?,
+            Step::Crash { servers, point: Some(point) } => self.crash_later(servers, point).await?,
+            Step::Restart { servers, apart } => self.restart(servers, apart.is_none()).await?,
+            Step::Pause { servers } => self.each(servers, |server| faults.pause(t, server)).await?,
+            Step::Resume { servers } => self.each(servers, |server| faults.resume(server)).await?,
+            Step::Elect { server } => drop(prefer(t, self.server(server).await?).await),
+            Step::SlowServices { time } => t.slow_services(self.draw(|random| time.draw(random))),
+            Step::StopSnapshots { servers } => self.each(servers, |server| t.stop_snapshots(server)).await?,
+
+            Step::Stalls { stalling } => t.cluster().set_stalling(*stalling),
+            Step::Stall { servers, place: Text(place), time, pass } => {
+                let (time, pass) = (self.draw(|random| time.draw(random)), pass.map_or(1, |pass| pass.0));
+                self.each(servers, |server| t.cluster().stall(Stall { server, place: place.clone(), pass, time }))
+                    .await?;
+            }
+            Step::Network { network } => self.set_network(*network),
+            Step::Partition { sides, name } => self.partition(sides, name.as_ref()).await?,
+            Step::Cut { direction, name } => self.cut(direction, name.as_ref()).await?,
+            Step::LoseOne { message } => self.lose_one(message).await?,
+            Step::DelayOne { message, time } => self.delay_one(message, *time).await?,
+            Step::DuplicateOne { message, time } => self.duplicate_one(message, *time).await?,
+            Step::Lose { messages, name } => self.lose(messages, name.as_ref()).await?,
+            Step::Hold { messages, name } => self.hold(messages, name.as_ref()).await?,
+            Step::Copy { messages, name } => self.copy(messages, name.as_ref()).await?,
+            Step::Release { messages } => faults.release(messages),
+            Step::Close { name } => faults.close(&name.0),
+            Step::Duplicate { share, name } => self.duplicate(*share, name.as_ref()),
+            Step::Delay { share, name } => self.delay(*share, name.as_ref()),
+            Step::End { name } => faults.end(&name.0),
+            Step::Heal {} => self.heal()?,
+
+            Step::Put { key: Text(key), value: Text(value), client, limit } => {
+                self.operate(Operation::Put { key, value }, None, *client, *limit).await?;
+            }
+            Step::Append { key: Text(key), value: Text(value), client, limit } => {
+                self.operate(Operation::Append { key, value }, None, *client, *limit).await?;
+            }
+            Step::Get { key: Text(key), value, client, limit } => {
+                self.operate(Operation::Get { key }, value.as_ref(), *client, *limit).await?;
+            }
+            Step::Reach { client, servers } => self.reach(*client, servers).await?,
+
+            Step::Join { groups, client } => self.configure(join(groups), *client).await,
+            Step::Leave { groups, client } => {
+                self.configure(ControllerRequest::Leave(groups.0.clone()), *client).await;
+            }
+            Step::Move { shard, group, client } => {
+                self.configure(ControllerRequest::Move { shard: shard.0, gid: group.0 }, *client).await;
+            }
+            Step::Query { number, client } => {
+                self.configure(ControllerRequest::Query(number.map(|number| number.0)), *client).await;
+            }
+
+            Step::Sleep { time } => t.sleep(self.draw(|random| time.draw(random))).await,
+            Step::AwaitBackground { limit } => self.await_background(self.time(*limit, FOREVER)).await?,
+            Step::Repeat { .. } | Step::Either { .. } | Step::WithChance { .. } | Step::Background { .. } => {
+                unreachable!("`Player::line` performs steps that contain others")
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds all servers first, and then does something to each.
+    async fn each(&self, servers: &Servers, act: impl Fn(ServerId)) -> Outcome {
+        self.servers(servers).await?.into_iter().for_each(act);
+        Ok(())
+    }
+
+    async fn name(&self, name: &ServerName, server: &Server) -> Outcome {
+        let server = self.server(server).await?;
+        self.t.announce(format_args!("{} is {server}", name.0));
+        self.names.borrow_mut().insert(name.0.clone(), server);
+        Ok(())
+    }
+
+    /// Starts servers, and connects them if wanted.
+    async fn restart(&self, servers: &Servers, connects: bool) -> Outcome {
+        for server in self.servers(servers).await? {
+            self.shared.faults.forget(server);
+            self.t.cluster().start(server)?;
+            if connects {
+                self.t.connect(server);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns a time limit.
+    pub(in crate::scenario::steps) fn time(&self, limit: Option<Time>, default: Duration) -> Duration {
+        limit.map_or(default, |limit| self.draw(|random| limit.draw(random)))
+    }
+}

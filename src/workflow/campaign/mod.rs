@@ -1,0 +1,21 @@
+//! Prepares a campaign, and finds out more about its results.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `plan` | A campaign that is ready to run |
+//! | `subject`, `solution` | The implementation under test |
+//! | `builds`, `new_go` | Compiles the labs of a solution in Go when they are due; tries an unknown version of Go |
+//! | `estimate` | How long a campaign will take |
+//! | `locate` | The source lines of its findings |
+//! | `gate`, `newest` | Its baseline, and the campaign before it |
+
+#[cfg(feature = "go")]
+pub(crate) mod builds;
+pub(crate) mod estimate;
+pub(crate) mod gate;
+pub(crate) mod locate;
+pub(crate) mod new_go;
+pub(crate) mod newest;
+pub(crate) mod plan;
+pub(crate) mod solution;
+pub(crate) mod subject;

@@ -1,0 +1,421 @@
+//! The implementation under test: the one that this program was built with, a Go solution, or a compiled Rust
+//! submission.
+
+#[cfg(feature = "go")]
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use regex::Regex;
+
+#[cfg(feature = "go")]
+use super::builds::{Builds, name_of};
+use super::solution::solution;
+use crate::api::Submission;
+use crate::cluster::{Implementation, LabKind};
+use crate::golang::Solution;
+#[cfg(feature = "go")]
+use crate::golang::{Loader, Programs, Trouble};
+use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test, Year};
+use crate::runner::{Builder, Location};
+use crate::sources::{Listing, Package};
+use crate::workflow::error::Failed;
+use crate::workflow::options::{LabArgs, SubjectArgs};
+
+/// The implementation that a program was built with.
+#[derive(Clone, Copy)]
+pub(crate) struct Own<'a> {
+    /// Its name in messages.
+    pub(crate) name: &'a str,
+    pub(crate) submission: Submission,
+    /// Whether the program is raftlab's own binary, which can also test Go solutions.
+    pub(crate) is_raftlab: bool,
+}
+
+/// The implementation under test.
+pub(crate) struct Subject {
+    pub(crate) name: String,
+    pub(crate) implementation: Implementation,
+    /// A digest of its code, if that is not part of this program.
+    pub(crate) program: Option<String>,
+    /// The solution in Go, if it is one.
+    solution: Option<Solution>,
+    #[cfg(feature = "go")]
+    programs: Option<Programs>,
+    /// What compiles them, once it is prepared.
+    #[cfg(feature = "go")]
+    builds: Option<Arc<Builds>>,
+}
+
+impl Subject {
+    fn new(name: String, implementation: Implementation) -> Subject {
+        Subject {
+            name,
+            implementation,
+            #[cfg(feature = "go")]
+            programs: None,
+            program: None,
+            solution: None,
+            #[cfg(feature = "go")]
+            builds: None,
+        }
+    }
+
+    /// Returns the solution that the user selects, or else the program's own implementation.
+    pub(crate) fn find(args: &SubjectArgs, own: Own<'_>) -> Result<Subject, Failed> {
+        let Own { name, submission, is_raftlab } = own;
+        if !is_raftlab && (args.go.is_some() || args.wasm.is_some() || args.reference) {
+            return Err(Failed::usage(format!(
+                "this program tests {name}; raftlab itself has --go, --wasm and --reference"
+            )));
+        }
+        if let Some(module) = &args.wasm {
+            return load_module(module);
+        }
+        match if is_raftlab { solution(args)? } else { None } {
+            Some(solution) => in_go(solution),
+            None if args.go_version.is_some() => Err(Failed::usage(
+                "--go-version is for a Go solution, and there is none here: name its folder with --go",
+            )),
+            None => Ok(Subject::new(name.to_owned(), submission.into())),
+        }
+    }
+
+    pub(super) fn is_in_go(&self) -> bool {
+        self.solution.is_some()
+    }
+
+    /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
+    pub(crate) fn listing(&self) -> Listing {
+        #[cfg(feature = "go")]
+        if let Some(programs) = &self.programs {
+            return programs.listing();
+        }
+        let package = Package::of_this_program().filter(|_| self.program.is_none());
+        package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
+    }
+
+    /// Returns the tests that the user selects, as the edition of a solution in Go plays them.
+    pub(crate) fn select(
+        &self,
+        args: &LabArgs,
+        names: &[String],
+        filter: Option<&Regex>,
+    ) -> Result<Vec<Arc<Test>>, Failed> {
+        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        select(&lab, args, self.solution.as_ref(), names, filter)
+    }
+
+    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
+    pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
+        let Some(solution) = &self.solution else { return };
+        let syllabus = solution.syllabus();
+        let has_raft =
+            |name: &str| tests.iter().any(|test| test.service().is_none() && test.info.part.eq_ignore_ascii_case(name));
+        if !syllabus.unknown.is_empty()
+            && (names.is_empty() || names.iter().any(|name| name == "all" || has_raft(name)))
+        {
+            crate::workflow::output::say(&format!(
+                "raftlab does not know these tests of yours, so run them with `go test`: {}",
+                syllabus.unknown.join(" ")
+            ));
+        }
+        let is_named = |test: &Test| {
+            names
+                .iter()
+                .any(|name| name.rsplit('/').next().is_some_and(|name| name.eq_ignore_ascii_case(&test.info.name)))
+        };
+        let is_foreign = |test: &Test| !test.info.is_of_course() && !test.info.part.ends_with('X') && !is_named(test);
+        let foreign: Vec<String> = tests.iter().filter(|test| is_foreign(test)).map(|test| test.path()).collect();
+        if !foreign.is_empty() && foreign.len() < tests.len() {
+            tests.retain(|test| !is_foreign(test));
+            crate::workflow::output::say(&format!(
+                "not in the {}, so only played by name: {}",
+                if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.year().to_string() },
+                foreign.join(" ")
+            ));
+        }
+    }
+
+    /// Returns whether the implementation has the service that a test needs, if it needs one.
+    pub(crate) fn has_service_of(&self, test: &Test) -> bool {
+        self.implementation.0.has(test.lab())
+    }
+
+    /// Returns whether its Raft supports snapshots.
+    pub(crate) fn has_snapshots(&self) -> bool {
+        self.implementation.0.has_snapshots()
+    }
+
+    /// Returns whether this is a solution in which a package that the test needs is still the course's skeleton.
+    pub(crate) fn has_not_started(&self, test: &Test) -> bool {
+        let Some(solution) = &self.solution else { return false };
+        let lab = test.lab();
+        let state = solution.contents().into_iter().find(|(own, _)| *own == lab);
+        state.is_some_and(|(_, is_started)| !is_started || !solution.has(lab))
+    }
+
+    /// Returns the error for a test of a service that the implementation does not have.
+    pub(crate) fn without_service(&self, test: &Test) -> Failed {
+        let path = test.path();
+        let lab = test.lab();
+        let title = lab.title();
+        let contents = self.solution.as_ref().map(Solution::contents).unwrap_or_default();
+        // The sharded service may only lack its controller.
+        let missing = if contents.contains(&(lab, true)) { LabKind::Controller } else { lab };
+        Failed::usage(match (&self.solution, lab.service()) {
+            (Some(solution), _) if contents.contains(&(missing, false)) => {
+                let folder = solution.folder(missing);
+                if lab.is_go_only() {
+                    format!("{path} is not started: `{}` is still the course's skeleton", folder.display())
+                } else {
+                    let name = folder.file_name().unwrap_or_default().display();
+                    format!("{} is not started: `{name}` is still the course's skeleton", test.info.part)
+                }
+            }
+            _ if lab.is_go_only() => {
+                format!("{path} tests the {title} of a solution in Go (`{}`), and there is none", lab.name())
+            }
+            (None, service) => format!(
+                "{path} tests a {title}, but this implementation has none: start it with \
+                 `raftlab::cli::main_of(name, Submission::raft(make).{}(…))`",
+                service.expect("only a test of a service can lack one").method()
+            ),
+            (Some(solution), _) if solution.year().has_tester_package() => {
+                format!(
+                    "{path} tests a {title}, which the course only had until 2024; `raftlab list` shows its tests now"
+                )
+            }
+            (Some(solution), _) => {
+                let verb = if missing == lab { "tests" } else { "needs" };
+                format!("{path} {verb} a {}, and there is none beside {}", missing.title(), solution.place().display())
+            }
+        })
+    }
+}
+
+/// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has. Without one,
+/// Raft has these `services` around it.
+pub(crate) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Services) -> Result<Lab, Failed> {
+    let numbering = args.edition.map(Year::numbering).or(solution.map(|solution| solution.year().numbering()));
+    let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default()).map_err(Failed::usage)?;
+    let texts = texts.with(solution.map_or(services, Solution::surroundings));
+    let mut lab = texts.lab().map_err(Failed::usage)?;
+    if let Some(solution) = solution {
+        solution.tester().adapt(&mut lab, &texts);
+        let syllabus = texts.is_course().then(|| solution.syllabus());
+        syllabus.iter().for_each(|syllabus| syllabus.restrict(&mut lab));
+        syllabus.iter().filter(|_| args.edition.is_none()).for_each(|syllabus| syllabus.rename(&mut lab));
+    }
+    Ok(lab)
+}
+
+/// Returns the tests of a lab that the user names.
+pub(crate) fn select(
+    lab: &Lab,
+    args: &LabArgs,
+    solution: Option<&Solution>,
+    names: &[String],
+    filter: Option<&Regex>,
+) -> Result<Vec<Arc<Test>>, Failed> {
+    let is_alone = solution.is_none();
+    let own = |name: &String| if args.labs.is_empty() { name.clone() } else { lab.own_name(name) };
+    lab.select(&names.iter().map(own).collect::<Vec<_>>(), filter).map_err(|error| {
+        let SelectError::Unknown { name, .. } = &error;
+        let solution = solution
+            .filter(|solution| args.edition.is_none() && args.labs.is_empty() && !solution.syllabus().is_foreign());
+        let is_plain = is_alone && args.edition.is_none() && args.labs.is_empty();
+        let other =
+            if is_plain { later_name(name) } else { solution.and_then(|solution| other_numbering(solution, name)) };
+        Failed::usage(other.unwrap_or_else(|| error.to_string()))
+    })
+}
+
+/// Explains a name that only exists in the numbering since 2024, if no solution in Go decides the numbering.
+fn later_name(name: &str) -> Option<String> {
+    let meant = Lab::course(Edition::From2024).select(&[name.to_owned()], None).ok()?;
+    let same = Lab::course(Edition::To2023).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
+    Some(format!(
+        "there is no part or test `{name}`: there is no Go solution here, so parts are numbered as until 2023. Use `{}`, or add \
+         `--edition 2024`, or go to your solution's folder",
+        if meant.len() == 1 { same.path() } else { same.info.part.clone() },
+    ))
+}
+
+/// Explains a name that only exists in the numbering that the solution does not use.
+fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
+    let own = solution.year().numbering();
+    let (other, year) = if own == Edition::To2023 { (Edition::From2024, 2024) } else { (Edition::To2023, 2023) };
+    let meant = Lab::course(other).select(&[name.to_owned()], None).ok()?;
+    let same = Lab::course(own).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
+    Some(format!(
+        "there is no part or test `{name}`: the Go solution in {} is of the {}, where this is `{}`. Use that name or \
+         `--edition {year}`, or test raftlab's own Raft with `--reference`",
+        solution.place().display(),
+        solution.year(),
+        if meant.len() == 1 { same.path() } else { same.info.part.clone() },
+    ))
+}
+
+#[cfg(not(feature = "go"))]
+fn in_go(solution: Solution) -> Result<Subject, Failed> {
+    Err(Failed::usage(format!(
+        "there is a Go solution in {}, but {}:\n  cargo install --path . --features go\nOr test raftlab's own Raft:\n  {} \
+         --reference",
+        solution.place().display(),
+        Failed::not_built_in("go").message,
+        super::solution::command()
+    )))
+}
+
+#[cfg(feature = "go")]
+fn in_go(solution: Solution) -> Result<Subject, Failed> {
+    let programs = Programs::new(&solution);
+    let subject = Subject::new(String::new(), programs.clone().into());
+    Ok(Subject { solution: Some(solution), programs: Some(programs), ..subject })
+}
+
+/// Only a solution in Go has anything to compile.
+#[cfg(not(feature = "go"))]
+impl Subject {
+    pub(crate) fn prepare(&mut self, _: &[Arc<Test>], _: &mut SubjectArgs, _: usize) -> Result<(), Failed> {
+        Ok(())
+    }
+
+    pub(crate) fn build(&self, _: &Test) -> Result<(), Failed> {
+        Ok(())
+    }
+
+    pub(crate) fn builder(&self, _: Option<indicatif::ProgressBar>) -> Option<Arc<dyn Builder>> {
+        None
+    }
+
+    pub(crate) fn failed_build(&self) -> Option<Failed> {
+        None
+    }
+
+    pub(crate) fn vet(&self) -> Vec<Location> {
+        vec![]
+    }
+}
+
+#[cfg(feature = "go")]
+impl Subject {
+    /// Reads what these tests need, for this many workers. Adds the version of Go to `args`.
+    pub(crate) fn prepare(&mut self, tests: &[Arc<Test>], args: &mut SubjectArgs, jobs: usize) -> Result<(), Failed> {
+        let (Some(solution), Some(programs)) = (&self.solution, &self.programs) else { return Ok(()) };
+        let parts: BTreeSet<LabKind> = tests.iter().flat_map(|test| test.lab().programs()).collect();
+        let has_raft = parts.iter().any(|part| part.has_raft());
+        if !solution.is_started && has_raft {
+            return Err(Failed::usage(format!(
+                "Raft is not started: the handler `RequestVote` in {} is still empty",
+                solution.place().display()
+            )));
+        }
+        let cache = cache();
+        // The explanation of a failure uses all cores.
+        let loader = Loader::new(solution, &cache, jobs.max(rayon::current_num_threads()))?;
+        let go = loader.version();
+        check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
+        loader.prepare(crate::workflow::output::setting_up_go)?;
+        super::new_go::check(&loader)?;
+        let builds = Builds::read(&loader, programs, &parts)?;
+        let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
+        self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
+        self.program = Some(builds.digest()?);
+        self.builds = Some(Arc::new(builds));
+        Ok(())
+    }
+
+    /// Compiles what one of the prepared tests needs.
+    pub(crate) fn build(&self, test: &Test) -> Result<(), Failed> {
+        Ok(self.builds.as_ref().map_or(Ok(()), |builds| builds.load_for(test))?)
+    }
+
+    /// Returns what compiles the other labs during a campaign. It prints its notes above the `progress`.
+    pub(crate) fn builder(&self, progress: Option<indicatif::ProgressBar>) -> Option<Arc<dyn Builder>> {
+        let builds = self.builds.clone()?;
+        if let Some(progress) = progress {
+            let _ = builds.progress.set(progress);
+        }
+        Some(builds)
+    }
+
+    /// Returns the error with which the builder has ended a campaign.
+    pub(crate) fn failed_build(&self) -> Option<Failed> {
+        self.builds.as_ref()?.failure()
+    }
+
+    /// Returns what `go vet` finds in the compiled labs.
+    pub(crate) fn vet(&self) -> Vec<Location> {
+        let (Some(programs), Some(builds)) = (&self.programs, &self.builds) else { return vec![] };
+        located(programs, &builds.vet())
+    }
+}
+
+/// Adds their lines to the remarks of `go vet`. Leaves out those about files that are not the student's.
+#[cfg(feature = "go")]
+pub(crate) fn located(programs: &Programs, remarks: &[(String, String)]) -> Vec<Location> {
+    let listing = programs.listing();
+    remarks.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect()
+}
+
+/// Refuses another version of Go than the one that has played a run.
+#[cfg(feature = "go")]
+fn check_version(wanted: Option<&str>, found: &str) -> Result<(), Failed> {
+    match wanted.map(|wanted| format!("go{}", wanted.trim_start_matches("go"))) {
+        Some(wanted) if !format!("{found}.").starts_with(&format!("{wanted}.")) => Err(Failed::trouble(format!(
+            "these seeds belong to {wanted}, and play other runs with {found}. For Go to get that version, {}. To go on \
+             with this one, use `--go-version {found}`",
+            crate::base::Shell::OWN.how_to_set("GOTOOLCHAIN", &wanted)
+        ))),
+        _ => Ok(()),
+    }
+}
+
+#[cfg(feature = "go")]
+impl From<Trouble> for Failed {
+    fn from(trouble: Trouble) -> Failed {
+        if trouble.is_of_solution() || matches!(trouble, Trouble::NoGo) {
+            Failed::usage(trouble)
+        } else {
+            Failed::trouble(trouble)
+        }
+    }
+}
+
+#[cfg(not(feature = "grade"))]
+fn load_module(_: &Path) -> Result<Subject, Failed> {
+    Err(Failed::not_built_in("grade"))
+}
+
+#[cfg(feature = "grade")]
+fn load_module(module: &Path) -> Result<Subject, Failed> {
+    use crate::trace::Digest;
+
+    let failed = |trouble: &dyn std::fmt::Display| Failed::usage(format!("{}: {trouble}", module.display()));
+    let mut digest = Digest::EMPTY;
+    digest.bytes(&std::fs::read(module).map_err(|error| failed(&error))?);
+    let implementation = crate::wasm::load(module, &cache()).map_err(|trouble| failed(&trouble))?;
+    let name = format!("the submission in {}", module.display());
+    Ok(Subject { program: Some(digest.to_string()), ..Subject::new(name, implementation) })
+}
+
+/// The variable that names another folder for compiled solutions.
+#[cfg(feature = "go")]
+pub(crate) const CACHE: &str = "RAFTLAB_CACHE";
+
+/// Returns the folder that keeps compiled solutions between invocations.
+#[cfg(feature = "go")]
+pub(crate) fn cache() -> std::path::PathBuf {
+    users_cache().unwrap_or_else(|| std::env::temp_dir().join("raftlab"))
+}
+
+/// Returns that folder, unless the user has none of their own.
+#[cfg(feature = "go")]
+pub(crate) fn users_cache() -> Option<std::path::PathBuf> {
+    let folder =
+        |variable: &str| std::env::var_os(variable).map(std::path::PathBuf::from).filter(|folder| folder.is_absolute());
+    let usual = || if cfg!(windows) { folder("LOCALAPPDATA") } else { Some(folder("HOME")?.join(".cache")) };
+    folder(CACHE).or_else(|| Some(folder("XDG_CACHE_HOME").or_else(usual)?.join("raftlab")))
+}

@@ -1,0 +1,167 @@
+//! The options of `raftlab grade`.
+
+use std::path::PathBuf;
+
+use super::options::{
+    LabArgs, Partition, SeedChoice, parse_jobs, parse_partition, parse_positive, parse_seed, parse_size,
+};
+use crate::oracle::RuleSet;
+
+#[derive(clap::Args)]
+pub(crate) struct GradeArgs {
+    /// Folders, archives or single files of students. Or one folder or archive with the whole class, as Canvas, Gradescope
+    /// or GitHub Classroom provide it.
+    #[arg(value_name = "DIR|FILE", required_unless_present_any = ["prepare", "resume", "write_lab"])]
+    pub(crate) submissions: Vec<PathBuf>,
+
+    /// Grade these parts or tests. The default is everything in the lab files, or the four parts of Raft. Without --edition,
+    /// the hand-ins decide how parts are numbered.
+    #[arg(long = "test", value_name = "PART|TEST,…", value_delimiter = ',')]
+    pub(crate) tests: Vec<String>,
+
+    /// What costs points. The default is the policy of the lab file, that of the grades in --out, or `standard`.
+    #[cfg(all(unix, feature = "grade"))]
+    #[arg(long, value_name = "NAME")]
+    pub(crate) policy: Option<crate::lab::Preset>,
+
+    /// Deduct a percentage once if a rule is broken, or one of a group: `races=5`, `safety=10`, `heartbeat-rate=0`.
+    #[cfg(all(unix, feature = "grade"))]
+    #[arg(long, value_name = "RULE=PERCENT", value_delimiter = ',', value_parser = parse_deduction)]
+    pub(super) deduct: Vec<(crate::lab::Offence, crate::lab::Percent)>,
+
+    /// Limit the sum of all deductions.
+    #[cfg(all(unix, feature = "grade"))]
+    #[arg(long, value_name = "PERCENT")]
+    pub(super) max_deduction: Option<crate::lab::Percent>,
+
+    /// Rules that fail a run, instead of the default deductions: `all`, `course` for the course's requirements, `none` for its
+    /// tests alone, or names from `raftlab list --rules`. The others are still reported.
+    #[arg(long, value_name = "RULE,…", allow_hyphen_values = true)]
+    pub(crate) rules: Option<RuleSet>,
+
+    /// Complete single files and packages in Go with this repository of the course.
+    #[arg(long, value_name = "DIR")]
+    pub(crate) skeleton: Option<PathBuf>,
+
+    /// The students, as a CSV file with columns such as name, id, email and login. Canvas's exported gradebook works.
+    #[arg(long, value_name = "FILE")]
+    pub(super) roster: Option<PathBuf>,
+
+    /// The name of the assignment in canvas.csv. The default names the parts.
+    #[arg(long, value_name = "NAME")]
+    pub(super) assignment: Option<String>,
+
+    /// Grade only this part of the submissions, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the
+    /// part from the variables of Slurm, Kubernetes or the CI system.
+    #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition)]
+    pub(crate) partition: Option<Partition>,
+
+    /// Only write a new lab file with the selected tests, in which you can change their points.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["submissions", "labs", "prepare", "resume"])]
+    pub(crate) write_lab: Option<PathBuf>,
+
+    /// Do not grade raftlab's own reference first.
+    #[arg(long)]
+    pub(super) no_self_check: bool,
+
+    /// Number of runs per test. The default is the value in the lab file, or 100.
+    #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>)]
+    pub(crate) iterations: Option<u64>,
+
+    /// The seed for public runs: a number, or `random`. The default is 0x5eed, as in `raftlab test`.
+    #[arg(long, value_name = "SEED", value_parser = parse_seed)]
+    pub(crate) seed: Option<SeedChoice>,
+
+    /// Derive the seeds of secret runs from this file. Without it, raftlab creates the file `secret` next to the grades.
+    #[arg(long, value_name = "FILE")]
+    pub(super) secret: Option<PathBuf>,
+
+    /// Write the grades to this folder.
+    #[arg(long, default_value = "raftlab-grades", value_name = "DIR")]
+    pub(crate) out: PathBuf,
+
+    /// Number of submissions and runs at the same time. The default is one per core.
+    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
+    pub(crate) jobs: Option<u16>,
+
+    /// Start no new runs after this time, for example 9m, and grade the runs until then.
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub(crate) time_budget: Option<std::time::Duration>,
+
+    /// Continue an interrupted command. Submissions that have changed are graded again. Without submissions, compute the
+    /// grades from the stored runs, with another policy or the points of --lab.
+    #[arg(long)]
+    pub(crate) resume: bool,
+
+    /// Abort a run if one of its steps takes more processor time than this.
+    #[arg(long, default_value = "10s", value_name = "TIME", value_parser = parse_patience)]
+    pub(crate) stuck_after: std::time::Duration,
+
+    /// Limit the processor time of all runs of a submission together. The default is 5 s per run, but at least 10 minutes.
+    #[arg(long, value_name = "TIME", value_parser = parse_patience)]
+    pub(super) submission_time: Option<std::time::Duration>,
+
+    /// Limit the compiler's processor time per submission.
+    #[arg(long, default_value = "2m", value_name = "TIME", value_parser = parse_patience)]
+    pub(super) build_time: std::time::Duration,
+
+    /// Abort a run if its process uses more memory than this. Each server can use up to 256 MiB, or 1 GiB in Go.
+    #[arg(long, default_value = "4GiB", value_name = "SIZE", value_parser = parse_memory)]
+    pub(super) memory: u64,
+
+    /// Build submissions in Rust with the raftlab in this folder. The default is the clone around the current folder, or
+    /// the clone that this program was built from. If there is neither, give this option.
+    #[arg(long, value_name = "PATH")]
+    pub(crate) raftlab: Option<PathBuf>,
+
+    /// Keep compiled libraries in this folder.
+    #[arg(long, value_name = "DIR")]
+    pub(crate) cache: Option<PathBuf>,
+
+    /// Only prepare the tools for Go and for Rust, as far as they are installed. Grading then needs no network.
+    #[arg(long, conflicts_with = "submissions")]
+    pub(crate) prepare: bool,
+
+    /// Only download the libraries that the hand-ins in Go need. None of their code runs. Grading itself stays offline.
+    #[arg(long, requires = "submissions", conflicts_with_all = ["prepare", "resume"])]
+    pub(crate) download_libraries: bool,
+
+    /// Also write Gradescope's results.json to this file. Only for a single submission.
+    #[arg(long, value_name = "FILE")]
+    pub(super) gradescope: Option<PathBuf>,
+
+    /// Also write Classroom 50's result.json to this file. Only for a single submission.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) classroom: Option<PathBuf>,
+
+    /// Show only the grades and errors.
+    #[arg(short, long)]
+    pub(crate) quiet: bool,
+
+    /// Show no progress bar.
+    #[arg(long)]
+    pub(crate) no_progress: bool,
+
+    #[command(flatten)]
+    pub(crate) lab: LabArgs,
+}
+
+#[cfg(all(unix, feature = "grade"))]
+fn parse_deduction(text: &str) -> Result<(crate::lab::Offence, crate::lab::Percent), String> {
+    let (name, percent) = text.split_once('=').ok_or("expected a rule and a percentage, such as races=5")?;
+    Ok((name.to_owned().try_into()?, percent.parse()?))
+}
+
+/// At least a tenth of a second: a step may be that long on a machine that has other things to do.
+fn parse_patience(text: &str) -> Result<std::time::Duration, String> {
+    let least = std::time::Duration::from_millis(100);
+    let patience = humantime::parse_duration(text).map_err(|error| error.to_string())?;
+    if patience < least { Err("expected at least 100ms".to_owned()) } else { Ok(patience) }
+}
+
+/// Less than this, and not even the tester fits in.
+fn parse_memory(text: &str) -> Result<u64, String> {
+    let least = 64 << 20;
+    let memory = parse_size(text)?;
+    if memory < least { Err("expected at least 64MiB".to_owned()) } else { Ok(memory) }
+}

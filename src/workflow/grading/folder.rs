@@ -1,0 +1,18 @@
+//! Opens the folder for the grades of a class.
+
+use std::path::Path;
+
+use super::super::error::{Failed, wrong};
+use crate::grade::ClassFolder;
+
+/// Opens the folder for grades. Creates it if it does not exist.
+pub(crate) fn open(out: &Path) -> Result<ClassFolder, Failed> {
+    std::fs::create_dir_all(out)
+        .map_err(|error| Failed::trouble(format!("cannot write grades to {}: {error}", out.display())))?;
+    ClassFolder::open(out).map_err(wrong)
+}
+
+pub(crate) fn taken(folder: &Path) -> Failed {
+    let text = "already contains grades; continue with --resume, or start again with another --out";
+    Failed::usage(format!("{} {text}", folder.display()))
+}

@@ -1,0 +1,38 @@
+//! `raftlab grade --download-libraries`: the only step of grading that uses the network.
+
+use super::super::error::{Exit, Failed};
+use super::super::grade_options::GradeArgs;
+use super::super::output;
+use super::intake::Intake;
+use crate::grade::{Language, download_libraries};
+use crate::report::count;
+
+pub(crate) fn download(args: &GradeArgs) -> Result<Exit, Failed> {
+    let work =
+        tempfile::tempdir().map_err(|error| Failed::trouble(format!("cannot create a temporary folder: {error}")))?;
+    let intake = Intake::read(args, work.path())?;
+    let (mut complete, mut exit) = (0, Exit::Passed);
+    for (upload, hand_in) in
+        intake.hand_ins.iter().filter(|(_, hand_in)| hand_in.content.language() == Some(Language::Go))
+    {
+        if !args.quiet {
+            output::say(&format!("getting the libraries of {}", upload.name));
+        }
+        match download_libraries(&hand_in.path, work.path()) {
+            Ok(()) => complete += 1,
+            Err(reason) => {
+                output::error(&format!(
+                    "some libraries of {} are missing:\n    {}",
+                    upload.name,
+                    reason.replace('\n', "\n    ")
+                ));
+                exit = Exit::Trouble;
+            }
+        }
+    }
+    output::say(&format!(
+        "all libraries are here for {} in Go; now grade without --download-libraries",
+        count(complete, "hand-in")
+    ));
+    Ok(exit)
+}

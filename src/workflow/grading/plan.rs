@@ -1,0 +1,73 @@
+//! Turns raw arguments into a class.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use super::super::error::Failed;
+use super::super::grade_options::GradeArgs;
+use super::super::options::SeedChoice;
+use super::intake::Intake;
+use super::labs::Labs;
+use super::secret;
+use crate::base::Seed;
+use crate::grade::{Class, HandIn, Language, SubmissionFolder, Upload};
+use crate::lab::{Seeds, Test};
+use crate::workflow::campaign::plan::{SEED, cores, fresh_seed};
+
+/// Default number of iterations of each test.
+pub(crate) const ITERATIONS: u64 = 100;
+
+/// Returns the class of these hand-ins. It has no tools and no deadline yet.
+pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, out: &Path) -> Result<Class, Failed> {
+    let has_secrets = labs.lab.tests().any(|test| test.grading.seeds == Seeds::Secret);
+    if intake.slice.of() > 1 && (matches!(args.seed, Some(SeedChoice::Random)) || has_secrets && args.secret.is_none())
+    {
+        return Err(Failed::usage(
+            "all slices must play the same runs: give them the same --secret FILE, and a number as --seed",
+        ));
+    }
+    let submission = |(upload, hand_in): &(Upload, HandIn)| {
+        let language = hand_in.content.language().unwrap_or(Language::Go);
+        SubmissionFolder { name: upload.name.clone(), path: hand_in.path.clone(), language }
+    };
+    let submissions: Vec<SubmissionFolder> = intake.hand_ins.iter().map(submission).collect();
+    let options = labs.options(args);
+    Ok(Class {
+        submissions,
+        options,
+        secret: if has_secrets { secret::seed(args.secret.as_deref(), out)? } else { Seed(0) },
+        ..empty(args, labs, out)?
+    })
+}
+
+/// Returns a class without submissions and without a secret.
+pub(crate) fn empty(args: &GradeArgs, labs: &Labs, out: &Path) -> Result<Class, Failed> {
+    let seed = match args.seed {
+        None => SEED,
+        Some(SeedChoice::Given(seed)) => seed,
+        Some(SeedChoice::Random) => fresh_seed(),
+    };
+    let planned = |test: &Arc<Test>| (test.clone(), args.iterations.or(test.grading.iterations).unwrap_or(ITERATIONS));
+    let launcher = std::env::current_exe()
+        .map_err(|error| Failed::trouble(format!("cannot find this program's own file: {error}")))?;
+    Ok(Class {
+        submissions: vec![],
+        library: None,
+        go: None,
+        labs: labs.texts.clone(),
+        tests: labs.lab.tests().map(planned).collect(),
+        conditions: labs.conditions.clone(),
+        seed,
+        secret: Seed(0),
+        out: out.to_owned(),
+        resumes: args.resume,
+        jobs: args.jobs.map_or_else(cores, usize::from),
+        deadline: None,
+        step: args.stuck_after,
+        submission_time: args.submission_time,
+        build_time: args.build_time,
+        memory: args.memory,
+        options: vec![],
+        launcher,
+    })
+}

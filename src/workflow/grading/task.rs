@@ -1,0 +1,112 @@
+//! Processes that compile or play a submission. `raftlab grade` starts them and confines them.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use crate::cluster::{Implementation, LabKind};
+use crate::fact::speak_go;
+use crate::golang::{Programs, Solution, Tester, Trouble, compile_lab, is_compiled, is_confirmed, load_lab};
+use crate::grade::{Job, Language, MODULE, Supervised, Task, own_files};
+use crate::sources::{Listing, Package};
+use crate::wasm;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
+
+/// Performs the task in the submission's folder, which is the current folder.
+pub(crate) fn run(task: Task) -> ExitCode {
+    let done = match task {
+        Task::CompileGo => compile(),
+        Task::Prepare(language) => load(language).map(|_| ExitCode::SUCCESS),
+        Task::Play(language) => play(language),
+    };
+    done.unwrap_or_else(|failed| {
+        output::error(&failed.message);
+        if failed.exit == Exit::Trouble { Exit::Trouble } else { Exit::Failed }.into()
+    })
+}
+
+fn solution() -> Result<Solution, Failed> {
+    // `find` also searches the folders around `src`, which do not belong to the submission.
+    let solution = Solution::find(Path::new("src")).filter(|solution| solution.place().starts_with("src"));
+    solution.ok_or_else(|| Failed::usage("there is no Raft package beside `labrpc`"))
+}
+
+fn out() -> Result<PathBuf, Failed> {
+    std::path::absolute("build").map_err(Failed::trouble)
+}
+
+/// A service that does not compile only loses its own tests, unless there is nothing else to play. Ends with [`Exit::Failed`]
+/// only if the errors are proven.
+fn compile() -> Result<ExitCode, Failed> {
+    let (solution, out) = (solution().map_err(|failed| Failed::trouble(failed.message))?, out()?);
+    let (mut errors, mut has_program) = (Vec::new(), false);
+    for part in solution.started().into_iter().filter(|part| Job::needs(*part)) {
+        let error = match compile_lab(&solution, part, &out) {
+            Ok(()) => {
+                has_program = true;
+                continue;
+            }
+            Err(Trouble::Compile(error)) => error,
+            Err(trouble) => return Err(Failed::trouble(trouble)),
+        };
+        let own = own_files(Path::new(".")).map_err(Failed::trouble)?;
+        if !is_confirmed(&error, &solution, part, &out, |file| own.contains(file)).map_err(Failed::trouble)? {
+            let text = "raftlab cannot compile it, but has no proof of an error in the student's own files:";
+            return Err(Failed::trouble(format!("{text}\n{error}")));
+        }
+        errors.push(Trouble::Compile(error).to_string());
+        if part == LabKind::Raft {
+            has_program = false;
+            break;
+        }
+    }
+    errors.dedup();
+    errors.iter().for_each(|error| output::error(error));
+    Ok(if has_program || errors.is_empty() { Exit::Passed } else { Exit::Failed }.into())
+}
+
+/// A submission that is ready to play. It holds all that needs its files, because the process cannot read them later.
+struct Loaded {
+    implementation: Implementation,
+    /// The tester of a solution in Go.
+    tester: Option<Tester>,
+    listing: Listing,
+}
+
+fn load(language: Language) -> Result<Loaded, Failed> {
+    let out = out()?;
+    if language == Language::Rust {
+        let listing = Listing::of_rust(Path::new("."), Package::in_folder(Path::new(".")).sources());
+        return Ok(Loaded {
+            listing,
+            implementation: wasm::load(&out.join(MODULE), &out).map_err(Failed::usage)?,
+            tester: None,
+        });
+    }
+    let mut solution = solution()?;
+    for service in &mut solution.services {
+        service.is_started &= is_compiled(LabKind::of_service(Some(service.kind)), &out);
+    }
+    for (lab, is_started) in &mut solution.labs {
+        *is_started &= is_compiled(*lab, &out);
+    }
+    let parts: Vec<LabKind> = solution.started().into_iter().filter(|part| is_compiled(*part, &out)).collect();
+    let programs = Programs::new(&solution);
+    for part in &parts {
+        let names = load_lab(&solution, &programs, *part, &out)?.names;
+        if part.has_raft() || parts.iter().all(|part| !part.has_raft()) {
+            speak_go(&names);
+        }
+    }
+    Ok(Loaded { listing: programs.listing(), implementation: programs.into(), tester: Some(solution.tester()) })
+}
+
+fn play(language: Language) -> Result<ExitCode, Failed> {
+    let (mut grader, loaded) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
+    // The build has loaded it before, so an error is not the submission's.
+    let Loaded { implementation, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
+    grader.tester = tester;
+    grader.listing = listing;
+    grader.recorder = crate::report::drawing_of;
+    Ok(grader.serve_with(implementation))
+}

@@ -1,0 +1,91 @@
+//! The tools that compile submissions: prebuilt libraries for Rust, and a Go installation.
+#![expect(clippy::disallowed_types, reason = "a time budget is real time, which no run sees")]
+
+use std::path::PathBuf;
+use std::time::Instant;
+
+use super::super::error::{Exit, Failed};
+use super::super::grade_options::GradeArgs;
+use super::super::output;
+use super::intake::Intake;
+use super::{labs, place, plan, self_check};
+use crate::golang::{go_root, prepare_compiler};
+use crate::grade::{Class, Content, GoTools, Language, Library, library as compiled};
+use crate::lab::Conditions;
+
+const LANGUAGES: [Language; 2] = [Language::Go, Language::Rust];
+
+/// Gives the class the tools for its languages, checks them, and starts the time budget. If they fail for one of two
+/// languages, its hand-ins become unusable, so that one student cannot keep the others from their grades.
+pub(crate) fn provide(args: &GradeArgs, class: &mut Class, intake: &mut Intake) -> Result<(), Failed> {
+    let is_used =
+        |language: &Language| intake.hand_ins.iter().any(|(_, hand_in)| hand_in.content.language() == Some(*language));
+    let mut states: Vec<(Language, Result<(), Failed>)> =
+        LANGUAGES.into_iter().filter(is_used).map(|language| (language, add(args, class, language))).collect();
+    // Tools are set up once for each machine, so that does not count.
+    class.deadline = args.time_budget.and_then(|budget| Instant::now().checked_add(budget));
+    for (language, state) in states.iter_mut().filter(|(_, state)| state.is_ok() && !args.no_self_check) {
+        *state = self_check::run(args, class, *language);
+    }
+    let is_hopeless = states.iter().all(|(_, state)| state.is_err());
+    for (language, failed) in states.into_iter().filter_map(|(language, state)| Some((language, state.err()?))) {
+        if is_hopeless {
+            return Err(failed);
+        }
+        for (_, hand_in) in
+            intake.hand_ins.iter_mut().filter(|(_, hand_in)| hand_in.content.language() == Some(language))
+        {
+            hand_in.content = Content::Unusable(failed.message.clone());
+        }
+    }
+    Ok(())
+}
+
+/// Sets up the tools that are installed. The reference in Go also fills Go's cache.
+pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
+    let is_installed = |program: &str| {
+        std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
+            .any(|folder| folder.join(program).is_file())
+    };
+    let mut class = plan::empty(args, &labs::select(args, &[], &Default::default())?, &place::cache(args)?)?;
+    let has_go = is_installed("go");
+    if !has_go || is_installed("cargo") {
+        add(args, &mut class, Language::Rust)?;
+    }
+    if has_go {
+        add(args, &mut class, Language::Go)?;
+        if !args.no_self_check {
+            self_check::run(args, &class, Language::Go)?;
+        }
+    }
+    Ok(Exit::Passed)
+}
+
+fn add(args: &GradeArgs, class: &mut Class, language: Language) -> Result<(), Failed> {
+    match language {
+        Language::Rust => class.library = Some(library(args, &class.conditions)?),
+        Language::Go => class.go = Some(go(args).map_err(|failed| Failed::trouble(failed.message))?),
+    }
+    Ok(())
+}
+
+/// Returns raftlab and the libraries that Rust submissions may use. The first call compiles them.
+fn library(args: &GradeArgs, conditions: &Conditions) -> Result<Library, Failed> {
+    let (raftlab, cache) = (place::raftlab(args)?, place::cache(args)?);
+    let patience = if cache.join("target").is_dir() { "" } else { "; the first time, this takes some minutes" };
+    output::say(&format!("raftlab and its libraries, compiled once: {}{patience}", cache.display()));
+    compiled(&raftlab, &conditions.dependencies, &cache).map_err(Failed::trouble)
+}
+
+/// Returns the Go installation that compiles the Go submissions.
+fn go(args: &GradeArgs) -> Result<GoTools, Failed> {
+    let cache = place::cache(args)?;
+    std::fs::create_dir_all(&cache).map_err(|error| Failed::trouble(format!("{}: {error}", cache.display())))?;
+    // Not in a submission's folder, where a file could select another Go version.
+    let root = go_root(&cache)?;
+    prepare_compiler(&cache, &cache.join("go"), output::setting_up_go)?;
+    let named = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
+    let home = || Some(named("GOPATH").or_else(|| named("HOME").map(|home| home.join("go")))?.join("pkg/mod"));
+    let modules = named("GOMODCACHE").or_else(home).filter(|folder| folder.is_dir());
+    Ok(GoTools { root, cache: cache.join("go"), modules })
+}

@@ -1,0 +1,23 @@
+//! Layer 11: the work of the commands that takes several steps. `cli` parses the arguments, calls this, and shows the results.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `campaign`, `watch`, `grading`, `gallery`, `student_crate` | The steps of `test`, `watch`, `grade`, `bugs` and `new` |
+//! | `options`, `grade_options`, `partition` | What the user has chosen, as far as these steps need it |
+//! | `error` | Exit codes, and errors that end a command |
+//! | `output` | Notes and warnings on the way. No other file here prints. |
+//! | `interrupt` | Ctrl-C and SIGTERM |
+
+pub(crate) mod campaign;
+pub(crate) mod error;
+pub(crate) mod gallery;
+pub(crate) mod grade_options;
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) mod grading;
+pub(crate) mod interrupt;
+pub(crate) mod options;
+pub(crate) mod output;
+pub(crate) mod partition;
+pub(crate) mod student_crate;
+#[cfg(feature = "go")]
+pub(crate) mod watch;

@@ -1,0 +1,70 @@
+//! Writes to stdout for programs, and to stderr for people.
+
+use std::io::{self, Write as _};
+
+use colored::Colorize as _;
+
+use super::error::{Exit, Failed};
+use crate::report::without_commands;
+use crate::runner::write_whole;
+
+/// Prints a message.
+pub(crate) fn say(text: &str) {
+    // If stderr is closed, the message is lost.
+    let _ = writeln!(io::stderr(), "{}", without_commands(text));
+}
+
+/// Prints an error.
+pub(crate) fn error(message: &str) {
+    say(&format!("{} {message}", "error:".red().bold()));
+}
+
+/// Prints a warning.
+pub(crate) fn warning(message: &str) {
+    say(&format!("{} {message}", "warning:".yellow().bold()));
+}
+
+/// Writes to stdout.
+pub(crate) fn print(bytes: &[u8]) -> Result<Exit, Failed> {
+    let mut stdout = io::stdout().lock();
+    to_stdout(stdout.write_all(bytes).and_then(|()| stdout.flush()))
+}
+
+/// Converts the result of writing to stdout. A closed pipe is not an error: its reader needs no more output.
+pub(crate) fn to_stdout(written: io::Result<()>) -> Result<Exit, Failed> {
+    match written {
+        Ok(()) => Ok(Exit::Passed),
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(Exit::Passed),
+        Err(error) => Err(Failed::trouble(format!("cannot write to stdout: {error}"))),
+    }
+}
+
+/// Announces the one-time work for a version of Go. A terminal shows its time until the result is dropped.
+#[cfg(feature = "go")]
+pub(crate) fn setting_up_go() -> indicatif::ProgressBar {
+    say("building the race detector and library for this version of Go; this happens once, and takes about a minute");
+    let style = indicatif::ProgressStyle::with_template("{spinner} {elapsed}").expect("it is sound");
+    let progress = indicatif::ProgressBar::new_spinner().with_style(style);
+    progress.enable_steady_tick(std::time::Duration::from_millis(200));
+    progress
+}
+
+/// Returns a progress bar that counts `what`.
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) fn progress_bar(is_shown: bool, length: u64, what: &'static str) -> indicatif::ProgressBar {
+    let target =
+        if is_shown { indicatif::ProgressDrawTarget::stderr() } else { indicatif::ProgressDrawTarget::hidden() };
+    let bar = indicatif::ProgressBar::with_draw_target(Some(length), target);
+    let template = "{elapsed_precise} {wide_bar} {human_pos}/{human_len} {msg}, {eta} left";
+    if let Ok(style) = indicatif::ProgressStyle::with_template(template) {
+        bar.set_style(style);
+    }
+    bar.set_message(what);
+    bar
+}
+
+/// Writes a report. Returns an error message if that fails.
+pub(crate) fn write_one(path: &std::path::Path, text: Result<String, String>) -> Result<(), String> {
+    let written = text.and_then(|text| write_whole(path, text.as_bytes()).map_err(|error| error.to_string()));
+    written.map_err(|error| format!("cannot write the report {}: {error}", path.display()))
+}

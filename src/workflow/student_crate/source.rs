@@ -1,0 +1,46 @@
+//! A folder with raftlab's sources, which a new crate can depend on.
+
+use std::fs;
+use std::path::Path;
+
+use toml::Table;
+
+use super::super::error::Failed;
+use super::super::output;
+use crate::sources::Raftlab;
+
+/// Returns the `Cargo.lock` of raftlab's folder. It gives the new crate the library versions that raftlab was tested
+/// with. cargo removes the entries that the crate does not need. There is none for the published raftlab, because it
+/// would have to contain its own checksum.
+pub(crate) fn lock(raftlab: &Raftlab) -> Option<String> {
+    match raftlab {
+        Raftlab::Published => None,
+        // If the file is missing, cargo chooses the versions.
+        Raftlab::Folder(folder) => fs::read_to_string(folder.join("Cargo.lock")).ok(),
+    }
+}
+
+/// Checks that `folder` contains raftlab.
+pub(crate) fn folder(folder: &Path) -> Result<Raftlab, Failed> {
+    let manifest = folder.join("Cargo.toml");
+    let wrong = |why: String| {
+        Failed::usage(format!("--raftlab {}: {why}; name the folder of raftlab's own Cargo.toml", folder.display()))
+    };
+    let text = fs::read_to_string(&manifest)
+        .map_err(|error| wrong(format!("there is no raftlab here: {}: {error}", manifest.display())))?;
+    let table: Table = text
+        .parse()
+        .map_err(|_| wrong(format!("there is no raftlab here: {} is not valid TOML", manifest.display())))?;
+    let package = |key: &str| table.get("package")?.get(key)?.as_str();
+    match package("name") {
+        Some("raftlab") => {}
+        Some(other) => return Err(wrong(format!("this is `{other}`, not raftlab"))),
+        None => return Err(wrong(format!("there is no raftlab here: {} is not a package", manifest.display()))),
+    }
+    let (own, version) = (env!("CARGO_PKG_VERSION"), package("version").unwrap_or("another"));
+    if version != own {
+        output::warning(&format!("this is raftlab {own}, but {} holds version {version}", folder.display()));
+    }
+    let whole = dunce::canonicalize(folder).map_err(|error| wrong(error.to_string()))?;
+    Ok(Raftlab::Folder(whole))
+}
