@@ -249,6 +249,8 @@ fn printing(text: &str) -> Vec<String> {
     let tokens = tokens(text);
     let is_printing = |at: &usize| match tokens[*at].as_str() {
         "stdout" | "stderr" => is_own_stream(&tokens, *at),
+        // Functions can have the name of the macro.
+        "print" => tokens.get(at + 1).is_some_and(|next| next == "!"),
         token => PRINTING.contains(&token),
     };
     (0..tokens.len()).filter(is_printing).map(|at| tokens[at].clone()).collect()

@@ -122,7 +122,7 @@ impl Source {
 }
 
 fn config(cache: &Path, compiler: Strategy) -> Config {
-    // Only Cranelift can charge for each byte. `build/jumps.rs` needs these instructions to be free.
+    // Only Cranelift can charge for each byte. `build/optimise/jumps.rs` needs these instructions to be free.
     let mut cost = OperatorCost::default();
     (cost.MemoryCopy, cost.MemoryFill, cost.MemoryGrow) = (0, 0, 0);
     (cost.variable.memory_copy_per_byte, cost.variable.memory_fill_per_byte) = (0, 0);

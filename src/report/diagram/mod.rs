@@ -189,7 +189,7 @@ mod tests {
 
     #[test]
     fn the_page_contains_every_script() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/report/diagram");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/report/diagram/scripts");
         let files = std::fs::read_dir(folder).expect("the folder can be read").flatten();
         let scripts = files.filter(|file| file.path().extension().is_some_and(|ending| ending == "js"));
         assert_eq!(scripts.count(), SCRIPTS.len());

@@ -12,7 +12,7 @@
 //! | `earlier` | grades that are already in the folder |
 //! | `merge` | `raftlab merge` for grades |
 //! | `files`, `diagrams` | the results |
-//! | `options`, `folder` | what the user has chosen; the folder for the grades |
+//! | `folder` | the folder for the grades |
 //! | `task` | the work of the processes that compile and run a submission |
 
 pub(crate) mod diagrams;

@@ -37,7 +37,7 @@ pub(super) struct Detector {
 
 impl Detector {
     /// Returns none if the module has no section of variables to extend. Go's modules have one.
-    pub(in crate::golang::build) fn of(outline: &Outline<'_>) -> Option<Detector> {
+    pub(super) fn of(outline: &Outline<'_>) -> Option<Detector> {
         let imports = outline.imports.iter().zip(&outline.functions);
         let hooks = imports.map(|((module, name), kind)| (*module == "gojs" && HOOKS.contains(name)).then_some(*kind));
         (outline.globals > 0).then(|| Detector { switch: outline.globals, hooks: hooks.collect() })
@@ -52,7 +52,7 @@ impl Detector {
     }
 
     /// Returns the variable's entry in the section of exports.
-    pub(in crate::golang::build) fn export(&self) -> Vec<u8> {
+    pub(super) fn export(&self) -> Vec<u8> {
         let mut entry = Vec::new();
         SWITCH.encode(&mut entry);
         ExportKind::Global.encode(&mut entry);
@@ -61,7 +61,7 @@ impl Detector {
     }
 
     /// Returns what replaces the call of a function, or none if that is no hook. A hook takes only the stack pointer.
-    pub(in crate::golang::build) fn call(&self, function: u32) -> Option<Vec<u8>> {
+    pub(super) fn call(&self, function: u32) -> Option<Vec<u8>> {
         let kind = (*self.hooks.get(function as usize)?)?;
         Some(encoded(&[
             Instruction::GlobalGet(self.switch),

@@ -24,7 +24,7 @@ pub(super) struct Dispatcher {
 
 impl Dispatcher {
     /// Returns none if the module has no table like Go's.
-    pub(in crate::golang::build) fn of(outline: &Outline<'_>) -> Option<Dispatcher> {
+    pub(super) fn of(outline: &Outline<'_>) -> Option<Dispatcher> {
         // Go's table begins at 4096. A much later start would need a huge `br_table`.
         if outline.table.is_empty() || outline.table_start > u32::from(u16::MAX) {
             return None;
@@ -53,7 +53,7 @@ impl Dispatcher {
     }
 
     /// Returns what replaces `call_indirect`, which has the same operands.
-    pub(in crate::golang::build) fn call(&self) -> Vec<u8> {
+    pub(super) fn call(&self) -> Vec<u8> {
         encoded(&[Instruction::Call(self.function)])
     }
 

@@ -12,10 +12,10 @@ pub(super) type Change = (Range<usize>, Vec<u8>);
 #[derive(Default)]
 pub(super) struct Outline<'a> {
     /// Number of types, and of global variables.
-    pub(in crate::golang::build) types: u32,
+    pub(super) types: u32,
     pub(super) globals: u32,
     /// The module and the name of each imported function.
-    pub(in crate::golang::build) imports: Vec<(&'a str, &'a str)>,
+    pub(super) imports: Vec<(&'a str, &'a str)>,
     /// The type of each function.
     pub(super) functions: Vec<u32>,
     /// The functions in the table, and the position of the first one.
@@ -24,7 +24,7 @@ pub(super) struct Outline<'a> {
 }
 
 impl<'a> Outline<'a> {
-    pub(in crate::golang::build) fn read(module: &'a [u8]) -> Result<Outline<'a>, BinaryReaderError> {
+    pub(super) fn read(module: &'a [u8]) -> Result<Outline<'a>, BinaryReaderError> {
         let mut outline = Outline::default();
         for payload in Parser::new(0).parse_all(module) {
             match payload? {

@@ -1,4 +1,4 @@
-// Package observe contains the functions whose calls `build/hooks.rs` adds to the student's code.
+// Package observe contains the functions whose calls `guest/rewriter` adds to the student's code.
 package observe
 
 import (

@@ -11,7 +11,7 @@ import (
 	"guest/raftlab/host"
 )
 
-// A connection of a client contains its number, the group and the server. `run/deployed.rs` takes it apart.
+// A connection of a client contains its number, the group and the server. `run/labs/deployed.rs` takes it apart.
 const (
 	serverBits = 3
 	groupBits  = 10

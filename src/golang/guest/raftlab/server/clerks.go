@@ -50,7 +50,7 @@ func runClerks(first host.Frame, makeClerk func(*ClerkBoot) Clerk) {
 	host.Serve(handle)
 }
 
-// KeyValue returns a clerk with the operations of `run/kv.rs`. It takes functions, because Put and Append may have results.
+// KeyValue returns a clerk with the operations of `run/labs/kv.rs`. It takes functions, because Put and Append may have results.
 func KeyValue(get func(key string) string, put, add func(key, value string)) Clerk {
 	return func(operation uint32, arguments Words) Words {
 		switch key, value := arguments.Text(), arguments.Text(); operation {
