@@ -28,6 +28,8 @@ musl() {
     # gcc's unwinder calls this function of glibc, and does without it if it fails. The allocator needs gcc's function for counting bits.
     echo 'int _dl_find_object(void *address, void *result) { return -1; }' |
         gcc -r -o "$tools/musl/stub.o" -u __popcountdi2 -x c - -lgcc
+    # The library of rustup's target has that function, too.
+    objcopy --weaken "$tools/musl/stub.o"
     export CARGO_TARGET_X86_64_UNKNOWN_LINUX_MUSL_RUSTFLAGS="-Clink-self-contained=no -Crelocation-model=static -L$tools/musl -Clink-arg=$tools/musl/stub.o"
     build x86_64-unknown-linux-musl
     ci/smoke.sh "$CARGO_TARGET_DIR/x86_64-unknown-linux-musl/debug/raftlab"
