@@ -77,6 +77,12 @@ impl RequestSender {
         self.network.call(&self.caller, to, request)
     }
 
+    /// Returns the client for which it sends, unless it sends for a Raft.
+    #[cfg(feature = "go")]
+    pub(crate) fn client(&self) -> Option<crate::base::ClientId> {
+        self.caller.as_client()
+    }
+
     /// Returns whether somebody reads the text form of messages.
     #[cfg(feature = "grade")]
     pub(crate) fn wants_text(&self) -> bool {

@@ -7,7 +7,7 @@ use serde::de::{SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// Maximum number of characters of a command that are shown.
-const SHOWN: usize = 16;
+const SHOWN: usize = 96;
 
 /// A client's command. Raft stores and delivers its bytes, but never interprets them.
 ///
@@ -128,9 +128,8 @@ impl fmt::Display for Command {
             return write!(f, "{integer}");
         }
         match std::str::from_utf8(self.as_bytes()) {
-            Ok(text) if text.chars().count() > SHOWN => {
-                let start: String = text.chars().take(SHOWN).collect();
-                write!(f, "{start:?}…({} bytes)", self.as_bytes().len())
+            Ok(text) if text.chars().nth(SHOWN).is_some() => {
+                write!(f, "{:?}({} bytes)", super::shortened(text, SHOWN), text.len())
             }
             Ok(text) => write!(f, "{text:?}"),
             Err(_) => write!(f, "({} bytes)", self.as_bytes().len()),
@@ -175,7 +174,7 @@ mod tests {
 
     #[test]
     fn long_text_is_shortened() {
-        let shown = Command::from("x".repeat(5_000)).to_string();
-        assert_eq!(shown, "\"xxxxxxxxxxxxxxxx\"…(5000 bytes)");
+        let shown = Command::from("x".repeat(4_999) + "y").to_string();
+        assert_eq!(shown, format!("\"{}…{}y\"(5000 bytes)", "x".repeat(48), "x".repeat(46)));
     }
 }

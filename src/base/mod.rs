@@ -13,6 +13,7 @@ mod random;
 mod seed;
 mod server;
 mod shell;
+mod shorten;
 #[cfg(not(target_family = "wasm"))]
 mod streams;
 #[cfg(not(target_family = "wasm"))]
@@ -29,6 +30,7 @@ pub use seed::{ParseSeedError, Seed};
 pub use server::{ClientId, Incarnation, Index, ParseNameError, ParseServerError, Party, ServerId, Term};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use shell::Shell;
+pub(crate) use shorten::shortened;
 #[cfg(not(target_family = "wasm"))]
 pub use streams::Streams;
 #[cfg(not(target_family = "wasm"))]

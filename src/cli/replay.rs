@@ -9,10 +9,11 @@ use super::args::{ColorChoice, ReplayArgs};
 use super::single_run::SingleRun;
 use super::view;
 use crate::api::install_logger;
+use crate::base::Instant;
 use crate::cluster::Figures;
-use crate::report::{ReplayCommand, View, run_text};
+use crate::report::{Fields, ReplayCommand, View, run_text};
 use crate::runner::{Explanation, RunResult, Summary};
-use crate::trace::{Destination, Scene, TextSink, WithStates};
+use crate::trace::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
@@ -22,31 +23,39 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     let single = SingleRun::find(&args.test, &mut args.run, own, 1)?;
     let mut output = Output::open(args, color)?;
     // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
-    let is_whole = args.until.is_none() && output.view.is_plain();
+    let is_whole = args.until.is_none() && args.field.is_empty() && output.view.is_plain();
     let whole_trace = args.out.as_deref().filter(|path| is_whole && path.is_file() && !path.is_symlink());
     install_logger();
+    let shows_fields = args.until.is_some() || !args.field.is_empty();
     let play = |sink| {
         let given_up = single.clone();
-        single.play(sink, move |run| {
+        let config =
+            single.config.with_fields(if shows_fields && single.test.service().is_some() { u64::MAX } else { 0 });
+        let mut played = single.clone();
+        played.config = config;
+        played.play(sink, move |run| {
             let result = given_up.result(run);
             tell(&result, &summary_of(&result), None, &given_up.replay);
             std::process::exit(Exit::Failed as i32);
         })
     };
-    let (mut run, written) = match args.until {
-        Some(until) => {
-            let scene = Rc::new(RefCell::new(Scene::at(until)));
-            let run = play(scene.clone());
-            let written = output.writer.write_all(scene_text(&scene.borrow()).as_bytes());
-            (run, output.ignore_closed_pipe(written).and_then(|()| output.close()))
+    let (mut run, written) = if shows_fields {
+        let fields = Fields::new(args.field.clone(), args.until);
+        let sink = Rc::new(RefCell::new(Insides { scene: args.until.map(Scene::at), fields }));
+        let run = play(sink.clone());
+        let Insides { scene, fields } = &*sink.borrow();
+        if let Some(problem) = fields.problem() {
+            return Err(Failed::usage(problem));
         }
-        None => {
-            // Write line by line. If a run never ends, its last lines matter most.
-            let sink = Rc::new(RefCell::new(WithStates::new(TextSink::line_by_line(output), args.states)));
-            let run = play(sink.clone());
-            let finished = sink.borrow_mut().sink.finish();
-            (run, finished.and_then(|output| output.map_or(Ok(()), Output::close)))
-        }
+        let text =
+            scene.as_ref().map_or_else(|| fields.changes().to_owned(), |scene| scene_text(scene) + &fields.values());
+        (run, Destination::write(&mut output, text.as_bytes()).and_then(|()| output.close()))
+    } else {
+        // Write line by line. If a run never ends, its last lines matter most.
+        let sink = Rc::new(RefCell::new(WithStates::new(TextSink::line_by_line(output), args.states)));
+        let run = play(sink.clone());
+        let finished = sink.borrow_mut().sink.finish();
+        (run, finished.and_then(|output| output.map_or(Ok(()), Output::close)))
     };
     if let Err(error) = written {
         let place = args.out.as_ref().map_or_else(|| "stdout".to_owned(), |path| path.display().to_string());
@@ -64,6 +73,19 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     }
     tell(&result, &single.diagnose(&result), explanation.as_ref(), &single.replay);
     Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
+}
+
+/// What `--until` and `--field` show instead of the trace.
+struct Insides {
+    scene: Option<Scene>,
+    fields: Fields,
+}
+
+impl Sink for Insides {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        self.scene.iter_mut().for_each(|scene| scene.event(at, event));
+        self.fields.event(at, event);
+    }
 }
 
 /// Describes every server at the requested instant, or at the end of the run if it ended earlier.

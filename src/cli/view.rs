@@ -24,7 +24,11 @@ pub(super) fn resolve(args: &ViewArgs, coloured: bool) -> Result<View, Failed> {
     let servers = args.server.iter().copied().collect();
     let filter = Filter { topics, servers, from, to };
     let width = args.columns.then(|| usize::from(args.width.unwrap_or_else(terminal_width)));
-    Ok(View::new(filter, width, coloured))
+    let view = View::new(filter, width, coloured);
+    Ok(match args.client {
+        Some(client) => view.following(client),
+        None => view,
+    })
 }
 
 /// Returns the width of the user's terminal, even if the output goes to a pager.

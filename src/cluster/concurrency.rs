@@ -1,13 +1,13 @@
 //! What a run shares with servers that have goroutines: their stalls, and what is wrong inside of them.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use super::stalls::{Stall, StallPlan, Stalling};
 use super::{Action, Cluster};
-use crate::base::{Incarnation, Instant, ServerId};
+use crate::base::{ClientId, Incarnation, Instant, ServerId};
 use crate::fact::{Fact, race_in, sentences};
-use crate::trace::Event;
+use crate::trace::{Event, Stack};
 
 /// A rule about goroutines is broken.
 #[derive(Clone)]
@@ -20,9 +20,32 @@ pub(crate) struct Observation {
     pub(crate) evidence: Vec<Fact>,
 }
 
-/// Looks into a server.
+/// A goroutine on which an operation depends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only Go has goroutines"))]
+pub(crate) enum Waiter {
+    /// The one that has sent the last request of this client, at that request.
+    Sender(ClientId),
+    /// The same one, where it waits now.
+    Clerk(ClientId),
+    /// The handler of the call with this number.
+    Handler(u64),
+}
+
+/// Where a goroutine waits, and since when.
+#[derive(Clone, Debug)]
+pub(crate) struct Wait {
+    pub(crate) waiter: Waiter,
+    pub(crate) stack: Stack,
+    pub(crate) since: Instant,
+}
+
+/// Looks into a server, or into the clerks.
 pub(crate) trait Probe {
     fn deadlock(&self) -> Option<Observation>;
+
+    /// Returns nothing unless the run records acts.
+    fn waits(&self) -> Vec<Wait>;
 }
 
 /// Maximum number of observations in a run.
@@ -35,6 +58,8 @@ pub(crate) struct Concurrency {
     /// The rules that watch, each with the level of its lines in the trace.
     pub(crate) rules: RefCell<Vec<(&'static str, log::Level)>>,
     pub(crate) clusters: RefCell<Vec<Weak<Cluster>>>,
+    /// How many values of its service's fields each server may read. With 0, it reports no changes of fields.
+    pub(crate) field_budget: Cell<u64>,
     probes: RefCell<Vec<Weak<dyn Probe>>>,
     /// The first one of each rule, and of each pair of lines that race.
     pub(crate) observations: RefCell<Vec<Observation>>,
@@ -68,6 +93,10 @@ impl Concurrency {
     /// Returns the deadlock of the first server that has one.
     pub(crate) fn deadlock(&self) -> Option<Observation> {
         self.probes.borrow().iter().find_map(|probe| probe.upgrade()?.deadlock())
+    }
+
+    pub(crate) fn waits(&self) -> Vec<Wait> {
+        self.probes.borrow().iter().filter_map(Weak::upgrade).flat_map(|probe| probe.waits()).collect()
     }
 
     pub(crate) fn observe(&self, new: Observation) {

@@ -107,6 +107,11 @@ impl Deployment {
         self.groups.borrow().clone()
     }
 
+    /// Returns the identity of each group, in the order of their servers' numbers.
+    pub(crate) fn gids(&self) -> Vec<Gid> {
+        self.groups.borrow().iter().map(|group| group.gid()).collect()
+    }
+
     pub(super) fn find(&self, gid: Gid) -> Option<Rc<Cluster>> {
         self.groups.borrow().iter().rfind(|group| group.gid() == gid).cloned()
     }

@@ -59,7 +59,7 @@ pub use actions::{Action, Actions};
 pub use agreement::Retry;
 pub use circumstances::{Circumstances, Phase};
 pub use cluster::{Cluster, Figures};
-pub(crate) use concurrency::{Concurrency, Observation};
+pub(crate) use concurrency::{Concurrency, Observation, Wait, Waiter};
 pub use deadlock::Deadlocked;
 pub(crate) use deployment::Deployment;
 pub(crate) use factory::Factory;

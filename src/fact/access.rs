@@ -27,6 +27,18 @@ impl Fact {
         )
     }
 
+    /// Returns the read of a key that the fact describes.
+    pub(crate) fn read_operation(&self) -> Option<&super::ClientOperation> {
+        match self {
+            Fact::Read { read }
+            | Fact::ReadWithoutPut { read, .. }
+            | Fact::ReadWithoutAppend { read, .. }
+            | Fact::ReadInWrongOrder { read, .. }
+            | Fact::ReadLeadsBack { read, .. } => Some(read),
+            _ => None,
+        }
+    }
+
     /// Raises the numbers of all servers in the fact by `first`. In a run with several clusters, each of them numbers
     /// its servers from 0.
     pub fn renumber(&mut self, first: usize) {

@@ -39,6 +39,14 @@ impl Caller {
         }
     }
 
+    #[cfg(feature = "go")]
+    pub(crate) fn as_client(&self) -> Option<ClientId> {
+        match self.identity {
+            Identity::Server(_) => None,
+            Identity::Client(client) => Some(client),
+        }
+    }
+
     pub(super) fn is_alive(&self) -> bool {
         self.alive.get()
     }

@@ -198,6 +198,12 @@ impl Responder {
         self.flight.call.number()
     }
 
+    /// Returns the caller and the name of the call.
+    #[cfg(feature = "go")]
+    pub(crate) fn origin(&self) -> (crate::base::Party, &'static str) {
+        (self.flight.call.from(), self.flight.call.name())
+    }
+
     /// Sends the reply.
     pub fn answer(self, reply: OutgoingReply<'_>) {
         self.fabric.answer(self.flight, reply);

@@ -55,7 +55,7 @@ pub(crate) use rules::go::{encoding, goroutines};
 pub use rules::liveness::catch_up::CATCH_UP_BOUND;
 pub use rules::liveness::reelection::ELECTION_BOUND;
 pub(crate) use rules::liveness::reelection::RULE as REELECTION;
-pub(crate) use rules::services::linearizable::VERSION as VERSION_ORDER;
+pub(crate) use rules::services::linearizable::{EXACTLY_ONCE, VERSION as VERSION_ORDER};
 pub use rules::services::size_limit::LIMIT_FACTOR;
 pub(crate) use rules::traffic::heartbeats::RULE as HEARTBEAT_RATE;
 pub(crate) use rules::{properties, rule_named};

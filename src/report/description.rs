@@ -120,6 +120,10 @@ impl<'a> Description<'a> {
         lines.add(Need::Always, &format!("  {}{}", rule_line(self.finding), frequency.unwrap_or_default()));
         self.add_locations(&mut lines);
         self.add_evidence(&mut lines, detail);
+        for (place, note) in self.found.iter().flat_map(|found| &found.notes).enumerate() {
+            let (need, label) = if place == 0 { (Need::Always, "why") } else { (Need::First, "") };
+            lines.labelled(need, label, Some(note.clone()));
+        }
         lines
     }
 

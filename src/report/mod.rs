@@ -16,6 +16,7 @@
 //! | `fixes` | what has changed since the last campaign |
 //! | `limits` | the handout's two limits, and the rules that were not checked |
 //! | `snippet` | lines of a submission |
+//! | `fields` | the fields of a service during a run |
 //! | `likely` | the mistakes that usually cause a finding |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
 //! | `verdict`, `row`, `units` | results and numbers as text |
@@ -32,6 +33,7 @@ mod description;
 mod diagram;
 mod explanation;
 mod failure;
+mod fields;
 mod finding;
 mod fixes;
 mod formats;
@@ -62,6 +64,7 @@ pub use diagram::{Diagram, Recording};
 pub use failure::{
     explained_block, failure_block, failure_line, group_block, group_line, located_block, warning_block,
 };
+pub(crate) use fields::Fields;
 pub use finding::beside;
 pub(crate) use fixes::fixes_text;
 pub use formats::github::annotations;

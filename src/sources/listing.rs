@@ -127,7 +127,8 @@ impl Listing {
         let is_it = |line: &str| {
             HEAD.captures(line).is_some_and(|head| head.iter().flatten().any(|name| name.as_str() == function))
         };
-        let mut files = self.files.iter().filter(|(name, _)| name.split('/').any(|part| part.starts_with(folder)));
+        let is_within = |name: &str| name.starts_with(folder) || name.split('/').any(|part| part.starts_with(folder));
+        let mut files = self.files.iter().filter(|(name, _)| is_within(name));
         files.find_map(|(name, file)| Some(format!("{name}:{}", file.code.lines().position(is_it)? + 1)))
     }
 }

@@ -48,6 +48,41 @@ pub enum Effect {
     Applies(Stack),
     /// It decodes the saved state.
     Restores,
+    /// It changes a field of the service.
+    Sets(Arc<FieldChange>),
+    /// The service has processed all that it has taken from Raft, and waits for more. The statement is the one that has
+    /// last decoded a snapshot.
+    Settles,
+}
+
+/// A change of a number, a text or another single value in a service.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct FieldChange {
+    /// The type of the server, and the way from there to the value: `KVServer.data["k"]`.
+    pub path: String,
+    /// The same without keys and indices: `KVServer.data[]`.
+    pub pattern: String,
+    /// The new value, which may be shortened. None if the value no longer exists.
+    pub value: Option<String>,
+    /// A hash of the whole value.
+    pub hash: u64,
+    /// Who has changed it.
+    pub writer: Writer,
+}
+
+/// The kind of goroutine that changes a field of a service.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Writer {
+    /// The one that starts the server.
+    Start,
+    /// One that takes messages from Raft.
+    Applier,
+    /// Any other, such as a handler.
+    Other,
+    /// The student's code has not written the value itself.
+    Unknown,
 }
 
 /// A field of a request or a reply.

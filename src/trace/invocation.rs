@@ -84,6 +84,13 @@ impl Assignment {
     /// Number of shards.
     pub const SHARDS: usize = 12;
 
+    /// Returns the shard of a key. The course uses the hash FNV-1a with 32 bits.
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) fn shard_of(key: &str) -> usize {
+        let hash = key.bytes().fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+        hash as usize % Assignment::SHARDS
+    }
+
     /// Returns whether a group owns a shard.
     pub fn has_member(&self, gid: Gid) -> bool {
         self.shards.contains(&gid)

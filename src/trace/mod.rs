@@ -16,6 +16,7 @@
 //! | `forward` | Several clusters in one trace |
 //! | `text`, `topic` | The text form of a trace |
 //! | `scene` | The state of all servers at one instant |
+//! | `folded` | Omits the retries of calls that hang |
 //! | `states` | Lines about the internal state of servers |
 //! | `subject` | Whom an event is about |
 
@@ -23,6 +24,8 @@ mod act;
 mod description;
 mod digest;
 mod event;
+#[cfg(not(target_family = "wasm"))]
+mod folded;
 mod forward;
 mod inspection;
 mod invocation;
@@ -34,10 +37,12 @@ mod text;
 mod topic;
 mod variables;
 
-pub use act::{Act, Argument, Effect, Heard, History, Stack};
+pub use act::{Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
 pub use event::{Call, ClientCall, ClientMessage, Computed, Event, Loss, Operation};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use folded::Folded;
 pub use forward::{Disturbed, Forward, server_in_run};
 pub use inspection::{Inspection, LogChange, Progress, Role, SavedState};
 pub use invocation::{Answer, Assignment, Invocation, Stage, Submitted, Transfer};

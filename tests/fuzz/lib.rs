@@ -1,7 +1,7 @@
 //! Gives the targets the functions that `tests/suite` also calls.
 
 // raftlab's reader of gob expects this name.
-use raftlab::base;
+use parsers::base;
 
 #[path = "../suite/parsers.rs"]
 mod parsers;

@@ -5,6 +5,7 @@
 mod common;
 mod concurrency;
 mod courses;
+mod explained;
 mod library;
 mod lines;
 mod search;

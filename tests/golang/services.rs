@@ -10,13 +10,13 @@ fn folder() -> PathBuf {
     reference().with_file_name("go2026")
 }
 
-fn of_2026() -> Solution {
+pub(super) fn of_2026() -> Solution {
     let solution = Solution(Bench::new());
     common::copy_all(&folder().join("src"), &solution.0.path("src"));
     solution
 }
 
-fn with_bug(name: &str) -> Solution {
+pub(super) fn with_bug(name: &str) -> Solution {
     of_2026().with_bug(&std::fs::read_to_string(folder().join(format!("bugs/{name}.patch"))).expect("it is there"))
 }
 

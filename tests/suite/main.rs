@@ -17,7 +17,7 @@ mod reference_shardkv;
 mod variant;
 
 // The reader of gob in `parsers` expects this name.
-use raftlab::base;
+use parsers::base;
 
 mod bugs;
 mod campaigns;

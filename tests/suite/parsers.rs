@@ -10,11 +10,22 @@ use raftlab::runner::{Record, Summary, failure_in};
 use raftlab::scenario::{Frame, Steps};
 
 // It is private, and a part of the feature `go`, whose libraries take long to compile.
-#[path = "../../src/golang/inspect/gob.rs"]
+#[path = "../../src/golang/inspect/gob/mod.rs"]
 mod gob;
+#[path = "../../src/base/shorten.rs"]
+mod shorten;
 
-/// What a server in Go has saved.
+/// What that reader needs from raftlab.
+pub(crate) mod base {
+    pub(crate) use raftlab::base::Term;
+
+    pub(crate) use super::shorten::shortened;
+}
+
+/// What a server in Go has saved or sent.
 pub(crate) fn gob(bytes: &[u8]) -> bool {
+    let text = gob::text::text_of(bytes).unwrap_or_default();
+    assert!(!text.contains(char::is_control), "{text:?}");
     gob::Values::decode(bytes, "Term").is_some()
 }
 

@@ -61,12 +61,17 @@ pub(in crate::cli) struct ReplayArgs {
     pub(in crate::cli) out: Option<PathBuf>,
 
     /// Instead of the trace, show the state of every server at this instant, in seconds of virtual time.
-    #[arg(long, value_name = "TIME", conflicts_with_all = ["columns", "only", "ignore", "server", "from", "to"])]
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["columns", "only", "ignore", "server", "client", "from", "to"])]
     pub(in crate::cli) until: Option<Instant>,
 
     /// Add a line whenever the state of a server changes: its role, vote, log, indices or timer.
     #[arg(long, conflicts_with = "until")]
     pub(in crate::cli) states: bool,
+
+    /// Instead of the trace, show each change of this field of a service in Go, with its line: `kv.data` or `kv.data["k"]`.
+    /// With --until, show only this field of the service.
+    #[arg(long, value_name = "FIELD", conflicts_with_all = ["states", "client"])]
+    pub(in crate::cli) field: Vec<String>,
 
     // This is the last field, because clap puts all later options below its heading.
     #[command(flatten)]

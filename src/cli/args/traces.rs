@@ -96,6 +96,10 @@ pub(in crate::cli) struct ViewArgs {
     #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = parse_server)]
     pub(in crate::cli) server: Vec<ServerId>,
 
+    /// Show only the operations of this client, for example 3: their requests, log entries and replies.
+    #[arg(long, value_name = "N", value_parser = parse_client)]
+    pub(in crate::cli) client: Option<crate::base::ClientId>,
+
     /// Show only lines from this instant on, in seconds of virtual time, for example 12.3.
     #[arg(long, value_name = "TIME")]
     pub(in crate::cli) from: Option<Instant>,
@@ -116,4 +120,9 @@ fn parse_topics(text: &str) -> Result<Topics, UnknownTopic> {
 fn parse_server(text: &str) -> Result<ServerId, ParseServerError> {
     let number = text.trim().trim_start_matches(['S', 's']);
     format!("S{number}").parse()
+}
+
+fn parse_client(text: &str) -> Result<crate::base::ClientId, &'static str> {
+    let number = text.trim().trim_start_matches(['C', 'c']).parse();
+    number.map(crate::base::ClientId::new).map_err(|_| "expected a client like C3, or its number")
 }

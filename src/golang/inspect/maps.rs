@@ -1,4 +1,4 @@
-//! Finds the elements of a Go map with integer keys.
+//! Finds the elements of a Go map.
 //!
 //! `runtime/map.go` describes the buckets of Go up to 1.23, and `internal/runtime/maps` the groups of later versions. Both
 //! have eight slots, and begin with a byte for each.
@@ -21,7 +21,16 @@ pub(super) struct Map {
 
 impl Map {
     /// Returns the keys of the map in the variable at `address`, in order, each with the address of its element.
+    /// The keys must be integers.
     pub(super) fn slots(&self, memory: &[u8], address: u32) -> Vec<(i64, u32)> {
+        let with_key = |(key, element)| Some((integer(memory, key, self.key_size)?, element));
+        let mut slots: Vec<(i64, u32)> = self.entries(memory, address).into_iter().filter_map(with_key).collect();
+        slots.sort_unstable();
+        slots
+    }
+
+    /// Returns the addresses of each key and its element, in no particular order.
+    pub(super) fn entries(&self, memory: &[u8], address: u32) -> Vec<(u32, u32)> {
         let mut groups = vec![];
         if let Some(map) = pointer(memory, address).filter(|map| (1..memory.len()).contains(&(*map as usize))) {
             let _ = if self.has_buckets {
@@ -34,12 +43,9 @@ impl Map {
             let mark = *memory.get(group as usize + number as usize)?;
             let at = |[first, stride]: [u32; 2]| group.checked_add(first)?.checked_add(stride.checked_mul(number)?);
             let is_full = if self.has_buckets { mark >= 5 } else { mark < 0x80 };
-            is_full.then(|| integer(memory, at(self.keys)?, self.key_size).zip(at(self.elements)))?
+            at(self.keys).zip(at(self.elements)).filter(|_| is_full)
         };
-        let mut slots: Vec<(i64, u32)> =
-            groups.into_iter().flat_map(|group| (0..8).filter_map(move |number| slot(group, number))).collect();
-        slots.sort_unstable();
-        slots
+        groups.into_iter().flat_map(|group| (0..8).filter_map(move |number| slot(group, number))).collect()
     }
 
     fn row(&self, first: u32, count: u32) -> impl Iterator<Item = u32> {

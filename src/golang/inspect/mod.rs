@@ -12,6 +12,7 @@
 //! | Reading the state | `state`, with `log` |
 //! | Reading messages | `message` |
 //! | Reading what a server has saved | `saved`, with `gob` |
+//! | Reading all fields of a service | `walk`, with `types` |
 
 mod fields;
 mod gob;
@@ -24,14 +25,18 @@ mod names;
 pub(super) mod record;
 mod saved;
 mod state;
+mod types;
 mod value;
+mod walk;
 
 pub(super) use fields::Catalogue;
+pub(super) use gob::text::text_of;
 pub(super) use infer::infer;
 pub(super) use log::LogBase;
 pub use mapping::{Mapping, Unknown};
 pub(super) use message::{Facts, Messages, Place};
 pub(super) use state::{Layout, State, Watched, Whereabouts};
+pub(super) use walk::{Objects, Position};
 
 /// How to read the servers of a program.
 #[derive(Debug, Default)]

@@ -51,6 +51,8 @@ pub(super) struct Goroutine {
     pub(super) line: LineId,
     /// Its last wait. Between steps, it is still there.
     pub(super) wait: Wait,
+    /// The request that it handles, as the instance counts them.
+    pub(super) request: Option<u32>,
     /// The lock that it is about to take.
     pub(super) wants: Option<u32>,
     /// Whether its next sleep is raftlab's idea.
@@ -75,6 +77,20 @@ impl Monitor {
         self.last_id
     }
 
+    /// Notes that the running goroutine is the handler of a request.
+    pub(in crate::golang) fn handles(&mut self, memory: &[u8], request: u32) {
+        let running = self.runtime.goroutine(memory);
+        if let Some(goroutine) = self.goroutines.get_mut(&running) {
+            goroutine.request = Some(request);
+        }
+        self.record_in_journal(|journal, _| journal.waits.handles(running, request));
+    }
+
+    /// Returns the request that the running goroutine handles.
+    pub(in crate::golang) fn handled_request(&self, memory: &[u8]) -> Option<u32> {
+        self.goroutines.get(&self.runtime.goroutine(memory))?.request
+    }
+
     pub(super) fn exit(&mut self, stack: Stack<'_>) {
         self.goroutines.remove(&stack.goroutine);
         self.record_in_journal(|journal, _| journal.exit(stack.goroutine));
@@ -92,7 +108,16 @@ impl Monitor {
         };
         let line = stack.line(&self.symbols).unwrap_or(0);
         goroutine.wait = Wait { operation, line, since: self.now };
-        if std::mem::take(&mut goroutine.is_interrupted) || operation == Operation::Lock {
+        if std::mem::take(&mut goroutine.is_interrupted) {
+            return;
+        }
+        if let Some(journal) = &mut self.journal {
+            journal.blocks(stack, self.now, &self.symbols);
+        }
+        if let Some(service) = &mut self.service {
+            service.waits(stack.goroutine, operation, line);
+        }
+        if operation == Operation::Lock {
             return;
         }
         goroutine.interruptions = 0;

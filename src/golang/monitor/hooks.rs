@@ -31,6 +31,7 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     tells(linker, "encode", |monitor, stack| monitor.access_by_gob(stack, Kind::Encode))?;
     tells(linker, "decode", |monitor, stack| {
         monitor.decodes_reply(stack);
+        monitor.record_for_service(|service, symbols| service.write(stack, stack.argument(1), symbols));
         monitor.access_by_gob(stack, Kind::Write);
     })?;
     tells(linker, "edge", |monitor, stack| monitor.edge(stack.argument(0), stack.argument(1), stack.argument(2)))?;
@@ -54,7 +55,10 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         monitor.replies.clear();
         monitor.record_in_journal(|journal, _| journal.forget());
     })?;
-    tells(linker, "name", |monitor, stack| monitor.fields.add(stack))?;
+    tells(linker, "name", |monitor, stack| {
+        monitor.fields.add(stack);
+        monitor.record_for_service(|service, symbols| service.names(stack, symbols));
+    })?;
     tells(linker, "want", Monitor::want)?;
     tells(linker, "lock", Monitor::lock)?;
     tells(linker, "unlock", Monitor::unlock)?;
@@ -62,7 +66,10 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     tells(linker, "busy", Monitor::busy)?;
     tells(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
-    tells(linker, "mark", |monitor, stack| monitor.record_in_journal(|journal, symbols| journal.mark(stack, symbols)))?;
+    tells(linker, "mark", |monitor, stack| {
+        monitor.record_in_journal(|journal, symbols| journal.mark(stack, symbols));
+        monitor.record_for_service(|service, symbols| service.mark(stack, symbols));
+    })?;
     tells(linker, "applies_to", |monitor, stack| {
         monitor.record_in_journal(|journal, _| journal.applies_to(stack.argument(0)))
     })?;

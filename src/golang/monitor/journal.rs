@@ -11,6 +11,8 @@ use rustc_hash::FxHashMap;
 use super::goroutine::{Id, Operation};
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
+use super::waits::Waits;
+use crate::base::Instant;
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::trace::{self, Act, Argument, Effect, Heard, History, ReplyDescription, Variable};
 
@@ -29,7 +31,8 @@ const CAPACITY: usize = 1 << 20;
 
 /// The kinds of marks, as in `guest/raftlab/host/marks.go`. All others are treated alike.
 const RETURNING: u32 = 2;
-const DECODING: u32 = 3;
+pub(super) const DECODING: u32 = 3;
+pub(super) const TAKING: u32 = 4;
 
 pub(in crate::golang) struct Journal {
     glass: Arc<Glass>,
@@ -54,6 +57,7 @@ pub(in crate::golang) struct Journal {
     /// The sends to the apply channel that nobody has taken yet.
     offers: VecDeque<(trace::Stack, History)>,
     has_restored: bool,
+    pub(in crate::golang) waits: Waits,
     /// The acts that the run does not have yet.
     pub(in crate::golang) acts: Vec<Act>,
 }
@@ -91,6 +95,7 @@ impl Journal {
             channel: 0,
             offers: VecDeque::new(),
             has_restored: false,
+            waits: Waits::default(),
             acts: vec![],
         }
     }
@@ -236,6 +241,13 @@ impl Journal {
 
     pub(super) fn exit(&mut self, goroutine: Id) {
         self.goroutines.remove(&goroutine);
+        self.waits.exit(goroutine);
+    }
+
+    /// Notes that a goroutine cannot go on, for whatever reason.
+    pub(super) fn blocks(&mut self, stack: Stack<'_>, now: Instant, symbols: &Symbols) {
+        let places = self.places(stack, symbols);
+        self.waits.blocks(stack.goroutine, places, now);
     }
 
     /// Notes that a goroutine waits, and not because raftlab has interrupted it.
@@ -278,6 +290,8 @@ impl Journal {
         if self.calls.len() < CAPACITY {
             self.calls.insert(call, Heard { is_reply: true, kind: facts.kind(), term: facts.term(), approves: false });
         }
+        let statement = self.goroutines.get(&goroutine).map(|known| known.mark.clone()).unwrap_or_default();
+        self.waits.calls(goroutine, call, statement);
         self.does(goroutine, Effect::Sends(self.writers(fields)));
     }
 

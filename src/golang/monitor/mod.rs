@@ -16,6 +16,8 @@
 //! | `waste` | busy waiting, and goroutines that do not end |
 //! | `misuse` | mistakes in the use of gob |
 //! | `journal` | which line writes, sends, saves and applies |
+//! | `waits` | where clerks and handlers wait |
+//! | `service` | which line changes which field of the service |
 
 mod clocks;
 mod goroutine;
@@ -25,11 +27,13 @@ mod locks;
 mod misuse;
 mod names;
 mod races;
+mod service;
 mod shadow;
 mod stack;
 mod stalls;
 pub(super) mod symbols;
 mod variables;
+mod waits;
 mod waste;
 
 use std::sync::Arc;
@@ -38,9 +42,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::goroutine::{Goroutine, Id};
 pub(super) use self::journal::Journal;
+pub(super) use self::service::ServiceLog;
 use self::symbols::{LineId, Symbols};
 pub(super) use self::variables::{PackageVariables, WrittenByServers};
-use crate::base::{Incarnation, Instant};
+use crate::base::{ClientId, Incarnation, Instant};
 use crate::cluster::StallPlan;
 use crate::fact::Fact;
 
@@ -72,6 +77,8 @@ pub(super) struct Monitor {
     pub(super) stalls: stalls::Stalls,
     /// None unless the run explains a failure.
     pub(super) journal: Option<Box<Journal>>,
+    /// None unless somebody wants to know the fields of the service.
+    pub(super) service: Option<Box<ServiceLog>>,
     /// The addresses that have received a reply.
     replies: FxHashSet<u32>,
     next_census: Instant,
@@ -91,7 +98,7 @@ impl Monitor {
 
     /// Returns whether the program has to report its accesses and what orders them.
     pub(super) fn wants_accesses(&self) -> bool {
-        self.detector.is_some() || self.journal.is_some()
+        self.detector.is_some() || self.journal.is_some() || self.service.is_some()
     }
 
     /// Returns the new findings. Call it at the end of a step.
@@ -113,6 +120,20 @@ impl Monitor {
     fn record_in_journal(&mut self, record: impl FnOnce(&mut Journal, &Symbols)) {
         if let Some(journal) = &mut self.journal {
             record(journal, &self.symbols);
+        }
+    }
+
+    #[inline]
+    fn record_for_service(&mut self, record: impl FnOnce(&mut ServiceLog, &Symbols)) {
+        if let Some(service) = &mut self.service {
+            record(service, &self.symbols);
+        }
+    }
+
+    /// Notes that a call has left the instance.
+    pub(super) fn has_sent(&mut self, call: u32, client: Option<ClientId>) {
+        if let Some(journal) = &mut self.journal {
+            journal.waits.sent(call, client, self.now);
         }
     }
 

@@ -82,6 +82,9 @@ impl Monitor {
         self.record_in_journal(|journal, symbols| {
             if kind.writes() { journal.write(stack, size, symbols) } else { journal.read(stack, symbols) }
         });
+        if kind.writes() {
+            self.record_for_service(|service, symbols| service.write(stack, size, symbols));
+        }
     }
 
     #[inline]

@@ -53,6 +53,12 @@ impl<'a> Stack<'a> {
         Stack { pointer: self.pointer.saturating_add(8), ..self }
     }
 
+    /// Returns the stack at the call of the caller, whatever the size of its frame.
+    pub(super) fn at_entry_of_caller(self, symbols: &Symbols) -> Option<Stack<'a>> {
+        let (_, _, size) = symbols.frame(word(self.memory, self.pointer, 0))?;
+        Some(Stack { pointer: self.pointer.saturating_add(8 + size), ..self })
+    }
+
     /// Returns an argument. Each takes eight bytes, and a string takes two places.
     #[inline]
     pub(super) fn argument(&self, place: u32) -> u32 {

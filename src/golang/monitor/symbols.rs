@@ -73,6 +73,8 @@ pub(in crate::golang) struct Symbols {
     /// By the upper half of their addresses.
     functions: Vec<Function>,
     lines: Vec<Line>,
+    /// The import path of the solution's packages.
+    pub(super) module: String,
 }
 
 impl Default for Symbols {
@@ -80,6 +82,7 @@ impl Default for Symbols {
         let (place, function) = ("an unknown place".into(), "a goroutine".to_owned());
         Symbols {
             functions: vec![],
+            module: String::new(),
             lines: vec![Line { place, function, receiver: String::new(), code: String::new() }],
         }
     }
@@ -94,6 +97,7 @@ impl Symbols {
         // Later versions of Go store the number of a function instead of its address.
         let shift = if word(list + 8)? < 1 << 16 { 0 } else { 16 };
         let (mut symbols, mut known) = (Symbols::default(), BTreeMap::new());
+        symbols.module.clone_from(&code.module);
         for entry in (0..word(header + 8)?).map(|number| list + 8 * number) {
             let at = list + word(entry + 4)?;
             let table = |field: u32| Some(decode(memory.get((values + word(at + field)?) as usize..)?));

@@ -46,9 +46,12 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         done(&mut call, |_| Ok(Deed::Reported { term: natural(term), is_leader: is_leader != 0 }))
     })?;
     linker.func_wrap(RAFTLAB, "accepted", |mut call: Call<'_>, index: u64, term: u64, command: u32, length: u32| {
-        done(&mut call, |memory| {
-            Ok(Deed::Accepted { index, term, command: Command::from(slice(memory, command, length)?) })
-        })
+        let (memory, guest) = open(&mut call)?;
+        let command = Command::from(slice(memory, command, length)?);
+        let mut mailbox = guest.open();
+        let request = mailbox.monitor.handled_request(memory);
+        mailbox.does(Deed::Accepted { index, term, command, request });
+        Ok(())
     })?;
     linker.func_wrap(RAFTLAB, "compacted", |mut call: Call<'_>, index: u64, snapshot: u32, length: u32| {
         let (memory, guest) = open(&mut call)?;
@@ -204,6 +207,7 @@ fn applied(mut call: Call<'_>, is_snapshot: u32, index: i64, term: i64, data: u3
     let (index, term) = (natural(index), natural(term));
     let (memory, guest) = open(&mut call)?;
     let (data, mut mailbox) = (slice(memory, data, length)?, guest.open());
+    mailbox.look_at_service(memory);
     if let Some((journal, goroutine)) = mailbox.monitor.journal_of(memory) {
         journal.applies(goroutine);
     }

@@ -100,7 +100,8 @@ pub(super) enum Deed {
     /// It has processed a snapshot from the service.
     Snapshotted,
     /// The student's service has submitted a command, which the Raft in the same instance has accepted.
-    Accepted { index: Index, term: Term, command: Command },
+    /// `request` is the one whose handler has submitted it.
+    Accepted { index: Index, term: Term, command: Command, request: Option<u32> },
     /// The student's service gives a snapshot to the Raft in the same instance, which is still in this state.
     Compacted { index: Index, snapshot: Bytes, state: State },
     /// Its service has started.

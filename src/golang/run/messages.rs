@@ -10,6 +10,7 @@ use super::instance::Living;
 use super::names::name;
 use crate::api::RequestSender;
 use crate::base::ServerId;
+use crate::golang::inspect::text_of;
 use crate::net::Outgoing;
 use crate::sim::Place;
 use crate::trace::Description;
@@ -38,6 +39,7 @@ pub(super) fn send(
     let (name, computed, place) = (name(method), from.instance().computed(), Place::caller());
     let request = Outgoing { name, description: &description, args: &encoded(args), bytes: args, computed, place };
     let answer = sender.send_encoded(to, request);
+    from.instance().guest.open().monitor.has_sent(*id, sender.client());
     let (id, caller) = (*id, from.clone());
     from.instance().spawn(async move {
         let reply = answer.await;
@@ -64,14 +66,17 @@ fn returns(to: &impl Living, id: u32, reply: Option<Bytes>) {
 }
 
 /// Returns what a trace shows for the content of an encoded message.
-pub(super) fn encoded(bytes: &[u8]) -> impl fmt::Debug + use<> {
-    Encoded(bytes.len())
+pub(super) fn encoded(bytes: &[u8]) -> impl fmt::Debug {
+    Encoded(bytes)
 }
 
-struct Encoded(usize);
+struct Encoded<'a>(&'a [u8]);
 
-impl fmt::Debug for Encoded {
+impl fmt::Debug for Encoded<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "({} bytes)", self.0)
+        match text_of(self.0) {
+            Some(text) => f.write_str(&text),
+            None => write!(f, "({} bytes)", self.0.len()),
+        }
     }
 }

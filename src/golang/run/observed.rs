@@ -34,6 +34,7 @@ impl Mailbox {
         self.open_snapshots.retain(|open| *open != request);
         let Some((facts, place)) = self.read(memory, message, true, Some(request)) else { return Facts::default() };
         if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
+            journal.waits.answered(request);
             journal.answers(goroutine, &self.glass.messages.addresses(memory, &place, true));
         }
         facts
@@ -41,6 +42,9 @@ impl Mailbox {
 
     /// Notes that a goroutine has got the request with this number, or the reply to the call with it.
     pub(super) fn hears(&mut self, memory: &[u8], id: u32, is_reply: bool, message: u32) {
+        if !is_reply {
+            self.monitor.handles(memory, id);
+        }
         let Some((facts, place)) = self.read(memory, message, is_reply, (!is_reply).then_some(id)) else { return };
         if place.is_of_raft() {
             self.questions.heard(facts.term());
@@ -89,6 +93,12 @@ impl Mailbox {
             || last_applied > commit_index
             || commit_index > last_index
             || self.deeds.iter().any(is_early)
+    }
+
+    /// Adds the changes of the service's fields to the actions, if somebody wants to know them.
+    pub(super) fn look_at_service(&mut self, memory: &[u8]) {
+        let acts = self.monitor.acts_of_service(memory, self.whereabouts.root);
+        self.deeds.extend(acts.into_iter().map(|act| Deed::Executed(Box::new(act))));
     }
 
     /// Adds what the journal has recorded to the actions.

@@ -5,8 +5,8 @@ use std::rc::{Rc, Weak};
 use super::guest::Guest;
 use crate::api::Environment;
 use crate::base::Incarnation;
-use crate::cluster::{Concurrency, Observation, Probe};
-use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, WrittenByServers};
+use crate::cluster::{Concurrency, Observation, Probe, Wait};
+use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
 use crate::trace::{Act, Event};
 
@@ -26,8 +26,11 @@ impl Reporter {
         mailbox.monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
         let shared = (!has_processes).then(|| (*environment.shared::<WrittenByServers>()).clone());
         mailbox.monitor.variables = PackageVariables::new(shared, server.is_some());
-        if server.is_some() && run.wants_acts() {
+        if run.wants_acts() {
             mailbox.monitor.journal = Some(Box::new(Journal::new(mailbox.glass.clone(), mailbox.whereabouts)));
+        }
+        if server.is_some() && run.field_budget.get() > 0 {
+            mailbox.monitor.service = Some(Box::new(ServiceLog::new(run.field_budget.get())));
         }
         drop(mailbox);
         let reporter = Rc::new(Reporter { guest, environment, run, server });
@@ -66,5 +69,9 @@ impl Probe for Reporter {
         let mailbox = self.guest.open();
         let is_at_rest = mailbox.wait.is_some() && !self.environment.is_paused();
         mailbox.monitor.deadlock(self.environment.now()).filter(|_| is_at_rest).map(|found| self.observation(found))
+    }
+
+    fn waits(&self) -> Vec<Wait> {
+        self.guest.open().monitor.journal.as_ref().map(|journal| journal.waits.all()).unwrap_or_default()
     }
 }

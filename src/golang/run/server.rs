@@ -19,11 +19,11 @@ use super::messages::{Callee, encoded, send, send_to};
 use super::names::name;
 use super::remote::Calls;
 use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started};
-use crate::base::{Index, Instant, ServerId, Term};
+use crate::base::{Index, Instant, Party, ServerId, Term};
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
-use crate::trace::{Inspection, Progress, Role, SavedState, Variables};
+use crate::trace::{Inspection, Progress, Role, SavedState, Topic, Variables};
 
 /// Maximum number of times that a server is asked for its term and role at one instant. This limits servers whose
 /// answers change every time.
@@ -415,7 +415,8 @@ impl Server {
             Deed::Started { call, answer } => {
                 self.started.borrow_mut().insert(call, answer);
             }
-            Deed::Accepted { index, term, command } => {
+            Deed::Accepted { index, term, command, request } => {
+                request.inspect(|request| self.trace_origin(*request, index));
                 self.accepted.set(Some(Started { index, term }));
                 self.tell_above(|above| above.accepted(command));
             }
@@ -450,6 +451,15 @@ impl Server {
         }
     }
 
+    /// Writes to the trace which request of a client has become the entry at `index`.
+    fn trace_origin(&self, request: u32, index: Index) {
+        if let Some(responder) = self.requests.borrow().get(&request)
+            && let (Party::Client(client), name) = responder.origin()
+        {
+            log::info!(target: Topic::Clnt.name(), "submits {name}#{} of {client} at {index}", responder.number());
+        }
+    }
+
     fn tell_above(&self, tell: impl FnOnce(&dyn Above)) {
         if let Some(above) = self.above.get().and_then(Weak::upgrade) {
             tell(&*above);
@@ -472,6 +482,9 @@ impl Server {
         let id = self.last_request.get() + 1;
         self.last_request.set(id);
         self.instance.guest.open().monitor.stalls.arrives(|| format!("{method}#{}", responder.number()));
+        if let Some(journal) = &mut self.instance.guest.open().monitor.journal {
+            journal.waits.requested(id, responder.number());
+        }
         self.requests.borrow_mut().insert(id, responder);
         let data = [Bytes::from_static(method.as_bytes()), request.args];
         self.instance.tell(Frame { numbers: [id, method.len() as u32, 0], data, ..Frame::new(Kind::Request) });

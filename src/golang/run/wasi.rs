@@ -229,6 +229,7 @@ async fn poll_oneoff(mut call: Call<'_>, wanted: Subscriptions, events: u32, hap
     } else {
         call.set_fuel(FUEL)?;
         call.data().open().look(memory.data(&call));
+        call.data().open().look_at_service(memory.data(&call));
         let listens = wanted.each(memory.data(&call)).any(|(_, about)| about == READABLE);
         wait(call.data(), fuel, timeout, listens).await
     };

@@ -31,6 +31,8 @@ pub(super) struct About {
 struct Failure {
     rule: String,
     at_us: Option<u64>,
+    /// Where the page opens, if that is earlier: a call that hangs is only reported two minutes later.
+    began_us: Option<u64>,
     servers: Vec<usize>,
     evidence: Vec<Evidence>,
     /// The text that `raftlab replay` prints about the failure. Empty for a stored trace.
@@ -94,7 +96,11 @@ impl About {
         let block = plain(&located_block(result, explanation, locations, replay));
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
         let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
-        let failure = |finding| Failure { inevitable, ..Failure::of(finding, block, lines) };
+        let failure = |finding| Failure {
+            inevitable,
+            began_us: beginning_of_hang(finding, locations),
+            ..Failure::of(finding, block, lines)
+        };
         About {
             test: result.test.path(),
             title: result.test.title.clone(),
@@ -138,6 +144,7 @@ impl Failure {
         Failure {
             rule: plain(&finding.rule),
             at_us: finding.at.map(|at| at.as_micros()),
+            began_us: beginning_of_hang(finding, &[]),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),
             evidence: finding.evidence.iter().map(Evidence::of).collect(),
             block,
@@ -146,6 +153,16 @@ impl Failure {
             inevitable: None,
         }
     }
+}
+
+/// Returns since when a call makes no progress. Without the lines at which it waits, this is when it was called.
+fn beginning_of_hang(finding: &Finding, locations: &[Location]) -> Option<u64> {
+    let called = finding.evidence.iter().find_map(|fact| match fact {
+        Fact::CallNotReturned { called, .. } => Some(*called),
+        _ => None,
+    })?;
+    let waits = locations.first().and_then(|location| location.at).filter(|at| Some(*at) < finding.at);
+    Some(waits.unwrap_or(called).max(called).as_micros())
 }
 
 /// Returns the number of servers, which one of the first lines of a trace contains.

@@ -3,6 +3,7 @@
 //! Views work on lines of text, so a trace looks the same during a run and when it is read from a file. Lines with
 //! another form than a trace's are shown unchanged.
 
+mod client;
 mod columns;
 mod filter;
 mod line;
@@ -12,7 +13,9 @@ mod topics;
 pub use filter::Filter;
 pub use topics::{UnknownTopic, topics_named};
 
+use crate::base::ClientId;
 use crate::runner::is_finding_line;
+use client::Followed;
 use columns::Columns;
 use line::Line;
 use palette::Palette;
@@ -21,6 +24,7 @@ use palette::Palette;
 #[derive(Clone, Debug)]
 pub struct View {
     filter: Filter,
+    client: Option<Followed>,
     columns: Option<Columns>,
     palette: Option<Palette>,
     /// Whether every line is shown unchanged. Then lines need not be parsed.
@@ -33,7 +37,12 @@ impl View {
     pub fn new(filter: Filter, width: Option<usize>, coloured: bool) -> View {
         let columns = width.map(|width| Columns::new(width, filter.servers.clone()));
         let is_plain = filter.keeps_all() && columns.is_none() && !coloured;
-        View { filter, columns, palette: coloured.then(Palette::new), is_plain }
+        View { filter, client: None, columns, palette: coloured.then(Palette::new), is_plain }
+    }
+
+    /// Restricts the view to the operations of one client.
+    pub(crate) fn following(self, client: ClientId) -> View {
+        View { client: Some(Followed::new(client)), is_plain: false, ..self }
     }
 
     /// Returns whether the view shows every line unchanged.
@@ -56,7 +65,7 @@ impl View {
         }
         let Some(line) = Line::read(line) else { return true };
         self.columns.iter_mut().for_each(|columns| columns.learn(&line));
-        self.filter.keeps(&line)
+        self.client.as_mut().is_none_or(|client| client.keeps(&line)) && self.filter.keeps(&line)
     }
 
     /// Appends the formatted line to `output`.

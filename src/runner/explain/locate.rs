@@ -6,8 +6,10 @@ use std::time::Duration;
 
 use super::location::{Found, Location, MOST};
 use super::reading::Reading;
+use super::replay::Replayed;
+use super::services::ServiceRecord;
 use super::steps::Step;
-use crate::base::Seed;
+use crate::base::{Instant, Seed};
 use crate::fact::{Fact, Value};
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
@@ -61,18 +63,19 @@ impl LineFinder<'_> {
         let can_be_repeated = run.events > 0 && !matches!(run.outcome, Outcome::Nondeterministic(_));
         let has_sources = self.listing.names().next().is_some();
         let needs_steps = |finding: &Finding| {
-            can_be_repeated && has_sources && finding.at.is_some() && self.read(finding, &[]).locations.is_empty()
+            can_be_repeated && has_sources && finding.at.is_some() && self.read(finding, &[], None).locations.is_empty()
         };
         let wanted: Vec<&Finding> = findings.iter().copied().filter(|finding| needs_steps(finding)).collect();
-        let replayed = if wanted.is_empty() { Ok(vec![]) } else { self.replay(test, seed, run, &wanted, gives_up) };
+        let replayed =
+            if wanted.is_empty() { Ok(Replayed::default()) } else { self.replay(test, seed, run, &wanted, gives_up) };
         let find = |finding: &&Finding| {
             let mut found = match (wanted.iter().position(|other| other == finding), &replayed) {
-                (None, _) => self.read(finding, &[]),
-                (Some(place), Ok(steps)) => self.read(finding, &steps[place]),
+                (None, _) => self.read(finding, &[], None),
+                (Some(place), Ok(Replayed { steps, service })) => self.read(finding, &steps[place], service.as_ref()),
                 (Some(_), Err(search)) => Found { search: *search, ..Found::default() },
             };
             if let Some(loss) = loss_behind(run, finding).filter(|_| finding.severity_in(&test.info).is_error()) {
-                found.locations.splice(..0, self.read(loss, &[]).locations);
+                found.locations.splice(..0, self.read(loss, &[], None).locations);
             }
             found.locations.truncate(MOST);
             found
@@ -81,20 +84,38 @@ impl LineFinder<'_> {
     }
 
     /// Returns the lines that the evidence names, or else those that it selects among the steps.
-    fn read(&self, finding: &Finding, steps: &[Step]) -> Found {
-        let mut reading = Reading { steps, listing: self.listing, found: vec![] };
+    fn read(&self, finding: &Finding, steps: &[Step], service: Option<&ServiceRecord>) -> Found {
+        let mut reading = Reading { steps, listing: self.listing, service, found: vec![], notes: vec![] };
         named(&mut reading, finding);
-        if let Some(at) = finding.at.filter(|_| reading.found.is_empty() && !steps.is_empty())
-            && reading.safety(&finding.evidence, at).is_none()
-            && reading.found.is_empty()
-        {
-            reading.progress(&finding.evidence, &finding.servers);
+        if let Some(at) = finding.at.filter(|_| reading.found.is_empty()) {
+            choose(&mut reading, finding, at);
         }
         if !reading.found.is_empty() {
-            return Found { locations: reading.found, ..Found::default() };
+            return Found { locations: reading.found, notes: reading.notes, ..Found::default() };
         }
         reading.last_steps(&finding.servers);
-        Found { last_steps: reading.found, ..Found::default() }
+        Found { last_steps: reading.found, notes: reading.notes, ..Found::default() }
+    }
+}
+
+/// Adds the lines that a replay shows for a finding at `at`.
+fn choose(reading: &mut Reading<'_>, finding: &Finding, at: Instant) {
+    reading.hang(&finding.evidence, at);
+    if !reading.found.is_empty() || reading.steps.is_empty() {
+        return;
+    }
+    let is_of_service = finding.is_result_of_service();
+    if (is_of_service || finding.is_about(Subject::Applying)) && reading.wrong_state(finding, at).is_some() {
+        // Raft has only passed on a command that the service has changed. A wrong result still has the line that returned it.
+        if is_of_service {
+            finding.evidence.iter().find_map(|fact| reading.of_services(fact));
+        }
+        if !reading.found.is_empty() {
+            return;
+        }
+    }
+    if reading.safety(&finding.evidence, at).is_none() && reading.found.is_empty() {
+        reading.progress(&finding.evidence, &finding.servers);
     }
 }
 

@@ -12,6 +12,9 @@ use crate::sources::Listing;
 const TEXT: usize = 300;
 pub(super) const MOST: usize = 4;
 
+/// Maximum number of notes on a finding.
+const NOTES: usize = 6;
+
 /// A line of a submission, and what it has done.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -52,14 +55,14 @@ impl Location {
     /// Shortens the texts, which a submission controls, and removes what could control a terminal.
     fn cleaned(mut self) -> Location {
         for text in [&mut self.file, &mut self.path, &mut self.function, &mut self.text, &mut self.says] {
-            *text = text
-                .chars()
-                .map(|sign| if sign.is_control() && sign != '\t' { ' ' } else { sign })
-                .take(TEXT)
-                .collect();
+            *text = cleaned(text);
         }
         self
     }
+}
+
+fn cleaned(text: &str) -> String {
+    text.chars().map(|sign| if sign.is_control() && sign != '\t' { ' ' } else { sign }).take(TEXT).collect()
 }
 
 /// The locations of some findings of a campaign. The first location of each is the statement that has done wrong.
@@ -74,6 +77,9 @@ pub(crate) struct Found {
     /// What the servers did last, if no statement is known to be wrong.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) last_steps: Vec<Location>,
+    /// What the replay has shown beyond the evidence, for people.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) notes: Vec<String>,
     #[serde(default, skip_serializing_if = "Search::is_complete")]
     pub(crate) search: Search,
 }
@@ -175,7 +181,8 @@ impl Locations {
 impl Found {
     fn cleaned(self) -> Found {
         let clean = |locations: Vec<Location>| locations.into_iter().take(MOST).map(Location::cleaned).collect();
-        Found { locations: clean(self.locations), last_steps: clean(self.last_steps), ..self }
+        let notes = self.notes.iter().take(NOTES).map(|note| cleaned(note)).collect();
+        Found { locations: clean(self.locations), last_steps: clean(self.last_steps), notes, ..self }
     }
 }
 

@@ -7,6 +7,7 @@
 //! | `steps` | Records what each statement does during that play |
 //! | `reading` | Looks for steps, and turns them into locations |
 //! | `safety`, `lost`, `progress` | Which steps explain which rule |
+//! | `services/` | Calls that do not return, and wrong results |
 //! | `location` | The result, and how a campaign keeps it |
 //! | `explanation` | The trace lines and the states around a failure |
 //! | `inevitable` | Finds the event after which a run had to fail |
@@ -21,6 +22,7 @@ mod progress;
 mod reading;
 mod replay;
 mod safety;
+mod services;
 mod steps;
 mod symptom;
 

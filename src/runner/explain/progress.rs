@@ -1,4 +1,4 @@
-//! Which steps explain too much traffic, too little progress, or a wrong result of a service.
+//! Which steps explain too much traffic, or too little progress.
 //!
 //! No single step is wrong here. So the locations are those of the last steps that could have helped, and their texts only
 //! say what has happened there.
@@ -101,56 +101,6 @@ impl<'a> Reading<'a> {
             }
             _ => None,
         }
-    }
-
-    fn of_services(&mut self, fact: &Fact) -> Option<()> {
-        match fact {
-            Fact::ReadWithoutPut { read, .. }
-            | Fact::ReadWithoutAppend { read, .. }
-            | Fact::ReadLeadsBack { read, .. } => {
-                let is_result = |step: &&Step| {
-                    Some(step.at) <= read.returned
-                        && matches!(step.shown, Shown::Result(client) if client == read.client)
-                };
-                let result = self.steps.iter().rfind(is_result)?;
-                self.statement(Some(result), "returned the value of this read")?;
-                self.taker(Some(result.server.server));
-                Some(())
-            }
-            Fact::LockHeldTwice { .. } => {
-                self.declared("lock", "Acquire", "returned while another client held the lock")
-            }
-            Fact::ReplyToOtherRequest {} => self.declared("rsm", "Submit", "returned this reply"),
-            Fact::RefusedPutTookEffect { .. } => self.declared("client.go", "Put", "returned ErrVersion"),
-            Fact::StageTooEarly { .. } | Fact::ChangeWithoutEffect { .. } => {
-                self.declared("shardctrler", "ChangeConfigTo", "moves the shards")
-            }
-            Fact::CallReturned { call, .. } if call.name == "Submit" => self.declared("rsm", "Submit", "returned this"),
-            Fact::CallReturned { call, .. } if call.name == "Query" => {
-                self.declared("shardctrler", "Query", "returned this")
-            }
-            Fact::CallReturned { call, .. } => {
-                let is_result = |step: &&Step| {
-                    Some(step.at) <= call.returned
-                        && matches!(step.shown, Shown::Result(client) if client == call.client)
-                };
-                let result = self.steps.iter().rfind(is_result)?;
-                self.statement(Some(result), &format!("answered this {}", call.name))?;
-                self.taker(Some(result.server.server));
-                Some(())
-            }
-            _ => None,
-        }
-    }
-
-    /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
-    fn taker(&mut self, server: Option<ServerId>) -> Option<()> {
-        self.steps.iter().rev().filter(|step| server.is_none_or(|server| server == step.server.server)).find_map(
-            |step| match &step.act.effect {
-                Effect::Applies(taken) => self.add(taken, step.at, "takes the commands that the service executes"),
-                _ => None,
-            },
-        )
     }
 
     /// Returns the last one of the requests to a server that most often come from the same statement, after the same wait.

@@ -1,6 +1,7 @@
 //! Looks for steps of a run, and turns them into locations.
 
 use super::location::Location;
+use super::services::ServiceRecord;
 use super::steps::{Shown, Step};
 use crate::base::{Incarnation, Instant, ServerId};
 use crate::fact::{CallId, Text};
@@ -15,7 +16,11 @@ const RECENT: usize = 200;
 pub(super) struct Reading<'a> {
     pub(super) steps: &'a [Step],
     pub(super) listing: &'a Listing,
+    /// None for a test of Raft alone, and without a replay.
+    pub(super) service: Option<&'a ServiceRecord>,
     pub(super) found: Vec<Location>,
+    /// Sentences about what the replay has shown.
+    pub(super) notes: Vec<String>,
 }
 
 impl Step {
@@ -52,6 +57,7 @@ impl Step {
             (Effect::Saves, _) => format!("{} saved its state", self.server),
             (Effect::Restores, _) => format!("{} read its saved state", self.server),
             (Effect::Applies(_), _) => format!("{} gave a message to the service", self.server),
+            (Effect::Sets(_) | Effect::Settles, _) => format!("{} changed the state of its service", self.server),
             (Effect::Sends(_), _) => format!("{} sent a request", self.server),
             (Effect::Answers(_), _) => format!("{} answered a request", self.server),
         }

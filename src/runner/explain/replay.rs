@@ -9,9 +9,11 @@ use std::time::Duration;
 
 use super::locate::LineFinder;
 use super::location::Search;
+use super::services::ServiceRecord;
 use super::steps::{Step, Steps};
 use crate::base::{Instant, Seed};
 use crate::lab::Test;
+use crate::oracle::Subject;
 use crate::runner::run::outcome::Finding;
 use crate::runner::run::play::play_until;
 use crate::runner::run::run_result::{Patience, Run};
@@ -21,8 +23,23 @@ use crate::trace::{Event, Sink};
 /// How often the waiting thread looks at the replay.
 const INTERVAL: Duration = Duration::from_millis(50);
 
-/// One recording for each finding.
-struct Recordings(Vec<Steps>);
+/// Number of values of its service that each server may read. This takes a few seconds.
+const FIELD_BUDGET: u64 = 20_000_000;
+
+/// What a replay has shown.
+#[derive(Default)]
+pub(super) struct Replayed {
+    /// The steps before each finding.
+    pub(super) steps: Vec<Vec<Step>>,
+    pub(super) service: Option<ServiceRecord>,
+}
+
+#[derive(Default)]
+struct Recordings {
+    /// One for each finding.
+    steps: Vec<Steps>,
+    service: Option<ServiceRecord>,
+}
 
 impl Sink for Recordings {
     fn wants_acts(&self) -> bool {
@@ -30,7 +47,8 @@ impl Sink for Recordings {
     }
 
     fn event(&mut self, at: Instant, event: &Event<'_>) {
-        self.0.iter_mut().for_each(|steps| steps.event(at, event));
+        self.steps.iter_mut().for_each(|steps| steps.event(at, event));
+        self.service.iter_mut().for_each(|service| service.event(at, event));
     }
 }
 
@@ -44,31 +62,40 @@ impl LineFinder<'_> {
         run: &Run,
         findings: &[&Finding],
         gives_up: &dyn Fn() -> bool,
-    ) -> Result<Vec<Vec<Step>>, Search> {
+    ) -> Result<Replayed, Search> {
         let pulse = self.pulse.cloned().unwrap_or_default();
         let (sender, receiver) = mpsc::channel();
-        let (test, config, beat, digest) = (test.clone(), self.config.clone(), pulse.clone(), run.digest);
+        let has_wrong_state =
+            |finding: &&Finding| finding.is_result_of_service() || finding.is_about(Subject::Applying);
+        let needs_fields = test.service().is_some() && findings.iter().any(has_wrong_state);
+        let config = self.config.with_fields(if needs_fields { FIELD_BUDGET } else { 0 });
+        let (test, beat, digest) = (test.clone(), pulse.clone(), run.digest);
         let end = Instant::START + run.figures.virtual_time;
         let findings: Vec<Finding> = findings.iter().copied().cloned().collect();
         // A run can block when it is played again. So another thread plays it, and this one can stop waiting.
         let work = move || {
             let at = |finding: &Finding| finding.at.unwrap_or_default();
             let steps = findings.iter().map(|finding| Steps::until(at(finding), finding.references(at(finding))));
-            let recordings = Rc::new(RefCell::new(Recordings(steps.collect())));
+            let recordings =
+                Rc::new(RefCell::new(Recordings { steps: steps.collect(), service: ServiceRecord::of(&test) }));
             let until = findings.iter().map(at).max().unwrap_or_default();
-            let again = play_until(&test, &config, seed, until, recordings.clone(), beat);
+            let (again, final_state) = play_until(&test, &config, seed, until, recordings.clone(), beat);
             // Only a whole run has a digest to compare.
             let is_same =
                 if until < end { Instant::START + again.figures.virtual_time >= until } else { again.digest == digest };
-            let steps: Vec<Vec<Step>> = recordings.borrow_mut().0.drain(..).map(Steps::finish).collect();
+            let Recordings { steps, mut service } = recordings.take();
+            if let Some(service) = &mut service {
+                service.final_state = final_state;
+            }
+            let replayed = Replayed { steps: steps.into_iter().map(Steps::finish).collect(), service };
             // Sending fails if the caller has stopped waiting. That is fine.
-            let _ = sender.send(if is_same { Ok(steps) } else { Err(Search::OtherRun) });
+            let _ = sender.send(if is_same { Ok(replayed) } else { Err(Search::OtherRun) });
         };
         thread::Builder::new().spawn(work).map_err(|_| Search::GivenUp)?;
         let mut watch = Watch::new(pulse.clone());
         loop {
             match receiver.recv_timeout(INTERVAL) {
-                Ok(steps) => return steps,
+                Ok(replayed) => return replayed,
                 Err(RecvTimeoutError::Disconnected) => return Err(Search::GivenUp),
                 Err(RecvTimeoutError::Timeout) => {}
             }

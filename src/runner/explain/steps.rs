@@ -95,6 +95,7 @@ impl Sink for Steps {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         match *event {
             _ if at > self.until => {}
+            Event::Executed { act: Act { effect: Effect::Sets(_) | Effect::Settles, .. }, .. } => {}
             Event::Executed { server, act } => {
                 self.close(None);
                 self.count += 1;

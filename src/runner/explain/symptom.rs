@@ -94,14 +94,7 @@ fn standstill(evidence: &[Fact], at: Instant) -> Option<Symptom> {
 
 /// Returns the step in which a server answered the read that completes a contradiction.
 fn wrong_read(evidence: &[Fact]) -> Option<Symptom> {
-    let reads = evidence.iter().filter_map(|fact| match fact {
-        Fact::Read { read }
-        | Fact::ReadWithoutPut { read, .. }
-        | Fact::ReadWithoutAppend { read, .. }
-        | Fact::ReadInWrongOrder { read, .. }
-        | Fact::ReadLeadsBack { read, .. } => Some((read.returned?, read.client)),
-        _ => None,
-    });
+    let reads = evidence.iter().filter_map(Fact::read_operation).filter_map(|read| Some((read.returned?, read.client)));
     let (until, client) = reads.max_by_key(|(returned, _)| *returned)?;
     Some(Symptom { until, culprit: Culprit::Answers(client), kind: Kind::Consequence })
 }

@@ -103,6 +103,11 @@ fn can_corrupt(cause: Properties, effect: &Finding) -> bool {
 }
 
 impl Finding {
+    /// Returns whether the finding says that a client has got a wrong answer, if its test has clients.
+    pub(in crate::runner) fn is_result_of_service(&self) -> bool {
+        (self.is_about(Service) && !self.is_about(Sizes) && !self.is_about(Progress)) || self.is_wrong_result()
+    }
+
     fn is_wrong_result(&self) -> bool {
         properties(&self.rule).is_none() && subject_of_check(&self.rule).is_none() && self.place.is_none()
     }

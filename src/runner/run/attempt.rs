@@ -15,7 +15,7 @@ use super::suspects::Suspects;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::runner::storage::traces::{Recorded, Recording};
-use crate::trace::TextSink;
+use crate::trace::{Folded, TextSink};
 
 /// A run to play.
 pub(crate) struct PreparedRun<'a> {
@@ -82,9 +82,9 @@ impl PreparedRun<'_> {
             Ok(recorded) => recorded,
             Err(error) => return (self.play_unrecorded(), Err(error)),
         };
-        let sink = Rc::new(RefCell::new(TextSink::new(recorded)));
+        let sink = Rc::new(RefCell::new(Folded::new(TextSink::new(recorded))));
         let run = play(self.test, self.config, self.seed, Some(sink.clone()), Some(self.pulse.clone()));
-        let finished = sink.borrow_mut().finish();
+        let finished = sink.borrow_mut().sink.finish();
         (run, finished)
     }
 }

@@ -12,7 +12,7 @@ use super::parts::RunParts;
 use super::run_result::Run;
 use super::{blocked, goroutines, verdict};
 use crate::base::{Incarnation, ServerId};
-use crate::cluster::{Circumstances, Concurrency, Deadlocked, Figures, LabKind};
+use crate::cluster::{Circumstances, Concurrency, Deadlocked, Figures, LabKind, Phase};
 use crate::fact::{Fact, sentences};
 use crate::lab::Test;
 use crate::oracle::{Shown, Subject, Watch, properties};
@@ -108,7 +108,18 @@ impl RunParts {
         let members = self.members();
         let member = members.iter().find(concerned).unwrap_or(&members[0]);
         let own: Vec<ServerId> = servers.iter().filter_map(|server| member.own(*server)).collect();
-        member.cluster.circumstances(&own)
+        let mut circumstances = member.cluster.circumstances(&own);
+        if own.is_empty() {
+            // The finding is about the whole run.
+            let phases: Vec<Phase> = members.iter().map(|member| member.cluster.circumstances(&[]).phase).collect();
+            let by_priority = [Phase::Faults, Phase::Aftermath, Phase::Calm];
+            circumstances.phase = by_priority.into_iter().find(|phase| phases.contains(phase)).unwrap_or(Phase::Start);
+        }
+        // Without Raft, nobody waits for a first leader.
+        if circumstances.phase == Phase::Start && members.iter().all(|member| !member.has_raft) {
+            circumstances.phase = Phase::Calm;
+        }
+        circumstances
     }
 
     /// Returns what all clusters have used together.

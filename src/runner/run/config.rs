@@ -11,16 +11,23 @@ pub struct RunConfig {
     pub(crate) factory: Arc<dyn Factory>,
     /// The rules.
     pub rules: Rules,
+    /// How many values of its service's fields each server in Go may read. With 0, it reports no changes of fields.
+    pub(super) field_budget: u64,
 }
 
 impl RunConfig {
     /// Creates the configuration in which `rules` check an implementation.
     pub fn new(implementation: impl Into<Implementation>, rules: Rules) -> RunConfig {
-        RunConfig { factory: implementation.into().0, rules }
+        RunConfig { factory: implementation.into().0, rules, field_budget: 0 }
     }
 
     pub(in crate::runner) fn with_rules(&self, rules: Rules) -> RunConfig {
-        RunConfig { factory: self.factory.clone(), rules }
+        RunConfig { rules, ..self.clone() }
+    }
+
+    /// Lets services in Go report the changes of their fields, until they have read this many values. Runs stay the same.
+    pub(crate) fn with_fields(&self, field_budget: u64) -> RunConfig {
+        RunConfig { field_budget, ..self.clone() }
     }
 }
 

@@ -9,8 +9,8 @@ use super::config::RunConfig;
 use super::parts::RunParts;
 use super::run_result::Run;
 use super::{goroutines, panics};
-use crate::base::{Clock, Instant, Seed, Streams, Turn};
-use crate::cluster::Actions;
+use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
+use crate::cluster::{Actions, Concurrency, Wait};
 use crate::lab::Test;
 use crate::sim::{Limits, Pulse, Sim, Simulation};
 use crate::trace::{Event, Sink};
@@ -50,9 +50,19 @@ pub(in crate::runner) fn play_until(
     until: Instant,
     listener: Rc<RefCell<dyn Sink>>,
     pulse: Arc<Pulse>,
-) -> Run {
-    perform(test, config, seed, Some(listener), Some(pulse), Variation { until: Some(until), ..Variation::default() })
-        .run
+) -> (Run, FinalState) {
+    let variation = Variation { until: Some(until), ..Variation::default() };
+    let played = perform(test, config, seed, Some(listener), Some(pulse), variation);
+    (played.run, played.final_state)
+}
+
+/// What no event shows about the end of a run.
+#[derive(Default)]
+pub(in crate::runner) struct FinalState {
+    /// Where the goroutines of clerks and handlers wait.
+    pub(in crate::runner) waits: Vec<Wait>,
+    /// The identities of the groups, in the order of their servers' numbers.
+    pub(in crate::runner) gids: Vec<Gid>,
 }
 
 /// Like [`play`], but also returns what the scenario has done.
@@ -68,6 +78,7 @@ struct Played {
     actions: Actions,
     /// Number of WebAssembly instructions of a solution in Go.
     instructions: u64,
+    final_state: FinalState,
 }
 
 /// What differs from an ordinary run.
@@ -123,15 +134,17 @@ fn perform(
     let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone());
     let sim = &parts.sim;
     goroutines::begin(&sim.shared(), test, config.rules, streams.stream("stalls"));
+    sim.shared::<Concurrency>().field_budget.set(config.field_budget);
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
     let run = conclude(&parts, test, ended, pulse.as_deref());
     let mut actions = if variation.records { goroutines::recorded(&sim.shared(), test) } else { vec![] };
     actions.extend(parts.deployment.first().recorded_actions());
     let instructions = sim.instructions();
+    let final_state = FinalState { waits: sim.shared::<Concurrency>().waits(), gids: parts.deployment.gids() };
 
     // The implementation's destructors run here, and can panic, too.
     let _ = panics::catch(|| drop(simulation));
     let _ = panics::catch(|| drop(parts));
-    Played { run, actions, instructions }
+    Played { run, actions, instructions, final_state }
 }

@@ -1,15 +1,9 @@
-//! How the tester computes configurations, and which shard a key belongs to (`lab-spec/services.md` §7).
+//! How the tester computes configurations (`lab-spec/services.md` §7).
 
 use std::cmp::Reverse;
 
 use crate::base::Gid;
 use crate::trace::Assignment;
-
-/// Returns the shard of a key. The course uses the hash FNV-1a with 32 bits.
-pub(super) fn shard_of(key: &str) -> usize {
-    let hash = key.bytes().fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
-    hash as usize % Assignment::SHARDS
-}
 
 /// Returns the next configuration. A group that is not listed joins, and one that is listed leaves.
 pub(super) fn toggled(old: &Assignment, gid: Gid) -> Assignment {
@@ -44,8 +38,8 @@ mod tests {
     #[test]
     fn keys_and_shards_are_placed_as_in_the_course() {
         let mut counts = [0; Assignment::SHARDS];
-        keys(60).iter().for_each(|key| counts[shard_of(key)] += 1);
-        assert_eq!((counts, shard_of("k0")), ([7, 3, 3, 3, 3, 8, 8, 5, 5, 4, 4, 7], 10));
+        keys(60).iter().for_each(|key| counts[Assignment::shard_of(key)] += 1);
+        assert_eq!((counts, Assignment::shard_of("k0")), ([7, 3, 3, 3, 3, 8, 8, 5, 5, 4, 4, 7], 10));
         let after = |gids: &[Gid]| gids.iter().fold(Assignment::default(), |old, gid| toggled(&old, *gid)).shards;
         assert_eq!(after(&[1, 2]), [2, 2, 2, 2, 2, 2, 1, 1, 1, 1, 1, 1]);
         assert_eq!(after(&[1, 2, 3, 4, 5]), [4, 3, 4, 5, 2, 2, 3, 3, 4, 5, 1, 1]);

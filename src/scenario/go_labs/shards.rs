@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use super::assignments::{shard_of, toggled};
+use super::assignments::toggled;
 use super::calls::SECOND;
 use super::clients::{self, keys};
 use super::groups::{Controller, Filled, KEYS};
@@ -114,7 +114,7 @@ pub(in crate::scenario) async fn progress_shutdown(t: Tester) -> Step {
     join_all(&controller, 2..=5).await?;
     (2..=3).for_each(|gid| t.deployment().shut_down(gid));
     let now = controller.query().await?;
-    let reads = keys.check_some(|key| now.shards[shard_of(key)] >= 4);
+    let reads = keys.check_some(|key| now.shards[Assignment::shard_of(key)] >= 4);
     t.in_time(2 * SECOND, "reading the keys of the running groups", reads).await?.map(drop)
 }
 
@@ -127,7 +127,7 @@ pub(in crate::scenario) async fn progress_join(t: Tester) -> Step {
     let without = toggled(&with, GUEST);
     let stays = |shard: usize| with.shards[shard] == without.shards[shard];
     let gains = |gid| (0..Assignment::SHARDS).any(|shard| !stays(shard) && without.shards[shard] == gid);
-    let is_chosen = |key: &str| stays(shard_of(key)) && gains(with.shards[shard_of(key)]);
+    let is_chosen = |key: &str| stays(Assignment::shard_of(key)) && gains(with.shards[Assignment::shard_of(key)]);
 
     let done = Rc::new(Cell::new(false));
     let is_done = done.clone();

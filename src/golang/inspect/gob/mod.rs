@@ -1,7 +1,10 @@
-//! Finds the numbers and the log in a stream of `encoding/gob`, whose documentation defines the format.
+//! Reads streams of `encoding/gob`, whose documentation defines the format. This file finds the numbers and the log in what
+//! a server has saved, and `text` shows a message to people.
 //!
 //! A stream describes its own types. The lengths of its messages do not matter here: a message only ends after a
 //! definition or after a whole value. A server can save any bytes, so nothing is trusted.
+
+pub(crate) mod text;
 
 use std::rc::Rc;
 
@@ -40,8 +43,7 @@ pub(super) struct Values {
 impl Values {
     /// Returns none if the bytes are not such a stream. `entry_term` is the name of the field with an entry's term.
     pub(super) fn decode(bytes: &[u8], entry_term: &str) -> Option<Values> {
-        let mut stream =
-            Stream { rest: bytes, entry_term, types: FxHashMap::default(), values: Values::default(), fields: 0 };
+        let mut stream = Stream::new(bytes, entry_term);
         while !stream.rest.is_empty() {
             stream.unsigned()?;
             let id = stream.type_of_value()?;
@@ -72,9 +74,16 @@ struct Stream<'a> {
     values: Values,
     /// Number of collected fields. Those that are not sent need no bytes.
     fields: usize,
+    /// The names of the fields of each struct. None if they are not needed.
+    names: Option<FxHashMap<i64, Vec<&'a [u8]>>>,
 }
 
 impl<'a> Stream<'a> {
+    fn new(bytes: &'a [u8], entry_term: &'a str) -> Stream<'a> {
+        let types = FxHashMap::default();
+        Stream { rest: bytes, entry_term, types, values: Values::default(), fields: 0, names: None }
+    }
+
     fn unsigned(&mut self) -> Option<u64> {
         match *self.rest.split_off_first()? {
             small @ ..0x80 => Some(small.into()),
@@ -118,13 +127,14 @@ impl<'a> Stream<'a> {
             if id >= 0 {
                 return Some(id);
             }
-            let defined = self.definition()?;
-            self.types.insert(id.checked_neg()?, Rc::new(defined));
+            let id = id.checked_neg()?;
+            let defined = self.definition(id)?;
+            self.types.insert(id, Rc::new(defined));
             self.unsigned()?;
         }
     }
 
-    fn definition(&mut self) -> Option<Type> {
+    fn definition(&mut self, defined: i64) -> Option<Type> {
         let (form, mut parts, mut fields, mut term) = (self.unsigned()?, [0; 3], vec![], None);
         self.each_field(|stream, place| match (form, place) {
             (_, 0) => stream.name_and_type().map(drop),
@@ -133,6 +143,9 @@ impl<'a> Stream<'a> {
                 let is_term = name.eq_ignore_ascii_case(stream.entry_term.as_bytes()) && matches!(id, INT | UINT);
                 term = term.or(is_term.then_some(fields.len()));
                 fields.push(id);
+                if let Some(names) = &mut stream.names {
+                    names.entry(defined).or_default().push(name);
+                }
                 Some(())
             }),
             _ => parts.get_mut(place).zip(stream.signed()).map(|(part, id)| *part = id),
@@ -244,7 +257,8 @@ mod tests {
     /// ```go
     /// State{Vote: 0, Log: []Entry{{0, 9, nil}, {2, 10, 77}, {3, 11, Op{map[int]string{1: "a"}, Inner{5}}}}, Base: -5}
     /// ```
-    const SAVED: &[u8] = b"\x05\x04\0\xfe\x02X\x2d\x7f\x03\x01\x01\x05State\x01\xff\x80\0\x01\x03\x01\x04Vote\x01\
+    pub(super) const SAVED: &[u8] =
+        b"\x05\x04\0\xfe\x02X\x2d\x7f\x03\x01\x01\x05State\x01\xff\x80\0\x01\x03\x01\x04Vote\x01\
         \x04\0\x01\x03Log\x01\xff\x84\0\x01\x04Base\x01\x04\0\0\0\x1b\xff\x83\x02\x01\x01\x0c[]main.Entry\x01\xff\
         \x84\0\x01\xff\x82\0\0\x32\xff\x81\x03\x01\x01\x05Entry\x01\xff\x82\0\x01\x03\x01\x04Term\x01\x04\0\x01\x05\
         Index\x01\x04\0\x01\x07Command\x01\x10\0\0\0\x40\xff\x80\x02\x03\x02\x12\0\x01\x04\x01\x14\x01\x03int\x04\

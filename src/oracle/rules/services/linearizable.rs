@@ -22,7 +22,7 @@ use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::{Event, Operation};
 
 pub(in crate::oracle) const RULE: &str = "linearizability";
-pub(super) const EXACTLY_ONCE: &str = "exactly once";
+pub(crate) const EXACTLY_ONCE: &str = "exactly once";
 pub(super) const STALE_READ: &str = "stale read";
 pub(crate) const VERSION: &str = "version order";
 

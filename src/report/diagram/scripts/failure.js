@@ -11,7 +11,7 @@
     ];
 
     class Failure {
-        constructor(trace, { rule, at_us: at, evidence = [], lines = [], servers = [], indices = [], block = "", inevitable = null }) {
+        constructor(trace, { rule, at_us: at, began_us: began, evidence = [], lines = [], servers = [], indices = [], block = "", inevitable = null }) {
             /** `indices` are those of log entries that the evidence refers to. */
             Object.assign(this, { trace, rule, evidence, servers, indices, block, inevitable });
             /** The instants that the evidence names for events that happened a little earlier. */
@@ -23,7 +23,7 @@
             const events = named.every(event => times.has(trace.times[event])) && cited.length ? cited : named;
             this.reported = at ?? trace.times[events.at(-1)] ?? trace.end;
             // A run can get stuck after its last event.
-            this.at = Math.min(this.reported, trace.end);
+            this.at = Math.min(began ?? this.reported, trace.end);
             /** Places in the diagram, numbered in the order of time. */
             this.points = points(trace, events, this);
             this.events = this.points.flatMap(point => point.events);

@@ -1,0 +1,181 @@
+//! Records which line changes which field of the student's service.
+//!
+//! The race detector's hooks only know addresses. So this reads all fields before each message from Raft and at the end of
+//! each step, and gives a change to the last write to its address, or to that of something that contains it.
+
+use rustc_hash::FxHashMap;
+
+use super::Monitor;
+use super::goroutine::{Id, Operation};
+use super::journal::{DECODING, TAKING};
+use super::stack::Stack;
+use super::symbols::{LineId, Symbols};
+use crate::golang::find::source::pattern;
+use crate::golang::inspect::{Objects, Position};
+use crate::trace::{self, Act, Effect, FieldChange, History, Writer};
+
+/// Maximum number of bytes of a write that are remembered, and of addresses between two readings.
+const BYTES: u32 = 256;
+const CAPACITY: usize = 1 << 20;
+
+/// A line, and the kind of goroutine that has run it.
+type Write = (LineId, Writer);
+
+#[derive(Default)]
+pub(in crate::golang) struct ServiceLog {
+    objects: Objects,
+    /// Number of values that may still be read.
+    budget: u64,
+    /// Number of readings so far.
+    readings: u64,
+    /// The values at the last reading, by their paths.
+    values: FxHashMap<String, Known>,
+    /// The writes since then, by the address of their word.
+    written: FxHashMap<u32, Write>,
+    /// The goroutines that take messages from Raft, and the lines at which they do.
+    appliers: FxHashMap<Id, LineId>,
+    /// Whether the one that has taken the last message waits for the next, and nobody has been told yet.
+    has_settled: bool,
+    is_applying: bool,
+    /// The line that has last decoded a snapshot.
+    decoder: LineId,
+}
+
+struct Known {
+    pattern: String,
+    hash: u64,
+    /// The last reading that has found it.
+    reading: u64,
+    addresses: Vec<u32>,
+}
+
+impl ServiceLog {
+    pub(in crate::golang) fn new(budget: u64) -> ServiceLog {
+        ServiceLog { budget, ..ServiceLog::default() }
+    }
+
+    fn writer(&self, goroutine: Id) -> Writer {
+        if self.appliers.contains_key(&goroutine) {
+            Writer::Applier
+        } else if self.readings == 0 {
+            Writer::Start
+        } else {
+            Writer::Other
+        }
+    }
+
+    /// Notes a struct that handles requests. Its pointer is the argument of `host.Name`, which calls this hook.
+    pub(super) fn names(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+        if let Some(caller) = stack.at_entry_of_caller(symbols) {
+            self.objects.add(stack.memory, &symbols.module, stack.text(2), [caller.argument(0), caller.argument(1)]);
+        }
+    }
+
+    pub(super) fn write(&mut self, stack: Stack<'_>, size: u32, symbols: &Symbols) {
+        let address = stack.argument(0);
+        if stack.contains(address) || self.budget == 0 {
+            return;
+        }
+        let Some(line) = line_of_service(stack, symbols) else { return };
+        if self.written.len() > CAPACITY {
+            self.written.clear();
+        }
+        let write = (line, self.writer(stack.goroutine));
+        for offset in (0..size.clamp(1, BYTES)).step_by(8) {
+            self.written.insert(address.wrapping_add(offset) & !7, write);
+        }
+    }
+
+    pub(super) fn mark(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+        let Some(line) = line_of_service(stack, symbols) else { return };
+        match stack.argument(0) {
+            TAKING => {
+                self.appliers.insert(stack.goroutine, line);
+                self.is_applying = true;
+                self.has_settled = false;
+            }
+            DECODING if self.writer(stack.goroutine) != Writer::Other => {
+                // The line itself is often in a function that decodes anything.
+                let mut callers = stack.addresses(symbols).flat_map(|address| symbols.lines_at(address));
+                let restores = |line: &LineId| pattern!("(?i)snap|restore").is_match(&symbols.line(*line).function);
+                self.decoder = callers.find(restores).unwrap_or(line);
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn waits(&mut self, goroutine: Id, operation: Operation, line: LineId) {
+        let takes = matches!(operation, Operation::Receive | Operation::Select);
+        if takes && self.is_applying && self.appliers.get(&goroutine) == Some(&line) {
+            self.is_applying = false;
+            self.has_settled = true;
+        }
+    }
+
+    /// Reads all fields, and returns the changes with their lines.
+    fn read(&mut self, memory: &[u8], raft: u32) -> Vec<(LineId, FieldChange)> {
+        self.readings += 1;
+        let written = std::mem::take(&mut self.written);
+        let mut changes = Vec::new();
+        let mut add = |path: &str, known: &Known, value| {
+            let write = known.addresses.iter().rev().find_map(|address| written.get(&(address & !7)));
+            let (line, writer) = write.copied().unwrap_or((0, Writer::Unknown));
+            let (path, pattern) = (path.to_owned(), known.pattern.clone());
+            changes.push((line, FieldChange { path, pattern, value, hash: known.hash, writer }));
+        };
+
+        let (values, reading) = (&mut self.values, self.readings);
+        let steps = self.objects.walk(memory, raft, &mut |Position { path, pattern, addresses }, leaf| {
+            let hash = leaf.hash();
+            if let Some(known) = values.get_mut(path).filter(|known| known.hash == hash) {
+                known.reading = reading;
+                known.addresses.clone_from(addresses);
+                return;
+            }
+            let known = Known { pattern: pattern.clone(), hash, reading, addresses: addresses.clone() };
+            add(path, &known, Some(leaf.to_string()));
+            values.insert(path.clone(), known);
+        });
+        // After an incomplete walk, it is unknown which values still exist.
+        let Some(steps) = steps else {
+            self.budget = 0;
+            return vec![];
+        };
+        self.budget = self.budget.saturating_sub(steps);
+        for (path, known) in values.extract_if(|_, known| known.reading != reading) {
+            add(&path, &known, None);
+        }
+        changes.sort_by(|(_, one), (_, other)| one.path.cmp(&other.path));
+        changes
+    }
+}
+
+/// Returns the student's innermost line, unless it belongs to Raft.
+fn line_of_service(stack: Stack<'_>, symbols: &Symbols) -> Option<LineId> {
+    let line = stack.line(symbols)?;
+    let place = &symbols.line(line).place;
+    (!place.starts_with("raft/") && !place.starts_with("raft1/")).then_some(line)
+}
+
+impl Monitor {
+    /// Returns what has happened to the service since the last call. `raft` is the address of the Raft.
+    pub(in crate::golang) fn acts_of_service(&mut self, memory: &[u8], raft: u32) -> Vec<Act> {
+        let Some(log) = self.service.as_mut().filter(|log| log.budget > 0 && log.objects.has_service(raft)) else {
+            return vec![];
+        };
+        let act = |line: LineId, effect| {
+            let places = (line != 0).then(|| self.symbols.line(line).place.clone());
+            Act { effect, stack: places.into_iter().collect::<trace::Stack>(), history: History::default() }
+        };
+        let mut acts = Vec::new();
+        if !log.written.is_empty() || log.readings == 0 {
+            acts.extend(
+                log.read(memory, raft).into_iter().map(|(line, change)| act(line, Effect::Sets(change.into()))),
+            );
+        }
+        if std::mem::take(&mut log.has_settled) && log.budget > 0 {
+            acts.push(act(log.decoder, Effect::Settles));
+        }
+        acts
+    }
+}

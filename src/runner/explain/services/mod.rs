@@ -1,0 +1,54 @@
+//! Explains the failures of services: a call that does not return, and a wrong result.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `calls` | Records what the clients have tried |
+//! | `state` | Records the commands, and the changes of the servers' fields |
+//! | `hang` | Why a call does not return |
+//! | `replicas` | Where replicas with the same commands differ |
+//! | `results` | The lines behind a wrong result |
+
+mod calls;
+mod hang;
+mod replicas;
+mod results;
+mod state;
+
+use self::calls::Calls;
+use self::state::States;
+use crate::base::Instant;
+use crate::cluster::LabKind;
+use crate::lab::Test;
+use crate::runner::run::play::FinalState;
+use crate::trace::{Event, Sink};
+
+/// What a replay has shown of a service.
+pub(super) struct ServiceRecord {
+    lab: LabKind,
+    /// Number of servers in a group.
+    servers: usize,
+    calls: Calls,
+    states: States,
+    pub(super) final_state: FinalState,
+}
+
+impl ServiceRecord {
+    /// Returns none for a test of Raft alone.
+    pub(super) fn of(test: &Test) -> Option<ServiceRecord> {
+        test.service()?;
+        Some(ServiceRecord {
+            lab: test.lab(),
+            servers: test.servers,
+            calls: Calls::default(),
+            states: States::new(test.servers),
+            final_state: FinalState::default(),
+        })
+    }
+}
+
+impl Sink for ServiceRecord {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        self.calls.event(at, event);
+        self.states.event(at, event);
+    }
+}

@@ -1,0 +1,141 @@
+//! Replicas that have applied the same entries have the same state. This finds the first field in which they differ.
+//!
+//! Many fields may differ: the channels of waiting handlers, the index of the last snapshot, results for these handlers. So it
+//! only compares elements of maps and lists that nothing but the application of entries changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher as _;
+
+use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use super::state::{Change, Settled, States};
+use crate::base::{Incarnation, Instant};
+use crate::trace::Writer;
+
+/// A field that differs between two servers after the same index.
+pub(super) struct Difference<'a> {
+    pub(super) path: &'a str,
+    /// The servers, each with its last change of the field. The first one has reached the index first.
+    pub(super) sides: [(&'a Settled, Option<&'a Change>); 2],
+}
+
+/// How the fields with one pattern have been written.
+#[derive(Default)]
+struct Use {
+    by_applier: usize,
+    /// Number of these writes whose key was the index of the entry.
+    at_index: usize,
+    is_written_by_others: bool,
+}
+
+impl States {
+    /// Returns the first difference up to an instant.
+    pub(super) fn first_difference(&self, until: Instant) -> Option<Difference<'_>> {
+        let compared = self.replicated_patterns();
+        let is_compared = |change: &&Change| compared.contains(change.field.pattern.as_str());
+        // A sum of hashes does not depend on the order of the fields.
+        let mut sums: BTreeMap<Incarnation, u64> = BTreeMap::new();
+        let mut hashes: FxHashMap<(Incarnation, &str), u64> = FxHashMap::default();
+        let mut first: BTreeMap<_, (&Settled, u64)> = BTreeMap::new();
+        let mut done = 0;
+        for settled in self.settled.iter().take_while(|settled| settled.at <= until) {
+            for Change { server, field, .. } in self.changes[done..settled.changes].iter().filter(is_compared) {
+                let new = field.value.as_ref().map_or(0, |_| FxBuildHasher.hash_one((&field.path, field.hash)));
+                let old = hashes.insert((*server, &field.path), new).unwrap_or(0);
+                let sum = sums.entry(*server).or_default();
+                *sum = sum.wrapping_add(new).wrapping_sub(old);
+            }
+            done = settled.changes;
+            let sum = sums.get(&settled.server).copied().unwrap_or(0);
+            let (other, expected) = *first.entry((self.group(settled.server), settled.index)).or_insert((settled, sum));
+            if sum != expected {
+                return self.difference([other, settled], &compared);
+            }
+        }
+        None
+    }
+
+    fn replicated_patterns(&self) -> BTreeSet<&str> {
+        let mut uses: BTreeMap<&str, Use> = BTreeMap::new();
+        for Change { field, index, .. } in self.changes.iter().filter(|change| change.field.pattern.contains('[')) {
+            let known = uses.entry(&field.pattern).or_default();
+            known.is_written_by_others |= field.writer == Writer::Other;
+            if field.writer == Writer::Applier && field.value.is_some() {
+                known.by_applier += 1;
+                known.at_index += usize::from(field.path.contains(&format!("[{index}]")));
+            }
+        }
+        // Results for handlers are kept by index. A server that has restored a snapshot does not need them.
+        uses.retain(|_, known| !known.is_written_by_others && known.by_applier > 2 * known.at_index);
+        uses.into_keys().collect()
+    }
+
+    fn difference<'a>(&'a self, servers: [&'a Settled; 2], compared: &BTreeSet<&str>) -> Option<Difference<'a>> {
+        let [one, other] = servers.map(|settled| {
+            let own = self.changes[..settled.changes].iter().filter(|change| change.server == settled.server);
+            let own = own.filter(|change| compared.contains(change.field.pattern.as_str()));
+            own.map(|change| (change.field.path.as_str(), change)).collect::<BTreeMap<&str, &Change>>()
+        });
+        let hash =
+            |change: Option<&&Change>| change.filter(|last| last.field.value.is_some()).map(|last| last.field.hash);
+        let path = *one.keys().chain(other.keys()).find(|path| hash(one.get(*path)) != hash(other.get(*path)))?;
+        Some(Difference { path, sides: [(servers[0], one.get(path).copied()), (servers[1], other.get(path).copied())] })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::{Command, Index, ServerId};
+    use crate::trace::{Act, Effect, Event, FieldChange, Sink};
+
+    /// Lets a server apply an entry that sets these fields.
+    fn apply(states: &mut States, server: usize, index: Index, fields: &[(&str, u64, Writer)]) {
+        let server = Incarnation { server: ServerId::new(server), life: 1 };
+        states.event(Instant::START, &Event::Applied { server, index, command: &Command::integer(index) });
+        let sets = fields.iter().map(|&(path, hash, writer)| {
+            let pattern = path.split_once('[').map_or(path.to_owned(), |(field, _)| format!("{field}[]"));
+            Effect::Sets(
+                FieldChange { path: path.to_owned(), pattern, value: Some(hash.to_string()), hash, writer }.into(),
+            )
+        });
+        for effect in sets.chain([Effect::Settles]) {
+            states.event(Instant::START, &Event::Executed { server, act: &Act::at(effect, "kv/server.go:1") });
+        }
+    }
+
+    fn first(states: &States) -> Option<(&str, Index)> {
+        states.first_difference(Instant::START).map(|found| (found.path, found.sides[1].0.index))
+    }
+
+    #[test]
+    fn first_index_and_field_are_named() {
+        let mut states = States::new(3);
+        for (server, second) in [(0, 5), (1, 6)] {
+            apply(&mut states, server, 1, &[("kv.data[a]", 1, Writer::Applier)]);
+            apply(
+                &mut states,
+                server,
+                2,
+                &[("kv.data[a]", 2, Writer::Applier), ("kv.data[b]", second, Writer::Applier)],
+            );
+            apply(&mut states, server, 3, &[("kv.data[a]", second, Writer::Applier)]);
+        }
+        assert_eq!(first(&states), Some(("kv.data[b]", 2)));
+    }
+
+    #[test]
+    fn local_fields_and_other_groups_may_differ() {
+        let mut states = States::new(3);
+        let local = [
+            ("kv.lastSnapshot", 1, Writer::Applier),
+            ("kv.results[1]", 1, Writer::Applier),
+            ("kv.waiting[a]", 1, Writer::Other),
+            ("kv.waiting[a]", 2, Writer::Applier),
+        ];
+        apply(&mut states, 0, 1, &local);
+        apply(&mut states, 1, 1, &[]);
+        apply(&mut states, 3, 1, &[("kv.data[a]", 1, Writer::Applier)]);
+        assert_eq!(first(&states), None);
+    }
+}

@@ -1,0 +1,159 @@
+//! Which lines explain a wrong result of a service.
+
+use super::replicas::Difference;
+use super::state::Change;
+use crate::base::{Instant, ServerId};
+use crate::cluster::LabKind;
+use crate::fact::{ClientOperation, Fact};
+use crate::oracle::EXACTLY_ONCE;
+use crate::runner::explain::reading::Reading;
+use crate::runner::explain::steps::{Shown, Step};
+use crate::runner::run::outcome::Finding;
+use crate::trace::{Effect, Writer};
+
+impl<'a> Reading<'a> {
+    /// Adds the lines at which the state of a service has gone wrong before a finding.
+    pub(in crate::runner::explain) fn wrong_state(&mut self, finding: &Finding, at: Instant) -> Option<()> {
+        self.altered_command(at).or_else(|| {
+            let states = &self.service.filter(|_| finding.is_result_of_service())?.states;
+            match states.first_difference(at) {
+                Some(difference) => self.different_replicas(&difference),
+                None if finding.rule == EXACTLY_ONCE => {
+                    self.stored(finding.evidence.iter().find_map(Fact::read_operation)?)
+                }
+                None => None,
+            }
+        })
+    }
+
+    /// If a command has changed in the log, the service has kept a part of it.
+    fn altered_command(&mut self, until: Instant) -> Option<()> {
+        let states = &self.service?.states;
+        let altered = states.altered.as_ref().filter(|altered| altered.at <= until && !states.changes.is_empty())?;
+        let index = altered.index;
+        self.notes.push(format!("the command at index {index} has changed since `Start` accepted it"));
+        self.notes.push("a map, a slice or a pointer in it shares memory with the service; copy it".to_owned());
+        let is_stored = |change: &&Change| {
+            let is_applied = change.index == index && change.field.writer == Writer::Applier;
+            is_applied && states.group(change.server) == altered.group && change.field.value.is_some()
+        };
+        // An empty map has no values, so its statement may have changed nothing that is recorded.
+        let in_collection = |change: &&Change| change.field.pattern.contains('[');
+        if let Some(change) = states.changes.iter().filter(is_stored).find(in_collection) {
+            self.add(&change.statement, change.at, &format!("stored {} from this command", change.field.path));
+        }
+        self.taker(None).or(Some(()))
+    }
+
+    fn different_replicas(&mut self, Difference { path, sides }: &Difference<'_>) -> Option<()> {
+        let index = sides[0].0.index;
+        let values = sides.map(|(settled, change)| {
+            let value = change.and_then(|change| change.field.value.as_deref()).unwrap_or("missing");
+            format!("{value} on {}", settled.server)
+        });
+        self.notes.push(format!("replicas differ after index {index}: {path} is {}", values.join(", but ")));
+
+        let written_at = sides.iter().filter_map(|(_, change)| Some(change.as_ref()?.index)).max()?;
+        for (settled, change) in sides {
+            // The other server has written the field before this one's snapshot.
+            if let Some((through, decoder)) = &settled.restored
+                && written_at <= *through
+                && change.is_none_or(|change| change.index <= *through)
+            {
+                let says = format!("{} restored the snapshot through index {through}, but not {path}", settled.server);
+                self.add(decoder, settled.at, &says);
+            }
+        }
+        let mut changes: Vec<&Change> = sides.iter().filter_map(|(_, change)| *change).collect();
+        changes.sort_by_key(|change| std::cmp::Reverse(change.index));
+        for change in changes {
+            self.add(&change.statement, change.at, &change.describe());
+        }
+        Some(())
+    }
+
+    /// Adds the statement that has last stored the key of a read, on the server that has answered it.
+    fn stored(&mut self, read: &ClientOperation) -> Option<()> {
+        let answer = self.answer_to(read)?;
+        let key = format!("[{:?}]", read.key);
+        let is_write = |change: &&Change| {
+            change.server == answer.server && change.at <= answer.at && change.field.path.contains(&key)
+        };
+        let change = self.service?.states.changes.iter().rfind(is_write)?;
+        self.add(&change.statement, change.at, &change.describe())
+    }
+
+    pub(in crate::runner::explain) fn of_services(&mut self, fact: &Fact) -> Option<()> {
+        match fact {
+            Fact::ReadWithoutPut { read, .. }
+            | Fact::ReadWithoutAppend { read, .. }
+            | Fact::ReadLeadsBack { read, .. } => self.answered(read, "returned the value of this read"),
+            Fact::LockHeldTwice { .. } => {
+                self.declared("lock", "Acquire", "returned while another client held the lock")
+            }
+            Fact::ReplyToOtherRequest {} => self.declared("rsm", "Submit", "returned this reply"),
+            Fact::RefusedPutTookEffect { .. } => self.refused_put(),
+            Fact::StageTooEarly { .. } | Fact::ChangeWithoutEffect { .. } => {
+                self.declared("shardctrler", "ChangeConfigTo", "moves the shards")
+            }
+            Fact::CallReturned { call, .. } if call.name == "Submit" => self.declared("rsm", "Submit", "returned this"),
+            Fact::CallReturned { call, .. } if call.name == "Query" => {
+                // A query only shows what the controller has done before.
+                if let Some(function) = self.service.and_then(|record| record.calls.last_change.get(&call.client)) {
+                    self.declared("shardctrler", function, "returned before this query, and left this configuration");
+                }
+                self.declared("shardctrler", "Query", "returned this")
+            }
+            Fact::CallReturned { call, .. } => self.answered(call, &format!("answered this {}", call.name)),
+            _ => None,
+        }
+    }
+
+    /// Adds the clerks through which a Put of this lab passes. Other labs have files and functions with the same names.
+    fn refused_put(&mut self) -> Option<()> {
+        let files: &[&str] = match self.service?.lab {
+            LabKind::MovingShards => &["shardkv1/client", "shardkv1/shardgrp/client"],
+            LabKind::Replicated => &["kvraft1/client"],
+            _ => &["kvsrv1/client"],
+        };
+        for file in files {
+            self.declared(file, "Put", "returned ErrVersion");
+        }
+        (!self.found.is_empty()).then_some(())
+    }
+
+    /// Adds the statements that have answered an operation and stored its key.
+    fn answered(&mut self, operation: &ClientOperation, says: &str) -> Option<()> {
+        let answer = self.answer_to(operation)?;
+        self.statement(Some(answer), says)?;
+        self.stored(operation).or_else(|| self.taker(Some(answer.server.server)));
+        Some(())
+    }
+
+    /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
+    pub(in crate::runner::explain) fn taker(&mut self, server: Option<ServerId>) -> Option<()> {
+        let mut steps = self.steps.iter().rev().filter(|step| server.is_none_or(|server| server == step.server.server));
+        steps.find_map(|step| match &step.act.effect {
+            Effect::Applies(taken) => self.add(taken, step.at, "takes the commands that the service executes"),
+            _ => None,
+        })
+    }
+
+    fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Step> {
+        self.steps.iter().rfind(|step| {
+            Some(step.at) <= operation.returned
+                && matches!(step.shown, Shown::Result(client) if client == operation.client)
+        })
+    }
+}
+
+impl Change {
+    fn describe(&self) -> String {
+        let Change { server, field, .. } = self;
+        let place = if self.index > 0 { format!(" at index {}", self.index) } else { String::new() };
+        match &field.value {
+            Some(value) => format!("{server} set {} to {value}{place}", field.path),
+            None => format!("{server} removed {}{place}", field.path),
+        }
+    }
+}

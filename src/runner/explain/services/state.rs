@@ -1,0 +1,132 @@
+//! Records the commands of a service, and the changes of its servers' fields.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use rustc_hash::FxHashSet;
+
+use crate::base::{Command, Incarnation, Index, Instant};
+use crate::trace::{Act, Effect, Event, FieldChange, Sink, Stack};
+
+/// Maximum number of changes. Later ones are not recorded, and neither are the states that would need them.
+const CHANGES: usize = 500_000;
+
+pub(super) struct Change {
+    pub(super) at: Instant,
+    pub(super) server: Incarnation,
+    /// The index that the server has taken last.
+    pub(super) index: Index,
+    pub(super) field: Arc<FieldChange>,
+    pub(super) statement: Stack,
+}
+
+/// A moment at which a server has processed exactly the entries through an index.
+pub(super) struct Settled {
+    pub(super) at: Instant,
+    pub(super) server: Incarnation,
+    pub(super) index: Index,
+    /// Number of changes until then, of all servers.
+    pub(super) changes: usize,
+    /// The last index of the last snapshot that the server has restored, and the statement that has decoded it.
+    pub(super) restored: Option<(Index, Stack)>,
+}
+
+/// A command that a server has applied in another form than a leader has accepted it.
+pub(super) struct Altered {
+    pub(super) at: Instant,
+    pub(super) group: usize,
+    pub(super) index: Index,
+}
+
+#[derive(Default)]
+struct Progress {
+    index: Index,
+    /// Whether the last message was not newer than the one before. It is unknown what the service does with it.
+    is_unclear: bool,
+    restored: Option<Index>,
+}
+
+pub(super) struct States {
+    /// Number of servers in a group.
+    servers: usize,
+    progress: BTreeMap<Incarnation, Progress>,
+    accepted: FxHashSet<Command>,
+    /// The types of the accepted commands at each index of each group. In Go, a command begins with its type.
+    types: FxHashSet<(usize, Index, Vec<u8>)>,
+    pub(super) altered: Option<Altered>,
+    pub(super) changes: Vec<Change>,
+    pub(super) settled: Vec<Settled>,
+}
+
+impl States {
+    pub(super) fn new(servers: usize) -> States {
+        States {
+            servers: servers.max(1),
+            progress: BTreeMap::new(),
+            accepted: FxHashSet::default(),
+            types: FxHashSet::default(),
+            altered: None,
+            changes: vec![],
+            settled: vec![],
+        }
+    }
+
+    pub(super) fn group(&self, server: Incarnation) -> usize {
+        server.server.number() / self.servers
+    }
+
+    fn took(&mut self, server: Incarnation, index: Index, is_snapshot: bool) {
+        let progress = self.progress.entry(server).or_default();
+        progress.is_unclear = index <= progress.index;
+        progress.index = progress.index.max(index);
+        if is_snapshot && !progress.is_unclear {
+            progress.restored = Some(index);
+        }
+    }
+
+    fn executed(&mut self, at: Instant, server: Incarnation, act: &Act) {
+        let Progress { index, is_unclear, restored } = *self.progress.entry(server).or_default();
+        match &act.effect {
+            _ if self.changes.len() >= CHANGES => {}
+            Effect::Sets(field) => {
+                self.changes.push(Change { at, server, index, field: field.clone(), statement: act.stack.clone() });
+            }
+            Effect::Settles if !is_unclear => {
+                let restored = restored.map(|index| (index, act.stack.clone()));
+                self.settled.push(Settled { at, server, index, changes: self.changes.len(), restored });
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Returns the first word of a command.
+fn type_of(command: &Command) -> Vec<u8> {
+    command.as_bytes().iter().copied().take_while(|byte| *byte != b' ').collect()
+}
+
+impl Sink for States {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        match *event {
+            Event::CommandAccepted { server, index, command, .. } => {
+                self.accepted.insert(command.clone());
+                self.types.insert((self.group(server), index, type_of(command)));
+            }
+            Event::Applied { server, index, command } => {
+                self.took(server, index, false);
+                let group = self.group(server);
+                // Raft can put a command at a wrong index, or add its own entries. But it does not write the service's.
+                let is_altered =
+                    !self.accepted.contains(command) && self.types.contains(&(group, index, type_of(command)));
+                if is_altered && self.altered.is_none() {
+                    self.altered = Some(Altered { at, group, index });
+                }
+            }
+            Event::SnapshotApplied { server, index, .. } | Event::SnapshotRestored { server, index, .. } => {
+                self.took(server, index, true);
+            }
+            Event::Executed { server, act } => self.executed(at, server, act),
+            _ => {}
+        }
+    }
+}

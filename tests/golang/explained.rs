@@ -1,0 +1,86 @@
+//! What raftlab shows of a service: its messages, its fields, and why a call hangs.
+
+use super::services::{of_2026, with_bug};
+use super::{ONCE, Solution, reference};
+
+fn of_2024_with(bug: &str) -> Solution {
+    let patch = std::fs::read_to_string(reference().join(format!("bugs/{bug}.patch"))).expect("it is there");
+    Solution::new().with_services().with_bug(&patch)
+}
+
+/// Returns the first source location of a report, such as `kvraft/server.go:12, in apply`.
+fn first_location(report: &str) -> &str {
+    report.lines().find_map(|line| line.trim().strip_prefix("--> ")).unwrap_or(report)
+}
+
+#[test]
+fn operation_is_followed_with_the_names_of_its_fields() {
+    let replayed = of_2026().run(&["replay", "kv-one-partition", "--iteration", "1", "--client", "0"]);
+    assert_eq!(replayed.code, Some(0), "{}", replayed.stderr);
+    let mut lines = replayed.text().lines();
+    let stages = [
+        "C0 calls Put",
+        r#"{Key:"1" Value:"13"} bytes="#,
+        "submits KVServer.Put#",
+        "accepted index=",
+        "applied index=",
+    ];
+    for stage in stages.into_iter().chain([r#"answered {Err:"OK"}"#, "C0 done Put"]) {
+        assert!(lines.any(|line| line.contains(stage)), "no {stage} in {}", replayed.text());
+    }
+    assert!(!replayed.text().contains("AppendEntries") && !replayed.text().contains("C1 "), "{}", replayed.text());
+}
+
+#[test]
+fn fields_are_shown_with_their_lines_and_do_not_change_the_run() {
+    let solution = of_2026();
+    let replay =
+        |options: &[&str]| solution.run(&[&["replay", "kv-one-partition", "--iteration", "1"], options].concat());
+    let changes = replay(&["--field", r#"kv.keys["1"].Value"#, "--server", "2"]);
+    let first = changes.text().lines().next().unwrap_or_default();
+    assert!(first.contains(r#"KVServer.keys["1"].Value = "13" at kvsrv1/store/store.go:33, for index "#), "{first}");
+    assert!(!changes.text().contains("Version"), "{}", changes.text());
+    assert_eq!(changes.stderr, replay(&[]).stderr);
+
+    let at_end = replay(&["--until", "100"]).text().to_owned();
+    assert!(at_end.contains("the service of S4\n") && at_end.contains(r#"KVServer.keys["1"].Version = "#), "{at_end}");
+    replay(&["--field", "kv.kyes"]).says(2, &["no server has had kv.kyes", "KVServer.keys[].Version"]);
+}
+
+#[test]
+fn field_that_snapshots_leave_out_is_named() {
+    let solution = of_2024_with("forgets-clerks-in-snapshots");
+    let ended = solution.run(&["test", "4X/kv-copies-and-snapshots", "--fail-fast", "--traces", "none"]);
+    ended.says(1, &["exactly once", "replicas differ after index", "restored the snapshot through index"]);
+}
+
+#[test]
+fn changed_command_is_not_blamed_on_raft() {
+    let ended =
+        of_2024_with("state-shares-maps-with-log").run(&["test", "5B/shards-static", "-n", "3", "--traces", "none"]);
+    ended.says(1, &["state machine safety", "has changed since `Start` accepted it"]);
+    let location = first_location(&ended.stderr);
+    assert!(location.starts_with("shardkv/group.go:") && location.contains("in install"), "{}", ended.stderr);
+}
+
+#[test]
+fn mistakes_of_lab_5_lead_to_their_own_functions() {
+    let solution = with_bug("open-change-left-alone")
+        .with("shardkv1/shardgrp/client.go", "for range ck.servers {", "for ; ; time.Sleep(20 * time.Millisecond) {")
+        .with("shardkv1/shardgrp/client.go", "\treturn nil, true\n", "")
+        .with("shardkv1/shardgrp/client.go", "\t\"reflect\"\n", "\t\"reflect\"\n\t\"time\"\n")
+        .with("shardkv1/client.go", "isRepeated || hasFailed", "isRepeated && hasFailed");
+    let test = |name: &str| solution.run(&[&["test", name], &ONCE[..]].concat());
+
+    let hang = solution.run(&["test", "5A/shards-join-leave", "-n", "1", "--out", "out"]);
+    hang.says(1, &["has not returned", "tries again and again", "(group 1)", "shut down since", "is in shard"]);
+    assert!(first_location(&hang.stderr).starts_with("shardkv1/shardgrp/client.go:"), "{}", hang.stderr);
+    solution.run(&["grep", r"TEST \d+ events are omitted", "out"]).says(0, &[]);
+
+    let refused = test("5A/shards-writers-unreliable").stderr;
+    assert!(first_location(&refused).starts_with("shardkv1/client.go:"), "{refused}");
+
+    let unfinished = test("5C/shards-cut-off-join").stderr;
+    assert!(first_location(&unfinished).contains("in InitController"), "{unfinished}");
+    assert!(!unfinished.contains("before the first leader"), "{unfinished}");
+}
