@@ -49,9 +49,11 @@ pub use crate::compat::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
 pub(crate) use properties::{Properties, Rank, Scope, Stage, Subject};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};
+#[cfg(feature = "go")]
+pub(crate) use rules::go::encoding;
 pub use rules::go::encoding::OF_GOB;
+pub(crate) use rules::go::goroutines;
 pub use rules::go::goroutines::OF_GOROUTINES;
-pub(crate) use rules::go::{encoding, goroutines};
 pub use rules::liveness::catch_up::CATCH_UP_BOUND;
 pub use rules::liveness::reelection::ELECTION_BOUND;
 pub(crate) use rules::liveness::reelection::RULE as REELECTION;

@@ -27,9 +27,9 @@ impl<'a> Reading<'a> {
     }
 
     /// If a command has changed in the log, the service has kept a part of it.
-    fn altered_command(&mut self, until: Instant) -> Option<()> {
+    fn altered_command(&mut self, at: Instant) -> Option<()> {
         let states = &self.service?.states;
-        let altered = states.altered.as_ref().filter(|altered| altered.at <= until && !states.changes.is_empty())?;
+        let altered = states.altered.as_ref().filter(|altered| altered.at == at && !states.changes.is_empty())?;
         let index = altered.index;
         self.notes.push(format!("the command at index {index} has changed since `Start` accepted it"));
         self.notes.push("a map, a slice or a pointer in it shares memory with the service; copy it".to_owned());

@@ -31,7 +31,7 @@ pub(super) struct Settled {
     pub(super) restored: Option<(Index, Stack)>,
 }
 
-/// A command that a server has applied in another form than a leader has accepted it.
+/// A command that one server has applied as a leader accepted it, and another one in a form that no leader accepted.
 pub(super) struct Altered {
     pub(super) at: Instant,
     pub(super) group: usize,
@@ -51,7 +51,7 @@ pub(super) struct States {
     servers: usize,
     progress: BTreeMap<Incarnation, Progress>,
     accepted: FxHashSet<Command>,
-    /// The types of the accepted commands at each index of each group. In Go, a command begins with its type.
+    /// The types of the commands that each group has applied unchanged at each index. In Go, a command begins with its type.
     types: FxHashSet<(usize, Index, Vec<u8>)>,
     pub(super) altered: Option<Altered>,
     pub(super) changes: Vec<Change>,
@@ -108,17 +108,15 @@ fn type_of(command: &Command) -> Vec<u8> {
 impl Sink for States {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         match *event {
-            Event::CommandAccepted { server, index, command, .. } => {
-                self.accepted.insert(command.clone());
-                self.types.insert((self.group(server), index, type_of(command)));
-            }
+            Event::CommandAccepted { command, .. } => _ = self.accepted.insert(command.clone()),
             Event::Applied { server, index, command } => {
                 self.took(server, index, false);
                 let group = self.group(server);
                 // Raft can put a command at a wrong index, or add its own entries. But it does not write the service's.
-                let is_altered =
-                    !self.accepted.contains(command) && self.types.contains(&(group, index, type_of(command)));
-                if is_altered && self.altered.is_none() {
+                let entry = (group, index, type_of(command));
+                if self.accepted.contains(command) {
+                    self.types.insert(entry);
+                } else if self.types.contains(&entry) && self.altered.is_none() {
                     self.altered = Some(Altered { at, group, index });
                 }
             }
