@@ -1,9 +1,9 @@
 //! Shows a campaign to people on stderr: its progress, what to fix first, a table and a summary.
 #![expect(clippy::disallowed_types, reason = "progress is shown in real time, which no run sees")]
 
-use std::cell::Cell;
 use std::fmt;
 use std::io::{self, Write};
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use colored::Colorize as _;
@@ -40,7 +40,7 @@ pub struct Human {
     verbose: bool,
     rules: RuleSet,
     /// When the last line about the progress was printed. None if no such lines are wanted.
-    last_progress: Cell<Option<Instant>>,
+    last_progress: Mutex<Option<Instant>>,
     failed: u64,
     /// The name of the implementation.
     tested: Option<String>,
@@ -68,7 +68,7 @@ impl Human {
             quiet,
             verbose,
             rules: RuleSet::ALL,
-            last_progress: Cell::new(None),
+            last_progress: Mutex::new(None),
             failed: 0,
             tested: None,
             is_checklist: false,
@@ -84,7 +84,7 @@ impl Human {
     /// Prints a line about the progress now and then, for a log that cannot show a bar.
     #[must_use]
     pub fn with_progress_lines(self) -> Human {
-        Human { last_progress: Cell::new((!self.quiet).then(Instant::now)), ..self }
+        Human { last_progress: Mutex::new((!self.quiet).then(Instant::now)), ..self }
     }
 
     /// Adds the name of the implementation to the only line of a quiet display.
@@ -137,10 +137,11 @@ impl Human {
     }
 
     fn log_progress(&self) {
-        if self.last_progress.get().is_none_or(|last| last.elapsed() < PROGRESS_INTERVAL) {
+        let mut last_progress = self.last_progress.lock().unwrap_or_else(PoisonError::into_inner);
+        if last_progress.is_none_or(|last| last.elapsed() < PROGRESS_INTERVAL) {
             return;
         }
-        self.last_progress.set(Some(Instant::now()));
+        *last_progress = Some(Instant::now());
         let planned = self.progress.length().map(|runs| format!(" of {runs}")).unwrap_or_default();
         let (played, elapsed) = (self.progress.position(), self.progress.elapsed().as_secs());
         self.line(&format!("after {elapsed} s: {played}{planned} runs, {} with errors", self.failed));
