@@ -56,7 +56,7 @@ fn three_bugs_are_reported_once_each_and_followed_through_a_fix() {
         .with_gallery_bug("getstate-without-lock");
     let ended = solution.run(&["test", "3A", "3C/persist1", "4A/kv-one-key", "-n", "4", "--seed", "53"]);
     let (gone, kept) =
-        ("gone: durable before visible in persist", "still there: exactly once in apply, heartbeat rate in beat");
+        ("gone: durable before visible in persist", "still there: exactly once in Apply, heartbeat rate in beat");
     ended.says(1, &["since raftlab-runs", gone, kept, "new: data race on "]);
 }
 
