@@ -1,27 +1,50 @@
 //! The commands that clients submit to Raft.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use serde::de::{SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// Maximum number of characters of a command that are shown.
+/// Maximum number of characters of a command that are shown, and of its description.
 const SHOWN: usize = 96;
+const DESCRIBED: usize = 140;
 
 /// A client's command. Raft stores and delivers its bytes, but never interprets them.
 ///
 /// The lab's testers submit integers (eight bytes, little endian) and strings. Cloning is cheap.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone)]
 pub struct Command(Repr);
 
 /// Nearly all commands are integers, so these are stored without an allocation.
 ///
-/// Invariant: eight bytes are always an `Integer`, so that equal commands have the same representation.
-#[derive(Clone, PartialEq, Eq, Hash)]
+/// Invariant: eight bytes are never `Bytes`.
+#[derive(Clone)]
 enum Repr {
     Integer([u8; 8]),
     Bytes(Bytes),
+    /// A command, and what traces show for it.
+    Described(Arc<(Command, String)>),
+}
+
+impl PartialEq for Command {
+    #[inline]
+    fn eq(&self, other: &Command) -> bool {
+        match (&self.0, &other.0) {
+            (Repr::Integer(own), Repr::Integer(other)) => own == other,
+            _ => self.as_bytes() == other.as_bytes(),
+        }
+    }
+}
+
+impl Eq for Command {}
+
+impl Hash for Command {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.as_bytes().hash(hasher);
+    }
 }
 
 impl Command {
@@ -35,7 +58,24 @@ impl Command {
         match self.0 {
             Repr::Integer(bytes) => Some(u64::from_le_bytes(bytes)),
             Repr::Bytes(_) => None,
+            Repr::Described(ref described) => described.0.as_integer(),
         }
+    }
+
+    /// Lets traces show `value` instead of the bytes, on all servers. A service passes the request that it has encoded.
+    /// This changes neither the command nor the run.
+    #[must_use]
+    pub fn described_as(self, value: &dyn fmt::Debug) -> Command {
+        if !log::log_enabled!(log::Level::Info) {
+            return self;
+        }
+        let text = super::shortened(&format!("{value:?}"), DESCRIBED).replace(char::is_control, " ");
+        Command(Repr::Described(Arc::new((self, text))))
+    }
+
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) fn description(&self) -> Option<&str> {
+        if let Repr::Described(described) = &self.0 { Some(&described.1) } else { None }
     }
 
     /// Returns the command's bytes.
@@ -43,6 +83,7 @@ impl Command {
         match &self.0 {
             Repr::Integer(bytes) => bytes,
             Repr::Bytes(bytes) => bytes,
+            Repr::Described(described) => described.0.as_bytes(),
         }
     }
 }

@@ -46,13 +46,22 @@ pub struct TextSink<D> {
     chunk: usize,
     /// The last reported term of each server.
     terms: PerServer<Term>,
+    /// The accepted commands with a description. Other servers only get their bytes.
+    described: rustc_hash::FxHashSet<Command>,
 }
 
 impl<D: Destination> TextSink<D> {
     /// Creates a sink that writes to `destination` in large chunks.
     pub fn new(destination: D) -> TextSink<D> {
         let (destination, line) = (Some(destination), Line::default());
-        TextSink { destination, error: None, line, chunk: CHUNK, terms: PerServer::default() }
+        TextSink {
+            destination,
+            error: None,
+            line,
+            chunk: CHUNK,
+            terms: PerServer::default(),
+            described: Default::default(),
+        }
     }
 
     /// Creates a sink that writes each line as soon as it is complete.
@@ -291,12 +300,15 @@ impl<D: Destination> TextSink<D> {
                 self.line.field(" term=", term);
                 self.line.text(" ");
                 self.line.command(command);
+                if command.description().is_some() {
+                    self.described.insert(command.clone());
+                }
             }
             Event::Applied { server, index, command } => {
                 self.server(at, Topic::Cmit, server);
                 self.line.field("applied index=", index);
                 self.line.text(" ");
-                self.line.command(command);
+                self.line.command(self.described.get(command).unwrap_or(command));
             }
             Event::SnapshotTaken { server, index, snapshot } => {
                 self.snapshot(at, server, "service took snapshot through ", index, snapshot);
@@ -538,8 +550,11 @@ impl Line {
         }
     }
 
-    /// Writes a command in the same form as [`Command`]'s `Display`.
+    /// Writes a command's description, or else the same form as [`Command`]'s `Display`.
     fn command(&mut self, command: &Command) {
+        if let Some(description) = command.description() {
+            return self.text(description);
+        }
         match command.as_integer() {
             Some(integer) => self.number(integer),
             None => self.display(command),

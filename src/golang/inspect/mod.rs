@@ -30,6 +30,7 @@ mod value;
 mod walk;
 
 pub(super) use fields::Catalogue;
+pub(super) use gob::commands::CommandTypes;
 pub(super) use gob::text::text_of;
 pub(super) use infer::infer;
 pub(super) use log::LogBase;

@@ -20,6 +20,7 @@ use super::names::name;
 use super::remote::Calls;
 use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started};
 use crate::base::{Index, Instant, Party, ServerId, Term};
+use crate::golang::inspect::CommandTypes;
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
@@ -54,6 +55,7 @@ pub(super) struct Server {
     has_compacted: Cell<bool>,
     /// The place of the last command that its service has submitted.
     accepted: Cell<Option<Started>>,
+    command_types: RefCell<CommandTypes>,
     /// The tester's calls of `Start` that have returned, by number, each with the answer.
     started: RefCell<FxHashMap<u32, Option<Started>>>,
     last_start: Cell<u32>,
@@ -160,6 +162,7 @@ impl Server {
             base_after_save: Cell::new(None),
             has_compacted: Cell::new(!boot.persister.snapshot().is_empty()),
             accepted: Cell::new(None),
+            command_types: RefCell::default(),
             started: RefCell::default(),
             last_start: Cell::new(0),
             requests: RefCell::default(),
@@ -418,7 +421,7 @@ impl Server {
             Deed::Accepted { index, term, command, request } => {
                 request.inspect(|request| self.trace_origin(*request, index));
                 self.accepted.set(Some(Started { index, term }));
-                self.tell_above(|above| above.accepted(command));
+                self.tell_above(|above| above.accepted(self.described(command)));
             }
             Deed::Compacted { index, snapshot, .. } => self.tell_above(|above| above.compacted(index, snapshot)),
             Deed::Reported { term, is_leader } => {
@@ -448,6 +451,17 @@ impl Server {
                 send(self, peers.sender(), ServerId::new(to), request, description.unwrap_or_default());
             }
             Some(place) => send_to(self, &self.outside, place, request),
+        }
+    }
+
+    /// Adds the names of a command's fields, if the run has a trace.
+    fn described(&self, command: Command) -> Command {
+        if !log::log_enabled!(log::Level::Info) {
+            return command;
+        }
+        match self.command_types.borrow_mut().describe(command.as_bytes(), &self.boot.persister.state()) {
+            Some(text) => command.described_as(&format_args!("{text}")),
+            None => command,
         }
     }
 

@@ -19,7 +19,7 @@ const FULL: (usize, usize) = (3, 4);
 
 /// A state machine. Snapshots contain all of it.
 pub(crate) trait Machine: Default + Serialize + DeserializeOwned + 'static {
-    type Command: Serialize + DeserializeOwned;
+    type Command: std::fmt::Debug + Serialize + DeserializeOwned;
     type Answer: 'static;
 
     /// Executes a command. The result must only depend on the commands so far.
@@ -74,7 +74,7 @@ impl<M: Machine> Replica<M> {
     /// Submits a command, and returns its result when it was executed. Returns none if this server does not
     /// lead, or was deposed. Then it is unknown whether the command will be executed.
     pub(crate) async fn submit(&self, command: &M::Command) -> Option<M::Answer> {
-        let command = Command::from(encode(command));
+        let command = Command::from(encode(command)).described_as(command);
         let started = self.raft.start(command.clone())?;
         let mut answer = self.waiting.borrow_mut().wait(started, command);
         answer.recv().await

@@ -39,7 +39,7 @@ impl Rpc for ClientRequest {
 
 impl ClientRequest {
     pub(super) fn to_command(&self) -> Command {
-        Command::from(Bytes::from(postcard::to_stdvec(self).expect("plain data can be encoded")))
+        Command::from(Bytes::from(postcard::to_stdvec(self).expect("plain data can be encoded"))).described_as(self)
     }
 
     /// Returns the request in a command, or none if no server of this service created the command.

@@ -32,7 +32,7 @@ impl Rpc for ControllerRequest {
 
 impl ControllerRequest {
     pub(super) fn to_command(&self) -> Command {
-        Command::from(Bytes::from(postcard::to_stdvec(self).expect("plain data can be encoded")))
+        Command::from(Bytes::from(postcard::to_stdvec(self).expect("plain data can be encoded"))).described_as(self)
     }
 
     pub(super) fn from_command(command: &Command) -> ControllerRequest {

@@ -1,9 +1,10 @@
 //! Reads streams of `encoding/gob`, whose documentation defines the format. This file finds the numbers and the log in what
-//! a server has saved, and `text` shows a message to people.
+//! a server has saved, and `text` and `commands` show messages and commands to people.
 //!
 //! A stream describes its own types. The lengths of its messages do not matter here: a message only ends after a
 //! definition or after a whole value. A server can save any bytes, so nothing is trusted.
 
+pub(crate) mod commands;
 pub(crate) mod text;
 
 use std::rc::Rc;
@@ -76,12 +77,22 @@ struct Stream<'a> {
     fields: usize,
     /// The names of the fields of each struct. None if they are not needed.
     names: Option<FxHashMap<i64, Vec<&'a [u8]>>>,
+    /// The types that interfaces have held, by their registered names. Only filled together with `names`.
+    held: FxHashMap<&'a [u8], i64>,
 }
 
 impl<'a> Stream<'a> {
     fn new(bytes: &'a [u8], entry_term: &'a str) -> Stream<'a> {
         let types = FxHashMap::default();
-        Stream { rest: bytes, entry_term, types, values: Values::default(), fields: 0, names: None }
+        Stream {
+            rest: bytes,
+            entry_term,
+            types,
+            values: Values::default(),
+            fields: 0,
+            names: None,
+            held: FxHashMap::default(),
+        }
     }
 
     fn unsigned(&mut self) -> Option<u64> {
@@ -225,18 +236,29 @@ impl<'a> Stream<'a> {
         Some(())
     }
 
+    fn skip_interface(&mut self, depth: usize) -> Option<()> {
+        let name = self.bytes()?;
+        if name.is_empty() {
+            return Some(());
+        }
+        let held = self.type_of_value()?;
+        if self.names.is_some() {
+            self.held.insert(name, held);
+        }
+        match held {
+            BOOL..=COMPLEX => self.bytes().map(drop),
+            // The length only reaches to the next definition.
+            _ => self.unsigned().and(self.begin_value(held)).and_then(|()| self.skip(held, depth)),
+        }
+    }
+
     fn skip(&mut self, id: i64, depth: usize) -> Option<()> {
         let depth = Some(depth + 1).filter(|depth| *depth < DEPTH)?;
         match id {
             BOOL..=FLOAT => self.unsigned().map(drop),
             BYTES | STRING => self.bytes().map(drop),
             COMPLEX => self.unsigned().and(self.unsigned()).map(drop),
-            INTERFACE if self.bytes()?.is_empty() => Some(()),
-            INTERFACE => match self.type_of_value()? {
-                BOOL..=COMPLEX => self.bytes().map(drop),
-                // The length only reaches to the next definition.
-                held => self.unsigned().and(self.begin_value(held)).and_then(|()| self.skip(held, depth)),
-            },
+            INTERFACE => self.skip_interface(depth),
             _ => match &*self.types.get(&id)?.clone() {
                 Type::List(element) => (0..self.unsigned()?).try_for_each(|_| self.skip(*element, depth)),
                 Type::Map(key, value) => (0..self.unsigned()?)

@@ -9,7 +9,7 @@ use crate::base::shortened;
 
 /// Maximum number of characters of a message, and of a string or a name in it.
 const MESSAGE: usize = 110;
-const WORD: usize = 32;
+pub(super) const WORD: usize = 32;
 
 /// Number of elements that are shown at each end of a long list or map.
 const ENDS: u64 = 2;
