@@ -101,10 +101,10 @@ fn found(shrunk: Shrunk) -> Result<(Box<FailedSteps>, Box<Run>), Failed> {
 /// Explains why steps cannot repeat a failure of `rule`.
 fn reason(obstacle: &Obstacle, rule: &str) -> String {
     match obstacle {
-        Obstacle::Sharded => "the result would consist of steps, and steps cannot use the sharded service, or repeat the tests of lab 2 and of the services since 2025".to_owned(),
-        Obstacle::Check => format!(
-            "the test's own check `{rule}` failed, and only those of `one` and `expect a leader` can be repeated"
-        ),
+        Obstacle::Sharded => "its test has a second shard controller, which steps cannot use".to_owned(),
+        Obstacle::Check => {
+            format!("the test's own check `{rule}` failed, and no step repeats it; try a run that breaks a rule")
+        }
         Obstacle::Unfair(step) => format!(
             "correct implementations might fail a smaller test, too. After such faults, raftlab cannot tell whether \
              `{step}` has to succeed; try a run that breaks a rule"

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::{Rc, Weak};
 use std::time::Duration;
 
-use super::actions::{Action, Actions};
 use super::deployment::Deployment;
 use super::lab_kind::LabKind;
 use super::record::Record;
+use super::recording::Recording;
 use super::sampler::Sampler;
 use super::services::kv::Kv;
 use super::settings::Settings;
@@ -19,7 +19,7 @@ use crate::disk::Disk;
 use crate::fact::Fact;
 use crate::net::{Dice, Network, RuleGuard, rules};
 use crate::sim::{self, GroupId, JoinHandle, Place, Sim, Sleep};
-use crate::trace::{Event, Trace};
+use crate::trace::{Event, Trace, server_in_run};
 
 /// What a run has used, counted like in the course's tester.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -69,9 +69,9 @@ pub struct Cluster {
     /// Number of such faults that have begun.
     pub(super) faults_begun: Cell<u64>,
     /// What the scenario has done, if this is recorded.
-    pub(super) actions: RefCell<Option<Actions>>,
+    pub(super) recording: RefCell<Option<Recording>>,
     /// The rule that adds the network's random decisions to this recording.
-    recorder: OnceCell<RuleGuard>,
+    pub(super) recorder: OnceCell<RuleGuard>,
     /// Whether there has been any fault so far.
     pub(super) was_disturbed: Cell<bool>,
     pub(super) servers: RefCell<Vec<Server>>,
@@ -117,7 +117,7 @@ impl Cluster {
             reordering: RefCell::new(None),
             faults: Cell::new(0),
             faults_begun: Cell::new(0),
-            actions: RefCell::new(None),
+            recording: RefCell::new(None),
             recorder: OnceCell::new(),
             was_disturbed: Cell::new(false),
             servers: RefCell::new((0..settings.servers).map(|_| Server::default()).collect()),
@@ -139,9 +139,20 @@ impl Cluster {
         deployment.expect("a run keeps its deployment until its end")
     }
 
+    /// Returns what the run is about.
+    pub(crate) fn lab(&self) -> LabKind {
+        let deployment = self.place.get().and_then(|(deployment, _)| deployment.upgrade());
+        deployment.map_or(self.settings.lab, |deployment| deployment.lab)
+    }
+
     /// Returns the identity of this group.
-    pub(super) fn gid(&self) -> Gid {
+    pub(crate) fn gid(&self) -> Gid {
         self.place.get().map_or(0, |(_, gid)| *gid)
+    }
+
+    /// Returns the number that traces give to a server of this group.
+    pub(crate) fn number_in_run(&self, server: ServerId) -> ServerId {
+        server_in_run(server, self.settings.first)
     }
 
     /// Returns all servers, in the order of their numbers.
@@ -234,30 +245,6 @@ impl Cluster {
             rpcs: self.network.total_rpcs(),
             bytes: self.network.total_bytes(),
             ops: self.kv.as_ref().map_or_else(|| self.record.borrow().max_index(), Kv::ops),
-        }
-    }
-
-    /// Records the scenario's actions and the network's random decisions from now on.
-    pub fn record_actions(self: &Rc<Cluster>) {
-        self.actions.replace(Some(vec![]));
-        let cluster = Rc::downgrade(self);
-        let record = move |fault| {
-            if let Some(cluster) = cluster.upgrade() {
-                cluster.record(|| Action::Drawn(fault));
-            }
-        };
-        self.recorder.get_or_init(|| self.network.install(rules::MishapRecorder::new(record)));
-    }
-
-    /// Returns the recorded actions.
-    pub fn recorded_actions(&self) -> Actions {
-        self.actions.borrow().clone().unwrap_or_default()
-    }
-
-    /// Adds an action to the recording, if there is one.
-    pub(super) fn record(&self, action: impl FnOnce() -> Action) {
-        if let Some(actions) = &mut *self.actions.borrow_mut() {
-            actions.push((self.sim.now(), action()));
         }
     }
 

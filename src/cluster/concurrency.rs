@@ -30,6 +30,8 @@ pub(crate) enum Waiter {
     Clerk(ClientId),
     /// The handler of the call with this number.
     Handler(u64),
+    /// One that the tester has started on a server, to call `Submit`.
+    Submit,
 }
 
 /// Where a goroutine waits, and since when.
@@ -136,6 +138,6 @@ impl Cluster {
     /// Lets a goroutine stall when it reaches a line.
     pub fn stall(&self, stall: Stall) {
         self.record(|| Action::Stall(stall.clone()));
-        self.concurrency().stalls.choose(stall);
+        self.concurrency().stalls.choose(Stall { server: self.number_in_run(stall.server), ..stall });
     }
 }

@@ -9,6 +9,7 @@ use std::rc::Rc;
 use super::Step;
 use super::cluster::Cluster;
 use super::lab_kind::{LabKind, Layout};
+use super::recording::Recording;
 use super::services::instances::Instances;
 use crate::base::Gid;
 use crate::trace::{Event, Trace};
@@ -68,6 +69,17 @@ impl Deployment {
         let groups = self.groups();
         trace.emit(&Event::Began { servers: groups.iter().map(|group| group.settings.servers).sum() });
         for group in groups {
+            let (first, last) = (group.settings.first, group.settings.first + group.settings.servers - 1);
+            match (self.lab.layout(), group.settings.lab) {
+                (Layout::OneGroup, _) => {}
+                (Layout::OneServer | Layout::AddedGroups, _) => {
+                    trace.show(&Event::Step { text: format_args!("no Raft on S0") })
+                }
+                (_, LabKind::Controller) => {
+                    trace.show(&Event::Step { text: format_args!("controller is S{first} to S{last}") })
+                }
+                _ => trace.show(&Event::Step { text: format_args!("group {} is S{first} to S{last}", group.gid()) }),
+            }
             group.construct()?;
         }
         trace.emit(&Event::Constructed);
@@ -79,7 +91,19 @@ impl Deployment {
         let cluster = self.create(gid, self.lab);
         let first = cluster.settings.first;
         cluster.note(format_args!("group {gid} is S{first} to S{}", first + self.servers - 1));
-        cluster.construct()
+        cluster.construct()?;
+        if let Some(recording) = self.first().recording.borrow().clone() {
+            cluster.record_into(recording);
+        }
+        Ok(())
+    }
+
+    /// Records what the scenario does to any group from now on.
+    pub(crate) fn record(&self) {
+        let recording = Recording::default();
+        for group in self.groups() {
+            group.record_into(recording.clone());
+        }
     }
 
     /// Returns an identity that no added group has had.
@@ -103,7 +127,7 @@ impl Deployment {
         self.groups.borrow()[0].clone()
     }
 
-    pub(super) fn groups(&self) -> Vec<Rc<Cluster>> {
+    pub(crate) fn groups(&self) -> Vec<Rc<Cluster>> {
         self.groups.borrow().clone()
     }
 
@@ -112,7 +136,7 @@ impl Deployment {
         self.groups.borrow().iter().map(|group| group.gid()).collect()
     }
 
-    pub(super) fn find(&self, gid: Gid) -> Option<Rc<Cluster>> {
+    pub(crate) fn find(&self, gid: Gid) -> Option<Rc<Cluster>> {
         self.groups.borrow().iter().rfind(|group| group.gid() == gid).cloned()
     }
 

@@ -103,6 +103,16 @@ impl LabKind {
         self as u8 != LabKind::of_service(self.service()) as u8
     }
 
+    /// Returns whether its runs have several groups of servers.
+    pub(crate) const fn has_groups(self) -> bool {
+        matches!(self.layout(), Layout::FixedGroups | Layout::AddedGroups)
+    }
+
+    /// Returns whether its keys have versions.
+    pub(crate) const fn has_versions(self) -> bool {
+        matches!(self, LabKind::Single | LabKind::Lock | LabKind::Replicated | LabKind::MovingShards)
+    }
+
     /// Returns whether it needs the student's Raft.
     pub(crate) const fn has_raft(self) -> bool {
         !matches!(self.layout(), Layout::OneServer)

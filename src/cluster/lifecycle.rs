@@ -250,6 +250,12 @@ impl Cluster {
         self.network_changed();
     }
 
+    /// Makes the network as reliable as that of another group.
+    pub(crate) fn copy_network_of(&self, other: &Cluster) {
+        self.set_reliable(!other.is_unreliable());
+        self.set_long_reordering(other.reordering.borrow().is_some());
+    }
+
     fn record_network(&self) {
         let (reliable, reordering) = (self.unreliable.borrow().is_none(), self.reordering.borrow().is_some());
         self.record(|| Action::Network { reliable, reordering });

@@ -8,7 +8,7 @@
 //! | `services/` | The implementation's own services, and their clients |
 //! | `cluster` | The cluster |
 //! | `settings` | The settings that are fixed when a cluster is made |
-//! | `actions` | What a scenario does, as data |
+//! | `actions`, `recording` | What a scenario does, as data |
 //! | `lifecycle` | Construct, start, crash, connect, disconnect; the kind of network |
 //! | `faults` | Faults that the course's tester lacks: crashes at certain steps, pauses, held messages |
 //! | `sampler` | Checks a server's state after each of its steps |
@@ -46,6 +46,7 @@ mod lab_kind;
 mod leaders;
 mod lifecycle;
 mod record;
+mod recording;
 mod sampler;
 mod service;
 mod services;
@@ -69,6 +70,7 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
+pub(crate) use recording::{Activity, Recorded};
 pub use services::client::Client;
 pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;

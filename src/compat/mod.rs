@@ -12,6 +12,7 @@ mod labs;
 mod player;
 mod rule_lists;
 mod setup;
+pub(crate) mod steps;
 
 pub use edition::Edition;
 #[cfg(feature = "go")]

@@ -2,8 +2,15 @@
 
 use super::field::{References, Value};
 use super::table::Fact;
+use crate::base::Instant;
 
 impl Fact {
+    /// Creates a fact that has no kind of its own. A rule of one group must not name servers in it, because
+    /// [`Fact::renumber`] cannot change them.
+    pub(crate) fn sentence(text: String, instants: &[Instant]) -> Fact {
+        Fact::Migrated { text, instants: instants.to_vec() }
+    }
+
     /// Returns the value of a field, such as `term`, or of a part of a field, such as `server.life`.
     pub fn value(&self, name: &str) -> Option<Value> {
         let (name, part) = name.split_once('.').unwrap_or((name, ""));

@@ -804,7 +804,7 @@ facts! {
             solution in Go, `raftlab doctor` says which fields raftlab does not recognise, and why";
     Shortened { text: String }
         => "{text}";
-    /// A sentence from a file of format 1, with the instants that it mentions.
+    /// Any other sentence, such as one from a file of format 1, with the instants that it mentions.
     Migrated { text: String, instants: Vec<Instant> }
         => "{text}";
 }

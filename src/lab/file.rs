@@ -66,6 +66,8 @@ struct TestFile {
     /// The name of a scenario in Rust. A test has either this or steps. With neither, it is the built-in test of its name.
     scenario: Option<Spanned<String>>,
     steps: Option<Spanned<String>>,
+    /// What the steps test. By default, they imply it.
+    service: Option<Spanned<String>>,
     servers: Option<Spanned<usize>>,
     /// The seed of all runs. By default, each run has its own.
     seed: Option<Seed>,
@@ -236,6 +238,7 @@ impl Source {
         let TestFile { course, course_name, seed, network, snapshots, latency_us, parameters, .. } = entry;
         let changes = [
             ("course", course.is_some()),
+            ("service", entry.service.is_some()),
             ("course_name", course_name.is_some()),
             ("seed", seed.is_some()),
             ("network", network.is_some()),
@@ -270,8 +273,9 @@ impl Source {
             return Err(self.wrong(written, "servers", &text));
         }
         let time_limit = Duration::from_secs(file.time_limit_s).min(LONGEST);
-        let script = self.script(test, Frame { servers, time_limit })?;
-        let mut parameters = self.parameters(&script, test)?;
+        let lab = self.service(test)?;
+        let script = self.script(test, lab, Frame { servers, time_limit })?;
+        let mut parameters = self.parameters(&script, test, lab)?;
         if matches!(file.grading.races, Races::Fail) {
             Variant::RacesCost.set(&mut parameters);
         }
@@ -294,10 +298,25 @@ impl Source {
             time_limit,
             grading: file.grading.of_test(&test.grading),
         }
+        .with_named_lab(lab)
         .with_points(test.points.unwrap_or_default()))
     }
 
-    fn script(&self, test: &TestFile, frame: Frame) -> Result<Script, LabError> {
+    fn service(&self, test: &TestFile) -> Result<Option<LabKind>, LabError> {
+        let Some(name) = &test.service else { return Ok(None) };
+        if test.steps.is_none() {
+            return Err(self.wrong(name, "service", "only a test with `steps` names its service"));
+        }
+        let services = || LabKind::ALL.into_iter().filter(|lab| *lab != LabKind::Raft);
+        if let Some(lab) = services().find(|lab| lab.name().eq_ignore_ascii_case(name.get_ref().trim())) {
+            return Ok(Some(lab));
+        }
+        let known: Vec<&str> = services().map(LabKind::name).collect();
+        let text = format!("there is no service `{}`; there are: {}", name.get_ref().escape_debug(), known.join(", "));
+        Err(self.wrong(name, "service", &text))
+    }
+
+    fn script(&self, test: &TestFile, lab: Option<LabKind>, frame: Frame) -> Result<Script, LabError> {
         match (&test.scenario, &test.steps) {
             (Some(scenario), None) => self.scenario(scenario).map(Script::Rust).or_else(|unknown| {
                 let commands = test.parameters.as_ref().and_then(|all| all.get_ref().get(former::COMMANDS));
@@ -308,7 +327,7 @@ impl Source {
             }),
             (None, Some(steps)) => {
                 let text = characters(&self.text, steps.span().start, steps.get_ref());
-                match Steps::parse(text, frame) {
+                match Steps::parse_for(lab, text, frame) {
                     Ok(parsed) if parsed.is_empty() => Err(self.wrong(steps, "steps", "there are no steps")),
                     Ok(steps) => Ok(Script::Steps(Arc::new(steps))),
                     Err(SyntaxError { at, text }) => {
@@ -343,10 +362,12 @@ impl Source {
 
     /// Returns the parameters of a test. They must be exactly those that its scenario declares. Steps for a key/value
     /// service can have the parameter `max_raft_state`.
-    fn parameters(&self, script: &Script, test: &TestFile) -> Result<Parameters, LabError> {
+    fn parameters(&self, script: &Script, test: &TestFile, lab: Option<LabKind>) -> Result<Parameters, LabError> {
         let (declared, needed): (&[&str], bool) = match script {
             Script::Rust(scenario) => (scenario.parameters, true),
-            Script::Steps(steps) if steps.service() == Some(ServiceKind::KeyValue) => (&["max_raft_state"], false),
+            Script::Steps(steps) if lab.is_some() || steps.service() == Some(ServiceKind::KeyValue) => {
+                (&["max_raft_state"], false)
+            }
             Script::Steps(_) if test.scenario.as_ref().is_some_and(|name| name.get_ref() == "snapshot-init") => {
                 (&[former::COMMANDS], false)
             }

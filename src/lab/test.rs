@@ -95,6 +95,9 @@ impl TestInfo {
 /// The entry of the parameters with the decimals of a test's points. A new field would break programs that create tests.
 const HUNDREDTHS: &str = "hundredths of a point";
 
+/// The entry with the place in [`LabKind::ALL`] of the service that a test names.
+const SERVICE: &str = "named service";
+
 impl Test {
     /// Returns the points that the test is worth.
     pub fn points(&self) -> Points {
@@ -120,16 +123,29 @@ impl Test {
 
     /// Returns the service that the test needs, or none if it tests only Raft.
     pub fn service(&self) -> Option<ServiceKind> {
-        self.script.service()
+        self.named_lab().map_or(self.script.service(), LabKind::service)
     }
 
     /// Returns what the test is about.
     pub(crate) fn lab(&self) -> LabKind {
+        if let Some(named) = self.named_lab() {
+            return named;
+        }
         let own = match &self.script {
             Script::Rust(scenario) => scenario.lab(),
             Script::Steps(steps) => LabKind::of_service(steps.service()),
         };
         if self.has(Variant::Versioned) && !own.is_go_only() { LabKind::Replicated } else { own }
+    }
+
+    /// Returns the lab that a test with steps names as its `service`.
+    pub(crate) fn named_lab(&self) -> Option<LabKind> {
+        LabKind::ALL.get(*self.parameters.get(SERVICE)? as usize).copied()
+    }
+
+    pub(crate) fn with_named_lab(mut self, lab: Option<LabKind>) -> Test {
+        Arc::make_mut(&mut self.parameters).extend(lab.map(|lab| (SERVICE.to_owned(), lab as u64)));
+        self
     }
 
     /// Returns whether the test differs from its lab file in this way.

@@ -54,6 +54,7 @@ pub(crate) use rules::go::encoding;
 pub use rules::go::encoding::OF_GOB;
 pub(crate) use rules::go::goroutines;
 pub use rules::go::goroutines::OF_GOROUTINES;
+pub(crate) use rules::go::replicas::REPLICA_STATE;
 pub use rules::liveness::catch_up::CATCH_UP_BOUND;
 pub use rules::liveness::reelection::ELECTION_BOUND;
 pub(crate) use rules::liveness::reelection::RULE as REELECTION;

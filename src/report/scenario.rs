@@ -119,6 +119,9 @@ fn comment(text: &mut String, content: &str, indent: &str) {
 
 /// Writes the settings that differ from the defaults.
 fn settings(text: &mut String, test: &Test) {
+    if let Some(lab) = test.named_lab() {
+        let _ = writeln!(text, "service = \"{}\"", lab.name());
+    }
     let _ = writeln!(text, "servers = {}", test.servers);
     if test.unreliable {
         text.push_str("network = \"unreliable\"\n");

@@ -5,6 +5,7 @@
 //! | `run/` | One run, from its seed to its result |
 //! | `scheduling/` | Hands out runs to all cores, and ends those that are stuck |
 //! | `storage/` | The folder of a campaign |
+//! | `replicas/` | Compares the fields of a service's replicas |
 //! | `results/` | Sums up runs, and finds the mistakes behind their failures |
 //! | `campaign` | what a campaign plays, and the results of its runs |
 //! | `ending` | why a campaign ended |
@@ -16,6 +17,7 @@
 mod campaign;
 mod ending;
 mod explain;
+mod replicas;
 mod results;
 mod run;
 mod scheduling;

@@ -34,12 +34,13 @@ mod variant;
 
 pub use calm::calm;
 pub use script::Script;
-pub use steps::{Check, Frame, Position, Steps, SyntaxError, guide};
+pub use steps::{Frame, Position, Steps, SyntaxError, guide};
 pub use table::{Scenario, add, all, find};
 pub use tester::{Parameters, Play, Tester};
 pub(crate) use {
+    steps::Ending,
     table::{BUILT_IN, REJECTION},
     variant::Variant,
 };
 
-pub use crate::compat::SCENARIOS;
+pub use crate::compat::{SCENARIOS, steps::Check};

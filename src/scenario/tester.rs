@@ -11,9 +11,6 @@ use super::Variant;
 use crate::base::ServerId;
 use crate::cluster::{Cluster, Deployment, Layout, Sharded, Step};
 
-/// Number of groups of a sharded service (`lab-spec/shardkv.md` §5).
-const GROUPS: usize = 3;
-
 /// A running scenario.
 pub type Play = Pin<Box<dyn Future<Output = Step>>>;
 
@@ -39,9 +36,14 @@ impl Tester {
         let mut sharded = None;
         if deployment.lab.layout() == Layout::FixedGroups {
             let has_second = Variant::SecondController.is_in(&parameters);
-            sharded = Some(Rc::new(Sharded::deploy(deployment.clone(), GROUPS, has_second)));
+            sharded = Some(Rc::new(Sharded::deploy(deployment.clone(), Sharded::GIDS.len(), has_second)));
         }
         Tester::new(deployment.first(), sharded, parameters)
+    }
+
+    /// Returns the tester of another group of the same run.
+    pub(super) fn of_group(&self, cluster: Rc<Cluster>) -> Tester {
+        Tester { cluster, ..self.clone() }
     }
 
     /// Starts all servers, and returns when the script can begin.

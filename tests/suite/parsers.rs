@@ -26,6 +26,8 @@ pub(crate) mod base {
 pub(crate) fn gob(bytes: &[u8]) -> bool {
     let text = gob::text::text_of(bytes).unwrap_or_default();
     assert!(!text.contains(char::is_control), "{text:?}");
+    let command = gob::commands::CommandTypes::default().describe(bytes, bytes).unwrap_or_default();
+    assert!(!command.contains(char::is_control), "{command:?}");
     gob::Values::decode(bytes, "Term").is_some()
 }
 

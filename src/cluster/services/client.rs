@@ -25,6 +25,9 @@ pub struct Client {
     pub(in crate::cluster) clerk: Option<Rc<dyn Clerk>>,
     /// Whether the test has stopped waiting for its calls.
     pub(super) is_dismissed: Rc<Cell<bool>>,
+    /// Whether the program of a lab that only exists in Go has made its clerk, and its controller.
+    pub(super) has_clerk: Rc<Cell<bool>>,
+    pub(super) has_controller: Rc<Cell<bool>>,
 }
 
 /// The tasks of a clerk. They end with the last clone of its client.
@@ -44,7 +47,15 @@ impl Drop for Tasks {
 impl Client {
     /// Creates a client that has no clerk, and reaches no server.
     pub(in crate::cluster) fn new(cluster: Rc<Cluster>, id: ClientId) -> Client {
-        Client { id, cluster, tasks: None, clerk: None, is_dismissed: Rc::default() }
+        Client {
+            id,
+            cluster,
+            tasks: None,
+            clerk: None,
+            is_dismissed: Rc::default(),
+            has_clerk: Rc::default(),
+            has_controller: Rc::default(),
+        }
     }
 
     /// Creates a client that can reach these servers. `make` makes its clerk, which calls the servers of `network`.
@@ -69,6 +80,11 @@ impl Client {
         let client = Client { tasks: Some(tasks), ..Client::new(cluster.clone(), id) };
         client.connect(to);
         (client, clerk)
+    }
+
+    /// Returns the same client for its own clerk, which must not keep its tasks alive.
+    pub(super) fn without_tasks(&self) -> Client {
+        Client { tasks: None, ..self.clone() }
     }
 
     pub(super) fn using(self, clerk: Rc<dyn Clerk>) -> Client {

@@ -11,7 +11,7 @@ use crate::trace::Event;
 
 /// A client of the shard controller.
 pub struct ControllerClient {
-    client: Client,
+    pub(crate) client: Client,
     clerk: Rc<dyn ControllerClerk>,
 }
 
@@ -70,7 +70,7 @@ impl ControllerClient {
     }
 
     /// Performs a request, and counts it. Returns the configuration that a Query asked for.
-    async fn perform(&self, request: ControllerRequest) -> Option<Configuration> {
+    pub(crate) async fn perform(&self, request: ControllerRequest) -> Option<Configuration> {
         let (cluster, client) = (&self.client.cluster, self.id());
         cluster.record(|| Action::Configure(client, request.clone()));
         cluster.trace.emit(&Event::ControllerCalled { client, request: &request });

@@ -1,14 +1,13 @@
 //! The operations of the labs that only exist in Go. A client sends each as an invocation to the program, which has the
 //! clerks, locks and controllers.
 
-use std::cell::Cell;
-
 use super::client::Client;
 use super::instances::Request;
 use super::kv::Waiting;
 use crate::api::{Clerk, Pending};
 use crate::base::{Gid, ServerId};
 use crate::cluster::deployment::Deployment;
+use crate::cluster::{Activity, LabKind};
 use crate::fact::Completed;
 use crate::trace::{Answer, Event, Invocation};
 
@@ -22,30 +21,42 @@ impl Deployment {
 
     /// Makes a clerk that reaches all servers.
     pub(crate) async fn clerk(&self) -> Client {
-        self.made(Request::MakeClerk, None).await
+        self.clerk_of(&self.first().servers().collect::<Vec<_>>()).await
     }
 
     /// Makes a clerk that only reaches these servers of group 0.
     pub(crate) async fn clerk_of(&self, servers: &[ServerId]) -> Client {
-        self.made(Request::MakeClerk, Some(servers)).await
+        let client = self.client();
+        client.connect(servers);
+        client.make_clerk().await;
+        client
     }
 
     pub(crate) async fn controller(&self) -> Client {
-        self.made(Request::MakeController, None).await
-    }
-
-    async fn made(&self, request: Request<'_>, servers: Option<&[ServerId]>) -> Client {
         let client = self.client();
-        match servers {
-            Some(servers) => client.connect(servers),
-            None => client.connect_all(),
-        }
-        self.clerks().perform(client.id, request).await;
+        client.connect_all();
+        client.make_controller().await;
         client
     }
 }
 
 impl Client {
+    /// Makes its clerk, unless it has one.
+    pub(crate) async fn make_clerk(&self) {
+        if !self.has_clerk.replace(true) {
+            self.cluster.deployment().clerks().perform(self.id, Request::MakeClerk).await;
+        }
+    }
+
+    /// Makes its controller, unless it has one. Returns whether it is new.
+    pub(crate) async fn make_controller(&self) -> bool {
+        let is_new = !self.has_controller.replace(true);
+        if is_new {
+            self.cluster.deployment().clerks().perform(self.id, Request::MakeController).await;
+        }
+        is_new
+    }
+
     /// Lets it reach all servers. Those of the other groups follow group 0.
     pub(crate) fn connect_all(&self) {
         self.connect(&self.cluster.servers().collect::<Vec<_>>());
@@ -53,6 +64,10 @@ impl Client {
 
     /// Lets it reach no server of any group.
     pub(crate) fn isolate(&self) {
+        // Scenarios also isolate the clients that have finished, which changes nothing.
+        if self.cluster.kv().waiting.borrow().contains_key(&self.id) {
+            self.cluster.record_activity(|| Activity::Isolate(self.id));
+        }
         for group in self.cluster.deployment().groups() {
             group.kv().ends.disconnect(self.id);
         }
@@ -71,6 +86,7 @@ impl Client {
         let client = self.id;
         let first = &self.cluster;
         let called = first.now();
+        first.record_activity(|| Activity::Invoke(client, invocation.clone()));
         deployment.trace().emit(&Event::Invoked { client, invocation: &invocation, answer: None });
         if !self.is_dismissed.get() {
             let waiting = Waiting { since: called, name: invocation.name(), key: invocation.key().to_owned() };
@@ -109,23 +125,29 @@ impl Client {
 
 /// Offers the operations of the earlier labs, for steps. It writes by reading the version first.
 pub(super) struct PlainClerk {
-    client: Client,
-    is_made: Cell<bool>,
+    pub(super) client: Client,
 }
 
 impl PlainClerk {
-    pub(in crate::cluster) fn new(client: Client) -> PlainClerk {
-        PlainClerk { client, is_made: Cell::new(false) }
+    fn has_versions(&self) -> bool {
+        self.client.cluster.settings.lab != LabKind::Single2024
     }
 
     async fn read(&self, key: &str) -> Answer {
-        if !self.is_made.replace(true) {
-            self.client.cluster.deployment().clerks().perform(self.client.id, Request::MakeClerk).await;
+        self.client.make_clerk().await;
+        if !self.has_versions() {
+            return self.client.invoke(Invocation::Read(key.to_owned())).await.answer;
         }
         Some(self.client.get_versioned(key).await.answer).filter(Answer::is_ok).unwrap_or_default()
     }
 
     async fn write(&self, key: &str, value: &str, appends: bool) {
+        if !self.has_versions() {
+            let write = if appends { Invocation::Append } else { Invocation::Write };
+            self.client.make_clerk().await;
+            self.client.invoke(write(key.to_owned(), value.to_owned())).await;
+            return;
+        }
         loop {
             let old = self.read(key).await;
             let new = if appends { old.value + value } else { value.to_owned() };

@@ -18,7 +18,7 @@ impl Cluster {
         let (client, clerk) = Client::with_clerk(self, &self.network, to, |boot, _| {
             (!self.settings.lab.is_go_only()).then(|| self.settings.factory.clerk(boot))
         });
-        let clerk = clerk.unwrap_or_else(|| Rc::new(PlainClerk::new(Client::new(self.clone(), client.id))));
+        let clerk = clerk.unwrap_or_else(|| Rc::new(PlainClerk { client: client.without_tasks() }));
         client.using(clerk)
     }
 }
@@ -42,10 +42,10 @@ impl Client {
     /// Performs an operation. Returns the value that was read.
     async fn perform(&self, operation: Operation<'_>) -> String {
         let client = self.id;
-        self.cluster.record(|| action(client, operation));
         // With versions, the trace has the calls that the operation consists of.
         let is_traced = !self.cluster.settings.lab.is_go_only();
         if is_traced {
+            self.cluster.record(|| action(client, operation));
             self.cluster.trace.emit(&Event::OperationBegan { client, operation });
         }
         let clerk = self.clerk.clone().expect("only clients of a key/value service get its operations");

@@ -15,9 +15,6 @@ use crate::cluster::lifecycle::boot_number;
 use crate::net::Caller;
 use crate::trace::server_in_run;
 
-/// The identity of the first group. The others follow.
-const FIRST_GID: Gid = 100;
-
 /// Time after which the tester looks again whether servers have started.
 const MOMENT: Duration = Duration::from_millis(1);
 
@@ -44,7 +41,7 @@ impl Cluster {
     }
 
     /// Returns what configurations call the servers of this group.
-    fn names(&self) -> Vec<String> {
+    pub(crate) fn names(&self) -> Vec<String> {
         self.servers().map(|server| format!("server-{}-{}", self.gid(), server.number())).collect()
     }
 }
@@ -58,9 +55,12 @@ fn directory(deployment: &Deployment, caller: &Caller) -> Directory {
 }
 
 impl Sharded {
+    /// The identities of the groups (`lab-spec/shardkv.md` §5).
+    pub(crate) const GIDS: [Gid; 3] = [100, 101, 102];
+
     /// Adds this many groups to a deployment that only has its shard controller. No server is started yet.
     pub(crate) fn deploy(deployment: Rc<Deployment>, groups: usize, has_second_controller: bool) -> Sharded {
-        let groups = (FIRST_GID..).take(groups).map(|gid| deployment.create(gid, LabKind::Sharded)).collect();
+        let groups = (Sharded::GIDS[0]..).take(groups).map(|gid| deployment.create(gid, LabKind::Sharded)).collect();
         let second = has_second_controller.then(|| deployment.create(Gid::MAX, LabKind::Controller));
         let administrator = deployment.first().controller_client();
         Sharded { deployment, groups, administrator, second }
@@ -136,6 +136,11 @@ impl Sharded {
     pub async fn join(&self, groups: &[usize]) {
         let joining = groups.iter().map(|group| (self.gid(*group), self.groups[*group].names()));
         self.administrator.join(joining.collect()).await;
+    }
+
+    /// Returns the client that joins and leaves, which is C0.
+    pub(crate) fn administrator(&self) -> &ControllerClient {
+        &self.administrator
     }
 
     /// Lets groups leave.

@@ -47,6 +47,7 @@ use self::symbols::{LineId, Symbols};
 pub(super) use self::variables::{PackageVariables, WrittenByServers};
 use crate::base::{ClientId, Incarnation, Instant};
 use crate::cluster::StallPlan;
+use crate::cluster::{Wait, Waiter};
 use crate::fact::Fact;
 
 /// Maximum number of findings of an instance.
@@ -142,6 +143,19 @@ impl Monitor {
         self.goroutines
             .values()
             .any(|goroutine| goroutine.wait.operation == goroutine::Operation::Send && goroutine.wait.line != 0)
+    }
+
+    /// Returns where the goroutines of clerks, handlers and the oldest call of `Submit` wait, if there is a journal.
+    pub(super) fn waits(&self) -> Vec<Wait> {
+        let Some(journal) = &self.journal else { return vec![] };
+        let submits = self.goroutines.iter().filter(|(_, goroutine)| {
+            goroutine.origin == 0
+                && goroutine.request.is_none()
+                && self.symbols.line(goroutine.wait.line).place.contains("rsm/")
+        });
+        let oldest = submits.map(|(id, goroutine)| (goroutine.born, *id)).min();
+        let submit = oldest.and_then(|(since, id)| Some(Wait { since, ..journal.waits.of(id, Waiter::Submit)? }));
+        journal.waits.all().into_iter().chain(submit).collect()
     }
 
     /// Returns whether a rule is broken at these lines for the first time.

@@ -10,6 +10,7 @@ use super::goroutine::{Id, Operation};
 use super::journal::{DECODING, TAKING};
 use super::stack::Stack;
 use super::symbols::{LineId, Symbols};
+use crate::base::Index;
 use crate::golang::find::source::pattern;
 use crate::golang::inspect::{Objects, Position};
 use crate::trace::{self, Act, Effect, FieldChange, History, Writer};
@@ -37,6 +38,10 @@ pub(in crate::golang) struct ServiceLog {
     /// Whether the one that has taken the last message waits for the next, and nobody has been told yet.
     has_settled: bool,
     is_applying: bool,
+    /// Number of taken messages that the trace does not have. If Raft has `CondInstallSnapshot`, a snapshot is only reported
+    /// when the service has asked, or takes the next message.
+    unreported: u32,
+    last_index: Index,
     /// The line that has last decoded a snapshot.
     decoder: LineId,
 }
@@ -90,9 +95,11 @@ impl ServiceLog {
         let Some(line) = line_of_service(stack, symbols) else { return };
         match stack.argument(0) {
             TAKING => {
+                // Before its first message, a server has the state of the snapshot that it has restored.
+                self.has_settled = self.appliers.is_empty() && self.decoder != 0;
                 self.appliers.insert(stack.goroutine, line);
                 self.is_applying = true;
-                self.has_settled = false;
+                self.unreported += 1;
             }
             DECODING if self.writer(stack.goroutine) != Writer::Other => {
                 // The line itself is often in a function that decodes anything.
@@ -104,11 +111,17 @@ impl ServiceLog {
         }
     }
 
+    /// Notes that the trace gets a message that the service has taken.
+    pub(in crate::golang) fn reported(&mut self, index: Index, is_snapshot: bool) {
+        self.last_index = index;
+        self.unreported = if is_snapshot { self.unreported.saturating_sub(1) } else { 0 };
+    }
+
     pub(super) fn waits(&mut self, goroutine: Id, operation: Operation, line: LineId) {
         let takes = matches!(operation, Operation::Receive | Operation::Select);
         if takes && self.is_applying && self.appliers.get(&goroutine) == Some(&line) {
             self.is_applying = false;
-            self.has_settled = true;
+            self.has_settled = self.unreported == 0;
         }
     }
 
@@ -158,6 +171,15 @@ fn line_of_service(stack: Stack<'_>, symbols: &Symbols) -> Option<LineId> {
 }
 
 impl Monitor {
+    /// Notes that the running goroutine takes a snapshot. If it applies the commands, it is between two of them.
+    pub(in crate::golang) fn takes_snapshot(&mut self, memory: &[u8], index: Index) {
+        if let Some(log) = &mut self.service {
+            log.has_settled |= log.unreported == 0
+                && log.appliers.contains_key(&self.runtime.goroutine(memory))
+                && log.last_index == index;
+        }
+    }
+
     /// Returns what has happened to the service since the last call. `raft` is the address of the Raft.
     pub(in crate::golang) fn acts_of_service(&mut self, memory: &[u8], raft: u32) -> Vec<Act> {
         let Some(log) = self.service.as_mut().filter(|log| log.budget > 0 && log.objects.has_service(raft)) else {

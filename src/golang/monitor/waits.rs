@@ -54,18 +54,19 @@ impl Waits {
         }
     }
 
-    pub(in crate::golang) fn all(&self) -> Vec<Wait> {
-        let wait_of = |goroutine: &Id, waiter| {
-            let (stack, since) = self.last.get(goroutine)?.clone();
-            Some(Wait { waiter, stack, since })
-        };
+    pub(super) fn of(&self, goroutine: Id, waiter: Waiter) -> Option<Wait> {
+        let (stack, since) = self.last.get(&goroutine)?.clone();
+        Some(Wait { waiter, stack, since })
+    }
+
+    pub(super) fn all(&self) -> Vec<Wait> {
         let mut waits = Vec::new();
         for (number, handler) in self.requests.values() {
-            waits.extend(handler.and_then(|handler| wait_of(&handler, Waiter::Handler(*number))));
+            waits.extend(handler.and_then(|handler| self.of(handler, Waiter::Handler(*number))));
         }
         for (client, (goroutine, stack, since)) in &self.clients {
             waits.push(Wait { waiter: Waiter::Sender(*client), stack: stack.clone(), since: *since });
-            waits.extend(wait_of(goroutine, Waiter::Clerk(*client)));
+            waits.extend(self.of(*goroutine, Waiter::Clerk(*client)));
         }
         waits
     }

@@ -208,6 +208,7 @@ fn applied(mut call: Call<'_>, is_snapshot: u32, index: i64, term: i64, data: u3
     let (memory, guest) = open(&mut call)?;
     let (data, mut mailbox) = (slice(memory, data, length)?, guest.open());
     mailbox.look_at_service(memory);
+    mailbox.monitor.service.iter_mut().for_each(|service| service.reported(index, is_snapshot != 0));
     if let Some((journal, goroutine)) = mailbox.monitor.journal_of(memory) {
         journal.applies(goroutine);
     }

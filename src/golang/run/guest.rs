@@ -212,6 +212,8 @@ impl Mailbox {
     /// Records a snapshot that the service gives to its Raft.
     pub(super) fn compacts(&mut self, memory: &[u8], index: Index, snapshot: Bytes) {
         self.look(memory);
+        self.monitor.takes_snapshot(memory, index);
+        self.look_at_service(memory);
         self.deeds.push(Deed::Compacted { index, snapshot, state: self.state.clone() });
     }
 

@@ -72,6 +72,6 @@ impl Probe for Reporter {
     }
 
     fn waits(&self) -> Vec<Wait> {
-        self.guest.open().monitor.journal.as_ref().map(|journal| journal.waits.all()).unwrap_or_default()
+        self.guest.open().monitor.waits()
     }
 }

@@ -89,6 +89,7 @@ pub(super) mod shards {
 pub(super) mod go {
     pub(crate) mod encoding;
     pub(crate) mod goroutines;
+    pub(crate) mod replicas;
 }
 
 const LOG_AND_COMMIT: Variables = Variables::LOG.and(Variables::COMMIT);
@@ -223,6 +224,7 @@ rules! {
     timer_rule: elections::timer_rule::TimerRule => about(&[Elections]).at_once(),
     goroutines: go::goroutines::Goroutines => about(&[Goroutines]),
     encoding: go::encoding::Encoding => about(&[Gob]),
+    replicas: go::replicas::Replicas => about(&[Service]),
 }
 
 /// Returns all rules that can be checked.

@@ -36,7 +36,7 @@ use crate::trace::{Event, Sink, TextSink};
 const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");
 /// The scripts, in the order in which they are loaded.
-const SCRIPTS: [&str; 24] = [
+const SCRIPTS: [&str; 25] = [
     include_str!("scripts/base.js"),
     include_str!("scripts/trace.js"),
     include_str!("scripts/scale.js"),
@@ -50,6 +50,7 @@ const SCRIPTS: [&str; 24] = [
     include_str!("scripts/lanes.js"),
     include_str!("scripts/messages.js"),
     include_str!("scripts/operations.js"),
+    include_str!("scripts/shards.js"),
     include_str!("scripts/callouts.js"),
     include_str!("scripts/diagram.js"),
     include_str!("scripts/minimap.js"),

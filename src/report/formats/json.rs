@@ -143,6 +143,7 @@ impl<W: Write> Json<W> {
             "also": also.into_iter().filter(|rule| *rule != lead.finding.rule).collect::<Vec<_>>(),
             "causes": problem.consequences.iter().map(|symptom| &symptom.finding.rule).collect::<BTreeSet<_>>(),
             "locations": problem.locations(),
+            "notes": summary.locations.found(lead.result.seed, &lead.finding).map_or(&[][..], |found| &found.notes),
             "replay": self.replay.of(&lead.result),
         })
     }

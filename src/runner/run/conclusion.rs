@@ -50,6 +50,12 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
             finding.circumstances = Some(parts.circumstances(&finding.servers));
         }
     }
+    // In a run that fails, replicas often differ as a consequence, or the failure's own report names the difference.
+    if let Some(replicas) =
+        parts.replicas.as_ref().filter(|_| checks_met == Some(true) && !has_wrong_state(&outcome, &also))
+    {
+        parts.sim.shared::<Concurrency>().observations.borrow_mut().extend(replicas.borrow().violation(now));
+    }
     goroutines::conclude(&parts.sim.shared(), test, parts.rules, &mut outcome, &mut also);
     if let Some(finding) = outcome.finding() {
         let text = format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; "));
@@ -279,6 +285,14 @@ impl RunParts {
         let servers = culprit.and_then(server_of_group).into_iter().collect();
         Finding { at: Some(self.sim.now()), servers, ..Finding::new(rule, evidence) }
     }
+}
+
+fn has_wrong_state(outcome: &Outcome, also: &[Finding]) -> bool {
+    outcome
+        .finding()
+        .into_iter()
+        .chain(also)
+        .any(|finding| finding.is_about(Subject::Service) || finding.is_about(Subject::Applying))
 }
 
 /// A run does not pass if something could not be decided. Other outcomes stay as they are.

@@ -2,13 +2,19 @@
 
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
-use crate::base::{Instant, Random};
-use crate::cluster::{Action, Actions, Concurrency, Observation, Stalling};
+use crate::base::{Gid, Instant, Random, ServerId};
+use crate::cluster::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
 use crate::fact::Fact;
 use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
+use crate::scenario::Script;
 
 fn stalling(test: &Test) -> Stalling {
+    if let Script::Steps(steps) = &test.script
+        && let Some(own) = steps.first_stalling()
+    {
+        return own;
+    }
     if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
 }
 
@@ -26,13 +32,14 @@ pub(in crate::runner) fn begin(run: &Concurrency, test: &Test, rules: Rules, ran
 }
 
 /// Returns the actions with which a recording has to begin, so that steps stall in the same way.
-pub(in crate::runner) fn recorded(run: &Concurrency, test: &Test) -> Actions {
-    let first = run.is_used().then(|| Action::Stalling(stalling(test)));
-    first
-        .into_iter()
-        .chain(run.stalls.drawn().into_iter().map(Action::DrawnStall))
-        .map(|action| (Instant::START, action))
-        .collect()
+pub(in crate::runner) fn recorded(run: &Concurrency, test: &Test, gids: &[Gid]) -> Vec<Recorded> {
+    let first = run.is_used().then(|| Recorded::of(Instant::START, 0, Action::Stalling(stalling(test))));
+    let in_group = |stall: Stall| {
+        let number = stall.server.number();
+        let stall = Stall { server: ServerId::new(number % test.servers), ..stall };
+        Recorded::of(Instant::START, gids[number / test.servers], Action::DrawnStall(stall))
+    };
+    first.into_iter().chain(run.stalls.drawn().into_iter().map(in_group)).collect()
 }
 
 /// Returns the deadlock that explains a finding, if a server has a lock that is never released.

@@ -24,12 +24,12 @@ pub(super) struct Member {
 }
 
 impl Member {
-    /// Creates a cluster without servers. `listener` receives its events after the rules.
+    /// Creates a cluster without servers. `listeners` receive its events after the rules.
     pub(in crate::runner) fn new(
         sim: &Sim,
         clock: Rc<Clock>,
         (rules, stage): (Rules, Stage),
-        listener: Option<Rc<RefCell<dyn Sink>>>,
+        listeners: Vec<Rc<RefCell<dyn Sink>>>,
         wants: Wants,
         settings: Settings,
     ) -> Member {
@@ -40,7 +40,7 @@ impl Member {
             let referee = Referee::new(rules, watch.clone(), sim.clone(), notes.clone());
             sinks.extend([watch.clone() as Rc<RefCell<dyn Sink>>, Rc::new(RefCell::new(referee))]);
         }
-        sinks.extend(listener);
+        sinks.extend(listeners);
         let (trace, first) = (Trace::new(clock, sinks, wants), settings.first);
         let cluster = Cluster::with_settings(sim.clone(), sim.group("harness"), trace.clone(), settings);
         notes.watch_over(&cluster, &trace);

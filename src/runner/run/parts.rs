@@ -11,6 +11,7 @@ use crate::base::{Clock, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
 use crate::lab::Test;
 use crate::oracle::{RuleSet, Scope, Watch};
+use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
 use crate::sim::Sim;
 use crate::trace::{Disturbed, Forward, Sink, Trace, Wants};
@@ -25,6 +26,8 @@ pub(super) struct RunParts {
     members: Rc<RefCell<Vec<Rc<Member>>>>,
     /// The rules that see the events of all groups, if the lab has any.
     pub(super) across: Option<Rc<RefCell<Watch>>>,
+    /// The fields of the service, if a rule compares them.
+    pub(super) replicas: Option<Rc<RefCell<States>>>,
     tester: Tester,
     /// The result of the test's script.
     pub(in crate::runner) verdict: Rc<OnceCell<Step>>,
@@ -51,14 +54,19 @@ impl RunParts {
         let mut checked = verdict::rules_of(test, rules);
         let wants = Wants { log_lines: listener.is_some(), inspections: !rules.watching.is_empty() };
 
+        let replicas = replicas::recorder(test, rules.watching, rules.strict, streams.stream("replicas"));
+        let field_budget = if replicas.is_some() { replicas::FIELD_BUDGET } else { 0 };
+        sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
+        let listeners: Vec<Listener> =
+            listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
         let mut across = None;
         let output = match scope_across_groups(lab) {
-            None => Output::Direct(listener),
+            None => Output::Direct(listeners),
             Some(scope) => {
                 let watch = Rc::new(RefCell::new(Watch::new(checked.watching.filter(|rule| rule.scope == scope))));
                 let referee = Referee::new(rules, watch.clone(), sim.clone(), Rc::default());
                 let mut sinks: Vec<Listener> = vec![watch.clone(), Rc::new(RefCell::new(referee))];
-                sinks.extend(listener);
+                sinks.extend(listeners);
                 across = Some(watch);
                 // A group does not know whether the others are up.
                 checked.watching = checked.watching.filter(|rule| rule.scope != Scope::Shards);
@@ -78,7 +86,7 @@ impl RunParts {
         });
         let deployment = Deployment::new(lab, test.servers, shared_trace, make);
         let tester = Tester::of(&deployment, test.parameters.clone());
-        RunParts { sim, deployment, members, across, tester, verdict: Rc::default(), rules }
+        RunParts { sim, deployment, members, across, replicas, tester, verdict: Rc::default(), rules }
     }
 
     pub(super) fn members(&self) -> Vec<Rc<Member>> {
@@ -95,7 +103,7 @@ impl RunParts {
         let steps = async move {
             tester.start_servers().await?;
             if records {
-                tester.cluster().record_actions();
+                tester.deployment().record();
             }
             script.play(tester).await
         };
@@ -118,7 +126,7 @@ fn scope_across_groups(lab: LabKind) -> Option<Scope> {
 /// Where the events of a group go after its own rules have seen them.
 enum Output {
     /// To the caller. Forwarding would slow down the most common tests.
-    Direct(Option<Listener>),
+    Direct(Vec<Listener>),
     /// To the trace of the run.
     Shared(Rc<Trace>, Rc<Disturbed>),
 }
@@ -158,14 +166,14 @@ impl GroupBuilder {
             // All groups take equally many numbers, so that the number of a server tells its position.
             first: position * test.servers,
         };
-        let listener = match &self.output {
-            Output::Direct(listener) => listener.clone(),
+        let listeners = match &self.output {
+            Output::Direct(listeners) => listeners.clone(),
             Output::Shared(trace, disturbed) => {
-                Some(Rc::new(RefCell::new(Forward::new(trace.clone(), settings.first, disturbed.clone()))) as Listener)
+                vec![Rc::new(RefCell::new(Forward::new(trace.clone(), settings.first, disturbed.clone()))) as Listener]
             }
         };
         let stage = test.info.stage();
-        let mut member = Member::new(&self.sim, self.clock.clone(), (rules, stage), listener, self.wants, settings);
+        let mut member = Member::new(&self.sim, self.clock.clone(), (rules, stage), listeners, self.wants, settings);
         member.has_raft = has_raft;
         self.sim.shared::<Concurrency>().clusters.borrow_mut().push(Rc::downgrade(&member.cluster));
         member

@@ -10,7 +10,7 @@ use super::parts::RunParts;
 use super::run_result::Run;
 use super::{goroutines, panics};
 use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
-use crate::cluster::{Actions, Concurrency, Wait};
+use crate::cluster::{Concurrency, Recorded, Wait};
 use crate::lab::Test;
 use crate::sim::{Limits, Pulse, Sim, Simulation};
 use crate::trace::{Event, Sink};
@@ -66,7 +66,7 @@ pub(in crate::runner) struct FinalState {
 }
 
 /// Like [`play`], but also returns what the scenario has done.
-pub(in crate::runner) fn play_recorded(test: &Test, config: &RunConfig, seed: Seed) -> (Run, Actions) {
+pub(in crate::runner) fn play_recorded(test: &Test, config: &RunConfig, seed: Seed) -> (Run, Vec<Recorded>) {
     let played = perform(test, config, seed, None, None, Variation { records: true, ..Variation::default() });
     (played.run, played.actions)
 }
@@ -75,7 +75,7 @@ pub(in crate::runner) fn play_recorded(test: &Test, config: &RunConfig, seed: Se
 struct Played {
     run: Run,
     /// What the scenario has done.
-    actions: Actions,
+    actions: Vec<Recorded>,
     /// Number of WebAssembly instructions of a solution in Go.
     instructions: u64,
     final_state: FinalState,
@@ -134,12 +134,12 @@ fn perform(
     let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone());
     let sim = &parts.sim;
     goroutines::begin(&sim.shared(), test, config.rules, streams.stream("stalls"));
-    sim.shared::<Concurrency>().field_budget.set(config.field_budget);
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
     let run = conclude(&parts, test, ended, pulse.as_deref());
-    let mut actions = if variation.records { goroutines::recorded(&sim.shared(), test) } else { vec![] };
-    actions.extend(parts.deployment.first().recorded_actions());
+    let mut actions =
+        if variation.records { goroutines::recorded(&sim.shared(), test, &parts.deployment.gids()) } else { vec![] };
+    actions.extend(parts.deployment.first().recorded());
     let instructions = sim.instructions();
     let final_state = FinalState { waits: sim.shared::<Concurrency>().waits(), gids: parts.deployment.gids() };
 

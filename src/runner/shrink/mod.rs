@@ -1,10 +1,13 @@
 //! Finds the smallest scenario that fails in the same way as a run.
 //!
 //! The search plays in threads of its own. If time runs out, or a run never ends, the caller still has the best result.
-//! `search` makes steps smaller, and `story` tells what the servers do during each step of the result.
+//! `start` finds the first steps, `search` makes them smaller, and `alike` compares their failures.
+//! `story` tells what the servers do during each step of the result.
 #![expect(clippy::disallowed_types, reason = "the search has a budget of real time, which no run sees")]
 
+mod alike;
 mod search;
+mod start;
 mod story;
 
 use std::sync::Arc;
@@ -12,23 +15,21 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use super::run::config::RunConfig;
-use super::run::outcome::Outcome;
-use super::run::play::{play, play_recorded};
+
+use super::run::play::play_recorded;
 use super::run::run_result::Run;
 use super::scheduling::engine::{Event, Worker, Workers};
 use super::scheduling::schedule::Schedule;
-pub use search::{FailedSteps, fails_alike};
-use search::{Search, try_steps};
+pub use alike::fails_alike;
+pub use search::FailedSteps;
+use search::Search;
 pub use story::{Milestone, Story, story};
 
 use super::scheduling::stop::Stop;
-use crate::base::{self, Seed};
-use crate::cluster::{Action, LabKind};
-use crate::lab::Test;
-use crate::scenario::{Check, Steps};
+use crate::base::Seed;
 
-/// Number of seeds with which the search tries to repeat the run. The original one nearly always suffices.
-const SEEDS: u64 = 50;
+use crate::cluster::Recorded;
+use crate::lab::Test;
 
 /// How to search.
 pub struct Effort {
@@ -55,7 +56,7 @@ pub enum Shrunk {
 /// Why steps cannot repeat a failure.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Obstacle {
-    /// The test needs the sharded service or a lab that only exists in Go, whose calls steps cannot repeat.
+    /// The test has a second shard controller, which steps cannot use.
     Sharded,
     /// The test's own check failed, and no step does the same check.
     Check,
@@ -82,16 +83,26 @@ pub fn shrink(
     mut tell: impl FnMut(&FailedSteps, u64),
 ) -> Shrunk {
     let config = config.into();
-    let stop = Stop::new(&effort.interrupted, Instant::now().checked_add(effort.time_budget));
-    let (jobs, stops) = (effort.jobs, stop.clone());
+    let (jobs, time_budget, interrupted) = (effort.jobs, effort.time_budget, effort.interrupted.clone());
+    // A run that hangs can take most of the budget. So the search gets all of it again.
+    let new_stop = move || Stop::new(&interrupted, Instant::now().checked_add(time_budget));
+    let mut stop = new_stop();
+    let stop_of_search = new_stop.clone();
     let search = move |_, (): &mut (), worker: &Worker<'_, Report>| {
-        search(&test, &config, seed, jobs, &stops, worker);
+        let (whole, recording) = play_recorded(&test, &config, seed);
+        worker.report(Report::Original(whole.clone().into()));
+        if !whole.outcome.passed() {
+            search(&test, &config, seed, (whole, recording), jobs, &stop_of_search(), worker);
+        }
         true
     };
     let (mut original, mut best, mut failed) = (None, None, None);
     for event in Workers::start(1, Schedule::in_order(0..1), &Stop::default(), search).into_iter().flatten() {
         match event {
-            Event::Report(Report::Original(run)) => original = Some(run),
+            Event::Report(Report::Original(run)) => {
+                original = Some(run);
+                stop = new_stop();
+            }
             Event::Report(Report::Failed(obstacle)) => failed = Some(obstacle),
             Event::Report(Report::Better(found, played)) => {
                 tell(&found, played);
@@ -109,17 +120,26 @@ pub fn shrink(
     }
 }
 
-/// Plays the run, repeats it with steps, and makes them smaller.
-fn search(test: &Test, config: &RunConfig, seed: Seed, jobs: usize, stop: &Stop, worker: &Worker<'_, Report>) {
-    let whole = play(test, config, seed, None, None);
-    worker.report(Report::Original(whole.clone().into()));
-    if whole.outcome.passed() {
-        return;
-    }
+/// Repeats a recorded run with steps, and makes them smaller.
+fn search(
+    test: &Test,
+    config: &RunConfig,
+    seed: Seed,
+    (whole, recording): (Run, Vec<Recorded>),
+    jobs: usize,
+    stop: &Stop,
+    worker: &Worker<'_, Report>,
+) {
     let config = &config.with_rules(config.rules.focused_on(&whole));
-    let (run, actions) = play_recorded(test, config, seed);
-    let start = match repeated(test, config, seed, &run, &actions) {
+    // With these rules, the run can end earlier, and with another outcome.
+    let (run, actions) = if whole.also.is_empty() && test.service().is_some() {
+        (whole, recording)
+    } else {
+        play_recorded(test, config, seed)
+    };
+    let start = match start::repeated(test, config, seed, &run, &actions, jobs, stop) {
         Ok(start) => start,
+        Err(_) if stop.reason().is_some() => return,
         Err(obstacle) => {
             worker.report(Report::Failed(obstacle));
             return;
@@ -130,31 +150,4 @@ fn search(test: &Test, config: &RunConfig, seed: Seed, jobs: usize, stop: &Stop,
     };
     better(&start, 2);
     Search::new(start, config, jobs, &|| stop.reason().is_some(), &better).run();
-}
-
-/// Plays steps that do the same as the recorded scenario, until they fail in the same way.
-fn repeated(
-    test: &Test,
-    config: &RunConfig,
-    seed: Seed,
-    run: &Run,
-    actions: &[(base::Instant, Action)],
-) -> Result<FailedSteps, Obstacle> {
-    if test.lab() == LabKind::Sharded || test.lab().is_go_only() {
-        return Err(Obstacle::Sharded);
-    }
-    let failed = if let Outcome::Failed(finding) = &run.outcome { Some(finding) } else { None };
-    let check = failed.and_then(|finding| Check::of(&finding.rule, &finding.evidence));
-    let end = base::Instant::START + run.figures.virtual_time;
-    let steps = Steps::recorded(actions, end, check, test.servers);
-    let (steps, obstacle) = match steps.unfair_step(test.servers, test.unreliable) {
-        // The steps are complete except for commands that only the check of an index needs.
-        Some(_) if matches!(check, Some(Check::Index(_))) => return Err(Obstacle::Check),
-        Some(step) => (steps.with_easier_agreement(), Obstacle::Unfair(step)),
-        None if failed.is_some() && check.is_none() => (steps, Obstacle::Check),
-        None => (steps, Obstacle::Other),
-    };
-    let others = (1..SEEDS).map(|number| seed.of_run("shrink", number));
-    let mut seeds = std::iter::once(seed).chain(others);
-    seeds.find_map(|seed| try_steps(test.clone(), steps.clone(), config, seed, run)).ok_or(obstacle)
 }

@@ -12,9 +12,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use rayon::ThreadPool;
 use rayon::prelude::*;
 
+use super::alike::{hangs, repeats};
 use crate::base::Seed;
-use crate::fact::Fact;
 use crate::lab::Test;
+use crate::oracle::Subject;
 use crate::runner::run::config::RunConfig;
 use crate::runner::run::play::{play, play_recorded};
 use crate::runner::run::run_result::Run;
@@ -44,7 +45,7 @@ pub struct FailedSteps {
 }
 
 /// A smaller scenario that may fail.
-type Candidate = (Test, Steps);
+pub(super) type Candidate = (Test, Steps);
 
 /// The state of a search.
 pub(super) struct Search<'a> {
@@ -52,7 +53,6 @@ pub(super) struct Search<'a> {
     /// The failure that must happen again.
     first: Run,
     config: &'a RunConfig,
-    jobs: usize,
     /// None if threads cannot be started.
     pool: Option<ThreadPool>,
     played: AtomicU64,
@@ -73,17 +73,32 @@ impl<'a> Search<'a> {
     ) -> Search<'a> {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();
         let (first, played) = (start.run.clone(), AtomicU64::new(2));
-        Search { best: start, first, config, jobs, pool, played, seeds: SEEDS, is_over, tell }
+        Search { best: start, first, config, pool, played, seeds: SEEDS, is_over, tell }
     }
 
     /// Searches until nothing can be made smaller, or the time is over.
     pub(super) fn run(mut self) {
         self.rewrite(Steps::in_sequence);
+        if self.best.test.service().is_some() {
+            self.begin_service();
+        }
         self.cut_down();
         self.choose_stalls();
         self.minimise();
         self.make_explicit();
         self.rewrite(Steps::united);
+    }
+
+    /// Runs of services are slow, so the changes come first that remove the most steps with the fewest runs.
+    fn begin_service(&mut self) {
+        self.seeds = 1;
+        self.rewrite(|steps| steps.united().united());
+        if let Some(test) = with_early_snapshots(&self.best.test, &self.first) {
+            self.find(1, |best, _| Some((test.clone(), Steps::clone(&best.steps))));
+        }
+        self.rewrite(Steps::with_short_values);
+        self.omit_steps(self.best.steps.len().div_ceil(LONG).max(2));
+        self.seeds = SEEDS;
     }
 
     /// Removes large parts of a long scenario. Its runs are too slow to try each step.
@@ -117,7 +132,7 @@ impl<'a> Search<'a> {
     fn make_explicit(&mut self) {
         let FailedSteps { test, steps, seed, .. } = &self.best;
         let (_, actions) = play_recorded(test, self.config, *seed);
-        let Some(explicit) = steps.with_explicit_mishaps(&actions) else { return };
+        let Some(explicit) = steps.with_mishaps_of(&actions) else { return };
         self.try_explicit(Test { unreliable: false, ..Test::clone(test) }, &explicit, Search::minimise);
     }
 
@@ -162,7 +177,10 @@ impl<'a> Search<'a> {
                     let start = from + n / 2 * size;
                     let range = start..(start + size).min(best.steps.len());
                     let steps = best.steps.without(range, n % 2 > 0);
-                    (steps != *best.steps).then(|| (Test::clone(&best.test), steps))
+                    // Steps that let clients finish can come back in another order.
+                    let is_smaller = steps.len() < best.steps.len()
+                        || steps.len() == best.steps.len() && steps.slept() < best.steps.slept();
+                    is_smaller.then(|| (Test::clone(&best.test), steps))
                 })
             {
                 succeeded = true;
@@ -235,16 +253,26 @@ impl<'a> Search<'a> {
             let seed = if seed == 0 { best.seed } else { best.seed.of_run("shrink", seed as u64) };
             Some((place, try_steps(test, steps, self.config, seed, &self.first)?))
         };
-        // Small batches: what comes after the first success is wasted.
-        let pool = self.pool.as_ref()?;
-        let (place, found) = (0..attempts).step_by(self.jobs).find_map(|from| {
-            let numbers = from..(from + self.jobs).min(attempts);
-            pool.install(|| numbers.into_par_iter().with_max_len(1).find_map_first(attempt))
-        })?;
+        let (place, found) = first_success(self.pool.as_ref(), attempts, attempt)?;
         (self.tell)(&found, self.played.load(Ordering::Relaxed));
         self.best = found;
         Some(place)
     }
+}
+
+/// Returns the result of the first of `count` attempts that has one.
+pub(super) fn first_success<T: Send>(
+    pool: Option<&ThreadPool>,
+    count: usize,
+    attempt: impl Fn(usize) -> Option<T> + Sync,
+) -> Option<T> {
+    let Some(pool) = pool else { return (0..count).find_map(attempt) };
+    // Small batches: what comes after the first success is wasted.
+    let jobs = pool.current_num_threads();
+    (0..count).step_by(jobs).find_map(|from| {
+        let numbers = from..(from + jobs).min(count);
+        pool.install(|| numbers.into_par_iter().with_max_len(1).find_map_first(&attempt))
+    })
 }
 
 /// Returns variants with fewer servers, or without a property of the network.
@@ -264,6 +292,9 @@ fn calmer(best: &FailedSteps) -> Vec<Candidate> {
     if test.unreliable {
         add(&|test| test.unreliable = false, Steps::clone(steps));
     }
+    if let Some(eager) = with_early_snapshots(test, &best.run) {
+        add(&|test| *test = eager.clone(), Steps::clone(steps));
+    }
     if test.snapshots {
         add(&|test| test.snapshots = false, Steps::clone(steps));
     }
@@ -271,6 +302,16 @@ fn calmer(best: &FailedSteps) -> Vec<Candidate> {
         add(&|test| test.latency = *test.latency.start()..=*test.latency.start(), Steps::clone(steps));
     }
     candidates
+}
+
+/// Returns a test whose service takes a snapshot after every few commands, so that it needs none to fill the log.
+pub(super) fn with_early_snapshots(test: &Test, failed: &Run) -> Option<Test> {
+    /// The smallest limit in the course's tests of concurrent clients.
+    const LIMIT: u64 = 100;
+    failed.outcome.finding().filter(|finding| !finding.is_about(Subject::Sizes))?;
+    let mut test = test.clone();
+    *Arc::make_mut(&mut test.parameters).get_mut("max_raft_state").filter(|limit| **limit > LIMIT)? = LIMIT;
+    Some(test)
 }
 
 /// Plays these steps. Returns the run if it fails in the same way as `first`.
@@ -281,26 +322,17 @@ pub(super) fn try_steps(
     seed: Seed,
     first: &Run,
 ) -> Option<FailedSteps> {
-    if steps.is_empty() || steps.unfair_step(test.servers, test.unreliable).is_some() {
+    let lab = test.lab();
+    if steps.is_empty()
+        || steps.first_unfair(lab, test.servers, test.unreliable).is_some()
+        || hangs(first) && !steps.must_complete(lab)
+    {
         return None;
     }
-    test.script = Script::Steps(Arc::new(steps.clone()));
-    let run = Some(play(&test, config, seed, None, None)).filter(|run| fails_alike(run, first))?;
-    // Keep what a file would contain. Parsing checks the limits of files, and numbers the lines.
+    // Play what a file would contain. Parsing checks the limits of files, and numbers the lines.
     let frame = Frame { servers: test.servers, time_limit: test.time_limit };
-    let steps = Arc::new(Steps::parse_text(&steps.to_string(), frame).ok()?);
+    let steps = Arc::new(Steps::parse_text_for(test.named_lab(), &steps.to_string(), frame).ok()?);
     test.script = Script::Steps(steps.clone());
+    let run = Some(play(&test, config, seed, None, None)).filter(|run| repeats(run, first, lab))?;
     Some(FailedSteps { test: Arc::new(test), steps, seed, run })
-}
-
-/// Returns whether both runs have broken the same rule in the same way.
-pub fn fails_alike(run: &Run, other: &Run) -> bool {
-    let way = |run: &Run| {
-        let finding = run.outcome.finding()?;
-        // These only differ in whether another read has shown the write. The search is free to omit that read.
-        let misses_write = |fact: &&Fact| matches!(fact, Fact::StaleRead { .. } | Fact::MissedWrite { .. });
-        let kind = finding.evidence.first().filter(|fact| !misses_write(fact)).map(Fact::kind);
-        Some((run.outcome.name(), finding.rule.clone(), finding.place.clone(), kind))
-    };
-    way(run).is_some() && way(run) == way(other)
 }

@@ -35,7 +35,8 @@ pub type Story = BTreeMap<usize, Vec<Milestone>>;
 /// Plays the steps again, and returns what happens until they fail.
 pub fn story(found: &FailedSteps, config: impl Into<RunConfig>) -> Story {
     let Some(until) = found.run.outcome.finding().and_then(|finding| finding.at) else { return Story::new() };
-    let narrator = Rc::new(RefCell::new(Narrator { until, ..Narrator::default() }));
+    let narrator =
+        Rc::new(RefCell::new(Narrator { until, has_groups: found.test.lab().has_groups(), ..Narrator::default() }));
     play(&found.test, config, found.seed, Some(narrator.clone()), None);
     let mut narrator = narrator.take();
     narrator.add(Milestone::Failed);
@@ -45,6 +46,7 @@ pub fn story(found: &FailedSteps, config: impl Into<RunConfig>) -> Story {
 #[derive(Default)]
 struct Narrator {
     until: Instant,
+    has_groups: bool,
     /// The last line that has begun.
     line: usize,
     /// Whether the operation that shows the failure has returned. The next step begins at the same instant.
@@ -73,10 +75,14 @@ impl Sink for Narrator {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         match *event {
             _ if at > self.until || self.is_over => {}
-            Event::OperationEnded { .. } | Event::ControllerReturned { .. } => self.is_over = at == self.until,
+            Event::OperationEnded { .. }
+            | Event::ControllerReturned { .. }
+            | Event::Invoked { answer: Some(_), .. } => self.is_over = at == self.until,
             // A step in the background begins after the steps that follow it.
             Event::StepBegan { line, .. } => self.line = self.line.max(line),
             Event::StateChanged { server, term, is_leader: true } => self.add(Milestone::Elected(server.server, term)),
+            // Each group has its own indices.
+            _ if self.has_groups => {}
             Event::CommandAccepted { server, index, .. } => self.add(Milestone::Accepted(server.server, index)),
             Event::SnapshotApplied { server, index, .. } => self.add(Milestone::Installed(server.server, index)),
             Event::Applied { index, .. } if index > self.applied => {

@@ -6,7 +6,7 @@ use crate::base::Gid;
 use crate::trace::Assignment;
 
 /// Returns the next configuration. A group that is not listed joins, and one that is listed leaves.
-pub(super) fn toggled(old: &Assignment, gid: Gid) -> Assignment {
+pub(in crate::scenario) fn toggled(old: &Assignment, gid: Gid) -> Assignment {
     let mut next = Assignment { number: old.number.wrapping_add(1), ..old.clone() };
     match next.groups.binary_search(&gid) {
         Ok(place) => _ = next.groups.remove(place),

@@ -21,14 +21,18 @@ pub(super) const PAUSE: Duration = Duration::from_millis(200);
 
 /// A controller of the solution, and what the tester does with it.
 #[derive(Clone)]
-pub(super) struct Controller {
+pub(in crate::scenario) struct Controller {
     t: Tester,
     pub(super) caller: Client,
 }
 
 impl Controller {
     pub(super) async fn new(t: &Tester) -> Controller {
-        Controller { t: t.clone(), caller: t.deployment().controller().await }
+        Controller::of(t, t.deployment().controller().await)
+    }
+
+    pub(in crate::scenario) fn of(t: &Tester, caller: Client) -> Controller {
+        Controller { t: t.clone(), caller }
     }
 
     /// Makes the first controller, and starts group 1, which gets all shards.
@@ -57,7 +61,7 @@ impl Controller {
         Ok(call.answer.configuration.unwrap_or_default())
     }
 
-    pub(super) async fn query(&self) -> Step<Assignment> {
+    pub(in crate::scenario) async fn query(&self) -> Step<Assignment> {
         self.query_expecting(|_| true, "a configuration").await
     }
 

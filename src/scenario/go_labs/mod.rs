@@ -12,12 +12,12 @@
 //! | `controllers` | 5B and 5C: controllers that die or compete |
 //! | `directed` | 4X and 5X: what the course leaves out |
 
-mod assignments;
+pub(super) mod assignments;
 mod calls;
 mod clients;
 pub(super) mod controllers;
 pub(super) mod directed;
-mod groups;
+pub(super) mod groups;
 pub(super) mod lock;
 pub(super) mod machine;
 pub(super) mod replicated;

@@ -2,6 +2,7 @@
 //!
 //! Some steps contain blocks, so this file and `table` refer to each other.
 
+use std::fmt;
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -9,6 +10,7 @@ use super::part::{Page, Part};
 use super::table::Step;
 use super::words::Words;
 use super::{Position, SyntaxError};
+use crate::base::Gid;
 
 /// How deeply blocks can be nested. The parser and the printer call themselves for each level.
 const DEPTH: usize = 16;
@@ -17,16 +19,61 @@ const DEPTH: usize = 16;
 #[derive(Clone, Debug)]
 pub(super) struct Line {
     pub(super) at: Position,
+    /// The group whose servers and network the step refers to. Most tests only have group 0.
+    pub(super) gid: Gid,
     pub(super) step: Step,
 }
 
 impl PartialEq for Line {
     fn eq(&self, other: &Line) -> bool {
-        self.step == other.step
+        self.gid == other.gid && self.step == other.step
     }
 }
 
 impl Eq for Line {}
+
+impl Line {
+    /// A step that is in no file.
+    pub(super) fn of(step: Step) -> Line {
+        Line::in_group(0, step)
+    }
+
+    pub(super) fn in_group(gid: Gid, step: Step) -> Line {
+        Line { at: Position::default(), gid, step }
+    }
+
+    fn write(&self, page: &mut Page) {
+        self.step.write(page);
+        if self.gid != 0 {
+            page.words(format_args!("in group {}", self.gid));
+        }
+    }
+}
+
+/// Of a step that contains others, writes only the first line.
+impl fmt::Display for Line {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut page = Page::default();
+        self.write(&mut page);
+        f.write_str(page.text().lines().next().unwrap_or_default())
+    }
+}
+
+/// Reads `in group 2` after a step. The name of a server implies its group.
+fn read_group(words: &mut Words, step: &Step) -> Result<Gid, SyntaxError> {
+    let mut gids = std::mem::take(&mut words.implied_groups);
+    if words.has_groups && step.can_have_group() && words.take("in group") {
+        gids.push(words.need_positive()?);
+    }
+    let gid = gids.first().copied().unwrap_or(0);
+    if gids.iter().any(|other| *other != gid) {
+        return words.wrong("all servers of a step must be in one group");
+    }
+    if let Step::Let { name, .. } = step {
+        words.groups.insert(name.0.clone(), gid);
+    }
+    Ok(gid)
+}
 
 /// Steps that are performed one after another. Cheap to clone.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -47,9 +94,10 @@ impl Block {
         while !words.ends_block(open)? {
             let at = words.at();
             let step = Step::read(words)?;
+            let gid = read_group(words, &step)?;
             words.end_step(open.is_some())?;
             words.names.append(&mut words.introduced);
-            lines.push(Line { at, step });
+            lines.push(Line { at, gid, step });
         }
         // Names that a block introduces are unknown after it, because its steps may not be performed.
         words.names.truncate(known);
@@ -58,10 +106,20 @@ impl Block {
         Ok(Block::new(lines))
     }
 
+    /// Returns all steps, including those inside of others.
+    pub(super) fn flattened(&self) -> Vec<&Line> {
+        let mut lines = Vec::new();
+        for line in self.iter() {
+            lines.push(line);
+            lines.extend(line.step.blocks().iter().flat_map(Block::flattened));
+        }
+        lines
+    }
+
     /// Writes each step on a line of its own.
     pub(super) fn write_lines(&self, page: &mut Page) {
         for line in self.iter() {
-            line.step.write(page);
+            line.write(page);
             page.sign("\n");
         }
     }

@@ -4,13 +4,13 @@
 
 use std::time::Duration;
 
-use super::acting::clients;
 use super::block::{Block, Line};
-use super::messages::Side;
+use super::services;
+
 use super::table::Step;
 use super::value::Commands;
 use super::{Frame, SyntaxError};
-use crate::api::ServiceKind;
+use crate::cluster::LabKind;
 
 /// Maximum number of steps that a test performs. A submitted command counts as a step.
 const STEPS: u64 = 100_000;
@@ -28,19 +28,24 @@ struct Use {
 /// Who can use the servers of a test.
 const USERS: [&str; 3] = ["commands for Raft", "clients of a key/value service", "clients of the shard controller"];
 
-/// Checks the steps of a test.
-pub(super) fn check(block: &Block, frame: Frame) -> Result<(), SyntaxError> {
-    let service = clients::service(block);
-    Check { frame, is_in_background: false, service, users: [None; 3] }.block(block).map(drop)
+/// Checks the steps of a test. `named` is the lab that the test names.
+pub(super) fn check(block: &Block, frame: Frame, named: Option<LabKind>) -> Result<(), SyntaxError> {
+    let lab = named.unwrap_or(LabKind::of_service(services::implied(block)));
+    Check { frame, is_in_background: false, lab, users: named.is_none().then_some([None; 3]) }.block(block)?;
+    for line in block.flattened() {
+        if let Some(text) = services::mismatch(line, lab) {
+            return Err(SyntaxError { at: line.at, text });
+        }
+    }
+    Ok(())
 }
 
 struct Check {
     frame: Frame,
     is_in_background: bool,
-    /// The service whose clients the steps use.
-    service: Option<ServiceKind>,
-    /// For each of [`USERS`], the line of its first step.
-    users: [Option<usize>; 3],
+    lab: LabKind,
+    /// For each of [`USERS`], the line of its first step. None if the test names its service.
+    users: Option<[Option<usize>; 3]>,
 }
 
 impl Check {
@@ -102,22 +107,15 @@ impl Check {
 
     /// Remembers who uses the servers. Commands for the tester's own service would confuse another service.
     fn contradiction(&mut self, line: &Line) -> Option<String> {
-        use Step::{Expect, ExpectNothing, One, Start};
-        if !line.step.blocks().is_empty() {
-            return None;
-        }
-        let user = match clients::service(std::slice::from_ref(line)) {
-            Some(ServiceKind::Controller) => 2,
-            // Clients of both services can choose the servers that they reach.
-            _ if matches!(line.step, Step::Reach { .. }) && self.service == Some(ServiceKind::Controller) => 2,
-            Some(_) => 1,
-            None if matches!(line.step, One { .. } | Start { .. } | Expect { .. } | ExpectNothing { .. }) => 0,
-            None => return None,
-        };
-        self.users[user].get_or_insert(line.at.line);
-        let mut users = USERS.iter().zip(self.users).filter_map(|(user, line)| Some((user, line?)));
+        let user = [line.step.is_command(), line.step.key().is_some(), line.step.is_configuration()]
+            .iter()
+            .position(|is| *is)?;
+        let lines = self.users.as_mut()?;
+        lines[user].get_or_insert(line.at.line);
+        let hint = if lines[0].is_none() { "; for both, set `service` to \"shardkv\" or \"shardkv1\"" } else { "" };
+        let mut users = USERS.iter().zip(*lines).filter_map(|(user, line)| Some((user, line?)));
         let ((one, first), (other, second)) = (users.next()?, users.next()?);
-        Some(format!("a test uses either {one}, as in line {first}, or {other}, as in line {second}"))
+        Some(format!("a test uses either {one}, as in line {first}, or {other}, as in line {second}{hint}"))
     }
 
     fn nonsense(&self, step: &Step) -> Option<String> {
@@ -125,13 +123,13 @@ impl Check {
             Step::AwaitBackground { .. } if self.is_in_background => {
                 "steps in the background cannot wait for themselves"
             }
-            Step::Copy { messages, .. } if messages.side == Side::Replies => {
+            Step::Copy { messages, .. } if messages.side.is_reply() => {
                 "only requests can be copied, because nobody waits for a second reply"
             }
             Step::DuplicateOne { message, .. } if message.is_reply => {
                 "only requests can arrive twice, because nobody waits for a second reply"
             }
-            Step::SlowServices { .. } | Step::StopSnapshots { .. } if self.service.is_some() => {
+            Step::SlowServices { .. } | Step::StopSnapshots { .. } if self.lab != LabKind::Raft => {
                 "this step changes the tester's service, but tests with clients use the implementation's own"
             }
             // The rules allow a server 10 s to make progress. A slower service would make correct ones fail.

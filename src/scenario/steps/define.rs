@@ -1,4 +1,4 @@
-//! The macro that creates [`Step`](super::Step) and the entries of the guide from a table.
+//! The macro that creates [`Step`](super::table::Step) and the entries of the guide from a table.
 
 /// Steps with a common subject.
 pub(super) struct Topic {

@@ -25,6 +25,13 @@ A test of your own consists of steps in a file, which `raftlab test mine.toml` p
 There is one step per line. Comments begin with `#`. A fault lasts until `heal`, or until `end` with the name that `as` gives it.
 
 Words in capitals stand for something else, which is explained at the end. Parts in brackets are optional.
+
+Steps with keys use the replicated key/value service, and those with configurations the shard controller. For any other service,
+the test names it: `service = "shardkv"`, `"kvsrv"` or, since 2025, `"kvsrv1"`, `"lock1"`, `"rsm1"`, `"kvraft1"` and `"shardkv1"`.
+
+In a sharded service, a step about servers or messages ends with their group: `crash leader in group 2`. Each group counts its servers
+from S0. Without a group, the step is about the servers that store the configurations. `shardkv` has the groups 100 to 102, which have to
+join, and its first clerk is C1. `shardkv1` begins with all shards in group 1.
 "#;
 
 /// Returns the explanation of the language in Markdown.

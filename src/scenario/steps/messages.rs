@@ -29,6 +29,14 @@ pub(super) enum Side {
     Replies,
     /// Requests of clients.
     ClientRequests,
+    /// Replies to clients.
+    ClientReplies,
+}
+
+impl Side {
+    pub(super) fn is_reply(self) -> bool {
+        matches!(self, Side::Replies | Side::ClientReplies)
+    }
 }
 
 /// The kinds of RPCs with their words.
@@ -39,10 +47,11 @@ const KINDS: [(&str, RpcKind); 3] = [
 ];
 
 /// The sides with their words: several messages, and one.
-const SIDES: [(&str, &str, Side); 3] = [
+const SIDES: [(&str, &str, Side); 4] = [
     ("requests", "request", Side::Requests),
     ("replies", "reply", Side::Replies),
     ("client requests", "client request", Side::ClientRequests),
+    ("client replies", "client reply", Side::ClientReplies),
 ];
 
 impl Filter {
@@ -68,7 +77,7 @@ impl Filter {
 impl Part for Filter {
     const NAME: &'static str = "MESSAGES";
     const SAYS: &'static str = "messages between servers: `requests`, `replies`, `AppendEntries requests with entries`, `accepting \
-                                RequestVote replies from S1 to leader`, and so on. `client requests` are those of clients.";
+                                RequestVote replies from S1 to leader`, and so on. `client requests` and `client replies` are those of clients.";
 
     fn read(words: &mut Words) -> Result<Filter, SyntaxError> {
         let accepting = if words.take("accepting") { Some(true) } else { words.take("refusing").then_some(false) };
@@ -76,7 +85,7 @@ impl Part for Filter {
         let is_possible = |side: &Side| match side {
             Side::Requests => accepting.is_none(),
             Side::Replies => true,
-            Side::ClientRequests => accepting.is_none() && kind.is_none(),
+            Side::ClientRequests | Side::ClientReplies => accepting.is_none() && kind.is_none(),
         };
         let mut sides = SIDES.iter().filter(|(.., side)| is_possible(side));
         let side = sides.find(|(several, one, _)| words.take(several) || words.take(one)).map(|(.., side)| *side);
@@ -140,7 +149,7 @@ impl Part for OneMessage {
 
     fn read(words: &mut Words) -> Result<OneMessage, SyntaxError> {
         let (is_reply, number, requests) = (words.take("reply to the"), ordinal(words)?, Filter::read(words)?);
-        if requests.side == Side::Replies {
+        if requests.side.is_reply() {
             return words.wrong("choose a reply by its request, as in `the reply to the next request`");
         }
         Ok(OneMessage { is_reply, number, requests })

@@ -6,8 +6,9 @@
 //! | File | Content |
 //! |---|---|
 //! | `acting/` | Performs steps |
+//! | `shrinking/` | Turns a recording into steps, and makes them smaller |
 //! | `table` | All steps, with their clauses and explanations |
-//! | `define` | The macro that creates [`Step`] and the entries of the guide from this table |
+//! | `define` | The macro that creates `Step` and the entries of the guide from this table |
 //! | `part` | What the parts of a step have in common, and how optional ones are marked |
 //! | `token` | Splits a text into words |
 //! | `words` | Reads words, and remembers what else could have followed |
@@ -19,10 +20,7 @@
 //! | `stalls` | Goroutines that lose the processor |
 //! | `block` | Steps that belong together, and choices between them |
 //! | `check` | Mistakes that concern several steps, and limits |
-//! | `recorded` | Turns what any scenario has done into steps |
-//! | `smaller` | Smaller and simpler variants of steps |
-//! | `operations` | Such variants for clients of the key/value service |
-//! | `fair` | Whether correct implementations can pass |
+//! | `services` | Which steps belong to which service |
 //! | `guide` | The explanation of the language |
 
 mod acting;
@@ -31,15 +29,16 @@ mod define;
 mod block;
 mod check;
 mod controller;
-mod fair;
+
 mod guide;
 mod messages;
 mod names;
-mod operations;
+
 mod part;
-mod recorded;
+
 mod servers;
-mod smaller;
+mod services;
+mod shrinking;
 mod stalls;
 mod table;
 #[cfg(test)]
@@ -57,9 +56,9 @@ use words::Words;
 
 use super::tester::{Play, Tester};
 use crate::api::ServiceKind;
+use crate::cluster::LabKind;
 pub use guide::guide;
-pub use recorded::Check;
-use table::Step;
+pub(crate) use shrinking::ending::Ending;
 
 /// A position in a file. Lines and columns are counted from 1.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -100,9 +99,19 @@ impl Steps {
     /// # Errors
     /// If the text contains a mistake.
     pub fn parse(text: impl IntoIterator<Item = (Position, char)>, frame: Frame) -> Result<Steps, SyntaxError> {
+        Steps::parse_for(None, text, frame)
+    }
+
+    /// Like [`Steps::parse`], for a test that may name its lab.
+    pub(crate) fn parse_for(
+        lab: Option<LabKind>,
+        text: impl IntoIterator<Item = (Position, char)>,
+        frame: Frame,
+    ) -> Result<Steps, SyntaxError> {
         let mut words = Words::new(token::tokens(text)?, frame.servers, guide::form);
+        words.has_groups = lab.is_some_and(LabKind::has_groups);
         let block = Block::read_lines(&mut words, None)?;
-        check::check(&block, frame)?;
+        check::check(&block, frame, lab)?;
         Ok(Steps { block })
     }
 
@@ -111,10 +120,14 @@ impl Steps {
     /// # Errors
     /// If the text contains a mistake.
     pub fn parse_text(text: &str, frame: Frame) -> Result<Steps, SyntaxError> {
+        Steps::parse_text_for(None, text, frame)
+    }
+
+    pub(crate) fn parse_text_for(lab: Option<LabKind>, text: &str, frame: Frame) -> Result<Steps, SyntaxError> {
         let characters = text.split_inclusive('\n').zip(1..).flat_map(|(text, line)| {
             text.chars().zip(1..).map(move |(letter, column)| (Position { line, column }, letter))
         });
-        Steps::parse(characters, frame)
+        Steps::parse_for(lab, characters, frame)
     }
 
     /// Returns whether there are no steps.
@@ -124,7 +137,7 @@ impl Steps {
 
     /// Returns the service that the steps need above Raft, if they need one.
     pub fn service(&self) -> Option<ServiceKind> {
-        acting::clients::service(&self.block)
+        services::implied(&self.block)
     }
 
     /// Performs the steps.
@@ -139,14 +152,5 @@ impl fmt::Display for Steps {
         let mut page = Page::default();
         self.block.write_lines(&mut page);
         f.write_str(page.text())
-    }
-}
-
-/// Writes one step. Of a step that contains others, writes only the first line.
-impl fmt::Display for Step {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut page = Page::default();
-        self.write(&mut page);
-        f.write_str(page.text().lines().next().unwrap_or_default())
     }
 }

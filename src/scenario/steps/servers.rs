@@ -71,6 +71,7 @@ impl Part for Server {
         let role = if let Some((_, role)) = ROLES.iter().find(|(phrase, _)| words.take(phrase)) {
             role.clone()
         } else if let Some(name) = words.take_known(&[Sort::Server]) {
+            words.implied_groups.extend(words.groups.get(&name));
             Role::Named(name)
         } else {
             Role::Number(words.take_server_number()?.ok_or_else(|| words.unexpected())?)
@@ -254,7 +255,7 @@ impl Part for Count {
 pub(super) struct Client(pub(super) ClientId);
 
 /// Number of clients that a test can have.
-const CLIENTS: u32 = 100;
+pub(super) const CLIENTS: u32 = 1_000;
 
 impl Part for Client {
     const NAME: &'static str = "CLIENT";

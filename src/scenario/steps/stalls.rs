@@ -2,13 +2,13 @@
 
 use super::block::Line;
 use super::part::{Page, Part};
-use super::recorded::one;
+use super::shrinking::recorded::one;
 use super::table::Step;
 use super::value::{Index, Text, Time};
 use super::words::Words;
 use super::{Steps, SyntaxError};
-use crate::base::Instant;
-use crate::cluster::{Action, Stall, Stalling};
+
+use crate::cluster::{Action, Recorded, Stall, Stalling};
 
 const WORDS: [(&str, Stalling); 3] = [("none", Stalling::None), ("short", Stalling::Short), ("harsh", Stalling::Harsh)];
 
@@ -38,16 +38,22 @@ fn is_stalling(line: &Line) -> bool {
 }
 
 impl Steps {
+    /// Returns how goroutines stall, if the first step says it. This also holds while a sharded service starts.
+    pub(crate) fn first_stalling(&self) -> Option<Stalling> {
+        if let Step::Stalls { stalling } = self.block.first()?.step { Some(stalling) } else { None }
+    }
+
     pub(crate) fn sets_stalling(&self) -> bool {
         self.block.iter().any(is_stalling)
     }
 
     /// Returns these steps with the stalls of a recording instead of random ones. Returns none if they do not set any.
-    pub(crate) fn with_chosen_stalls(&self, actions: &[(Instant, Action)]) -> Option<Steps> {
-        let drawn = actions
-            .iter()
-            .filter_map(|(_, action)| if let Action::DrawnStall(stall) = action { Some(step(stall)) } else { None });
-        let first = std::iter::once(Step::Stalls { stalling: Stalling::None }).chain(drawn).map(Line::of);
+    pub(crate) fn with_chosen_stalls(&self, recording: &[Recorded]) -> Option<Steps> {
+        let drawn = recording.iter().filter_map(|entry| match entry.action()? {
+            Action::DrawnStall(stall) => Some(Line::in_group(entry.gid, step(stall))),
+            _ => None,
+        });
+        let first = std::iter::once(Line::of(Step::Stalls { stalling: Stalling::None })).chain(drawn);
         let others = self.block.iter().filter(|line| !is_stalling(line)).cloned();
         self.sets_stalling().then(|| Steps::sound(first.chain(others).collect()))
     }

@@ -13,6 +13,7 @@ use super::servers::{Client, Count, Direction, Server, Servers, Sides};
 use super::value::{Chance, Commands, Connecting, Content, Index, Network, Range, Retry, Text, Time, Times, Value};
 use super::words::Words;
 use crate::cluster::Stalling;
+use crate::trace::Submitted;
 
 steps! {
     "Commands" {
@@ -106,21 +107,39 @@ steps! {
     }
     "Clients of the key/value service" {
         /// Replaces the value of a key: first the key, then the value.
-        Put("put") { "" key: Text, "" value: Text, "by" client: Option<Client>, "within" limit: Option<Time> }
+        /// If keys have versions, it reads the version and tries until it succeeds. With `at version`, it only calls `Put` once.
+        Put("put") {
+            "" key: Text, "" value: Text, "at version" version: Option<Number>, "by" client: Option<Client>,
+            "within" limit: Option<Time>
+        }
         /// Appends to the value of a key.
         Append("append") { "" key: Text, "" value: Text, "by" client: Option<Client>, "within" limit: Option<Time> }
         /// Reads the value of a key. With `expecting`, the test fails if it is another one.
         Get("get") {
             "" key: Text, "expecting" value: Option<Text>, "by" client: Option<Client>, "within" limit: Option<Time>
         }
+        /// Lets a client write and read a key without a pause, until all other steps have ended. The rules check the results.
+        KeepWriting("keep writing") { "" key: Text, "by" client: Option<Client> }
+        /// Lets a client reach no server. The test no longer waits for its operations in the background.
+        Isolate("isolate") { "" client: Client }
         /// Lets a client reach only these servers. Every further step of this kind adds servers. Without one, a client reaches
         /// all servers.
         Reach("client") { "" client: Client, "reaches" servers: Servers }
     }
-    "Clients of the shard controller" {
-        /// Adds groups of three servers.
+    "Locks and the replicated state machine" {
+        /// Takes a lock, unless the client holds it.
+        Lock("lock") { "" name: Text, "by" client: Option<Client> }
+        /// Releases a lock, if the client holds it.
+        Unlock("unlock") { "" name: Text, "by" client: Option<Client> }
+        /// Calls `Submit` on a server. Without one, tries all servers until one succeeds. The rules check the reply.
+        Submit("submit") { "" request: Submitted, "on" server: Option<Server>, "by" client: Option<Client> }
+    }
+    "Configurations" {
+        /// Lets a controller of `shardkv1` call `InitController`. All except `C0` also do this before their first step.
+        TakeOver("take over") { "by" client: Client }
+        /// Adds groups. In `shardkv1`, this starts their servers, and waits until the shards have moved.
         Join("join") { "" groups: Gids, "by" client: Option<Client> }
-        /// Removes groups.
+        /// Removes groups. In `shardkv1`, their servers then stay down until they join again, and the last group does not leave.
         Leave("leave") { "" groups: Gids, "by" client: Option<Client> }
         /// Assigns a shard to a group.
         Move("move shard") { "" shard: Shard, "to" group: Gid, "by" client: Option<Client> }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::table::TOPICS;
 use super::{Frame, Steps, SyntaxError, guide};
 use crate::api::ServiceKind;
+use crate::cluster::LabKind;
 
 const FRAME: Frame = Frame { servers: 5, time_limit: Duration::from_secs(120) };
 
@@ -37,6 +38,63 @@ query 4 by C2
 client C2 reaches S0
 "#;
 
+const OF_SERVICES: [(LabKind, &str); 4] = [
+    (LabKind::Lock, "lock \"a\" by C1\nput \"k\" \"v\" at version 0\nunlock \"a\" by C1\n"),
+    (LabKind::Machine, "submit Inc\nsubmit Echo 3 on leader by C2\n"),
+    (LabKind::Sharded, "join 100\nkeep writing \"k\" by C2\nhold client replies as held in group 100\nend held\n"),
+    (LabKind::MovingShards, "isolate C0\ntake over by C1\ncrash leader in group 2\n"),
+];
+
+fn parse_for(lab: LabKind, text: &str) -> Result<Steps, SyntaxError> {
+    Steps::parse_text_for(Some(lab), text, FRAME)
+}
+
+#[test]
+fn steps_must_fit_their_service() {
+    for (lab, text) in OF_SERVICES {
+        assert_eq!(parse_for(lab, text).expect(text).to_string(), text);
+    }
+    let named = parse_for(LabKind::MovingShards, "let x = leader in group 2\ncrash x").expect("it is sound");
+    assert!(named.to_string().ends_with("crash x in group 2\n"));
+    assert!(mistake("lock \"a\"").ends_with("needs a test with `service = \"lock1\"`"));
+    for (lab, text, said) in [
+        (LabKind::MovingShards, "crash leader", "name the group"),
+        (LabKind::MovingShards, "let x = S0 in group 2\ncrash x in group 1", "must be in one group"),
+        (LabKind::MovingShards, "background { join 99 }", "the groups are 1 to 35"),
+        (LabKind::Sharded, "join 1", "the groups are 100, 101, 102"),
+        (LabKind::Single, "restart S0", "never crashes"),
+        (LabKind::Machine, "one", "no `service`"),
+    ] {
+        let found = parse_for(lab, text).expect_err(text).text;
+        assert!(found.contains(said), "{text}: {found}");
+    }
+}
+
+#[test]
+fn calls_are_fair_if_correct_services_complete_them() {
+    for (lab, text, is_fair) in [
+        (LabKind::Sharded, "background { get 'k' }", false),
+        (LabKind::Sharded, "join 100\nleave 100", false),
+        (LabKind::Sharded, "join 100\ncrash S0, S1, S2 in group 100\nget 'k'", false),
+        (LabKind::Sharded, "join 100\ncrash S0, S1 in group 100\ncrash S2 in group 101\nget 'k'", true),
+        (LabKind::Lock, "lock 'a'\nlock 'a' by C1", false),
+        (LabKind::Lock, "lock 'a'\nunlock 'a'\nlock 'a' by C1", true),
+        (
+            LabKind::Lock,
+            "lock 'a'\nbackground { lock 'b' }\nbackground { lock 'b' by C1 }\nbackground { lock 'a' by C1 }",
+            false,
+        ),
+        (LabKind::MovingShards, "background { join 2 }\nisolate C0\nget 'k' by C1", false),
+        (LabKind::MovingShards, "background { join 2 }\nisolate C0\ntake over by C2\nget 'k' by C1", true),
+    ] {
+        assert_eq!(
+            parse_for(lab, text).expect(text).first_unfair(lab, FRAME.servers, false).is_none(),
+            is_fair,
+            "{text}"
+        );
+    }
+}
+
 #[test]
 fn printed_steps_parse_to_the_same_steps() {
     for text in [COMMANDS, CLIENTS, CONTROLLER] {
@@ -56,7 +114,13 @@ fn every_step_is_tested_and_can_be_parsed() {
     for (place, verb) in verbs.iter().enumerate() {
         let is_used =
             |text: &str| text.lines().any(|line| format!("{} ", line.trim()).starts_with(&format!("{verb} ")));
-        assert!(is_used(COMMANDS) || is_used(CLIENTS) || is_used(CONTROLLER), "{verb}");
+        assert!(
+            is_used(COMMANDS)
+                || is_used(CLIENTS)
+                || is_used(CONTROLLER)
+                || OF_SERVICES.iter().any(|(_, text)| is_used(text)),
+            "{verb}"
+        );
         let hidden = verbs[place + 1..].iter().find(|later| format!("{later} ").starts_with(&format!("{verb} ")));
         assert_eq!(hidden, None, "the parser never gets there, because it tries `{verb}` first");
     }
@@ -136,7 +200,7 @@ fn syntax_errors_show_position_and_alternatives() {
             "3:1: a test uses either clients of a key/value service, as in line 3",
         ),
         ("move shard 10 to 1", "1:12: there are 10 shards, 0 to 9"),
-        ("client C100 reaches all", "1:8: a test has at most 100 clients"),
+        ("client C1000 reaches all", "1:8: a test has at most 1000 clients"),
         ("background { wait for background }", "1:14: steps in the background cannot wait for themselves"),
     ] {
         let found = mistake(text);
@@ -212,6 +276,10 @@ fn recorded_operations_become_a_sequence_and_a_loop() {
 fn steps_are_fair_if_correct_implementations_can_pass() {
     for (text, is_fair) in [
         ("crash S0, S1, S2", true),
+        ("disconnect leader, leader + 1, leader + 2\nsleep 2 s\nexpect no leader", true),
+        ("disconnect leader, leader + 1\nexpect no leader", false),
+        ("disconnect S0, S1, S2\nexpect no leader", false),
+        ("expect a leader\nexpect the same term", false),
         ("crash S0, S1, S2\nexpect a leader", false),
         ("disconnect S0\none 1 on 4 servers", true),
         ("disconnect S0\none 1", false),

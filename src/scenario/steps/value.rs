@@ -7,6 +7,7 @@ use super::part::{Page, Part};
 use super::token::Kind;
 use super::words::Words;
 use crate::base::{Command, Random};
+use crate::trace::Submitted;
 
 impl Words {
     /// Takes a whole number. Returns none if there is something else.
@@ -367,6 +368,29 @@ impl Part for Content {
         match self {
             Content::Something => page.words("something"),
             Content::This(value) => value.write(page),
+        }
+    }
+}
+
+impl Part for Submitted {
+    const NAME: &'static str = "REQUEST";
+    const SAYS: &'static str =
+        "a request to the tester's counter: `Inc`, `Null`, or `Echo` with the number that it returns.";
+
+    fn read(words: &mut Words) -> Result<Submitted, SyntaxError> {
+        if words.take("Echo") {
+            return words.need_positive().map(Submitted::Echo);
+        }
+        [Submitted::Inc, Submitted::Null]
+            .into_iter()
+            .find(|request| words.take(request.name()))
+            .ok_or_else(|| words.unexpected())
+    }
+
+    fn write(&self, page: &mut Page) {
+        page.words(self.name());
+        if let Submitted::Echo(number) = self {
+            page.words(number);
         }
     }
 }

@@ -1,10 +1,12 @@
 //! Reads the words of a text, and remembers what else could have followed.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
 use super::token::{Kind, Token, shown};
 use super::{Position, SyntaxError};
+use crate::base::Gid;
 
 /// Minimum similarity of a word that is suggested for a wrong one.
 const SIMILAR: f64 = 0.75;
@@ -47,6 +49,11 @@ pub(super) struct Words {
     pub(super) names: Vec<(Name, Sort)>,
     /// The names that the current step introduces. The next step can use them.
     pub(super) introduced: Vec<(Name, Sort)>,
+    /// Whether the test has several groups of servers.
+    pub(super) has_groups: bool,
+    /// The group of each named server, and those of the names that the current step uses.
+    pub(super) groups: BTreeMap<Name, Gid>,
+    pub(super) implied_groups: Vec<Gid>,
     /// Number of servers of the test.
     pub(super) servers: usize,
     /// How many blocks contain this point.
@@ -59,7 +66,20 @@ impl Words {
     /// Messages quote the `form` of the current step.
     pub(super) fn new(tokens: Vec<Token>, servers: usize, form: fn(&str) -> Option<String>) -> Words {
         let (possible, names, introduced) = ((0, vec![]), vec![], vec![]);
-        Words { tokens, next: 0, possible, verb: "", names, introduced, servers, depth: 0, form }
+        Words {
+            tokens,
+            next: 0,
+            possible,
+            verb: "",
+            names,
+            introduced,
+            has_groups: false,
+            groups: BTreeMap::new(),
+            implied_groups: vec![],
+            servers,
+            depth: 0,
+            form,
+        }
     }
 
     /// Returns the index of the next token.

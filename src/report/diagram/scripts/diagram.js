@@ -57,6 +57,7 @@
             this.drawSelected(frame);
             raftlab.drawFailure(frame);
             this.drawNames(frame);
+      raftlab.drawShards(frame);
             byId("notice").hidden = isComplete;
             byId("notice").textContent = "Zoom in to see everything";
         }

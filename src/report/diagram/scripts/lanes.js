@@ -103,13 +103,13 @@
 
     raftlab.drawRoles = frame => frame.eachServer((server, row) => {
         eachVisible(frame, frame.page.histories[server].periods, (period, start, length) => {
-            if (LOOKS[period.role]) drawRole(frame, row, period, start, length);
+            if (LOOKS[period.role]) drawRole(frame, row, period, start, length, frame.page.shards.hasRaft(server));
             else drawGap(frame, row, period.role, start, length);
         });
         fadeAfterCauses(frame, server, row);
     });
 
-    function drawRole({ pen, colours, font }, row, { role, term }, start, length) {
+    function drawRole({ pen, colours, font }, row, { role, term }, start, length, hasRaft) {
         const [fill, ink] = LOOKS[role](colours);
         pen.fillStyle = fill;
         pen.beginPath();
@@ -118,7 +118,7 @@
         const short = length > 60 ? `term ${term}` : String(term);
         const text = role !== "follower" && length > 96 ? `${role}, term ${term}` : short;
         pen.font = font(10.5, 600);
-        if (pen.measureText(text).width + 8 > length) return;
+        if (!hasRaft || pen.measureText(text).width + 8 > length) return;
         pen.fillStyle = ink;
         pen.fillText(text, start + 5, row.middle + 4);
     }

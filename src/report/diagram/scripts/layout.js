@@ -7,16 +7,19 @@
 
     /** Returns the rows by lane: `{ index, top, height, middle }`. */
     raftlab.layout = (page, height) => {
-        const servers = [...page.histories.keys()].filter(server => page.filters.hasLane(server));
+        // In a sharded service, some numbers belong to no server.
+    const exists = server => !page.shards.height || page.histories[server].periods.length > 0;
+    const servers = [...page.histories.keys()].filter(server => exists(server) && page.filters.hasLane(server));
+    const start = AXIS + page.shards.height;
         const clients = page.filters.hasLane(CLIENTS) ? page.clientRows : { count: 0, of: new Map() };
-        const room = height - AXIS;
+        const room = height - start;
         const clientHeight = clients.count ? clamp((room * 0.35) / clients.count, 8, 22) : 0;
         const left = room - (clients.count ? clientHeight * clients.count + 8 : 0);
-        const serverHeight = Math.max(30, left / Math.max(1, servers.length));
+        const serverHeight = Math.max(page.shards.height ? 14 : 30, left / Math.max(1, servers.length));
         const rows = new Map();
         const add = (lane, index, top, high) => rows.set(lane, { index, top, height: high, middle: top + high / 2 });
-        servers.forEach((server, index) => add(server, index, AXIS + index * serverHeight, serverHeight));
-        const bottom = AXIS + servers.length * serverHeight;
+        servers.forEach((server, index) => add(server, index, start + index * serverHeight, serverHeight));
+        const bottom = start + servers.length * serverHeight;
         for (const [lane, row] of clients.of) {
             add(lane, servers.length + row, bottom + row * clientHeight, clientHeight);
         }

@@ -11,7 +11,8 @@
         constructor(about, trace) {
             Object.assign(this, { about, trace });
             this.histories = raftlab.histories(trace);
-            this.clientRows = raftlab.clientRows(trace);
+            this.shards = new raftlab.Shards(trace);
+      this.clientRows = raftlab.clientRows(trace);
             this.colours = raftlab.colours();
             this.failure = about.failure ? new raftlab.Failure(trace, about.failure) : null;
             /** What can have caused the failure or a chosen event. Everything else is faded. Null if nothing is. */

@@ -38,7 +38,11 @@
             const rows = [...layout(page, byId("diagram").clientHeight)].filter(([lane]) => lane < page.trace.servers);
             const servers = rows.map(([server, row]) => this.snapshot(server, row));
             const marked = page.failure?.isShown(page.now) ? page.failure.indices : [];
-            const { columns, leader } = raftlab.columns(servers, marked, byId("rows").clientWidth);
+            // Each group has its own indices, so only the logs of one fit below the same heads.
+      const { gids } = page.shards;
+      const chosen = gids[page.trace.lanes[page.selected]] ?? gids[page.trace.calls[page.selected]?.to];
+      for (const each of servers) each.hasLog = gids[each.server] === chosen;
+      const { columns, leader } = raftlab.columns(servers.filter(({ hasLog }) => hasLog), marked, byId("rows").clientWidth);
             byId("servers").style.setProperty("--columns", raftlab.template(columns));
             byId("indices").replaceChildren(...raftlab.heads(columns, marked));
             byId("rows").replaceChildren(...servers.map(server => this.row(server, columns, leader)));
@@ -50,7 +54,8 @@
             const [state, before] = [states.at(server, now), states.before(server, now)];
             const reported = histories[server].periods.findLast(({ from }) => from <= now)?.role ?? "not started";
             const isDown = !["follower", "candidate", "leader"].includes(reported);
-            return { server, row, state, before, isDown, role: isDown ? reported : state?.role ?? reported };
+            if (!this.page.shards.hasRaft(server)) return { server, row, isDown, role: isDown ? reported : "no Raft" };
+      return { server, row, state, before, isDown, role: isDown ? reported : state?.role ?? reported };
         }
 
         row(each, columns, leader) {
@@ -59,13 +64,15 @@
             const className = ["server", isDown && "down", isInvolved && "involved"].filter(Boolean).join(" ");
             const result = element("div", { className, dataset: { server } }, this.facts(each));
             Object.assign(result.style, { top: `${row.top}px`, height: `${row.height}px` });
-            if (state) result.append(...this.log(each, columns, leader));
+            if (state && each.hasLog) result.append(...this.log(each, columns, leader));
             return result;
         }
 
         facts({ server, state, before, role }) {
             const head = element("div", { className: "facts" }, element("b", { className: "name" }, `S${server}`));
-            head.append(span(`role ${role.replace(" ", "-")}`, role));
+            const group = this.page.shards.nameOf(server);
+      if (group) head.append(span("soft", group));
+      head.append(span(`role ${role.replace(" ", "-")}`, role));
             if (!state) return head;
             const { term, applied } = state;
             // At the failure, changes are often the point.

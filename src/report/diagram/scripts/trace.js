@@ -23,7 +23,7 @@
         CLNT: Group.CLIENTS, TEST: Group.TESTER, INFO: Group.OWN, WARN: Group.OWN, ERRO: Group.OWN, TRCE: Group.OWN,
     };
 
-    const CLIENTS = 32;
+    const CLIENTS = 256;
     const MOST_LANES = 4096;
     const TESTER = -1;
 

@@ -22,6 +22,10 @@ impl Reading<'_> {
             Fact::CallNotReturned { client, operation, key, called } => Some((*client, operation, key, *called)),
             _ => None,
         })?;
+        if record.lab == LabKind::Machine {
+            let submits = record.final_state.waits.iter().filter(|wait| wait.waiter == Waiter::Submit);
+            return self.waiting(submits.min_by_key(|wait| wait.since), called, "the call waits here");
+        }
         let operation = record.calls.operations.get(&client)?;
         // What has only happened in the first half of the wait is over.
         let recently = called + end.since(called) / 2;

@@ -3,22 +3,19 @@
 //! | File | Contents |
 //! |---|---|
 //! | `calls` | Records what the clients have tried |
-//! | `state` | Records the commands, and the changes of the servers' fields |
 //! | `hang` | Why a call does not return |
-//! | `replicas` | Where replicas with the same commands differ |
 //! | `results` | The lines behind a wrong result |
 
 mod calls;
 mod hang;
-mod replicas;
+
 mod results;
-mod state;
 
 use self::calls::Calls;
-use self::state::States;
 use crate::base::Instant;
 use crate::cluster::LabKind;
 use crate::lab::Test;
+use crate::runner::replicas::state::States;
 use crate::runner::run::play::FinalState;
 use crate::trace::{Event, Sink};
 

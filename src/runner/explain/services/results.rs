@@ -1,13 +1,14 @@
 //! Which lines explain a wrong result of a service.
 
-use super::replicas::Difference;
-use super::state::Change;
+use super::calls::IgnoredRefusal;
 use crate::base::{Instant, ServerId};
 use crate::cluster::LabKind;
 use crate::fact::{ClientOperation, Fact};
 use crate::oracle::EXACTLY_ONCE;
 use crate::runner::explain::reading::Reading;
 use crate::runner::explain::steps::{Shown, Step};
+use crate::runner::replicas::difference::Difference;
+use crate::runner::replicas::state::Change;
 use crate::runner::run::outcome::Finding;
 use crate::trace::{Effect, Writer};
 
@@ -21,9 +22,34 @@ impl<'a> Reading<'a> {
                 None if finding.rule == EXACTLY_ONCE => {
                     self.stored(finding.evidence.iter().find_map(Fact::read_operation)?)
                 }
-                None => None,
+                None => self.ignored_refusal(at).or_else(|| self.stored_configuration(&finding.evidence)),
             }
         })
+    }
+
+    /// Adds the function of a clerk that has taken a refusal for a result.
+    fn ignored_refusal(&mut self, until: Instant) -> Option<()> {
+        let record = self.service?;
+        let IgnoredRefusal { at, client, operation, reply } =
+            record.calls.ignored_refusal.as_ref().filter(|refusal| refusal.at <= until)?;
+        self.notes.push(format!("{client}'s {operation} returned at {at}, after the reply {reply}"));
+        let is_of_keys = matches!(*operation, "Get" | "Put" | "Append");
+        let file = format!("{}/client", if is_of_keys { record.lab } else { LabKind::Controller }.name());
+        let function = if matches!(*operation, "Put" | "Append") { "PutAppend" } else { operation };
+        self.declared(&file, function, "returned after a reply with an error, and did not try again")
+    }
+
+    /// Adds the statement with which a shard controller has stored a badly balanced configuration.
+    fn stored_configuration(&mut self, evidence: &[Fact]) -> Option<()> {
+        let (Fact::ShardWithoutGroup { number, .. }
+        | Fact::ShardsUneven { number, .. }
+        | Fact::ShardLeftGroup { number, .. }) = evidence.first()?
+        else {
+            return None;
+        };
+        let path = format!("[{number}].Shards[");
+        let change = self.service?.states.changes.iter().find(|change| change.field.path.contains(&path))?;
+        self.add(&change.statement, change.at, &format!("stored the shards of configuration {number}"))
     }
 
     /// If a command has changed in the log, the service has kept a part of it.
@@ -45,29 +71,10 @@ impl<'a> Reading<'a> {
         self.taker(None).or(Some(()))
     }
 
-    fn different_replicas(&mut self, Difference { path, sides }: &Difference<'_>) -> Option<()> {
-        let index = sides[0].0.index;
-        let values = sides.map(|(settled, change)| {
-            let value = change.and_then(|change| change.field.value.as_deref()).unwrap_or("missing");
-            format!("{value} on {}", settled.server)
-        });
-        self.notes.push(format!("replicas differ after index {index}: {path} is {}", values.join(", but ")));
-
-        let written_at = sides.iter().filter_map(|(_, change)| Some(change.as_ref()?.index)).max()?;
-        for (settled, change) in sides {
-            // The other server has written the field before this one's snapshot.
-            if let Some((through, decoder)) = &settled.restored
-                && written_at <= *through
-                && change.is_none_or(|change| change.index <= *through)
-            {
-                let says = format!("{} restored the snapshot through index {through}, but not {path}", settled.server);
-                self.add(decoder, settled.at, &says);
-            }
-        }
-        let mut changes: Vec<&Change> = sides.iter().filter_map(|(_, change)| *change).collect();
-        changes.sort_by_key(|change| std::cmp::Reverse(change.index));
-        for change in changes {
-            self.add(&change.statement, change.at, &change.describe());
+    fn different_replicas(&mut self, difference: &Difference<'_>) -> Option<()> {
+        self.notes.push(difference.to_string());
+        for (statement, at, says) in difference.statements() {
+            self.add(statement, at, &says);
         }
         Some(())
     }
@@ -92,6 +99,11 @@ impl<'a> Reading<'a> {
                 self.declared("lock", "Acquire", "returned while another client held the lock")
             }
             Fact::ReplyToOtherRequest {} => self.declared("rsm", "Submit", "returned this reply"),
+            Fact::CountsDiffer { counts, expected, .. } if counts.iter().min() > Some(expected) => self.declared(
+                "rsm",
+                "Submit",
+                "may have returned an error for an executed request, which the tester then repeats",
+            ),
             Fact::RefusedPutTookEffect { .. } => self.refused_put(),
             Fact::StageTooEarly { .. } | Fact::ChangeWithoutEffect { .. } => {
                 self.declared("shardctrler", "ChangeConfigTo", "moves the shards")
@@ -144,16 +156,5 @@ impl<'a> Reading<'a> {
             Some(step.at) <= operation.returned
                 && matches!(step.shown, Shown::Result(client) if client == operation.client)
         })
-    }
-}
-
-impl Change {
-    fn describe(&self) -> String {
-        let Change { server, field, .. } = self;
-        let place = if self.index > 0 { format!(" at index {}", self.index) } else { String::new() };
-        match &field.value {
-            Some(value) => format!("{server} set {} to {value}{place}", field.path),
-            None => format!("{server} removed {}{place}", field.path),
-        }
     }
 }

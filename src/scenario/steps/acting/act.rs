@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use super::clients::join;
 use super::play::{FOREVER, Player};
 use crate::base::{ControllerRequest, ServerId};
 use crate::cluster::{Stall, Step as Outcome};
 use crate::scenario::steering::prefer;
 use crate::scenario::steps::names::ServerName;
 use crate::scenario::steps::servers::{Server, Servers};
+use crate::scenario::steps::services::or_first;
 use crate::scenario::steps::table::Step;
 use crate::scenario::steps::value::{Text, Time};
 use crate::trace::Operation;
@@ -17,6 +17,7 @@ impl Player {
     /// Performs a step that contains no others.
     pub(super) async fn act(&self, step: &Step) -> Outcome {
         let (t, faults) = (&self.t, &self.shared.faults);
+        let clients = &self.shared.clients;
         match step {
             Step::One { command, count, index, once } => {
                 self.one(command.as_ref(), *count, *index, once.is_none()).await?;
@@ -35,7 +36,7 @@ impl Player {
             Step::Crash { servers, point: Some(point) } => self.crash_later(servers, point).await?,
             Step::Restart { servers, apart } => self.restart(servers, apart.is_none()).await?,
             Step::Pause { servers } => self.each(servers, |server| faults.pause(t, server)).await?,
-            Step::Resume { servers } => self.each(servers, |server| faults.resume(server)).await?,
+            Step::Resume { servers } => self.each(servers, |server| faults.resume(t, server)).await?,
             Step::Elect { server } => drop(prefer(t, self.server(server).await?).await),
             Step::SlowServices { time } => t.slow_services(self.draw(|random| time.draw(random))),
             Step::StopSnapshots { servers } => self.each(servers, |server| t.stop_snapshots(server)).await?,
@@ -62,26 +63,41 @@ impl Player {
             Step::End { name } => faults.end(&name.0),
             Step::Heal {} => self.heal()?,
 
-            Step::Put { key: Text(key), value: Text(value), client, limit } => {
-                self.operate(Operation::Put { key, value }, None, *client, *limit).await?;
+            Step::Put { key: Text(key), value: Text(value), version, client, limit } => {
+                self.operate(
+                    Operation::Put { key, value },
+                    version.map(|version| version.0),
+                    or_first(*client),
+                    *limit,
+                )
+                .await?;
             }
             Step::Append { key: Text(key), value: Text(value), client, limit } => {
-                self.operate(Operation::Append { key, value }, None, *client, *limit).await?;
+                self.operate(Operation::Append { key, value }, None, or_first(*client), *limit).await?;
             }
-            Step::Get { key: Text(key), value, client, limit } => {
-                self.operate(Operation::Get { key }, value.as_ref(), *client, *limit).await?;
+            Step::Get { key, value, client, limit } => {
+                self.read(&key.0, value.as_ref(), or_first(*client), *limit).await?
             }
-            Step::Reach { client, servers } => self.reach(*client, servers).await?,
+            Step::KeepWriting { key, client } => self.keep_writing(key.0.clone(), or_first(*client)),
+            Step::Isolate { client } => clients.get(client.0).isolate(),
+            Step::Reach { client, servers } => self.reach(client.0, servers).await?,
+            Step::Lock { name, client } => clients.get(or_first(*client)).set_lock(&name.0, true).await,
+            Step::Unlock { name, client } => clients.get(or_first(*client)).set_lock(&name.0, false).await,
+            Step::Submit { request, server, client } => {
+                let server = if let Some(server) = server { Some(self.server(server).await?) } else { None };
+                clients.get(or_first(*client)).submit(t, *request, server).await;
+            }
 
-            Step::Join { groups, client } => self.configure(join(groups), *client).await,
+            Step::TakeOver { client } => self.take_over(client.0).await,
+            Step::Join { groups, client } => self.configure(self.joining(&groups.0), or_first(*client)).await?,
             Step::Leave { groups, client } => {
-                self.configure(ControllerRequest::Leave(groups.0.clone()), *client).await;
+                self.configure(ControllerRequest::Leave(groups.0.clone()), or_first(*client)).await?;
             }
             Step::Move { shard, group, client } => {
-                self.configure(ControllerRequest::Move { shard: shard.0, gid: group.0 }, *client).await;
+                self.configure(ControllerRequest::Move { shard: shard.0, gid: group.0 }, or_first(*client)).await?;
             }
             Step::Query { number, client } => {
-                self.configure(ControllerRequest::Query(number.map(|number| number.0)), *client).await;
+                self.configure(ControllerRequest::Query(number.map(|number| number.0)), or_first(*client)).await?;
             }
 
             Step::Sleep { time } => t.sleep(self.draw(|random| time.draw(random))).await,
@@ -101,7 +117,7 @@ impl Player {
 
     async fn name(&self, name: &ServerName, server: &Server) -> Outcome {
         let server = self.server(server).await?;
-        self.t.announce(format_args!("{} is {server}", name.0));
+        self.t.announce(format_args!("{} is {}", name.0, self.t.number_in_run(server)));
         self.names.borrow_mut().insert(name.0.clone(), server);
         Ok(())
     }
@@ -109,7 +125,7 @@ impl Player {
     /// Starts servers, and connects them if wanted.
     async fn restart(&self, servers: &Servers, connects: bool) -> Outcome {
         for server in self.servers(servers).await? {
-            self.shared.faults.forget(server);
+            self.shared.faults.forget(&self.t, server);
             self.t.cluster().start(server)?;
             if connects {
                 self.t.connect(server);

@@ -1,7 +1,7 @@
 //! Finds the servers that a step refers to.
 
 use super::play::Player;
-use crate::base::ServerId;
+use crate::base::{ServerId, Term};
 use crate::cluster::Step as Outcome;
 use crate::fact::Fact;
 use crate::net::Messages;
@@ -77,17 +77,22 @@ impl Player {
     async fn find_new_leader(&self) -> Outcome<ServerId> {
         for _ in 0..LOOKS {
             let leader = self.t.check_one_leader().await?;
-            if term_of(&self.t, leader) > self.term.get() {
+            if term_of(&self.t, leader) > self.term() {
                 return Ok(self.found(leader));
             }
         }
-        self.t.fail("one leader", vec![], vec![Fact::NoLaterLeader { term: self.term.get(), looks: LOOKS }])
+        self.t.fail("one leader", vec![], vec![Fact::NoLaterLeader { term: self.term(), looks: LOOKS }])
+    }
+
+    fn term(&self) -> Term {
+        self.terms.borrow().get(&self.t.gid()).copied().unwrap_or(0)
     }
 
     /// Remembers a leader and its term.
     fn found(&self, leader: ServerId) -> ServerId {
         self.leader.set(Some(leader));
-        self.term.set(self.term.get().max(term_of(&self.t, leader)));
+        let term = self.term().max(term_of(&self.t, leader));
+        self.terms.borrow_mut().insert(self.t.gid(), term);
         leader
     }
 
@@ -104,6 +109,7 @@ impl Player {
             Side::Requests => Messages::REQUESTS,
             Side::Replies => Messages::REPLIES,
             Side::ClientRequests => Messages::CLIENT_REQUESTS,
+            Side::ClientReplies => Messages { replies: true, ..Messages::CLIENT_REQUESTS },
         };
         if let Some(kind) = filter.kind {
             messages = messages.of(kind);

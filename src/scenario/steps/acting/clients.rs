@@ -1,257 +1,238 @@
-//! Clients of the key/value service and of the shard controller.
+//! The clients of a test, and their operations on keys, locks and the tester's counter.
 
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::rc::{Rc, Weak};
 use std::time::Duration;
 
 use super::play::Player;
-use crate::api::ServiceKind;
-use crate::base::{ControllerRequest, ServerId};
-use crate::cluster::{Client, ControllerClient, Step as Outcome};
+use crate::base::{ClientId, ServerId};
+use crate::cluster::{Client, ControllerClient, LabKind, Step as Outcome};
 use crate::fact::Fact;
-use crate::scenario::controller::checks::group;
-use crate::scenario::steps::block::{Block, Line};
-use crate::scenario::steps::controller::Gids;
-use crate::scenario::steps::servers;
+use crate::scenario::kv::checks::{element, expect_value};
+use crate::scenario::steps::block::Block;
 use crate::scenario::steps::servers::Servers;
-use crate::scenario::steps::table::Step;
 use crate::scenario::steps::value::{Text, Time};
 use crate::scenario::tester::Tester;
 use crate::sim::Notify;
-use crate::trace::Operation;
+use crate::trace::{Invocation, Operation, Submitted};
 
-/// All clients of a test, by number. They use the same service, so one of the lists is empty.
+/// The pause after no server has accepted a request, as in the course's tester.
+const RETRY: Duration = Duration::from_millis(50);
+
+/// All clients of a test, in the order of their numbers.
 #[derive(Default)]
-pub(in crate::scenario::steps) struct Clients {
-    kv: Vec<Operator<Client>>,
-    controller: Vec<Operator<ControllerClient>>,
-}
+pub(super) struct Clients(Vec<Operator>);
 
 /// A client that performs one operation at a time, even if steps in the background use it, too.
-pub(in crate::scenario::steps) struct Operator<C> {
-    pub(in crate::scenario::steps) client: C,
-    is_busy: Cell<bool>,
-    /// The operations that wait until the client is free, the oldest first. One that times out drops its `Notify`.
-    waiting: RefCell<VecDeque<Weak<Notify>>>,
+pub(super) struct Operator {
+    pub(super) client: Client,
+    /// The same client, if the service is the shard controller.
+    pub(super) of_controller: Option<ControllerClient>,
+    pub(super) queue: Queue,
     /// Whether a step has chosen the servers that the client reaches.
     is_restricted: Cell<bool>,
+    was_isolated: Cell<bool>,
+    locks: RefCell<BTreeSet<String>>,
 }
 
-impl Clients {
-    /// Creates all clients that the steps use, so that they have the same numbers as in the trace.
-    pub(in crate::scenario::steps) fn of(t: &Tester, steps: &Block) -> Clients {
-        let (mut clients, numbers) = (Clients::default(), 0..=last_client(steps));
-        match service(steps) {
-            Some(ServiceKind::Controller) => {
-                clients.controller = numbers.map(|_| Operator::of(t.cluster().controller_client_of(&[]))).collect();
-            }
-            Some(_) => clients.kv = numbers.map(|_| Operator::of(t.cluster().client(&[]))).collect(),
-            None => {}
-        }
-        clients
-    }
-
-    /// Returns a client of the shard controller.
-    pub(in crate::scenario::steps) fn controller(
-        &self,
-        client: Option<servers::Client>,
-    ) -> &Operator<ControllerClient> {
-        &self.controller[number(client) as usize]
-    }
-
-    fn kv(&self, client: Option<servers::Client>) -> &Operator<Client> {
-        &self.kv[number(client) as usize]
-    }
+/// Lets operations take turns.
+#[derive(Default)]
+pub(super) struct Queue {
+    is_busy: Cell<bool>,
+    /// The operations that wait, the oldest first. One that times out drops its `Notify`.
+    waiting: RefCell<VecDeque<Weak<Notify>>>,
 }
 
-/// Returns the service whose clients these steps use, if they use any.
-pub(in crate::scenario::steps) fn service(steps: &[Line]) -> Option<ServiceKind> {
-    let mut found = None;
-    for line in steps {
-        match service_of(&line.step) {
-            Some(ServiceKind::Controller) => return Some(ServiceKind::Controller),
-            // Clients of both services can choose the servers that they reach, so the controller may still follow.
-            service => found = found.or(service),
-        }
-    }
-    found
-}
-
-fn service_of(step: &Step) -> Option<ServiceKind> {
-    match step {
-        Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } | Step::Query { .. } => {
-            Some(ServiceKind::Controller)
-        }
-        Step::Put { .. } | Step::Append { .. } | Step::Get { .. } | Step::Reach { .. } => Some(ServiceKind::KeyValue),
-        step => step.blocks().iter().find_map(|block| service(block)),
-    }
-}
-
-/// Returns the highest number of a client in these steps.
-fn last_client(steps: &Block) -> u32 {
-    let last = |step: &Step| match step {
-        Step::Put { client, .. }
-        | Step::Append { client, .. }
-        | Step::Get { client, .. }
-        | Step::Join { client, .. }
-        | Step::Leave { client, .. }
-        | Step::Move { client, .. }
-        | Step::Query { client, .. } => number(*client),
-        Step::Reach { client, .. } => number(Some(*client)),
-        step => step.blocks().iter().map(last_client).max().unwrap_or(0),
-    };
-    steps.iter().map(|line| last(&line.step)).max().unwrap_or(0)
-}
-
-/// Returns the number of a client. Without one, it is the first client.
-fn number(client: Option<servers::Client>) -> u32 {
-    client.map_or(0, |client| client.0.number())
-}
-
-/// A client of any service.
-pub(in crate::scenario::steps) trait Connects {
-    /// Lets the client also reach these servers.
-    fn connect(&self, to: &[ServerId]);
-    /// Lets the client reach no server any more.
-    fn disconnect(&self);
-}
-
-impl Connects for Client {
-    fn connect(&self, to: &[ServerId]) {
-        self.connect(to);
-    }
-
-    fn disconnect(&self) {
-        self.disconnect();
-    }
-}
-
-impl Connects for ControllerClient {
-    fn connect(&self, to: &[ServerId]) {
-        self.connect(to);
-    }
-
-    fn disconnect(&self) {
-        self.disconnect();
-    }
-}
-
-impl<C: Connects> Operator<C> {
-    fn of(client: C) -> Operator<C> {
-        Operator { client, is_busy: Cell::new(false), waiting: RefCell::default(), is_restricted: Cell::new(false) }
-    }
-
-    /// Waits until the client is free, and begins an operation.
-    pub(in crate::scenario::steps) async fn begin(&self, t: &Tester) {
+impl Queue {
+    pub(super) async fn in_turn<T>(&self, operation: impl Future<Output = T>) -> T {
         if self.is_busy.replace(true) {
             let is_free = Rc::new(Notify::new());
             self.waiting.borrow_mut().push_back(Rc::downgrade(&is_free));
             is_free.notified().await;
         }
-        if !self.is_restricted.get() {
-            self.client.connect(&t.servers().collect::<Vec<ServerId>>());
-        }
-    }
-
-    /// Ends an operation, and passes the client on to the next one.
-    pub(in crate::scenario::steps) fn end(&self) {
+        let result = operation.await;
         let mut waiting = self.waiting.borrow_mut();
         match std::iter::from_fn(|| waiting.pop_front()).find_map(|next| next.upgrade()) {
             Some(next) => next.notify(),
             None => self.is_busy.set(false),
         }
+        result
     }
 
-    /// Lets the client reach these servers. The first time, it does not reach any others any more.
-    fn restrict(&self, to: &[ServerId]) {
-        if !self.is_restricted.replace(true) {
-            self.client.disconnect();
-        }
-        self.client.connect(to);
+    fn len(&self) -> usize {
+        usize::from(self.is_busy.get()) + self.waiting.borrow().len()
     }
 }
 
-impl Operator<Client> {
-    /// Waits until the client is free, and performs an operation. Returns the value that was read.
-    async fn perform(&self, t: &Tester, operation: Operation<'_>) -> String {
-        self.begin(t).await;
+impl Clients {
+    /// Creates all clients that the steps use, so that they have the same numbers as in the trace.
+    pub(super) fn of(t: &Tester, steps: &Block) -> Clients {
+        let last =
+            steps.flattened().iter().filter_map(|line| line.step.client()).map(ClientId::number).max().unwrap_or(0);
+        let of_controller = |_| {
+            let controller = t.cluster().controller_client_of(&[]);
+            Operator::of(controller.client.clone(), Some(controller))
+        };
+        Clients(match t.lab() {
+            LabKind::Raft => vec![],
+            LabKind::Controller => (0..=last).map(of_controller).collect(),
+            LabKind::Sharded => (1..=last.max(1)).map(|_| Operator::of(t.sharded().client(), None)).collect(),
+            _ => (0..=last).map(|_| Operator::of(t.cluster().client(&[]), None)).collect(),
+        })
+    }
+
+    /// In the sharded service until 2024, C0 has no clerk. So C1 performs its operations.
+    pub(super) fn get(&self, client: ClientId) -> &Operator {
+        &self.0[client.number().saturating_sub(self.0[0].client.id().number()) as usize]
+    }
+
+    /// Returns the number of unfinished operations for which the test does not wait.
+    pub(super) fn abandoned(&self) -> usize {
+        self.0.iter().filter(|operator| operator.was_isolated.get()).map(|operator| operator.queue.len()).sum()
+    }
+}
+
+impl Operator {
+    fn of(client: Client, of_controller: Option<ControllerClient>) -> Operator {
+        Operator {
+            client,
+            of_controller,
+            queue: Queue::default(),
+            is_restricted: Cell::new(false),
+            was_isolated: Cell::new(false),
+            locks: RefCell::default(),
+        }
+    }
+
+    /// Waits until the client is free, and performs an operation.
+    pub(super) async fn in_turn<T>(&self, operation: impl Future<Output = T>) -> T {
+        if !self.is_restricted.get() {
+            self.client.connect_all();
+        }
+        self.queue.in_turn(operation).await
+    }
+
+    pub(super) fn isolate(&self) {
+        self.is_restricted.set(true);
+        self.was_isolated.set(true);
+        self.client.dismiss();
+    }
+
+    /// Returns the value that was read. With a `version`, a Put is a single call.
+    async fn perform(&self, operation: Operation<'_>, version: Option<u64>) -> String {
         let mut read = String::new();
-        match operation {
-            Operation::Get { key } => read = self.client.get(key).await,
-            Operation::Put { key, value } => self.client.put(key, value).await,
-            Operation::Append { key, value } => self.client.append(key, value).await,
+        match (operation, version) {
+            (Operation::Get { key }, _) => read = self.client.get(key).await,
+            (Operation::Append { key, value }, _) => self.client.append(key, value).await,
+            (Operation::Put { key, value }, None) => self.client.put(key, value).await,
+            (Operation::Put { key, value }, Some(version)) => {
+                self.client.make_clerk().await;
+                self.client.put_versioned(key, value, version).await;
+            }
         }
         self.client.count();
-        self.end();
         read
+    }
+
+    pub(super) async fn set_lock(&self, name: &str, acquires: bool) {
+        self.in_turn(async {
+            self.client.make_clerk().await;
+            if acquires && self.locks.borrow_mut().insert(name.to_owned()) {
+                self.client.invoke(Invocation::Acquire(name.to_owned())).await;
+            } else if !acquires && self.locks.borrow_mut().remove(name) {
+                self.client.invoke(Invocation::Release(name.to_owned())).await;
+            }
+        })
+        .await;
+    }
+
+    pub(super) async fn submit(&self, t: &Tester, request: Submitted, server: Option<ServerId>) {
+        let call = |server| self.client.invoke(Invocation::Submit(server, request));
+        self.in_turn(async {
+            if let Some(server) = server {
+                call(server).await;
+                return;
+            }
+            loop {
+                for server in t.servers().filter(|server| t.is_connected(*server)) {
+                    if call(server).await.answer.is_ok() {
+                        return;
+                    }
+                }
+                t.sleep(RETRY).await;
+            }
+        })
+        .await;
     }
 }
 
 impl Player {
-    /// Lets a client perform an operation. If a value is `expected`, it must read this one.
-    pub(in crate::scenario::steps) async fn operate(
+    /// Lets a client perform an operation. Returns the value that it has read.
+    pub(super) async fn operate(
         &self,
         operation: Operation<'_>,
+        version: Option<u64>,
+        client: ClientId,
+        limit: Option<Time>,
+    ) -> Outcome<String> {
+        let (t, operator) = (&self.t, self.shared.clients.get(client));
+        let called = t.now();
+        let performing = operator.in_turn(operator.perform(operation, version));
+        if limit.is_none() {
+            return Ok(performing.await);
+        }
+        if let Some(read) = t.within(self.time(limit, Duration::ZERO), performing).await {
+            return Ok(read);
+        }
+        let (client, key) = (operator.client.id(), operation.key().to_owned());
+        t.fail(
+            "completion",
+            vec![],
+            vec![Fact::CallNotReturned { client, operation: operation.name().to_owned(), key, called }],
+        )
+    }
+
+    /// Reads a key. If a value is `expected`, it must have this one.
+    pub(super) async fn read(
+        &self,
+        key: &str,
         expected: Option<&Text>,
-        client: Option<servers::Client>,
+        client: ClientId,
         limit: Option<Time>,
     ) -> Outcome {
-        let (t, operator) = (&self.t, self.shared.clients.kv(client));
-        let (client, called, performing) = (operator.client.id(), t.now(), operator.perform(t, operation));
-        let read = match limit {
-            None => Some(performing.await),
-            Some(_) => t.within(self.time(limit, Duration::ZERO), performing).await,
-        };
-        let key = operation.key().to_owned();
-        let Some(value) = read else {
-            let unfinished = Fact::CallNotReturned { client, operation: operation.name().to_owned(), key, called };
-            return t.fail("completion", vec![], vec![unfinished]);
-        };
+        let value = self.operate(Operation::Get { key }, None, client, limit).await?;
         let Some(Text(expected)) = expected else { return Ok(()) };
-        let is_expected = value == *expected;
-        t.expect(is_expected, "value read", &[], || Fact::ReadOtherValue {
-            client,
-            value,
-            key,
-            expected: expected.clone(),
-        })
+        expect_value(&self.t, &self.shared.clients.get(client).client, key, &value, expected)
+    }
+
+    /// Starts a client that writes and reads a key until the other steps have ended.
+    pub(super) fn keep_writing(&self, key: String, client: ClientId) {
+        let shared = self.shared.clone();
+        let has_versions = self.t.lab().has_versions();
+        let writer = shared.writers.borrow().len();
+        let task = self.t.spawn(async move {
+            let (operator, key) = (shared.clients.get(client), key.as_str());
+            for number in (0..).take_while(|_| !shared.is_ending.get()) {
+                let value = &element(writer, number);
+                // A Put with versions begins with a read. Without them, only an Append shows a repeated request.
+                let write = if has_versions { Operation::Put { key, value } } else { Operation::Append { key, value } };
+                operator.in_turn(operator.perform(write, None)).await;
+                if !has_versions || shared.is_ending.get() {
+                    operator.in_turn(operator.perform(Operation::Get { key }, None)).await;
+                }
+            }
+        });
+        self.shared.writers.borrow_mut().push(task);
     }
 
     /// Lets a client reach these servers, and no others except those of earlier steps.
-    pub(super) async fn reach(&self, client: servers::Client, servers: &Servers) -> Outcome {
-        let (clients, to) = (&self.shared.clients, self.servers(servers).await?);
-        if clients.kv.is_empty() {
-            clients.controller(Some(client)).restrict(&to);
-        } else {
-            clients.kv(Some(client)).restrict(&to);
+    pub(super) async fn reach(&self, client: ClientId, servers: &Servers) -> Outcome {
+        let (operator, to) = (self.shared.clients.get(client), self.servers(servers).await?);
+        if !operator.is_restricted.replace(true) {
+            operator.client.disconnect();
         }
+        operator.client.connect(&to);
         Ok(())
-    }
-
-    /// Lets a client of the shard controller perform a request. The rules check its answers.
-    pub(in crate::scenario::steps) async fn configure(
-        &self,
-        request: ControllerRequest,
-        client: Option<servers::Client>,
-    ) {
-        let operator = self.shared.clients.controller(client);
-        operator.begin(&self.t).await;
-        perform(&operator.client, request).await;
-        operator.end();
-    }
-}
-
-/// Returns the request that adds these groups. Group 1 has the servers `1a`, `1b` and `1c`.
-pub(in crate::scenario::steps) fn join(Gids(gids): &Gids) -> ControllerRequest {
-    ControllerRequest::Join(gids.iter().map(|gid| group(*gid, "abc")).collect())
-}
-
-async fn perform(client: &ControllerClient, request: ControllerRequest) {
-    match request {
-        ControllerRequest::Join(groups) => client.join(groups).await,
-        ControllerRequest::Leave(gids) => client.leave(&gids).await,
-        ControllerRequest::Move { shard, gid } => client.move_shard(shard, gid).await,
-        ControllerRequest::Query(number) => drop(client.query(number).await),
     }
 }

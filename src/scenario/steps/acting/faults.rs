@@ -72,20 +72,20 @@ impl Faults {
     }
 
     pub(in crate::scenario::steps) fn pause(&self, t: &Tester, server: ServerId) {
-        self.resume(server);
+        self.resume(t, server);
         let paused = t.cluster().pause(server);
-        self.paused.borrow_mut().insert(server, paused);
+        self.paused.borrow_mut().insert(t.number_in_run(server), paused);
     }
 
-    pub(in crate::scenario::steps) fn resume(&self, server: ServerId) {
-        let paused = self.paused.borrow_mut().remove(&server);
+    pub(in crate::scenario::steps) fn resume(&self, t: &Tester, server: ServerId) {
+        let paused = self.paused.borrow_mut().remove(&t.number_in_run(server));
         drop(paused);
     }
 
     /// Ends faults that concern only the current life of a server.
-    pub(super) fn forget(&self, server: ServerId) {
-        self.resume(server);
-        let crash = self.crashes.borrow_mut().remove(&server);
+    pub(super) fn forget(&self, t: &Tester, server: ServerId) {
+        self.resume(t, server);
+        let crash = self.crashes.borrow_mut().remove(&t.number_in_run(server));
         drop(crash);
     }
 
@@ -100,13 +100,15 @@ impl Player {
     }
 
     pub(in crate::scenario::steps) fn set_network(&self, network: Network) {
-        match network {
-            Network::Reliable => {
-                self.t.set_reliable(true);
-                self.t.set_long_reordering(false);
+        for (t, _) in self.all_groups() {
+            match network {
+                Network::Reliable => {
+                    t.set_reliable(true);
+                    t.set_long_reordering(false);
+                }
+                Network::Unreliable => t.set_reliable(false),
+                Network::Reordering => t.set_long_reordering(true),
             }
-            Network::Unreliable => self.t.set_reliable(false),
-            Network::Reordering => self.t.set_long_reordering(true),
         }
     }
 
@@ -188,7 +190,7 @@ impl Player {
                     let messages = self.messages(filter).await?;
                     let crash = self.t.cluster().crash_after_send(server, messages, *count);
                     let crash = self.t.cluster().until_sent(crash, messages.from(server), *count);
-                    let earlier = self.shared.faults.crashes.borrow_mut().insert(server, crash);
+                    let earlier = self.shared.faults.crashes.borrow_mut().insert(self.t.number_in_run(server), crash);
                     drop(earlier);
                 }
             }
@@ -199,8 +201,11 @@ impl Player {
     /// Ends all faults, and brings all servers back.
     pub(in crate::scenario::steps) fn heal(&self) -> Outcome {
         self.shared.faults.end_all();
-        self.t.servers().for_each(|server| self.t.spare(server));
         self.set_network(Network::Reliable);
-        revive_all(&self.t)
+        for (t, _) in self.all_groups().iter().filter(|(_, has_left)| !has_left) {
+            t.servers().for_each(|server| t.spare(server));
+            revive_all(t)?;
+        }
+        Ok(())
     }
 }

@@ -7,11 +7,13 @@
 //! | `cast` | Finds the servers that a step refers to |
 //! | `commands` | Submits commands, and checks what servers apply |
 //! | `faults` | Faults that last until a later step |
-//! | `clients` | Clients of the key/value service and of the shard controller |
+//! | `clients` | Clients, and their operations |
+//! | `groups` | Groups of servers, and configurations |
 
 pub(super) mod act;
 pub(super) mod cast;
 pub(super) mod clients;
 pub(super) mod commands;
 pub(super) mod faults;
+mod groups;
 pub(super) mod play;

@@ -3,16 +3,16 @@
 //! [`Player`] has its methods where the state is that they use, so `clients` and `faults` refer to this file, too.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::clients::Clients;
+use super::clients::{Clients, Queue};
 use super::faults::Faults;
-use crate::base::{Random, ServerId, Term};
-use crate::cluster::{Failure, Step as Outcome};
+use crate::base::{Gid, Random, ServerId, Term};
+use crate::cluster::{Failure, LabKind, Step as Outcome};
 use crate::fact::Fact;
 use crate::scenario::steering::until;
 use crate::scenario::steps::block::{Block, Line};
@@ -26,7 +26,13 @@ pub(in crate::scenario::steps) fn play(steps: Block, t: Tester) -> Play {
     Box::pin(async move {
         let clients = Clients::of(&t, &steps);
         let player = Player::new(t, Rc::new(Shared { clients, ..Shared::default() }));
+        if player.t.lab() == LabKind::MovingShards {
+            player.store_first_configuration().await?;
+        }
         player.block(&steps).await?;
+        player.await_background(FOREVER).await?;
+        player.shared.is_ending.set(true);
+        player.shared.background.borrow_mut().extend(player.shared.writers.take());
         player.await_background(FOREVER).await
     })
 }
@@ -38,29 +44,44 @@ pub(super) const FOREVER: Duration = Duration::from_secs(u32::MAX as u64);
 #[derive(Default)]
 pub(super) struct Shared {
     pub(in crate::scenario::steps) faults: Faults,
-    pub(in crate::scenario::steps) clients: Clients,
+    pub(super) clients: Clients,
+    /// The requests to the controller of a sharded service until 2024.
+    pub(super) administrator: Queue,
+    /// The groups that are down because they have left.
+    pub(super) departed: RefCell<BTreeSet<Gid>>,
+    /// The clients that keep writing, and whether they have to stop.
+    pub(super) writers: RefCell<Vec<JoinHandle<()>>>,
+    pub(super) is_ending: Cell<bool>,
     background: RefCell<Vec<JoinHandle<()>>>,
     /// The first failure of a step in the background.
     failure: RefCell<Option<Failure>>,
 }
 
 /// Performs steps one after another.
+#[derive(Clone)]
 pub(super) struct Player {
     pub(super) t: Tester,
     pub(super) shared: Rc<Shared>,
-    pub(in crate::scenario::steps) names: RefCell<BTreeMap<Name, ServerId>>,
+    pub(in crate::scenario::steps) names: Rc<RefCell<BTreeMap<Name, ServerId>>>,
     /// The random choices of these steps. Steps in the background have a stream of their own.
-    random: RefCell<Random>,
+    random: Rc<RefCell<Random>>,
     /// The leader that the current step has found. All parts of a step refer to the same one.
     pub(in crate::scenario::steps) leader: Cell<Option<ServerId>>,
-    /// The highest term of all leaders that these steps have found.
-    pub(in crate::scenario::steps) term: Cell<Term>,
+    /// By group, the highest term of all leaders that these steps have found.
+    pub(super) terms: Rc<RefCell<BTreeMap<Gid, Term>>>,
 }
 
 impl Player {
     fn new(t: Tester, shared: Rc<Shared>) -> Player {
         let random = RefCell::new(t.stream("steps", shared.background.borrow().len() as u64));
-        Player { t, shared, names: RefCell::default(), random, leader: Cell::default(), term: Cell::default() }
+        Player {
+            t,
+            shared,
+            names: Rc::default(),
+            random: Rc::new(random),
+            leader: Cell::default(),
+            terms: Rc::default(),
+        }
     }
 
     /// Draws from the stream for choices.
@@ -96,12 +117,11 @@ impl Player {
                 }
             }
             Step::Background { steps } => self.begin_background(steps.clone()),
-            step => {
-                let line = line.at.line;
-                self.t.announce_step(line, format_args!("{step}"));
+            _ => {
+                self.t.announce_step(line.at.line, format_args!("{line}"));
                 self.leader.set(None);
-                self.act(step).await.map_err(|mut failure| {
-                    failure.evidence.push(Fact::InStep { line, step: step.to_string() });
+                self.act_in_group(line).await.map_err(|mut failure| {
+                    failure.evidence.push(Fact::InStep { line: line.at.line, step: line.to_string() });
                     failure
                 })?;
             }
@@ -109,11 +129,25 @@ impl Player {
         Ok(())
     }
 
+    /// Performs a single step. A failure names the servers by their numbers in the run.
+    async fn act_in_group(&self, line: &Line) -> Outcome {
+        if line.gid == 0 {
+            return self.act(&line.step).await;
+        }
+        let player = Player { t: self.tester_of(line.gid)?, ..self.clone() };
+        player.act(&line.step).await.map_err(|mut failure| {
+            let first = player.t.number_in_run(ServerId::new(0)).number();
+            failure.servers.iter_mut().for_each(|server| *server = player.t.number_in_run(*server));
+            failure.evidence.iter_mut().for_each(|fact| fact.renumber(first));
+            failure
+        })
+    }
+
     /// Performs steps in a task of their own.
     fn begin_background(&self, steps: Block) {
         let player = Player::new(self.t.clone(), self.shared.clone());
         player.names.replace(self.names.borrow().clone());
-        player.term.set(self.term.get());
+        player.terms.replace(self.terms.borrow().clone());
         let task = self.t.spawn(async move {
             if let Err(failure) = player.block(&steps).await {
                 player.shared.failure.borrow_mut().get_or_insert(failure);
@@ -129,10 +163,16 @@ impl Player {
 
     /// Waits until all steps in the background have ended, or one has failed.
     pub(super) async fn await_background(&self, limit: Duration) -> Outcome {
-        let Shared { background, failure, .. } = &*self.shared;
-        let have_ended = || background.borrow().iter().all(JoinHandle::is_finished);
+        let Shared { background, failure, clients, .. } = &*self.shared;
+        let have_ended =
+            || background.borrow().iter().filter(|task| !task.is_finished()).nth(clients.abandoned()).is_none();
         until(&self.t, limit, || have_ended() || failure.borrow().is_some()).await;
         self.check_background()?;
-        self.t.expect(have_ended(), "completion", &[], || Fact::BackgroundNotEnded { time: limit })
+        if have_ended() {
+            return Ok(());
+        }
+        let mut evidence = vec![Fact::BackgroundNotEnded { time: limit }];
+        evidence.extend(self.t.unfinished_operations());
+        self.t.fail("completion", vec![], evidence)
     }
 }

@@ -4,15 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops;
 use std::time::Duration;
 
-use super::Steps;
-use super::acting::clients;
-use super::block::{Block, Line};
-use super::names::KnownFault;
-use super::servers::{Client, Role, Server, Servers, Sides};
-use super::table::Step;
-use super::value::{Commands, Range, Time, Times, Value};
-use super::words::Name;
+use super::fair_calls::missing_unlocks;
 use crate::base::ServerId;
+use crate::scenario::steps::Steps;
+use crate::scenario::steps::block::{Block, Line};
+use crate::scenario::steps::names::KnownFault;
+use crate::scenario::steps::servers::{Client, Role, Server, Servers, Sides};
+use crate::scenario::steps::services;
+use crate::scenario::steps::table::Step;
+use crate::scenario::steps::value::{Commands, Range, Time, Times, Value};
+use crate::scenario::steps::words::Name;
 
 /// Times that are easy to read, in ms.
 const ROUND: [u64; 15] = [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 5_000, 10_000];
@@ -42,7 +43,7 @@ impl Steps {
     pub fn simpler(&self, place: usize) -> Vec<Steps> {
         let with = |step: Step| {
             let mut lines = self.block.to_vec();
-            lines[place] = Line::of(step);
+            lines[place].step = step;
             Steps::sound(lines)
         };
         self.block[place].step.simpler().into_iter().map(with).collect()
@@ -104,7 +105,7 @@ impl Steps {
     pub fn united(&self) -> Steps {
         let mut lines: Vec<Line> = Vec::new();
         for line in self.block.iter() {
-            if !lines.last_mut().is_some_and(|before| before.step.unite(&line.step)) {
+            if !lines.last_mut().is_some_and(|before| before.gid == line.gid && before.step.unite(&line.step)) {
                 lines.push(line.clone());
             }
         }
@@ -135,14 +136,14 @@ impl Steps {
                 *end = renamed.flatten();
                 is_left
             });
-            (is_left && ends).then(|| Line::of(step))
+            (is_left && ends).then(|| Line::in_group(line.gid, step))
         };
         Steps::sound(self.block.iter().filter_map(fewer).collect())
     }
 
     /// Creates steps that can be written and read again: unites waits, and omits what refers to missing steps. Clients
     /// must be able to finish, so all faults end after the last operation.
-    pub(super) fn sound(lines: Vec<Line>) -> Steps {
+    pub(in crate::scenario::steps) fn sound(lines: Vec<Line>) -> Steps {
         let mut sound: Vec<Line> = Vec::with_capacity(lines.len());
         let mut known = BTreeSet::new();
         for line in lines {
@@ -161,7 +162,7 @@ impl Steps {
             }
         }
         omit_names(&mut sound);
-        if clients::service(&sound).is_some() {
+        if services::implied(&sound).is_some() {
             finish(&mut sound);
         }
         Steps { block: Block::new(sound) }
@@ -197,26 +198,29 @@ fn finish(lines: &mut Vec<Line>) {
     let restricted: BTreeMap<u32, Client> = lines
         .iter()
         .filter_map(|line| match &line.step {
-            Step::Reach { client, .. } => Some((client.0.number(), *client)),
+            Step::Reach { client, servers: Servers::These(_) } => Some((client.0.number(), *client)),
             _ => None,
         })
         .collect();
     let everywhere = |client| Step::Reach { client, servers: Servers::AllBut(vec![]) };
     lines.retain(|line| line.step != Step::Heal {});
     let is_harmless = |line: &Line| {
-        line.step.slept().is_some() || line.step.is_mishap() || clients::service(std::slice::from_ref(line)).is_some()
+        matches!(line.step, Step::Sleep { .. } | Step::Stalls { .. })
+            || line.step.is_mishap()
+            || services::implied(std::slice::from_ref(line)).is_some()
     };
     let heals = (!lines.iter().all(is_harmless)).then_some(Step::Heal {});
     for step in restricted.into_values().map(everywhere) {
         lines.retain(|line| line.step != step);
         lines.push(Line::of(step));
     }
+    lines.extend(missing_unlocks(lines));
     lines.extend(heals.map(Line::of));
 }
 
 impl Step {
     /// Returns how long the step sleeps, or none if it does something else.
-    pub(super) fn slept(&self) -> Option<Duration> {
+    pub(in crate::scenario::steps) fn slept(&self) -> Option<Duration> {
         if let Step::Sleep { time } = self { Some(time.most()) } else { None }
     }
 
@@ -260,6 +264,9 @@ impl Step {
             }
             Step::Disconnect { servers } if is_number(servers) => vec![Step::Disconnect { servers: leader() }],
             Step::Pause { servers } if is_number(servers) => vec![Step::Pause { servers: leader() }],
+            Step::Submit { request, server: Some(_), client } => {
+                vec![Step::Submit { request: *request, server: None, client: *client }]
+            }
             Step::Background { steps } if steps.len() == 1 => vec![steps[0].step.clone()],
             _ => vec![],
         }
@@ -288,12 +295,19 @@ impl Step {
             | (
                 Step::Crash { servers: These(servers), point: None },
                 Step::Crash { servers: These(others), point: None },
-            )
-            | (
-                Step::Restart { servers: These(servers), apart: None },
-                Step::Restart { servers: These(others), apart: None },
             ) => {
                 servers.extend_from_slice(others);
+                true
+            }
+            (
+                Step::Restart { servers: These(servers), apart },
+                Step::Restart { servers: These(others), apart: other },
+            ) if apart == other => {
+                servers.extend_from_slice(others);
+                true
+            }
+            (Step::Restart { servers, apart }, Step::Connect { servers: connected }) if servers == connected => {
+                *apart = None;
                 true
             }
             _ => false,
@@ -301,7 +315,7 @@ impl Step {
     }
 
     /// Returns the name that the step gives to its fault.
-    fn name(&self) -> Option<&Name> {
+    pub(super) fn name(&self) -> Option<&Name> {
         match self {
             Step::Partition { name, .. }
             | Step::Cut { name, .. }
@@ -326,7 +340,7 @@ impl Step {
     }
 
     /// Returns the name of the fault that the step refers to.
-    fn refers_to(&self) -> Option<&Name> {
+    pub(in crate::scenario::steps) fn refers_to(&self) -> Option<&Name> {
         match self {
             Step::End { name } => Some(&name.0),
             Step::Close { name } => Some(&name.0),
@@ -356,7 +370,7 @@ impl Step {
 
     /// Returns the senders and receivers that the step selects.
     fn ends_mut(&mut self) -> Vec<&mut Option<Server>> {
-        use super::messages::CrashPoint;
+        use crate::scenario::steps::messages::CrashPoint;
         let messages = match self {
             Step::Lose { messages, .. } => &mut messages.messages,
             Step::LoseOne { message } | Step::DelayOne { message, .. } | Step::DuplicateOne { message, .. } => {

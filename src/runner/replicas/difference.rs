@@ -4,19 +4,55 @@
 //! only compares elements of maps and lists that nothing but the application of entries changes.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::hash::BuildHasher as _;
 
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::state::{Change, Settled, States};
 use crate::base::{Incarnation, Instant};
+use crate::trace::Stack;
 use crate::trace::Writer;
 
 /// A field that differs between two servers after the same index.
-pub(super) struct Difference<'a> {
-    pub(super) path: &'a str,
+pub(in crate::runner) struct Difference<'a> {
+    pub(in crate::runner) path: &'a str,
     /// The servers, each with its last change of the field. The first one has reached the index first.
-    pub(super) sides: [(&'a Settled, Option<&'a Change>); 2],
+    pub(in crate::runner) sides: [(&'a Settled, Option<&'a Change>); 2],
+}
+
+impl fmt::Display for Difference<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [one, other] = self.sides.map(|(settled, change)| {
+            let value = change.and_then(|change| change.field.value.as_deref()).unwrap_or("missing");
+            format!("{value} on {}", settled.server)
+        });
+        write!(f, "replicas differ after index {}: {} is {one}, but {other}", self.sides[0].0.index, self.path)
+    }
+}
+
+impl Difference<'_> {
+    /// Returns the statements that have led to the difference, each with its instant and its effect. The likeliest comes first.
+    pub(in crate::runner) fn statements(&self) -> Vec<(&Stack, Instant, String)> {
+        let mut changes: Vec<&Change> = self.sides.iter().filter_map(|(_, change)| *change).collect();
+        changes.sort_by_key(|change| std::cmp::Reverse(change.index));
+        let mut statements = Vec::new();
+        for ((settled, _), (_, other)) in self.sides.into_iter().zip(self.sides.into_iter().rev()) {
+            // Nobody has written the field since this server's snapshot.
+            if let Some((through, decoder)) = &settled.restored
+                && changes.iter().all(|change| change.index <= *through)
+            {
+                let effect = if other.is_some_and(|change| change.field.value.is_some()) { "not" } else { "still has" };
+                let says = format!(
+                    "{} restored the snapshot through index {through}, but {effect} {}",
+                    settled.server, self.path
+                );
+                statements.push((decoder, settled.at, says));
+            }
+        }
+        statements.extend(changes.iter().map(|change| (&change.statement, change.at, change.describe())));
+        statements
+    }
 }
 
 /// How the fields with one pattern have been written.
@@ -30,7 +66,7 @@ struct Use {
 
 impl States {
     /// Returns the first difference up to an instant.
-    pub(super) fn first_difference(&self, until: Instant) -> Option<Difference<'_>> {
+    pub(in crate::runner) fn first_difference(&self, until: Instant) -> Option<Difference<'_>> {
         let compared = self.replicated_patterns();
         let is_compared = |change: &&Change| compared.contains(change.field.pattern.as_str());
         // A sum of hashes does not depend on the order of the fields.

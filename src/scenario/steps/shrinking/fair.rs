@@ -1,14 +1,17 @@
 //! Whether correct implementations can pass a scenario.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::Steps;
-use super::block::Line;
-use super::servers::{Count, Role, Server, Servers};
-use super::table::Step;
-use super::value::Network;
-use crate::base::ServerId;
+use super::ending::TERMS_SETTLE;
+use super::fair_calls::Calls;
+use crate::base::{Gid, ServerId};
+use crate::cluster::LabKind;
+use crate::scenario::steps::Steps;
+use crate::scenario::steps::block::Line;
+use crate::scenario::steps::servers::{Count, Role, Server, Servers};
+use crate::scenario::steps::table::Step;
+use crate::scenario::steps::value::Network;
 
 /// The longest delay of a single message despite which steps must succeed: the unreliable network's 26 ms, rounded up.
 const SHORT_DELAY: Duration = Duration::from_millis(50);
@@ -22,14 +25,33 @@ impl Steps {
     ///
     /// This only understands steps that refer to servers by their number, or to the leader. It assumes that all others
     /// are unfair.
-    pub fn unfair_step(&self, servers: usize, is_unreliable: bool) -> Option<String> {
-        let mut harm = Harm { is_unreliable, ..Harm::default() };
-        let is_unfair = |line: &&Line| {
-            let is_fair = harm.allows(&line.step, servers);
-            harm.add(&line.step);
-            !is_fair
-        };
-        self.block.iter().find(is_unfair).map(|line| line.step.to_string())
+    pub(crate) fn first_unfair(&self, lab: LabKind, servers: usize, is_unreliable: bool) -> Option<String> {
+        let mut groups: BTreeMap<Gid, Harm> = BTreeMap::from([(0, Harm { is_unreliable, ..Harm::default() })]);
+        let mut calls = Calls::default();
+        for (place, line) in self.block.iter().enumerate() {
+            // The end of a fault belongs to the group in which it began.
+            let origin =
+                line.step.refers_to().and_then(|name| self.block.iter().find(|other| other.step.name() == Some(name)));
+            let gid = origin.unwrap_or(line).gid;
+            groups.entry(gid).or_default();
+            let mut is_fair = calls.add(&line.step, lab) && is_prepared(&self.block[..place], &line.step, servers);
+            for (other, harm) in &mut groups {
+                if *other == gid || origin.is_none() && !line.step.can_have_group() {
+                    is_fair &= harm.allows(&line.step, servers);
+                    harm.add(&line.step);
+                }
+            }
+            if !is_fair {
+                return Some(line.to_string());
+            }
+        }
+        None
+    }
+
+    /// Returns whether all calls have to return in the end.
+    pub(crate) fn must_complete(&self, lab: LabKind) -> bool {
+        let mut calls = Calls::default();
+        self.block.iter().all(|line| calls.add(&line.step, lab)) && !calls.has_open_change
     }
 
     /// Returns the steps with an easier last step, if that waits for an agreement: it may submit its command again, and
@@ -78,14 +100,9 @@ impl Harm {
             Step::One { index: Some(index), .. } if self.moves_indices() || index.0 != self.agreed + 1 => false,
             Step::One { count: None | Some(Count::All), .. } => allows(servers),
             Step::One { count: Some(Count::Some(count)), .. } => allows(*count),
-            Step::ExpectLeader {}
-            | Step::Put { .. }
-            | Step::Append { .. }
-            | Step::Get { .. }
-            | Step::Join { .. }
-            | Step::Leave { .. }
-            | Step::Move { .. }
-            | Step::Query { .. } => allows(0),
+            Step::ExpectSameTerm {} => !self.has_been && !self.is_unreliable,
+            Step::ExpectLeader {} => allows(0),
+            _ if step.is_call() => allows(0),
             Step::Repeat { steps, .. } => steps.iter().all(|line| self.allows(&line.step, servers)),
             step => !uses_leader(step) || allows(0),
         }
@@ -179,6 +196,22 @@ impl Harm {
         for set in sets(self) {
             set.retain(|server| !servers.contains(server));
         }
+    }
+}
+
+/// Returns whether the steps before a check of roles or terms are those that make it true.
+fn is_prepared(before: &[Line], step: &Step, servers: usize) -> bool {
+    let slept = before.last().and_then(|line| line.step.slept());
+    let previous = || before.iter().map(|line| &line.step).rfind(|step| step.slept().is_none());
+    match step {
+        Step::ExpectSameTerm {} => previous() == Some(&Step::ExpectLeader {}) && slept >= Some(TERMS_SETTLE),
+        Step::ExpectNoLeader {} => {
+            let Some(Step::Disconnect { servers: Servers::These(cut) }) = previous() else { return false };
+            let offsets: BTreeSet<usize> =
+                cut.iter().filter(|server| server.role == Role::Leader).map(|server| server.after).collect();
+            offsets.contains(&0) && 2 * offsets.len() >= servers
+        }
+        _ => true,
     }
 }
 

@@ -11,31 +11,31 @@ use crate::trace::{Act, Effect, Event, FieldChange, Sink, Stack};
 /// Maximum number of changes. Later ones are not recorded, and neither are the states that would need them.
 const CHANGES: usize = 500_000;
 
-pub(super) struct Change {
-    pub(super) at: Instant,
-    pub(super) server: Incarnation,
+pub(in crate::runner) struct Change {
+    pub(in crate::runner) at: Instant,
+    pub(in crate::runner) server: Incarnation,
     /// The index that the server has taken last.
-    pub(super) index: Index,
-    pub(super) field: Arc<FieldChange>,
-    pub(super) statement: Stack,
+    pub(in crate::runner) index: Index,
+    pub(in crate::runner) field: Arc<FieldChange>,
+    pub(in crate::runner) statement: Stack,
 }
 
 /// A moment at which a server has processed exactly the entries through an index.
-pub(super) struct Settled {
-    pub(super) at: Instant,
-    pub(super) server: Incarnation,
-    pub(super) index: Index,
+pub(in crate::runner) struct Settled {
+    pub(in crate::runner) at: Instant,
+    pub(in crate::runner) server: Incarnation,
+    pub(in crate::runner) index: Index,
     /// Number of changes until then, of all servers.
-    pub(super) changes: usize,
+    pub(in crate::runner) changes: usize,
     /// The last index of the last snapshot that the server has restored, and the statement that has decoded it.
-    pub(super) restored: Option<(Index, Stack)>,
+    pub(in crate::runner) restored: Option<(Index, Stack)>,
 }
 
 /// A command that one server has applied as a leader accepted it, and another one in a form that no leader accepted.
-pub(super) struct Altered {
-    pub(super) at: Instant,
-    pub(super) group: usize,
-    pub(super) index: Index,
+pub(in crate::runner) struct Altered {
+    pub(in crate::runner) at: Instant,
+    pub(in crate::runner) group: usize,
+    pub(in crate::runner) index: Index,
 }
 
 #[derive(Default)]
@@ -46,20 +46,20 @@ struct Progress {
     restored: Option<Index>,
 }
 
-pub(super) struct States {
+pub(in crate::runner) struct States {
     /// Number of servers in a group.
     servers: usize,
     progress: BTreeMap<Incarnation, Progress>,
     accepted: FxHashSet<Command>,
     /// The types of the commands that each group has applied unchanged at each index. In Go, a command begins with its type.
     types: FxHashSet<(usize, Index, Vec<u8>)>,
-    pub(super) altered: Option<Altered>,
-    pub(super) changes: Vec<Change>,
-    pub(super) settled: Vec<Settled>,
+    pub(in crate::runner) altered: Option<Altered>,
+    pub(in crate::runner) changes: Vec<Change>,
+    pub(in crate::runner) settled: Vec<Settled>,
 }
 
 impl States {
-    pub(super) fn new(servers: usize) -> States {
+    pub(in crate::runner) fn new(servers: usize) -> States {
         States {
             servers: servers.max(1),
             progress: BTreeMap::new(),
@@ -71,7 +71,7 @@ impl States {
         }
     }
 
-    pub(super) fn group(&self, server: Incarnation) -> usize {
+    pub(in crate::runner) fn group(&self, server: Incarnation) -> usize {
         server.server.number() / self.servers
     }
 
@@ -120,11 +120,26 @@ impl Sink for States {
                     self.altered = Some(Altered { at, group, index });
                 }
             }
+            // Without its bytes, the index of this snapshot is a guess.
+            Event::SnapshotRestored { server, index, snapshot: [] } => {
+                self.progress.insert(server, Progress { index, is_unclear: true, restored: None });
+            }
             Event::SnapshotApplied { server, index, .. } | Event::SnapshotRestored { server, index, .. } => {
                 self.took(server, index, true);
             }
             Event::Executed { server, act } => self.executed(at, server, act),
             _ => {}
+        }
+    }
+}
+
+impl Change {
+    pub(in crate::runner) fn describe(&self) -> String {
+        let Change { server, field, .. } = self;
+        let place = if self.index > 0 { format!(" at index {}", self.index) } else { String::new() };
+        match &field.value {
+            Some(value) => format!("{server} set {} to {value}{place}", field.path),
+            None => format!("{server} removed {}{place}", field.path),
         }
     }
 }

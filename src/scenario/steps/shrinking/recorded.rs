@@ -3,112 +3,54 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::Steps;
-use super::block::Line;
-use super::controller::{Gid, Gids, Number, Shard};
-use super::messages::{CrashPoint, Filter, Lost, OneMessage, Share, Side};
-use super::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName};
-use super::servers::{Client, Count, Direction, Role, Server, Servers, Sides};
-use super::table::Step;
-use super::value::{self, Commands, Connecting, Network, Retry, Text, Time, Value};
-use super::words::Name;
-use crate::base::{ClientId, Command, ControllerRequest, Index, Instant, Party, ServerId};
-use crate::cluster::{self, Action};
-use crate::fact::Fact;
+use super::calls::Callers;
+use crate::base::{Command, Gid, Instant, Party, ServerId};
+use crate::cluster::{Action, Activity, LabKind, Recorded};
+use crate::scenario::steps::block::Line;
+use crate::scenario::steps::messages::{CrashPoint, Filter, Lost, OneMessage, Share, Side};
+use crate::scenario::steps::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName};
+use crate::scenario::steps::servers::{Direction, Role, Server, Servers, Sides};
+use crate::scenario::steps::table::Step;
+use crate::scenario::steps::value::{Commands, Connecting, Network, Text, Time, Value};
+use crate::scenario::steps::words::Name;
+use crate::scenario::steps::{Steps, stalls};
+
 use crate::net::rules::OneWay;
 use crate::net::{Fault, Messages, Mishap};
 
-/// How long the steps continue after the last event of the recorded run, so that this event happens again.
-const MARGIN: Duration = Duration::from_millis(1);
-
-/// A check of a scenario that a step can repeat.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Check {
-    /// Servers apply a command in time.
-    Agreement,
-    /// They apply it at this index.
-    Index(Index),
-    /// There is a leader.
-    Leader,
-    /// Operations of clients return before the time limit.
-    Completion,
-}
-
-impl Check {
-    /// Returns the check that failed with this name and evidence. Returns none if no step does the same.
-    pub fn of(name: &str, evidence: &[Fact]) -> Option<Check> {
-        match (name, evidence.first()) {
-            ("one", _) => Some(Check::Agreement),
-            ("one leader", _) => Some(Check::Leader),
-            ("time limit", _) => Some(Check::Completion),
-            ("index", Some(Fact::WrongIndex { expected_index, .. })) => Some(Check::Index(*expected_index)),
-            _ => None,
-        }
-    }
-}
-
 impl Steps {
-    /// Creates steps from the recorded actions of a run with this many servers. The run ended at `end`. If a check of
-    /// the scenario failed, the last step repeats it.
-    pub fn recorded(actions: &[(Instant, Action)], end: Instant, check: Option<Check>, servers: usize) -> Steps {
-        let mut writer = Writer { servers, ..Writer::default() };
-        let has_failed = |(_, action): &(Instant, Action)| match action {
-            Action::Agree(..) => check == Some(Check::Agreement),
-            Action::FindLeader => check == Some(Check::Leader),
-            _ => false,
-        };
-        match (check, actions.iter().rposition(has_failed)) {
-            (Some(Check::Index(index)), _) => writer.agreements(actions, index),
-            // Steps wait for their clients by themselves. Correct implementations get half of the time to finish.
-            (Some(Check::Completion), _) => {
-                let early = actions.iter().take_while(|(at, _)| 2 * at.as_micros() < end.as_micros());
-                early.for_each(|(at, action)| writer.action(*at, action));
-            }
-            // The last step begins the same check, and takes as long.
-            (_, Some(last)) => {
-                actions[..last].iter().for_each(|(at, action)| writer.action(*at, action));
-                writer.wait_until(actions[last].0);
-                writer.check(&actions[last].1, None);
-            }
-            (_, None) => {
-                actions.iter().for_each(|(at, action)| writer.action(*at, action));
-                writer.wait_until(end + MARGIN);
-            }
-        }
-        Steps::sound(writer.lines)
-    }
-
     /// Returns these steps without random faults of the network. Instead, they begin with a step for each mishap that
     /// the network has drawn when it played them. Returns none if there was no such mishap.
-    pub fn with_explicit_mishaps(&self, actions: &[(Instant, Action)]) -> Option<Steps> {
-        let drawn = actions.iter().filter_map(|(_, action)| match action {
-            Action::Drawn(Fault::SingleCall(requests, number, mishap)) => Some(spoil(requests, *number, *mishap)),
+    pub(crate) fn with_mishaps_of(&self, recording: &[Recorded]) -> Option<Steps> {
+        let drawn = recording.iter().filter_map(|entry| match entry.action()? {
+            Action::Drawn(Fault::SingleCall(requests, number, mishap)) => {
+                Some(Line::in_group(entry.gid, spoil(requests, *number, *mishap)))
+            }
             _ => None,
         });
-        let drawn: Vec<Line> = drawn.map(Line::of).collect();
+        let drawn: Vec<Line> = drawn.collect();
         let is_random =
             |step: &Step| matches!(step, Step::Network { .. } | Step::Duplicate { .. } | Step::Delay { .. });
         let others = self.block.iter().filter(|line| !is_random(&line.step)).cloned();
-        (!drawn.is_empty()).then(|| Steps::sound(drawn.into_iter().chain(others).collect()))
+        let mut lines: Vec<Line> = others.collect();
+        let start = usize::from(self.first_stalling().is_some());
+        lines.splice(start..start, drawn.iter().cloned());
+        (!drawn.is_empty()).then(|| Steps::sound(lines))
     }
 }
 
-impl Line {
-    /// A step that is in no file.
-    pub(super) fn of(step: Step) -> Line {
-        Line { at: super::Position::default(), step }
-    }
-}
-
-#[derive(Default)]
-struct Writer {
-    servers: usize,
-    lines: Vec<Line>,
-    now: Instant,
+pub(super) struct Writer {
+    pub(super) lab: LabKind,
+    pub(super) servers: usize,
+    pub(super) lines: Vec<Line>,
+    pub(super) now: Instant,
+    /// The group of the current action.
+    gid: Gid,
+    pub(super) callers: Callers,
     /// Whether the network loses messages, and whether it delays replies.
     network: (bool, bool),
-    /// The names of all faults, by number.
-    names: BTreeMap<u64, Name>,
+    /// The names of all faults, by group and number.
+    names: BTreeMap<(Gid, u64), Name>,
     /// Crashes that have not happened yet.
     crashes: Vec<PlannedCrash>,
 }
@@ -123,37 +65,44 @@ struct PlannedCrash {
 }
 
 impl Writer {
-    fn step(&mut self, step: Step) {
-        self.lines.push(Line::of(step));
+    pub(super) fn new(lab: LabKind, servers: usize) -> Writer {
+        Writer {
+            lab,
+            servers,
+            lines: vec![],
+            now: Instant::START,
+            gid: 0,
+            callers: Callers::default(),
+            network: (false, false),
+            names: BTreeMap::new(),
+            crashes: vec![],
+        }
     }
 
-    fn wait_until(&mut self, at: Instant) {
+    pub(super) fn step(&mut self, step: Step) {
+        self.lines.push(Line::in_group(if step.can_have_group() { self.gid } else { 0 }, step));
+    }
+
+    pub(super) fn wait_until(&mut self, at: Instant) {
         if at > self.now {
             self.step(Step::Sleep { time: Time::exactly(at - self.now) });
             self.now = at;
         }
     }
 
-    /// Submits the same commands, and checks the index of the last one. This index depends on all earlier commands, so
-    /// each of them waits for the one before.
-    fn agreements(&mut self, actions: &[(Instant, Action)], index: Index) {
-        actions
-            .iter()
-            .filter(|(_, action)| matches!(action, Action::Stalling(_)))
-            .for_each(|(_, action)| self.action(self.now, action));
-        let agreements: Vec<&Action> =
-            actions.iter().map(|(_, action)| action).filter(|action| matches!(action, Action::Agree(..))).collect();
-        let Some((last, earlier)) = agreements.split_last() else { return };
-        earlier.iter().for_each(|action| self.check(action, None));
-        self.check(last, Some(index));
-    }
-
-    fn check(&mut self, action: &Action, index: Option<Index>) {
-        let Action::Agree(command, count, retry) = action else { return self.step(Step::ExpectLeader {}) };
-        let command = Some(self.value(command));
-        let count = (*count < self.servers).then_some(Count::Some(*count));
-        let index = index.map(value::Index);
-        self.step(Step::One { command, count, index, once: (*retry == cluster::Retry::Forbidden).then_some(Retry) });
+    /// Adds the steps for these entries of a recording.
+    pub(super) fn repeat<'a>(&mut self, entries: impl IntoIterator<Item = &'a Recorded>) {
+        for Recorded { at, gid, activity } in entries {
+            if std::mem::take(&mut self.callers.is_setting_up) {
+                self.now = *at;
+            }
+            self.gid = *gid;
+            match activity {
+                Activity::Action(action) => self.action(*at, action),
+                Activity::Invoke(client, invocation) => self.invocation(*at, *client, invocation),
+                Activity::Isolate(client) => self.isolate(*at, *client),
+            }
+        }
     }
 
     fn action(&mut self, at: Instant, action: &Action) {
@@ -163,6 +112,9 @@ impl Writer {
         self.wait_until(at);
         match action {
             Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_) => {}
+            // The steps `leave`, `join` and `network` include these.
+            Action::Start(_) | Action::Crash(_) | Action::Connect(_) if self.callers.departed.contains(&self.gid) => {}
+            Action::Network { .. } if self.gid != 0 => {}
             Action::Start(server) => self.step(Step::Restart { servers: one(*server), apart: Some(Connecting) }),
             Action::Crash(server) => self.step(Step::Crash { servers: one(*server), point: None }),
             Action::Connect(server) => self.connect(*server),
@@ -177,7 +129,9 @@ impl Writer {
                 self.crash_later(Some(*fault), *server, CrashPoint::Message(*count, messages));
             }
             Action::Spare(spared) => self.cancel(|crash| crash.fault.is_none() && crash.server == *spared),
-            Action::Died(died) => self.crashes.retain(|crash| crash.server != *died),
+            Action::Died(died) => {
+                self.crashes.retain(|crash| (self.lines[crash.line].gid, crash.server) != (self.gid, *died))
+            }
             Action::Network { reliable, reordering } => self.set_network((!reliable, *reordering)),
             Action::Begin(number, fault) => self.begin(*number, fault),
             Action::Release(number, only) => {
@@ -185,7 +139,7 @@ impl Writer {
             }
             Action::Close(number) => self.refer(*number, |name| Step::Close { name: Keeper(name) }),
             Action::Stalling(stalling) => self.step(Step::Stalls { stalling: *stalling }),
-            Action::Stall(stall) => self.step(super::stalls::step(stall)),
+            Action::Stall(stall) => self.step(stalls::step(stall)),
             Action::SlowServices(time) => self.step(Step::SlowServices { time: Time::exactly(*time) }),
             Action::StopSnapshots(server) => self.step(Step::StopSnapshots { servers: one(*server) }),
             Action::End(number) => {
@@ -196,11 +150,7 @@ impl Writer {
                 let commands = Commands::This(self.value(command));
                 self.step(Step::Start { commands, servers: one(*server), index: None });
             }
-            Action::Reach(client, servers) if servers.len() < self.servers => {
-                let servers = Servers::These(servers.iter().copied().map(Server::from).collect());
-                self.step(Step::Reach { client: Client(*client), servers });
-            }
-            Action::Reach(..) => {}
+            Action::Reach(client, servers) => self.reach(*client, servers),
             Action::Get(..) | Action::Put(..) | Action::Append(..) | Action::Configure(..) => self.operate(action),
         }
     }
@@ -212,8 +162,9 @@ impl Writer {
 
     /// Removes the steps of crashes that were cancelled before they happened.
     fn cancel(&mut self, is_cancelled: impl Fn(&PlannedCrash) -> bool) {
-        for crash in self.crashes.extract_if(.., |crash| is_cancelled(crash)) {
-            self.lines[crash.line].step = Step::Sleep { time: Time::exactly(Duration::ZERO) };
+        let is_due = |crash: &mut PlannedCrash| self.lines[crash.line].gid == self.gid && is_cancelled(crash);
+        for crash in self.crashes.extract_if(.., is_due).collect::<Vec<_>>() {
+            self.lines[crash.line] = Line::of(Step::Sleep { time: Time::exactly(Duration::ZERO) });
         }
     }
 
@@ -221,7 +172,11 @@ impl Writer {
     fn connect(&mut self, server: ServerId) {
         let servers = one(server);
         match self.lines.last_mut() {
-            Some(Line { step: Step::Restart { servers: started, apart }, .. }) if *started == servers => *apart = None,
+            Some(Line { step: Step::Restart { servers: started, apart }, gid, .. })
+                if *started == servers && *gid == self.gid =>
+            {
+                *apart = None
+            }
             _ => self.step(Step::Connect { servers }),
         }
     }
@@ -292,36 +247,19 @@ impl Writer {
         let numbered = (2..).map(|number| Name::new(&format!("{word}-{number}")));
         let mut names = std::iter::once(Name::new(word)).chain(numbered);
         let name = names.find(|name| !is_taken(name)).expect("numbers do not end");
-        self.names.insert(number, name.clone());
+        self.names.insert((self.gid, number), name.clone());
         name
     }
 
     /// Adds a step that refers to a fault, if a step has begun this fault.
     fn refer(&mut self, number: u64, step: impl FnOnce(Name) -> Step) {
-        if let Some(name) = self.names.get(&number).cloned() {
+        if let Some(name) = self.names.get(&(self.gid, number)).cloned() {
             self.step(step(name));
         }
     }
 
-    /// Clients do not wait for each other, so each operation is a task of its own.
-    fn operate(&mut self, action: &Action) {
-        let client = |client: &ClientId| (client.number() > 0).then_some(Client(*client));
-        let step = match action {
-            Action::Get(id, key) => Step::Get { key: text(key), value: None, client: client(id), limit: None },
-            Action::Put(id, key, value) => {
-                Step::Put { key: text(key), value: text(value), client: client(id), limit: None }
-            }
-            Action::Append(id, key, value) => {
-                Step::Append { key: text(key), value: text(value), client: client(id), limit: None }
-            }
-            Action::Configure(id, request) => configure(request, client(id)),
-            _ => return,
-        };
-        self.step(step.in_background());
-    }
-
     /// Returns the command. If steps cannot contain it, returns a number that no other command has.
-    fn value(&self, command: &Command) -> Value {
+    pub(super) fn value(&self, command: &Command) -> Value {
         if let Some(number) = command.as_integer() {
             return Value::Number(number);
         }
@@ -343,23 +281,13 @@ fn spoil(requests: &Messages, number: u64, mishap: Mishap) -> Step {
     }
 }
 
-/// The names of a group's servers do not matter.
-fn configure(request: &ControllerRequest, client: Option<Client>) -> Step {
-    match request {
-        ControllerRequest::Join(groups) => Step::Join { groups: Gids(groups.keys().copied().collect()), client },
-        ControllerRequest::Leave(gids) => Step::Leave { groups: Gids(gids.clone()), client },
-        ControllerRequest::Move { shard, gid } => Step::Move { shard: Shard(*shard), group: Gid(*gid), client },
-        ControllerRequest::Query(number) => Step::Query { number: number.map(Number), client },
-    }
-}
-
 impl From<ServerId> for Server {
     fn from(server: ServerId) -> Server {
         Server { role: Role::Number(server), after: 0 }
     }
 }
 
-pub(super) fn one(server: ServerId) -> Servers {
+pub(in crate::scenario::steps) fn one(server: ServerId) -> Servers {
     Servers::These(vec![server.into()])
 }
 
@@ -367,14 +295,19 @@ fn is_writable(text: &str) -> bool {
     !text.contains(|letter: char| letter == '"' || letter.is_control())
 }
 
-fn text(content: &str) -> Text {
-    Text(if is_writable(content) { content.to_owned() } else { content.escape_debug().to_string().replace('"', "'") })
+pub(super) fn text(content: &str) -> Text {
+    Text(if is_writable(content) {
+        content.to_owned()
+    } else {
+        content.replace('"', "'").replace(char::is_control, " ")
+    })
 }
 
 fn filter(messages: &Messages) -> Filter {
     let Messages { replies, of_clients, kind, from, to, accepting, with_entries } = *messages;
     let side = match (replies, of_clients) {
-        (true, _) => Side::Replies,
+        (true, false) => Side::Replies,
+        (true, true) => Side::ClientReplies,
         (false, false) => Side::Requests,
         (false, true) => Side::ClientRequests,
     };

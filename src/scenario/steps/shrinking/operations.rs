@@ -1,12 +1,13 @@
-//! Simpler variants of steps in which clients use the key/value service.
+//! Simpler variants of steps in which clients use a service.
 //!
 //! A recording begins each operation in the background at its original instant. Failures that need a snapshot need
 //! dozens of operations, but it rarely matters which ones, or when.
 
-use super::Steps;
-use super::block::{Block, Line};
-use super::table::Step;
-use super::value::{Range, Text, Times};
+use crate::scenario::steps::Steps;
+use crate::scenario::steps::block::{Block, Line};
+use crate::scenario::steps::table::Step;
+use crate::scenario::steps::value::{Range, Text, Times};
+use crate::trace::Submitted;
 
 /// Minimum number of operations that a loop replaces.
 const LOOP: usize = 3;
@@ -29,14 +30,14 @@ impl Steps {
     /// fills the log. The first and last operations of the sequence often matter, so some variants keep them.
     pub fn with_loop(&self) -> Vec<Steps> {
         let (mut variants, mut start) = (Vec::new(), 0);
-        for sequence in self.block.chunk_by(|one, other| is_operation(one) && is_operation(other)) {
+        for sequence in self.block.chunk_by(|one, other| fills_log(one) && fills_log(other)) {
             for (head, tail) in [(0, 0), (1, 0), (0, 1), (2, 0), (0, 2), (1, 1), (2, 2), (8, 0), (4, 4)] {
                 let count = sequence.len().saturating_sub(head + tail);
                 if count >= LOOP {
                     // Its commands can be smaller than those that it replaces.
                     variants.extend([count, 2 * count].map(|times| {
                         let mut lines = self.block.to_vec();
-                        lines.splice(start + head..start + head + count, [filler(times as u64)]);
+                        lines.splice(start + head..start + head + count, [filler(&sequence[0].step, times as u64)]);
                         Steps::sound(lines)
                     }));
                 }
@@ -64,16 +65,15 @@ impl Steps {
 
 impl Step {
     /// Returns the step that performs this one in the background.
-    pub(super) fn in_background(self) -> Step {
+    pub(in crate::scenario::steps) fn in_background(self) -> Step {
         Step::Background { steps: Block::new(vec![Line::of(self)]) }
     }
 
     /// Returns the single operation that the step performs, in the background or not.
-    fn operation(&self) -> Option<&Step> {
+    pub(super) fn operation(&self) -> Option<&Step> {
         match self {
             Step::Background { steps } if steps.len() == 1 => steps[0].step.operation(),
-            Step::Put { .. } | Step::Append { .. } | Step::Get { .. } => Some(self),
-            _ => None,
+            _ => self.is_call().then_some(self),
         }
     }
 }
@@ -83,7 +83,23 @@ fn is_operation(line: &Line) -> bool {
     line.step.blocks().is_empty() && line.step.operation().is_some()
 }
 
-fn filler(times: u64) -> Line {
-    let put = Step::Put { key: Text("filler".to_owned()), value: Text(String::new()), client: None, limit: None };
-    Line::of(Step::Repeat { times: Times(Range::only(times)), steps: Block::new(vec![Line::of(put)]) })
+fn fills_log(line: &Line) -> bool {
+    is_operation(line) && (line.step.key().is_some() || matches!(line.step, Step::Submit { .. }))
+}
+
+/// Returns a loop for the service that `replaced` uses.
+fn filler(replaced: &Step, times: u64) -> Line {
+    let put = Step::Put {
+        key: Text("filler".to_owned()),
+        value: Text(String::new()),
+        version: None,
+        client: None,
+        limit: None,
+    };
+    let step = if replaced.key().is_some() {
+        put
+    } else {
+        Step::Submit { request: Submitted::Inc, server: None, client: None }
+    };
+    Line::of(Step::Repeat { times: Times(Range::only(times)), steps: Block::new(vec![Line::of(step)]) })
 }

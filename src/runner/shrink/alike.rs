@@ -1,0 +1,50 @@
+//! Decides whether a smaller run shows the same failure.
+
+use std::time::Duration;
+
+use crate::cluster::LabKind;
+use crate::fact::Fact;
+use crate::oracle::properties;
+use crate::runner::run::run_result::Run;
+
+/// Time after which a call counts as one that never returns. A slow service can also leave calls open when a test ends.
+pub(super) const HANG: Duration = Duration::from_secs(20);
+
+/// Returns whether both runs have broken the same rule in the same way.
+pub fn fails_alike(run: &Run, other: &Run) -> bool {
+    let way = |run: &Run| {
+        let finding = run.outcome.finding()?;
+        // These only differ in whether another read has shown the write. The search is free to omit that read.
+        let misses_write = |fact: &&Fact| matches!(fact, Fact::StaleRead { .. } | Fact::MissedWrite { .. });
+        let kind = finding.evidence.first().filter(|fact| !misses_write(fact)).map(Fact::kind);
+        Some((run.outcome.name(), finding.rule.clone(), finding.place.clone(), kind))
+    };
+    way(run).is_some() && way(run) == way(other)
+}
+
+/// Like [`fails_alike`], but also accepts another name for the same failure.
+pub(super) fn repeats(run: &Run, first: &Run, lab: LabKind) -> bool {
+    if hangs(first) {
+        return waited(run) >= Some(HANG);
+    }
+    // With versions, the name of a lost write only depends on which call comes next.
+    fails_alike(run, first) || lab.has_versions() && has_wrong_history(run) && has_wrong_history(first)
+}
+
+/// Returns whether the run has failed because a call does not return.
+pub(super) fn hangs(run: &Run) -> bool {
+    let is_of_call = run.outcome.finding().is_some_and(|finding| finding.rule == "completion");
+    waited(run).is_some_and(|time| is_of_call || time >= HANG)
+}
+
+fn waited(run: &Run) -> Option<Duration> {
+    let finding = run.outcome.finding().filter(|finding| properties(&finding.rule).is_none())?;
+    finding.evidence.iter().find_map(|fact| match fact {
+        Fact::CallNotReturned { called, .. } => Some(finding.at?.since(*called)),
+        _ => None,
+    })
+}
+
+fn has_wrong_history(run: &Run) -> bool {
+    run.outcome.finding().and_then(|finding| properties(&finding.rule)).is_some_and(|rule| rule.is_linearizability)
+}
