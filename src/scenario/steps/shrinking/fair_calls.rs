@@ -59,10 +59,9 @@ impl Calls {
                 self.isolated.insert(client);
                 self.has_open_change |= self.changing.remove(&client);
             }
-            Step::TakeOver { .. } if !self.isolated.contains(&client) => {
-                if std::mem::take(&mut self.has_open_change) {
-                    self.changing.insert(client);
-                }
+            Step::TakeOver { .. } if !self.isolated.contains(&client) && self.has_open_change => {
+                self.has_open_change = false;
+                self.changing.insert(client);
             }
             _ => {}
         }
