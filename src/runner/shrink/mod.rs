@@ -14,17 +14,16 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use super::run::config::RunConfig;
-
-use super::run::play::play_recorded;
-use super::run::run_result::Run;
-use super::scheduling::engine::{Event, Worker, Workers};
-use super::scheduling::schedule::Schedule;
 pub use alike::fails_alike;
 pub use search::FailedSteps;
 use search::Search;
 pub use story::{Milestone, Story, story};
 
+use super::run::config::RunConfig;
+use super::run::play::play_recorded;
+use super::run::run_result::Run;
+use super::scheduling::engine::{Event, Worker, Workers};
+use super::scheduling::schedule::Schedule;
 use super::scheduling::stop::Stop;
 use crate::base::Seed;
 
@@ -139,7 +138,8 @@ fn search(
     };
     let start = match start::repeated(test, config, seed, &run, &actions, jobs, stop) {
         Ok(start) => start,
-        Err(_) if stop.reason().is_some() => return,
+        // More seeds might have repeated the failure. The other obstacles do not depend on time.
+        Err(Obstacle::Other) if stop.reason().is_some() => return,
         Err(obstacle) => {
             worker.report(Report::Failed(obstacle));
             return;

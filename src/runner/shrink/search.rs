@@ -13,6 +13,7 @@ use rayon::ThreadPool;
 use rayon::prelude::*;
 
 use super::alike::{hangs, repeats};
+use super::start::steps_of;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::oracle::Subject;
@@ -86,6 +87,7 @@ impl<'a> Search<'a> {
         self.choose_stalls();
         self.minimise();
         self.make_explicit();
+        self.list_operations();
         self.rewrite(Steps::united);
     }
 
@@ -134,6 +136,20 @@ impl<'a> Search<'a> {
         let (_, actions) = play_recorded(test, self.config, *seed);
         let Some(explicit) = steps.with_mishaps_of(&actions) else { return };
         self.try_explicit(Test { unreliable: false, ..Test::clone(test) }, &explicit, Search::minimise);
+    }
+
+    /// Replaces `keep writing` by the operations that it has performed, if they are few. They show which call fails.
+    fn list_operations(&mut self) {
+        let FailedSteps { test, steps, seed, .. } = &self.best;
+        if !steps.keeps_writing() {
+            return;
+        }
+        let (run, recording) = play_recorded(test, self.config, *seed);
+        if let Ok((listed, _)) = steps_of(test, &run, &recording)
+            && listed.len() <= LONG / 2
+        {
+            self.try_explicit(Test::clone(test), &listed, Search::minimise);
+        }
     }
 
     /// Keeps steps that replace random decisions, if few of them are necessary.

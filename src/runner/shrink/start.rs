@@ -63,7 +63,7 @@ pub(super) fn repeated(
 }
 
 /// Returns the steps for a recording, and the reason if they do not fail.
-fn steps_of(test: &Test, run: &Run, recording: &[Recorded]) -> Result<(Steps, Obstacle), Obstacle> {
+pub(super) fn steps_of(test: &Test, run: &Run, recording: &[Recorded]) -> Result<(Steps, Obstacle), Obstacle> {
     if test.has(Variant::SecondController) {
         return Err(Obstacle::Sharded);
     }

@@ -82,7 +82,11 @@ impl Player {
             Step::Isolate { client } => clients.get(client.0).isolate(),
             Step::Reach { client, servers } => self.reach(client.0, servers).await?,
             Step::Lock { name, client } => clients.get(or_first(*client)).set_lock(&name.0, true).await,
-            Step::Unlock { name, client } => clients.get(or_first(*client)).set_lock(&name.0, false).await,
+            Step::Unlock { name, client } => {
+                // An earlier `lock` in the background may not have begun yet.
+                t.sleep(Duration::ZERO).await;
+                clients.get(or_first(*client)).set_lock(&name.0, false).await;
+            }
             Step::Submit { request, server, client } => {
                 let server = if let Some(server) = server { Some(self.server(server).await?) } else { None };
                 clients.get(or_first(*client)).submit(t, *request, server).await;

@@ -39,6 +39,10 @@ impl Steps {
         outlines
     }
 
+    pub(crate) fn keeps_writing(&self) -> bool {
+        self.block.iter().any(|line| matches!(line.step, Step::KeepWriting { .. }))
+    }
+
     /// Returns how long the steps sleep, outside of blocks.
     pub(crate) fn slept(&self) -> Duration {
         self.block.iter().filter_map(|line| line.step.slept()).sum()
