@@ -118,6 +118,11 @@ impl LabKind {
         !matches!(self.layout(), Layout::OneServer)
     }
 
+    /// Returns whether its service takes snapshots if the test limits the size of Raft's state.
+    pub(crate) const fn takes_snapshots(self) -> bool {
+        self.has_raft() && !matches!(self, LabKind::Raft | LabKind::Controller)
+    }
+
     /// Returns the labs whose programs run in its tests, itself last.
     pub(crate) fn programs(self) -> Vec<LabKind> {
         match self.layout() {

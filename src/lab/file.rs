@@ -17,7 +17,6 @@ use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
 use super::policy::Statement;
 use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former, utf8};
-use crate::api::ServiceKind;
 use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
@@ -360,12 +359,12 @@ impl Source {
         })
     }
 
-    /// Returns the parameters of a test. They must be exactly those that its scenario declares. Steps for a key/value
-    /// service can have the parameter `max_raft_state`.
+    /// Returns the parameters of a test. They must be exactly those that its scenario declares. Steps for a service
+    /// with snapshots can have the parameter `max_raft_state`.
     fn parameters(&self, script: &Script, test: &TestFile, lab: Option<LabKind>) -> Result<Parameters, LabError> {
         let (declared, needed): (&[&str], bool) = match script {
             Script::Rust(scenario) => (scenario.parameters, true),
-            Script::Steps(steps) if lab.is_some() || steps.service() == Some(ServiceKind::KeyValue) => {
+            Script::Steps(steps) if lab.unwrap_or(LabKind::of_service(steps.service())).takes_snapshots() => {
                 (&["max_raft_state"], false)
             }
             Script::Steps(_) if test.scenario.as_ref().is_some_and(|name| name.get_ref() == "snapshot-init") => {

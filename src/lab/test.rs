@@ -95,7 +95,7 @@ impl TestInfo {
 /// The entry of the parameters with the decimals of a test's points. A new field would break programs that create tests.
 const HUNDREDTHS: &str = "hundredths of a point";
 
-/// The entry with the place in [`LabKind::ALL`] of the service that a test names.
+/// The entry with the number of the [`LabKind`] that a test names.
 const SERVICE: &str = "named service";
 
 impl Test {
@@ -140,7 +140,8 @@ impl Test {
 
     /// Returns the lab that a test with steps names as its `service`.
     pub(crate) fn named_lab(&self) -> Option<LabKind> {
-        LabKind::ALL.get(*self.parameters.get(SERVICE)? as usize).copied()
+        let number = *self.parameters.get(SERVICE)?;
+        LabKind::ALL.into_iter().find(|lab| *lab as u64 == number)
     }
 
     pub(crate) fn with_named_lab(mut self, lab: Option<LabKind>) -> Test {
