@@ -47,7 +47,8 @@ impl<'a> Reading<'a> {
                 let send = self.usual_request(leader.server, to)?;
                 self.ignored_snapshot(to, send);
                 self.decision(send, &send.act.stack, "sent the same request again and again")?;
-                self.statement(self.reply_at(to, send.at), "answered it");
+                let is_same_kind = |reply: &&Step| matches!((send.shown, reply.shown), (Shown::Request(own, _), Shown::Reply(other, _)) if own.kind == other.kind);
+                self.statement(self.reply_at(to, send.at).filter(is_same_kind), "answered it");
                 Some(())
             }
             Fact::BecameLeader { leader, at, .. } => self.statement(

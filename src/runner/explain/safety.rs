@@ -3,7 +3,7 @@
 use super::lost::is_vote;
 use super::reading::{Reading, name};
 use super::steps::{Shown, Step};
-use crate::base::{Incarnation, Instant, ServerId};
+use crate::base::{Incarnation, Index, Instant, ServerId};
 use crate::fact::{CallId, Claim, Fact};
 use crate::trace::{Argument, Effect, Variable};
 
@@ -226,15 +226,15 @@ impl<'a> Reading<'a> {
 
     fn of_commits(&mut self, evidence: &[Fact]) -> Option<()> {
         let applied = |fact: &Fact| match *fact {
-            Fact::AppliedOutOfOrder { server, at, .. }
-            | Fact::SnapshotLedBack { server, at, .. }
-            | Fact::Applied { server, at, .. }
-            | Fact::SnapshotApplied { server, at, .. } => Some((server, at)),
+            Fact::AppliedOutOfOrder { server, index, at, .. }
+            | Fact::SnapshotLedBack { server, index, at, .. }
+            | Fact::Applied { server, index, at, .. }
+            | Fact::SnapshotApplied { server, index, at, .. } => Some((server, index, at)),
             _ => None,
         };
         match *evidence {
-            [Fact::HasCommitIndex { at, server, .. }, Fact::AppliedUncommitted { .. }, ..] => {
-                self.wrong_apply(server, at)
+            [Fact::HasCommitIndex { at, server, .. }, Fact::AppliedUncommitted { index }, ..] => {
+                self.wrong_apply(server, index, at)
             }
             [Fact::HasCommitIndex { at, server, .. }, Fact::HasAppliedUncommitted { .. }, ..] => {
                 self.decided(self.last_write(server, [Variable::Applied, Variable::Commit], at), Step::change)
@@ -250,8 +250,8 @@ impl<'a> Reading<'a> {
             _ => evidence
                 .iter()
                 .filter_map(applied)
-                .max_by_key(|(_, at)| *at)
-                .and_then(|(server, at)| self.wrong_apply(server, at)),
+                .max_by_key(|(.., at)| *at)
+                .and_then(|(server, index, at)| self.wrong_apply(server, index, at)),
         }
     }
 
@@ -294,8 +294,9 @@ impl<'a> Reading<'a> {
     }
 
     /// Explains a message to the service that is out of order, or not committed.
-    fn wrong_apply(&mut self, server: Incarnation, at: Instant) -> Option<()> {
-        let applied = self.applied(server.server, at)?;
+    fn wrong_apply(&mut self, server: Incarnation, index: Index, at: Instant) -> Option<()> {
+        let is_meant = |step: &&Step| step.at == at && matches!(step.shown, Shown::Applied(own) if own == index);
+        let applied = self.of(server.server).find(is_meant).or(self.applied(server.server, at))?;
         let own = || self.of(server.server).filter(|step| step.server == server && step.number < applied.number);
         let before = own()
             .filter(|step| matches!(step.act.effect, Effect::Applies(_)))
