@@ -55,9 +55,10 @@
                 raftlab.drawOwnLog(frame);
             }
             this.drawSelected(frame);
+            raftlab.drawShards(frame);
             raftlab.drawFailure(frame);
             this.drawNames(frame);
-      raftlab.drawShards(frame);
+            raftlab.drawShardNames(frame);
             byId("notice").hidden = isComplete;
             byId("notice").textContent = "Zoom in to see everything";
         }

@@ -8,9 +8,9 @@
     /** Returns the rows by lane: `{ index, top, height, middle }`. */
     raftlab.layout = (page, height) => {
         // In a sharded service, some numbers belong to no server.
-    const exists = server => !page.shards.height || page.histories[server].periods.length > 0;
-    const servers = [...page.histories.keys()].filter(server => exists(server) && page.filters.hasLane(server));
-    const start = AXIS + page.shards.height;
+        const exists = server => !page.shards.height || page.histories[server].periods.length > 0;
+        const servers = [...page.histories.keys()].filter(server => exists(server) && page.filters.hasLane(server));
+        const start = AXIS + page.shards.height;
         const clients = page.filters.hasLane(CLIENTS) ? page.clientRows : { count: 0, of: new Map() };
         const room = height - start;
         const clientHeight = clients.count ? clamp((room * 0.35) / clients.count, 8, 22) : 0;

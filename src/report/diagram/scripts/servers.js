@@ -32,7 +32,8 @@
             const { page } = this;
             if (document.activeElement !== this.input) this.input.value = clock(page.now);
             if (!page.states) return;
-            const { derived, isDerived } = page.states;
+            const { isDerived } = page.states;
+            const derived = page.states.derived.filter(server => page.shards.hasRaft(server));
             const whose = isDerived ? "" : `${derived.map(server => page.trace.name(server)).join(", ")}: `;
             byId("source").textContent = derived.length ? `${whose}derived from the messages` : "";
             const rows = [...layout(page, byId("diagram").clientHeight)].filter(([lane]) => lane < page.trace.servers);

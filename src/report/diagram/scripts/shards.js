@@ -1,127 +1,146 @@
 // The groups of a sharded service, its configurations, and which group answers for each shard.
 {
-  const { Kind, CLIENTS, TESTER, AXIS } = raftlab;
+    const { Kind, CLIENTS, TESTER, AXIS } = raftlab;
 
-  /** Heights of the row with the configurations, and of the row of a shard. */
-  const HEAD = 15;
-  const ROW = 9;
+    /** Heights of the row with the configurations, and of the row of a shard. */
+    const HEAD = 15;
+    const ROW = 9;
 
-  const GROUP = /^\S+ TEST (?:group (\d+)|controller) is S(\d+) to S(\d+)$/;
-  const KEY = /^(?:Get|Put|Append) "([^"\\]*)"/;
-  const CHANGE = /^(?:Join|Leave|Move|InitConfig|ChangeConfigTo)\b/;
+    const GROUP = /^\S+ TEST (?:group (\d+)|controller) is S(\d+) to S(\d+)$/;
+    const KEY = /^(?:Get|Put|Append) "([^"\\]*)"/;
+    const CHANGE = /^(?:Join|Leave|Move|InitConfig|ChangeConfigTo)\b/;
 
-  class Shards {
-    constructor(trace) {
-      /** The group of each server. Those that store the configurations have 0. */
-      this.gids = [];
-      /** Whether S0 is a single server without Raft. */
-      this.hasSingleServer = false;
-      for (let event = 0; event < trace.count; event++) {
-        if (trace.lanes[event] === TESTER) this.readGroup(trace.line(event));
-      }
-      const count = this.hasSingleServer ? 12 : 10;
-      /** For each shard, the periods `{ gid, from, to }` from the first to the last answer of one group. */
-      this.periods = Array.from({ length: this.gids.length ? count : 0 }, () => []);
-      this.changes = trace.operations.filter(({ text }) => CHANGE.test(text));
-      this.height = this.gids.length ? HEAD + count * ROW + 4 : 0;
-      if (this.height) this.readAnswers(trace);
+    class Shards {
+        constructor(trace) {
+            /** The group of each server. Those that store the configurations have 0. */
+            this.gids = [];
+            /** Whether S0 is a single server without Raft. */
+            this.hasSingleServer = false;
+            for (let event = 0; event < trace.count; event++) {
+                if (trace.lanes[event] === TESTER) this.readGroup(trace.line(event));
+            }
+            const count = this.hasSingleServer ? 12 : 10;
+            /** For each shard, the periods `{ gid, from, to }` from the first to the last answer of one group. */
+            this.periods = Array.from({ length: this.gids.length ? count : 0 }, () => []);
+            this.changes = trace.operations.filter(({ text }) => CHANGE.test(text));
+            this.height = this.gids.length ? HEAD + count * ROW + 4 : 0;
+            if (this.height) this.readAnswers(trace);
+        }
+
+        readGroup(line) {
+            this.hasSingleServer ||= line.endsWith(" TEST no Raft on S0");
+            const [, gid = 0, first, last] = GROUP.exec(line) ?? [];
+            for (let server = Number(first); server <= last && server < CLIENTS; server++)
+                this.gids[server] = Number(gid);
+        }
+
+        /** The last reply of a group before an operation returns is the one that the clerk has accepted. */
+        readAnswers(trace) {
+            const ends = new Map(trace.operations.map(operation => [operation.end, operation]));
+            const replies = new Map();
+            for (let event = 0; event < trace.count; event++) {
+                const [call, lane] = [trace.calls[event], trace.lanes[event]];
+                if (trace.kinds[event] === Kind.CALLS) replies.delete(lane);
+                if (trace.kinds[event] === Kind.RETURNED && this.gids[call.to]) replies.set(lane, call);
+                const key = KEY.exec(ends.get(event)?.text ?? "")?.[1];
+                if (key === undefined || !replies.has(lane)) continue;
+                const [gid, time] = [this.gids[replies.get(lane).to], trace.times[event]];
+                const periods = this.periods[this.shardOf(key)];
+                if (periods.at(-1)?.gid === gid) periods.at(-1).to = time;
+                else periods.push({ gid, from: time, to: time });
+            }
+        }
+
+        /** The course takes the first byte of a key until 2024, and FNV-1a since then. */
+        shardOf(key) {
+            const bytes = new TextEncoder().encode(key);
+            const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
+            return (this.hasSingleServer ? hash : (bytes[0] ?? 0)) % this.periods.length;
+        }
+
+        hasRaft(server) {
+            return !this.hasSingleServer || this.gids[server] > 0;
+        }
+
+        /** Returns the name of a server's group, or an empty text if the run has only one. */
+        nameOf(server) {
+            if (!this.height) return "";
+            return this.gids[server] ? `group ${this.gids[server]}` : "configurations";
+        }
     }
 
-    readGroup(line) {
-      this.hasSingleServer ||= line.endsWith(" TEST no Raft on S0");
-      const [, gid = 0, first, last] = GROUP.exec(line) ?? [];
-      for (let server = Number(first); server <= last && server < CLIENTS; server++) this.gids[server] = Number(gid);
+    const colourOf = gid => `hsl(${(gid * 137) % 360} 55% 72%)`;
+
+    /** Draws the visible part of a period, with as much of its text as fits. */
+    function bar({ pen, x, left, width }, { from, to, top, height, fill, ink, text }) {
+        const [start, end] = [Math.max(left, x(from)), Math.min(width, x(to))];
+        if (end < start) return;
+        pen.save();
+        pen.beginPath();
+        pen.rect(start, top, Math.max(2, end - start), height - 1);
+        pen.fillStyle = fill;
+        pen.fill();
+        pen.clip();
+        pen.fillStyle = ink;
+        if (end - start > 40) pen.fillText(text, start + 3, top + height / 2 + 2.5);
+        pen.restore();
     }
 
-    /** The last reply of a group before an operation returns is the one that the clerk has accepted. */
-    readAnswers(trace) {
-      const ends = new Map(trace.operations.map(operation => [operation.end, operation]));
-      const replies = new Map();
-      for (let event = 0; event < trace.count; event++) {
-        const [call, lane] = [trace.calls[event], trace.lanes[event]];
-        if (trace.kinds[event] === Kind.CALLS) replies.delete(lane);
-        if (trace.kinds[event] === Kind.RETURNED && this.gids[call.to]) replies.set(lane, call);
-        const key = KEY.exec(ends.get(event)?.text ?? "")?.[1];
-        if (key === undefined || !replies.has(lane)) continue;
-        const [gid, time] = [this.gids[replies.get(lane).to], trace.times[event]];
-        const periods = this.periods[this.shardOf(key)];
-        if (periods.at(-1)?.gid === gid) periods.at(-1).to = time;
-        else periods.push({ gid, from: time, to: time });
-      }
+    function drawChanges(frame) {
+        const {
+            page: { shards },
+            trace,
+            colours,
+            pen,
+        } = frame;
+        pen.font = frame.font(10);
+        shards.changes.forEach(({ begin, text }, place) => {
+            const to = trace.times[shards.changes[place + 1]?.begin] ?? trace.end;
+            const look = { fill: place % 2 ? colours.line : colours.follower, ink: colours.ink };
+            const withoutServers = text.replace(/ \(server[^)]*\)/g, "");
+            bar(frame, { from: trace.times[begin], to, top: AXIS, height: HEAD, text: withoutServers, ...look });
+        });
     }
 
-    /** The course takes the first byte of a key until 2024, and FNV-1a since then. */
-    shardOf(key) {
-      const bytes = new TextEncoder().encode(key);
-      const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
-      return (this.hasSingleServer ? hash : bytes[0] ?? 0) % this.periods.length;
-    }
+    raftlab.drawShards = frame => {
+        const {
+            page: { shards },
+            pen,
+            colours,
+        } = frame;
+        if (!shards.height) return;
+        drawChanges(frame);
+        pen.font = frame.font(8);
+        shards.periods.forEach((periods, shard) => {
+            const top = AXIS + HEAD + shard * ROW;
+            periods.forEach(({ gid, from, to }, place) => {
+                const look = { top, height: ROW, fill: colourOf(gid) };
+                // Between two answers of different groups, it is unknown who has the shard.
+                const next = periods[place + 1]?.from ?? frame.trace.end;
+                pen.globalAlpha = 0.4;
+                bar(frame, { from: to, to: next, ink: colours.ink, text: `last: group ${gid}`, ...look });
+                pen.globalAlpha = 1;
+                bar(frame, { from, to, ink: "black", text: `group ${gid}`, ...look });
+            });
+        });
+    };
 
-    hasRaft(server) {
-      return server > 0 || !this.hasSingleServer;
-    }
+    raftlab.drawShardNames = frame => {
+        const {
+            page: { shards },
+            pen,
+            colours,
+        } = frame;
+        if (!shards.height) return;
+        pen.font = frame.font(8);
+        pen.fillStyle = colours.soft;
+        pen.fillText("config", 2, AXIS + 10);
+        shards.periods.forEach((_, shard) => pen.fillText(`shard ${shard}`, 2, AXIS + HEAD + (shard + 1) * ROW - 2));
+        frame.eachServer((server, row) => {
+            pen.fillStyle = shards.gids[server] ? colourOf(shards.gids[server]) : colours.faint;
+            pen.fillRect(2, row.top, 6, row.height);
+        });
+    };
 
-    /** Returns the name of a server's group, or an empty text if the run has only one. */
-    nameOf(server) {
-      if (!this.height) return "";
-      return this.gids[server] ? `group ${this.gids[server]}` : "configurations";
-    }
-  }
-
-  const colourOf = gid => `hsl(${(gid * 137) % 360} 55% 72%)`;
-
-  /** Draws the visible part of a period, with as much of its text as fits. */
-  function bar({ pen, x, left, width }, { from, to, top, height, fill, ink, text }) {
-    const [start, end] = [Math.max(left, x(from)), Math.min(width, x(to))];
-    if (end < start) return;
-    pen.save();
-    pen.beginPath();
-    pen.rect(start, top, Math.max(2, end - start), height - 1);
-    pen.fillStyle = fill;
-    pen.fill();
-    pen.clip();
-    pen.fillStyle = ink;
-    if (end - start > 40) pen.fillText(text, start + 3, top + height / 2 + 2.5);
-    pen.restore();
-  }
-
-  function drawChanges(frame) {
-    const { page: { shards }, trace, colours, pen } = frame;
-    pen.font = frame.font(10);
-    shards.changes.forEach(({ begin, text }, place) => {
-      const to = trace.times[shards.changes[place + 1]?.begin] ?? trace.end;
-      const look = { fill: place % 2 ? colours.line : colours.follower, ink: colours.ink };
-      const withoutServers = text.replace(/ \(server[^)]*\)/g, "");
-      bar(frame, { from: trace.times[begin], to, top: AXIS, height: HEAD, text: withoutServers, ...look });
-    });
-    pen.fillStyle = colours.soft;
-    pen.fillText("config", 2, AXIS + 10);
-  }
-
-  raftlab.drawShards = frame => {
-    const { page: { shards }, pen, colours } = frame;
-    if (!shards.height) return;
-    drawChanges(frame);
-    pen.font = frame.font(8);
-    shards.periods.forEach((periods, shard) => {
-      const top = AXIS + HEAD + shard * ROW;
-      periods.forEach(({ gid, from, to }, place) => {
-        const look = { top, height: ROW, fill: colourOf(gid) };
-        // Between two answers of different groups, it is unknown who has the shard.
-        const next = periods[place + 1]?.from ?? frame.trace.end;
-        pen.globalAlpha = 0.4;
-        bar(frame, { from: to, to: next, ink: colours.ink, text: `last: group ${gid}`, ...look });
-        pen.globalAlpha = 1;
-        bar(frame, { from, to, ink: "black", text: `group ${gid}`, ...look });
-      });
-      pen.fillStyle = colours.soft;
-      pen.fillText(`shard ${shard}`, 2, top + ROW - 2);
-    });
-    frame.eachServer((server, row) => {
-      pen.fillStyle = shards.gids[server] ? colourOf(shards.gids[server]) : colours.faint;
-      pen.fillRect(2, row.top, 6, row.height);
-    });
-  };
-
-  raftlab.Shards = Shards;
+    raftlab.Shards = Shards;
 }
