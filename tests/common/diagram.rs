@@ -24,6 +24,7 @@ const USER: &str = r##"<script>
         at: page.now,
         hasStates: !page.states.isDerived,
         points: page.failure?.points.length,
+    owners: page.shards.periods.map(periods => periods.map(({ gid }) => gid)),
     };
     const works = { opensAtFailure: page.now === page.failure?.at, fadesOthers: page.causes !== null };
 

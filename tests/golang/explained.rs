@@ -1,11 +1,18 @@
 //! What raftlab shows of a service: its messages, its fields, and why a call hangs.
 
+use super::common::diagram::used;
 use super::services::{of_2026, with_bug};
 use super::{ONCE, Solution, reference};
 
 fn of_2024_with(bug: &str) -> Solution {
     let patch = std::fs::read_to_string(reference().join(format!("bugs/{bug}.patch"))).expect("it is there");
     Solution::new().with_services().with_bug(&patch)
+}
+
+pub(super) fn write_test(solution: &Solution, service: &str, servers: usize, steps: &str) {
+    let text =
+        format!("[[test]]\nname = 'own'\nservice = '{service}'\nservers = {servers}\nsteps = '''\n{steps}\n'''\n");
+    solution.0.write("mine.toml", &text);
 }
 
 /// Returns the first source location of a report, such as `kvraft/server.go:12, in apply`.
@@ -28,6 +35,8 @@ fn operation_is_followed_with_the_names_of_its_fields() {
     for stage in stages.into_iter().chain([r#"answered {Err:"OK"}"#, "C0 done Put"]) {
         assert!(lines.any(|line| line.contains(stage)), "no {stage} in {}", replayed.text());
     }
+    let applied = replayed.text().lines().find(|line| line.contains("applied index=")).unwrap_or_default();
+    assert!(applied.contains(" Op{") && applied.contains(r#"{Key:"1" Value:"13"}"#), "{applied}");
     assert!(!replayed.text().contains("AppendEntries") && !replayed.text().contains("C1 "), "{}", replayed.text());
 }
 
@@ -52,6 +61,9 @@ fn field_that_snapshots_leave_out_is_named() {
     let solution = of_2024_with("forgets-clerks-in-snapshots");
     let ended = solution.run(&["test", "4X/kv-copies-and-snapshots", "--fail-fast", "--traces", "none"]);
     ended.says(1, &["exactly once", "replicas differ after index", "restored the snapshot through index"]);
+    // No client of this test notices the loss.
+    let ended = solution.run(&[&["test", "4B/kv-snapshot-rpc", "--strict"], &ONCE[..]].concat());
+    ended.says(1, &["replica state", "replicas differ after index", "course tests: 1/1 passed"]);
 }
 
 #[test]
@@ -83,4 +95,34 @@ fn mistakes_of_lab_5_lead_to_their_own_functions() {
     let unfinished = test("5C/shards-cut-off-join").stderr;
     assert!(first_location(&unfinished).contains("in InitController"), "{unfinished}");
     assert!(!unfinished.contains("before the first leader"), "{unfinished}");
+}
+
+#[test]
+fn run_with_groups_shrinks_to_a_test_that_the_reference_passes() {
+    let solution = with_bug("deletes-before-install");
+    write_test(&solution, "shardkv1", 3, "stalls none\nquery\njoin 2\nleave 1");
+    solution.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(0, &[]);
+    let text = std::fs::read_to_string(solution.0.path("small.toml")).expect("it was written");
+    assert!(text.contains("join 2") && !text.contains("leave 1"), "{text}");
+    let correct = of_2026();
+    correct.0.write("small.toml", &text);
+    correct.run(&[&["test", "small.toml", "--strict"], &ONCE[..]].concat()).says(0, &["1 run passed"]);
+}
+
+#[test]
+fn unlock_waits_for_its_lock_in_the_background() {
+    let solution = of_2026();
+    write_test(&solution, "lock1", 1, "background { lock \"l\" }\nunlock \"l\"\nsleep 1 s\nlock \"l\" by C1");
+    solution.run(&[&["test", "mine.toml"], &ONCE[..]].concat()).says(0, &["1 run passed"]);
+}
+
+#[test]
+fn diagram_shows_which_group_answers_for_a_shard() {
+    let solution = of_2026();
+    let steps = "put \"k\" \"a\"\njoin 2\nleave 1\nget \"k\" expecting \"a\"";
+    write_test(&solution, "shardkv1", 3, steps);
+    solution.run(&["view", "mine.toml", "--seed", "1", "--out", "page.html"]).says(0, &[]);
+    let Some(found) = used(&solution.0, "page.html") else { return };
+    // The course's `Key2Shard("k")` is 6.
+    assert_eq!(found["owners"][6], serde_json::json!([1, 2]), "{found}");
 }
