@@ -155,8 +155,12 @@ impl<O: Oracle> History<O> {
     }
 
     pub(super) fn save(&mut self, number: usize) -> &mut Self {
+        self.save_bytes(number, 0)
+    }
+
+    pub(super) fn save_bytes(&mut self, number: usize, state_len: usize) -> &mut Self {
         let server = self.life(number);
-        self.event(&Event::Saved { server, state_len: 0, snapshot_len: None })
+        self.event(&Event::Saved { server, state_len, snapshot_len: None })
     }
 
     /// All servers report `term`, in which `leader` leads and the others follow.
@@ -249,6 +253,13 @@ impl<O: Oracle> History<O> {
         let (client, operation) = (ClientId::new(0), Operation::Get { key: KEY });
         self.event(&Event::OperationBegan { client, operation });
         self.event(&Event::OperationEnded { client, operation, value: Some("") })
+    }
+
+    /// A request of the client reaches a server.
+    pub(super) fn client_reaches(&mut self, number: usize) -> &mut Self {
+        let call = ClientCall { number: 1, name: "Request", from: ClientId::new(0), to: server(number) };
+        self.event(&Event::Client { call, message: ClientMessage::Sent { args: &(), bytes: &[] } });
+        self.event(&Event::Client { call, message: ClientMessage::Delivered(self.life(number)) })
     }
 
     /// A server replies to the client.

@@ -9,7 +9,7 @@ fn of_2024_with(bug: &str) -> Solution {
     Solution::new().with_services().with_bug(&patch)
 }
 
-pub(super) fn write_test(solution: &Solution, service: &str, servers: usize, steps: &str) {
+fn write_test(solution: &Solution, service: &str, servers: usize, steps: &str) {
     let text =
         format!("[[test]]\nname = 'own'\nservice = '{service}'\nservers = {servers}\nsteps = '''\n{steps}\n'''\n");
     solution.0.write("mine.toml", &text);
@@ -125,4 +125,10 @@ fn diagram_shows_which_group_answers_for_a_shard() {
     let Some(found) = used(&solution.0, "page.html") else { return };
     // The course's `Key2Shard("k")` is 6.
     assert_eq!(found["owners"][6], serde_json::json!([1, 2]), "{found}");
+}
+
+#[test]
+fn controller_may_take_snapshots() {
+    let solution = Solution::new().with_services().with("shardctrler/server.go", "persister, -1,", "persister, 1000,");
+    solution.run(&[&["test", "controller-minimal"], &ONCE[..]].concat()).says(0, &["1 run passed"]);
 }

@@ -44,10 +44,16 @@ impl<N> Unanswered<N> {
     }
 
     /// Removes a request and returns its note, or none if the request is not remembered.
-    pub(in crate::oracle) fn answered(&mut self, server: ServerId, call: u64) -> Option<N> {
+    ///
+    /// Copies of a request can be answered in any order. So each gets the note of the first, which demands the least.
+    pub(in crate::oracle) fn answered(&mut self, server: ServerId, call: u64) -> Option<N>
+    where
+        N: Clone,
+    {
         let requests = &mut self.0.get_mut(server)?.requests;
-        let position = requests.iter().position(|(number, _)| *number == call)?;
-        Some(requests.remove(position).1)
+        let last = requests.iter().rposition(|(number, _)| *number == call)?;
+        let (_, note) = requests.remove(last);
+        Some(requests.iter().find(|(number, _)| *number == call).map_or(note, |(_, first)| first.clone()))
     }
 
     /// Returns the notes of the server's unanswered requests, except for dropped ones.
@@ -87,5 +93,13 @@ mod tests {
         unanswered.forget(server);
         assert_eq!(unanswered.answered(server, 8), None);
         assert_eq!(unanswered.answered(ServerId::new(9), 8), None);
+    }
+
+    #[test]
+    fn copies_get_the_note_of_the_first() {
+        let (mut unanswered, server) = (Unanswered::default(), ServerId::new(0));
+        unanswered.delivered(server, 7, "first");
+        unanswered.delivered(server, 7, "copy");
+        assert_eq!([(); 3].map(|()| unanswered.answered(server, 7)), [Some("first"), Some("first"), None]);
     }
 }

@@ -3,9 +3,6 @@
 pub(super) mod difference;
 pub(super) mod state;
 
-use std::cell::RefCell;
-use std::rc::Rc;
-
 use self::state::States;
 use crate::base::{Instant, Random};
 use crate::cluster::Observation;
@@ -14,21 +11,21 @@ use crate::lab::Test;
 use crate::oracle::{REPLICA_STATE, RuleSet};
 
 /// Reading the fields is slow, so the rule only watches one of this many runs, unless the user asks for it.
-const SAMPLE: u64 = 8;
+const SAMPLE: u64 = 16;
 
-/// Number of values that each server may read for the rule.
-pub(super) const FIELD_BUDGET: u64 = 500_000;
+/// Number of values that each server may read for the rule: if the user asks for it, and otherwise.
+const FIELD_BUDGET: u64 = 500_000;
+const SAMPLED_BUDGET: u64 = 100_000;
 
-/// Returns the recorder for a run that the rule watches.
-pub(super) fn recorder(
-    test: &Test,
-    rules: RuleSet,
-    is_strict: bool,
-    mut random: Random,
-) -> Option<Rc<RefCell<States>>> {
-    let applies = test.service().is_some() && test.lab().has_raft() && rules.has(REPLICA_STATE);
-    let is_watched = applies && (is_strict || rules.iter().count() == 1 || random.chance(1, SAMPLE));
-    is_watched.then(|| Rc::new(RefCell::new(States::new(test.servers))))
+/// Returns how many values each server may read for the rule. It is 0 if the rule does not watch this run.
+pub(super) fn field_budget(test: &Test, rules: RuleSet, is_strict: bool, mut random: Random) -> u64 {
+    if test.service().is_none() || !test.lab().has_raft() || !rules.has(REPLICA_STATE) {
+        return 0;
+    }
+    if is_strict || rules.iter().count() == 1 {
+        return FIELD_BUDGET;
+    }
+    if random.chance(1, SAMPLE) { SAMPLED_BUDGET } else { 0 }
 }
 
 impl States {

@@ -10,7 +10,7 @@ use super::verdict;
 use crate::base::{Clock, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
 use crate::lab::Test;
-use crate::oracle::{RuleSet, Scope, Watch};
+use crate::oracle::{RuleSet, Scope, Subject, Watch};
 use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
 use crate::sim::Sim;
@@ -54,8 +54,8 @@ impl RunParts {
         let mut checked = verdict::rules_of(test, rules);
         let wants = Wants { log_lines: listener.is_some(), inspections: !rules.watching.is_empty() };
 
-        let replicas = replicas::recorder(test, rules.watching, rules.strict, streams.stream("replicas"));
-        let field_budget = if replicas.is_some() { replicas::FIELD_BUDGET } else { 0 };
+        let field_budget = replicas::field_budget(test, rules.watching, rules.strict, streams.stream("replicas"));
+        let replicas = (field_budget > 0).then(|| Rc::new(RefCell::new(States::new(test.servers))));
         sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
         let listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
@@ -150,6 +150,10 @@ impl GroupBuilder {
         let mut rules = self.config.rules;
         if !has_raft {
             rules.watching = RuleSet::NONE;
+        }
+        // The course neither demands snapshots of a shard controller nor forbids them.
+        if lab == LabKind::Controller {
+            rules.watching = rules.watching.filter(|rule| !rule.is_about(Subject::Sizes));
         }
         // In lab files, 0 means that there is no limit. The shard controller never has one.
         let limit = test.parameters.get("max_raft_state").copied().unwrap_or(0) as usize;

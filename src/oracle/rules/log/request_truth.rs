@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::{Incarnation, Index, Instant, ServerId, Term};
+use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::world::World;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
@@ -28,6 +28,10 @@ pub(in crate::oracle) struct RequestTruth {
     suspects: Vec<Claim>,
     /// The last entry of each candidate's log at the start of its election, by candidate and term.
     campaigns: BTreeMap<(ServerId, Term), (Index, Term)>,
+    /// The same before that step, for candidates that were inspected before they sent their requests.
+    before_campaigns: BTreeMap<(ServerId, Term), (Index, Term)>,
+    /// The last entry of each server's log.
+    ends: PerServer<(Index, Term)>,
 }
 
 /// A request that does not match the known state yet.
@@ -76,7 +80,8 @@ impl RequestTruth {
         match *description {
             Description::RequestVote { term, last_log_index, last_log_term, .. } => {
                 let (index, last) = *self.campaigns.get(&(call.from.server, term))?;
-                ((index, last) != (last_log_index, last_log_term))
+                let claimed = (last_log_index, last_log_term);
+                ((index, last) != claimed && self.before_campaigns.get(&(call.from.server, term)) != Some(&claimed))
                     .then_some(Fact::LogEndedAtElection { term: last, index })
             }
             Description::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit } => {
@@ -112,7 +117,7 @@ impl Oracle for RequestTruth {
         severity: Severity::Safety,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::TURN.and(Heard::SENT).and(Heard::LIFE);
+    const HEARS: Heard = Heard::TURN.and(Heard::LOG).and(Heard::SENT).and(Heard::LIFE);
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         self.convict(world, at)?;
@@ -124,11 +129,13 @@ impl Oracle for RequestTruth {
                 }
             }
             Event::Inspected { server, inspection, .. } => {
-                if inspection.role == Role::Candidate
-                    && let Some(seen) = world.life(server)
-                {
-                    let end = (seen.log.last_index(), seen.log.last_term());
-                    self.campaigns.entry((server.server, inspection.current_term)).or_insert(end);
+                let Some(seen) = world.life(server) else { return Ok(()) };
+                let end = (seen.log.last_index(), seen.log.last_term());
+                let before = std::mem::replace(self.ends.of(server.server), end);
+                if inspection.role == Role::Candidate {
+                    let campaign = (server.server, inspection.current_term);
+                    self.campaigns.entry(campaign).or_insert(end);
+                    self.before_campaigns.entry(campaign).or_insert(before);
                 }
             }
             Event::Crashed { server } => self.suspects.retain(|claim| claim.call.from != server),
@@ -267,6 +274,7 @@ mod tests {
         let mut history = committed::<RequestTruth>();
         history.at(900).ask_with(1, 2, 2, (1, 1)).shows(1, candidate(2).log(&[1, 1])).at(901);
         history.ask_with(1, 0, 2, (1, 1)).at(902).legal();
+        committed::<RequestTruth>().at(900).shows(1, candidate(2).base(5, 1)).ask_with(1, 2, 2, (1, 1)).at(901).legal();
     }
 
     #[test]

@@ -80,8 +80,8 @@ impl SizeLimit {
     fn saved(&self, at: Instant, server: Incarnation, state_len: usize) -> Result<(), Violation> {
         let Some(Limit::Bytes(limit)) = self.limit else { return Ok(()) };
         let most = LIMIT_FACTOR * limit;
-        // The total of all commands is cheap to check, and rarely exceeds the limit.
-        match self.applied.get(&server.server).filter(|uncut| uncut.bytes > most) {
+        // The saved form of a command can be smaller than the one that raftlab sees.
+        match self.applied.get(&server.server).filter(|uncut| state_len > most && uncut.bytes > most) {
             Some(uncut) if uncut.due(at).1 > most => Err(not_cut(at, server, state_len, limit, uncut)),
             _ => Ok(()),
         }
@@ -171,16 +171,25 @@ mod tests {
     fn service_that_takes_snapshots_in_time_is_legal() {
         let mut history = own_service(Some(10));
         apply_all(&mut history, 1..=10);
-        history.at(10).save(0).take_snapshot(0, 8, b"eight");
+        history.at(10).save_bytes(0, 99).take_snapshot(0, 8, b"eight");
         apply_all(&mut history, 11..=18);
-        history.at(20).save(0).legal();
+        history.at(20).save_bytes(0, 99).legal();
     }
 
     #[test]
     fn missing_snapshot_is_illegal_at_the_next_save() {
         let mut history = own_service(Some(10));
         apply_all(&mut history, 1..=10);
-        history.at(10).save(0).at(20).apply(0, 11, 1).save(1).at(1_019).save(0).at(1_020).save(0);
+        history
+            .at(10)
+            .save_bytes(0, 99)
+            .at(20)
+            .apply(0, 11, 1)
+            .save_bytes(1, 99)
+            .at(1_019)
+            .save_bytes(0, 99)
+            .at(1_020)
+            .save_bytes(0, 99);
         let violation = history.illegal(1_020, &[0]);
         assert_says(&violation, "1s before, its service had applied 11 commands since index 1, 88 bytes");
         assert_says(&violation, "80 bytes is the maximum");
@@ -191,14 +200,21 @@ mod tests {
         let mut history = own_service(Some(10));
         history.at(5_000);
         apply_all(&mut history, 1..=1_000);
-        history.save(0).at(5_999).save(0).take_snapshot(0, 1_000, b"all").at(9_000).save(0).legal();
+        history
+            .save_bytes(0, 99)
+            .at(5_999)
+            .save_bytes(0, 99)
+            .take_snapshot(0, 1_000, b"all")
+            .at(9_000)
+            .save_bytes(0, 99)
+            .legal();
     }
 
     #[test]
     fn snapshot_of_too_few_commands_is_not_enough() {
         let mut history = own_service(Some(10));
         apply_all(&mut history, 1..=12);
-        history.take_snapshot(0, 1, b"one").at(1_000).save(0);
+        history.take_snapshot(0, 1, b"one").at(1_000).save_bytes(0, 99);
         assert_says(&history.illegal(1_000, &[0]), "since index 2, 88 bytes");
     }
 
@@ -208,16 +224,16 @@ mod tests {
         apply_all(&mut history, 1..=10);
         history.apply_snapshot(0, 20, b"twenty");
         apply_all(&mut history, 21..=30);
-        history.at(2_000).save(0).crash(0).start(0);
+        history.at(2_000).save_bytes(0, 99).crash(0).start(0);
         apply_all(&mut history, 21..=30);
-        history.at(4_000).save(0).legal();
+        history.at(4_000).save_bytes(0, 99).legal();
     }
 
     #[test]
     fn without_a_size_limit_snapshots_are_illegal() {
         let mut history = own_service(None);
         apply_all(&mut history, 1..=100);
-        history.save(0).at(30).take_snapshot(0, 9, b"nine");
+        history.save_bytes(0, 99).at(30).take_snapshot(0, 9, b"nine");
         assert_says(&history.illegal(30, &[0]), "there must be none");
     }
 
@@ -225,11 +241,18 @@ mod tests {
     fn testers_own_service_is_not_checked() {
         let mut history = History::new(SizeLimit::default(), 3);
         apply_all(&mut history, 1..=100);
-        history.save(0).take_snapshot(0, 9, b"nine").legal();
+        history.save_bytes(0, 99).take_snapshot(0, 9, b"nine").legal();
     }
 
     #[test]
     fn empty_snapshot_is_none() {
         own_service(None).take_snapshot(0, 0, b"").legal();
+    }
+
+    #[test]
+    fn state_within_the_limit_is_legal() {
+        let mut history = own_service(Some(10));
+        apply_all(&mut history, 1..=20);
+        history.at(2_000).save_bytes(0, 80).legal();
     }
 }

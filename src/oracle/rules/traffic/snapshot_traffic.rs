@@ -18,7 +18,7 @@ use crate::base::{Incarnation, Index, Instant, ServerId};
 use crate::fact::Fact;
 use crate::oracle::tracking::window::SECOND;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Description, Event};
+use crate::trace::{Description, Event, Loss};
 
 pub(in crate::oracle) const RULE: &str = "snapshot traffic";
 
@@ -103,7 +103,9 @@ impl Oracle for SnapshotTraffic {
                 description: &Description::InstallSnapshot { last_included_index, size, .. },
                 ..
             } => (call, last_included_index, size),
-            Event::CallFailed { call } => {
+            // A call to an unreachable server only fails later.
+            Event::Lost { loss: Loss::Unreachable { .. }, .. } => return Ok(()),
+            Event::CallFailed { call } | Event::Lost { call, .. } => {
                 self.transfers.get_mut(&(call.from, call.to)).into_iter().for_each(|sent| sent.remove(call.number));
                 return Ok(());
             }
@@ -188,5 +190,14 @@ mod tests {
         };
         sends(5).legal();
         sends(30).illegal(200, &[0, 1]);
+    }
+
+    #[test]
+    fn lost_transfer_may_be_repeated_at_once() {
+        let mut history = History::new(SnapshotTraffic::default(), 3);
+        for millis in 1..50 {
+            history.at(millis).install(0, 1, 1, (9, 1)).lost(Loss::RequestLost);
+        }
+        history.legal();
     }
 }
