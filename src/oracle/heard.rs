@@ -71,10 +71,12 @@ impl Heard {
         CLIENT = 26;
         /// A call of a service that only exists in Go began or returned, or a controller moves a shard.
         INVOKED = 27;
+        /// Anything else has happened to a client's request.
+        HANDLED = 28;
     }
 
     /// Number of kinds.
-    pub(super) const KINDS: usize = 28;
+    pub(super) const KINDS: usize = 29;
 
     pub(super) const NOTHING: Heard = Heard(0);
 
@@ -143,8 +145,7 @@ impl Heard {
                 kinds
             }
             Event::Client { message: ClientMessage::Sent { .. } | ClientMessage::ReplyDelivered, .. } => Heard::CLIENT,
-            // The rules do not restrict how a client finds the leader.
-            Event::Client { .. } => Heard::NOTHING,
+            Event::Client { .. } => Heard::HANDLED,
             Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {
                 Heard::NOTHING
             }

@@ -4,7 +4,9 @@
 //! All rules share this bookkeeping. It checks nothing itself.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use super::tracking::calm::Calm;
 use super::tracking::configurations::Configurations;
 use super::tracking::groups::ShardGroups;
 use super::tracking::members::Members;
@@ -21,6 +23,7 @@ pub(super) struct World {
     configurations: Configurations,
     groups: ShardGroups,
     stalls: Stalls,
+    calm: Calm,
     /// Whether no rule looks inside servers. Then only `members` is recorded.
     is_outside_only: bool,
     servers: PerServer<Seen>,
@@ -206,12 +209,23 @@ impl World {
         &self.stalls
     }
 
+    /// Returns how much of the time from `since` to `now` has passed after the last fault.
+    pub(super) fn calm_time(&self, since: Instant, now: Instant) -> Duration {
+        self.calm.since().map_or(Duration::ZERO, |calm| now.since(calm.max(since)))
+    }
+
+    /// Returns whether there has been no fault since an instant.
+    pub(super) fn is_calm_since(&self, since: Instant) -> bool {
+        self.calm.since().is_some_and(|calm| calm <= since)
+    }
+
     /// Records an event, before the rules check it.
     pub(super) fn observe(&mut self, at: Instant, event: &Event<'_>) {
         self.members.observe(event);
         self.configurations.observe(at, event);
         self.groups.observe(at, event, &self.members);
         self.stalls.observe(at, event, &self.members);
+        self.calm.observe(at, event, &self.members);
         if !self.is_outside_only {
             self.look_inside(at, event);
         }

@@ -55,6 +55,17 @@ pub(super) mod liveness {
     pub(crate) mod stable_leader;
 }
 
+/// What servers must not leave undone. All of these are warnings.
+pub(crate) mod duties {
+    pub(crate) mod campaign_pace;
+    pub(crate) mod commit_duty;
+    pub(crate) mod inherited_entries;
+    pub(crate) mod leader_silence;
+    pub(crate) mod log_compaction;
+    pub(crate) mod open_call;
+    pub(crate) mod snapshot_progress;
+}
+
 /// Too many messages.
 pub(super) mod traffic {
     pub(crate) mod heartbeats;
@@ -188,6 +199,12 @@ rules! {
     catch_up: liveness::catch_up::CatchUp => about(&[Progress]).liveness().from(Stage::Log),
     first_heartbeat: liveness::first_heartbeat::FirstHeartbeat => about(&[Progress]),
     snapshot_traffic: traffic::snapshot_traffic::SnapshotTraffic => about(&[Traffic]).from(Stage::Snapshots),
+    campaign_pace: duties::campaign_pace::CampaignPace => about(&[Traffic, Progress]),
+    snapshot_progress: duties::snapshot_progress::SnapshotProgress => about(&[Traffic, Progress]).from(Stage::Snapshots),
+    leader_silence: duties::leader_silence::LeaderSilence => about(&[Progress]),
+    log_compaction: duties::log_compaction::LogCompaction => about(&[Sizes]).from(Stage::Snapshots),
+    open_call: duties::open_call::OpenCall => about(&[Progress]),
+    inherited_entries: duties::inherited_entries::InheritedEntries => about(&[Progress]).across(Scope::Shards),
     unconfirmed_result: services::unconfirmed_result::UnconfirmedResult => about(&[Service]).across(Scope::Shards),
     linearizable: services::linearizable::Linearizable => about(&[Service]).across(Scope::Invocations).linearizability(),
     size_limit: services::size_limit::SizeLimit => about(&[Sizes]),
@@ -220,6 +237,7 @@ rules! {
     match_truth: log::match_truth::MatchTruth => about(&[Log, Commits]).at_once().from(Stage::Log).reads(Variables::LOG.and(Variables::PROGRESS)),
     commit_certificate: log::commit_certificate::CommitCertificate => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
     commit_rule: log::commit_rule::CommitRule => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
+    commit_duty: duties::commit_duty::CommitDuty => about(&[Progress]).from(Stage::Log).reads(LOG_AND_COMMIT),
     falling_commit: log::falling_commit::FallingCommit => about(&[Commits]).at_once().from(Stage::Log).reads(Variables::COMMIT),
     timer_rule: elections::timer_rule::TimerRule => about(&[Elections]).at_once(),
     goroutines: go::goroutines::Goroutines => about(&[Goroutines]),

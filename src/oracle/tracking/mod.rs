@@ -5,12 +5,14 @@
 //! | `members` | Which servers are live, and which one leads |
 //! | `term_runs` | The terms in a server's log |
 //! | `configurations`, `groups` | What a shard controller, and the groups of a sharded service, have shown |
+//! | `calm` | Since when there has been no fault |
 //! | `idle` | Whether the cluster has anything left to do |
 //! | `stalls` | Clocks that stand still while goroutines stall |
 //! | `window` | At most ten sends in any second |
 //! | `suspects` | Suspicious events that are judged at the end of their instant |
 //! | `unanswered` | Requests whose handlers have not returned yet |
 
+pub(super) mod calm;
 pub(super) mod configurations;
 pub(super) mod groups;
 pub(super) mod idle;

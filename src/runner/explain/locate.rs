@@ -104,7 +104,7 @@ impl LineFinder<'_> {
 /// Adds the lines that a replay shows for a finding at `at`.
 fn choose(reading: &mut Reading<'_>, finding: &Finding, at: Instant) {
     reading.hang(&finding.evidence, at);
-    if !reading.found.is_empty() || reading.steps.is_empty() {
+    if !reading.found.is_empty() || reading.steps.is_empty() || reading.duty(finding) {
         return;
     }
     let is_of_service = finding.is_result_of_service();

@@ -6,13 +6,14 @@
 //! | `replay` | Plays the run once for all findings, up to the last one |
 //! | `steps` | Records what each statement does during that play |
 //! | `reading` | Looks for steps, and turns them into locations |
-//! | `safety`, `lost`, `progress` | Which steps explain which rule |
+//! | `safety`, `lost`, `progress`, `duties` | Which steps explain which rule |
 //! | `services/` | Calls that do not return, and wrong results |
 //! | `location` | The result, and how a campaign keeps it |
 //! | `explanation` | The trace lines and the states around a failure |
 //! | `inevitable` | Finds the event after which a run had to fail |
 //! | `symptom` | The first wrong step that the evidence of a finding names |
 
+mod duties;
 mod explanation;
 mod inevitable;
 mod locate;

@@ -240,7 +240,7 @@ impl<'a> Reading<'a> {
     }
 
     /// Adds the last progress of a leader whose followers accept its requests.
-    fn uncommitted(&mut self, leader: ServerId) -> Option<()> {
+    pub(super) fn uncommitted(&mut self, leader: ServerId) -> Option<()> {
         let is_progress = |step: &&Step| matches!(step.act.effect, Effect::Writes { variable: Variable::Match(_), values: [before, after] } if after > before);
         let step = self.of(leader).find(is_progress);
         self.statement(step, &format!("{}, and no commit followed", step.map(Step::change).unwrap_or_default()))
