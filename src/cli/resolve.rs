@@ -59,6 +59,9 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
     let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
     let selection = selection(&args);
+    if args.coverage.is_some() {
+        subject.measure_coverage()?;
+    }
     subject.prepare(&tests, &mut args.subject, jobs)?;
     let title = title(&tests, &args, &subject.name, (seed, slice), jobs);
     let keep = match args.traces {
@@ -111,6 +114,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         plain_traces: args.plain_traces,
         resume: args.resume,
         shrinks: args.shrink,
+        coverage: args.coverage.clone(),
         reports: args.reports.clone(),
         gate: args.gate,
         json: args.output.message_format == MessageFormat::Json,

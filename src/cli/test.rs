@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 use super::report;
 use super::shrink::{Destination, FailedRun, shrink_to};
 use crate::gate::{Comparison, Verdict};
-use crate::report::{Account, Human, Json, comparison_text, count, fixes_text, vet_text};
+use crate::report::{Account, Human, Json, comparison_text, count, fixes_text, quoted, vet_text};
 use crate::runner::{
     self, Controls, Effort, Ending, Explanation, Listener, Manifest, Options, Progress, RunResult, Store, StoreError,
-    StoredCampaign, Summary, Symptom, TraceFolder, explain,
+    StoredCampaign, Summary, Symptom, TraceFolder, explain, write_whole,
 };
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::gate::Gate;
@@ -80,6 +80,8 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     traces.tidy();
     reporter.end(&summary);
     let elapsed = began.elapsed();
+    // Explanations play other runs, which must not count.
+    let coverage = plan.subject.coverage(plan.verbose).filter(|_| summary.played() > 0);
     if !plan.verdict_only {
         summary.locations = locate(plan, &summary, &interrupted);
     }
@@ -88,6 +90,9 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     // The report does not wait for `go vet`. But a quiet one has to end with its summary.
     if !plan.quiet {
         reporter.human.summary(&summary, before, elapsed, &traces);
+    }
+    if let (Some(file), Some((profile, text))) = (&plan.coverage, coverage) {
+        reporter.add_coverage(file, &profile, &text);
     }
     if !plan.verdict_only && summary.failed() > 0 && is_wanted() {
         reporter.add_vet(&mut summary);
@@ -290,6 +295,17 @@ impl Reporter<'_> {
             self.lost_something = true;
             None
         })
+    }
+
+    fn add_coverage(&mut self, file: &Path, profile: &str, text: &str) {
+        self.human.begin(text);
+        let name = quoted(&file.display().to_string());
+        if let Err(error) = write_whole(file, profile.as_bytes()) {
+            output::error(&format!("cannot write {name}: {error}; choose another file with --coverage=FILE"));
+            self.lost_something = true;
+        } else {
+            self.human.begin(&format!("to see it, within your module: go tool cover -html={name}"));
+        }
     }
 
     /// Asks `go vet`, and shows and stores its remarks.

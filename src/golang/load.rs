@@ -9,6 +9,8 @@ use super::build::compiler::compiler;
 use super::build::runtime::precompile;
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
+use super::coverage::Measurement;
+use super::coverage::probes::Probes;
 use super::inspect::infer;
 use super::run::calibration::calibrate;
 use super::run::engine::Program;
@@ -113,7 +115,15 @@ impl Prepared {
     pub(crate) fn load(&mut self, programs: &Programs, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
         let compiled = self.build.compile(tell)?;
         let usage = Usage { runs: self.runs, is_confined: false };
-        start(&self.build.solution, programs, self.build.part, compiled, &self.cache, usage)
+        let measured = programs.measures_coverage.then(|| self.with_probes(&compiled)).transpose()?;
+        start(&self.build.solution, programs, self.build.part, compiled, &self.cache, usage, measured)
+    }
+
+    fn with_probes(&self, compiled: &Compiled) -> Result<(Vec<u8>, Measurement), Trouble> {
+        let module = std::fs::read(&compiled.file).map_err(|error| Trouble::Cache(compiled.file.clone(), error))?;
+        let assembly = self.build.assembly()?;
+        let (module, probes) = Probes::add_to(&module, &assembly).map_err(|error| Trouble::Engine(error.into()))?;
+        Ok((module, Measurement { assembly, probes, blocks: self.build.blocks()? }))
     }
 
     /// Returns the remarks of `go vet`, each with its place. Leaves out the packages that are `done`, and adds the others.
@@ -177,6 +187,7 @@ pub(crate) fn load_lab(solution: &Solution, programs: &Programs, part: LabKind, 
         compiled.map_err(|error| Trouble::Cache(file, error))?,
         out,
         Usage { runs: default_runs(), is_confined: true },
+        None,
     )
 }
 
@@ -187,8 +198,9 @@ fn start(
     compiled: Compiled,
     cache: &Path,
     usage: Usage,
+    measured: Option<(Vec<u8>, Measurement)>,
 ) -> Result<Loaded, Trouble> {
-    let mut program = Program::load(solution, part, &compiled, cache, usage).map_err(Trouble::Engine)?;
+    let mut program = Program::load(solution, part, &compiled, cache, usage, measured).map_err(Trouble::Engine)?;
     if part.has_raft() {
         let record = calibrate(&program, compiled.names);
         let unused = record.catalogue.unused_names();
@@ -197,6 +209,8 @@ fn start(
         }
         program.glass = Arc::new(infer(&record));
     }
+    // The calibration is no run.
+    program.measurement.iter().for_each(|measurement| measurement.probes.forget());
     let mappings = &program.glass.mappings;
     let missing = mappings
         .iter()

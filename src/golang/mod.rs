@@ -11,6 +11,7 @@
 //! | Running its servers and clerks | `run` |
 //! | Reading their state | `inspect` |
 //! | Watching and stalling their goroutines | `monitor` |
+//! | Measuring which statements run | `coverage` |
 //! | The Go module that the build adds | `guest` |
 //!
 //! `load` takes a solution through these stages. All but the first need the feature `go`, because the WebAssembly
@@ -28,6 +29,8 @@ pub use crate::compat::{Edition, Part, Target};
 
 #[cfg(feature = "go")]
 mod build;
+#[cfg(feature = "go")]
+mod coverage;
 #[cfg(feature = "go")]
 mod inspect;
 #[cfg(feature = "go")]
@@ -50,6 +53,7 @@ pub(crate) use {
 #[cfg(feature = "go")]
 pub(crate) use {
     build::{leftovers::Leftovers, toolchain::advice},
+    coverage::Coverage,
     load::{Prepared, compile_lab, default_runs, load_lab},
 };
 #[cfg(feature = "go")]

@@ -17,6 +17,7 @@
 //! | `limits` | the handout's two limits, and the rules that were not checked |
 //! | `snippet` | lines of a submission |
 //! | `fields` | the fields of a service during a run |
+//! | `pairs`, `coverage` | the aimed faults and the code that a campaign has reached |
 //! | `likely` | the mistakes that usually cause a finding |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
 //! | `verdict`, `row`, `units` | results and numbers as text |
@@ -29,6 +30,8 @@
 mod account;
 mod checklist;
 mod comparison;
+#[cfg(feature = "go")]
+pub(crate) mod coverage;
 mod description;
 mod diagram;
 mod explanation;

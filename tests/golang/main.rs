@@ -5,6 +5,7 @@
 mod common;
 mod concurrency;
 mod courses;
+mod coverage;
 mod explained;
 mod library;
 mod lines;

@@ -85,6 +85,12 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, help_heading = "Traces and results")]
     pub(in crate::cli) shrink: bool,
 
+    /// Write a cover profile of a Go solution for `go tool cover`, and name the code that no run has reached. The default file
+    /// is cover.out. The runs stay the same.
+    #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true, default_missing_value = "cover.out")]
+    #[arg(conflicts_with = "resume", help_heading = "Traces and results")]
+    pub(in crate::cli) coverage: Option<PathBuf>,
+
     /// Which runs write a trace.
     #[arg(long, value_enum, default_value_t, value_name = "WHICH", help_heading = "Traces and results")]
     pub(in crate::cli) traces: Traces,

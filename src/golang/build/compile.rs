@@ -11,11 +11,13 @@ use super::paths::Paths;
 use super::sealed::{is_sound, lock, seal};
 use super::settings::Settings;
 use super::sources::Sources;
-use super::toolchain::{OLDEST, Toolchain, advice, errors_of, with_language};
+use super::toolchain::{OLDEST, Toolchain, advice, errors_of, output_of, with_language};
 use super::trouble::Trouble;
 use super::{compiler, guest, list, other_systems, runtime, vet};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
+use crate::golang::coverage::assembly::Assembly;
+use crate::golang::coverage::blocks::{Block, blocks};
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::find::tester;
 
@@ -155,7 +157,7 @@ impl Build {
         // With the options of the build, Go finds all packages in its cache.
         let mut overlay = self.sources.overlay.clone();
         let mut list = self.for_wasm(self.in_module("list"), &mut overlay)?;
-        self.instrument(&mut list)?;
+        self.instrument(&mut list, "")?;
         let all = list::packages(list.arg("-export"), [self.program().into()])?;
         let mut remarks = Vec::new();
         for package in all.iter().filter(|package| self.sources.packages.contains(&package.import_path)) {
@@ -172,6 +174,38 @@ impl Build {
             }
         }
         Ok(remarks)
+    }
+
+    /// Compiles the part again, to learn the line of each instruction.
+    pub(in crate::golang) fn assembly(&self) -> Result<Assembly, Trouble> {
+        const FLAGS: &str = " -S -m";
+        let unwritable = |error| Trouble::Cache(self.folder.clone(), error);
+        let _lock = lock(&self.folder).map_err(unwritable)?;
+        let out = tempfile::tempdir_in(&self.folder).map_err(unwritable)?;
+        let mut build = self.for_wasm(self.in_module("build"), &mut self.sources.overlay.clone())?;
+        // Go can inline the student's functions into the main package.
+        build.arg(format!("-gcflags={}", FLAGS.trim()));
+        self.instrument(&mut build, FLAGS)?;
+        let listing = output_of(build.arg("-o").arg(out.path().join("listed.wasm")).arg(self.program()))?.stderr;
+        let prefix = format!("{}/", self.module);
+        Ok(Assembly::read(&String::from_utf8_lossy(&listing), |file| {
+            file.strip_prefix(&prefix).filter(|name| self.sources.files.contains_key(*name))
+        }))
+    }
+
+    /// Returns the blocks of each of the student's files.
+    pub(in crate::golang) fn blocks(&self) -> Result<BTreeMap<String, Vec<Block>>, Trouble> {
+        let unwritable = |error| Trouble::Cache(self.folder.clone(), error);
+        let copy = tempfile::NamedTempFile::with_suffix_in(".go", &self.folder).map_err(unwritable)?;
+        let mut all = BTreeMap::new();
+        // The course provides this package, mostly for its tester.
+        for (name, text) in self.sources.files.iter().filter(|(name, _)| !name.contains("/shardcfg/")) {
+            std::fs::write(copy.path(), text).map_err(unwritable)?;
+            let mut cover = self.go.command(&self.folder, &self.folder);
+            let output = output_of(cover.args(["tool", "cover", "-mode=set"]).arg(copy.path()))?;
+            all.insert(name.clone(), blocks(&String::from_utf8_lossy(&output.stdout), text));
+        }
+        Ok(all)
     }
 
     /// Writes the `go.mod` and `go.sum` that Go reads and updates instead of the student's.
@@ -226,11 +260,11 @@ impl Build {
     }
 
     /// Lets the student's packages report their accesses, and the libraries whose objects students share without a lock.
-    fn instrument(&self, build: &mut Command) -> Result<(), Trouble> {
+    fn instrument(&self, build: &mut Command, flags: &str) -> Result<(), Trouble> {
         build.arg(format!("-toolexec=\"{}\"", compiler::compiler(&self.go, || ())?.display()));
         for package in self.sources.packages.iter().map(String::as_str).chain(["container/list", "math/rand"]) {
             // The revision keeps Go from reusing what another raftlab has compiled.
-            build.arg(format!("-gcflags={package}=-race -dwarf=false -env=RAFTLAB={}", compiler::revision()));
+            build.arg(format!("-gcflags={package}=-race -dwarf=false -env=RAFTLAB={}{flags}", compiler::revision()));
         }
         Ok(())
     }
@@ -245,7 +279,7 @@ impl Build {
     /// Runs `go build`, and returns its errors.
     fn attempt(&self, out: &Path, overlay: &mut Overlay) -> Result<Option<String>, Trouble> {
         let mut build = self.for_wasm(self.in_module("build"), overlay)?;
-        self.instrument(&mut build)?;
+        self.instrument(&mut build, "")?;
         errors_of(build.arg("-o").arg(out).arg(self.program()))
     }
 

@@ -161,6 +161,16 @@ pub(super) fn errors_of(command: &mut Command) -> Result<Option<String>, Trouble
     }
 }
 
+/// Runs a command of Go that has to succeed.
+pub(super) fn output_of(command: &mut Command) -> Result<std::process::Output, Trouble> {
+    let output = command.output().map_err(Trouble::CannotStart)?;
+    if output.status.success() {
+        return Ok(output);
+    }
+    let errors = crate::base::shortened(&String::from_utf8_lossy(&output.stderr), 2_000).to_string();
+    Err(Trouble::GoFailed(format!("Go has failed ({}): {errors}", output.status)))
+}
+
 /// Returns the major and minor version: 1 and 27 for `go1.27.3`.
 fn number(version: &str) -> Option<(u32, u32)> {
     let mut parts = version.strip_prefix("go")?.split(|c: char| !c.is_ascii_digit());

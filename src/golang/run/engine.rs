@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use wasmtime::{InstancePre, ResourceLimiter, Store, Val};
+use wasmtime::{Instance, InstancePre, ResourceLimiter, Store, Val};
 
 use super::clock::FUEL;
 use super::guest::Guest;
@@ -12,6 +12,7 @@ use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::build::compile::Compiled;
 use crate::golang::build::optimise::detector::SWITCH;
+use crate::golang::coverage::Measurement;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
@@ -36,12 +37,14 @@ pub(in crate::golang) struct Program {
     pub(in crate::golang) glass: Arc<Glass>,
     pub(in crate::golang) listing: Arc<Listing>,
     pub(super) native: Arc<Native>,
+    pub(in crate::golang) measurement: Option<Arc<Measurement>>,
     environment: Arc<[String]>,
     code: Arc<Code>,
 }
 
 impl Program {
-    /// Loads a part of a solution. Compiles it to native code, unless that is already below `cache`.
+    /// Loads a part of a solution. Compiles it to native code, unless that is already below `cache`. `measured`
+    /// has the module with probes, if there is one.
     ///
     /// # Errors
     /// If raftlab cannot run the module.
@@ -51,6 +54,7 @@ impl Program {
         compiled: &Compiled,
         cache: &Path,
         usage: Usage,
+        measured: Option<(Vec<u8>, Measurement)>,
     ) -> wasmtime::Result<Program> {
         // The garbage collector runs when `guest/raftlab/host` calls it, and otherwise only if memory runs short within
         // a step. It finishes its work at once, because there is no other thread for it. It must not change the size of
@@ -60,6 +64,10 @@ impl Program {
         let listing = Arc::new(Listing::of_go(&compiled.folder, compiled.files.iter().map(file)));
         // Competing controllers leave many groups running.
         let usage = Usage { runs: usage.runs * if part == LabKind::MovingShards { 3 } else { 1 }, ..usage };
+        let (module, measurement) = match measured {
+            Some((module, measurement)) => (module, Some(Arc::new(measurement))),
+            None => (std::fs::read(&compiled.file)?, None),
+        };
         Ok(Program {
             part,
             edition: solution.year(),
@@ -68,7 +76,8 @@ impl Program {
             glass: Arc::default(),
             listing: listing.clone(),
             code: Arc::new(Code { module: compiled.module.clone(), listing, ..Code::default() }),
-            native: Native::new(std::fs::read(&compiled.file)?, cache, usage)?,
+            native: Native::new(module, measurement.is_some(), cache, usage)?,
+            measurement,
             environment: collector.map(str::to_owned).into_iter().chain(compiled.environment.clone()).collect(),
         })
     }
@@ -79,7 +88,7 @@ impl Program {
         let code = self.native.code();
         let mut store = Store::new(code.module().engine(), guest);
         store.limiter(|guest| guest);
-        Machine { code, store }
+        Machine { code, store, instance: None, measurement: self.measurement.clone() }
     }
 }
 
@@ -87,6 +96,16 @@ impl Program {
 pub(in crate::golang) struct Machine {
     code: InstancePre<Guest>,
     pub(in crate::golang) store: Store<Guest>,
+    instance: Option<Instance>,
+    measurement: Option<Arc<Measurement>>,
+}
+
+impl Drop for Machine {
+    fn drop(&mut self) {
+        if let (Some(instance), Some(measurement)) = (self.instance, &self.measurement) {
+            measurement.probes.collect(instance, &mut self.store);
+        }
+    }
 }
 
 impl Machine {
@@ -99,6 +118,7 @@ impl Machine {
         store.set_fuel(FUEL)?;
         let instance = self.code.instantiate_async(&mut *store).await;
         let instance = instance.inspect_err(|_| store.data().open().lacks_memory = true)?;
+        self.instance = Some(instance);
         // The cost of creating an instance depends on the compiler and the system.
         store.set_fuel(FUEL)?;
         store.fuel_async_yield_interval(Some(SLICE))?;

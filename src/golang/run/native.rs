@@ -15,6 +15,7 @@ use wasmtime::{
 use super::guest::Guest;
 use super::{door, wasi};
 use crate::golang::build::optimise::rewrite::{Calls, rewrite};
+use crate::golang::coverage::probes::Probes;
 use crate::trace::Digest;
 
 /// Number of instances of a program for each run that is played at the same time. The largest run has three groups of
@@ -52,8 +53,8 @@ pub(super) struct Native {
 }
 
 impl Native {
-    pub(super) fn new(module: Vec<u8>, cache: &Path, usage: Usage) -> Result<Arc<Native>> {
-        let source = Source { module, cache: cache.to_owned(), usage };
+    pub(super) fn new(module: Vec<u8>, has_probes: bool, cache: &Path, usage: Usage) -> Result<Arc<Native>> {
+        let source = Source { module, has_probes, cache: cache.to_owned(), usage };
         let (code, postponed) = match std::env::var(VARIABLE).unwrap_or_default().as_str() {
             "winch" => (source.compile(Strategy::Winch)?, None),
             "cranelift" => (source.compile(Strategy::Cranelift)?, None),
@@ -93,6 +94,7 @@ impl Native {
 
 struct Source {
     module: Vec<u8>,
+    has_probes: bool,
     cache: PathBuf,
     usage: Usage,
 }
@@ -106,7 +108,7 @@ impl Source {
     }
 
     fn compile(&self, compiler: Strategy) -> Result<InstancePre<Guest>> {
-        let config = config(&self.cache, compiler);
+        let config = config(&self.cache, compiler, self.has_probes);
         let engine = Engine::new(&pooled(config.clone(), self.usage)).or_else(|_| Engine::new(&compact(config)))?;
         let calls = if compiler == Strategy::Winch { Calls::Dispatcher } else { Calls::Table };
         let module = Module::new(&engine, rewrite(&self.module, calls)?)?;
@@ -121,11 +123,14 @@ impl Source {
     }
 }
 
-fn config(cache: &Path, compiler: Strategy) -> Config {
+fn config(cache: &Path, compiler: Strategy, has_probes: bool) -> Config {
     // Only Cranelift can charge for each byte. `build/optimise/jumps.rs` needs these instructions to be free.
     let mut cost = OperatorCost::default();
     (cost.MemoryCopy, cost.MemoryFill, cost.MemoryGrow) = (0, 0, 0);
     (cost.variable.memory_copy_per_byte, cost.variable.memory_fill_per_byte) = (0, 0);
+    if has_probes {
+        Probes::make_free(&mut cost);
+    }
     let mut config = Config::new();
     config.strategy(compiler).consume_fuel(true).operator_cost(cost);
     // Go prints its own stacks, so raftlab only needs the names of functions.

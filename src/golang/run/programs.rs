@@ -9,8 +9,8 @@ use super::labs::{controller, deployed, kv, raft, service, shards};
 use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
 use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
-use crate::golang::Solution;
 use crate::golang::inspect::{Glass, Mapping};
+use crate::golang::{Coverage, Solution};
 use crate::sources::Listing;
 
 /// The programs of a solution in Go, one for each lab. Clones share them, and the last one frees them.
@@ -19,17 +19,28 @@ pub struct Programs {
     solution: Solution,
     /// A campaign loads a lab when its first test is due.
     loaded: Arc<Mutex<BTreeMap<LabKind, Arc<Program>>>>,
+    pub(crate) measures_coverage: bool,
 }
 
 impl Programs {
     /// Returns the programs of a solution of which nothing is loaded yet.
     pub(crate) fn new(solution: &Solution) -> Programs {
-        Programs { solution: solution.clone(), loaded: Arc::default() }
+        Programs { solution: solution.clone(), loaded: Arc::default(), measures_coverage: false }
     }
 
     /// Returns the student's files of all loaded labs, as they were compiled.
     pub fn listing(&self) -> Listing {
         self.loaded().values().fold(Listing::default(), |all, program| all.and(&program.listing))
+    }
+
+    /// Returns which statements the finished runs have executed.
+    pub(crate) fn coverage(&self) -> Coverage {
+        let mut coverage = Coverage::default();
+        for program in self.loaded().values() {
+            coverage.module.clone_from(&program.name);
+            program.measurement.iter().for_each(|measurement| coverage.add(measurement));
+        }
+        coverage
     }
 
     /// Returns which field raftlab takes for each variable of the paper.

@@ -52,6 +52,8 @@ pub(crate) struct Plan {
     pub(crate) resume: bool,
     /// Whether failures are shrunk at the end.
     pub(crate) shrinks: bool,
+    /// Where the cover profile goes.
+    pub(crate) coverage: Option<std::path::PathBuf>,
     pub(crate) gate: GateArgs,
     pub(crate) json: bool,
     pub(crate) quiet: bool,

@@ -81,6 +81,18 @@ impl Subject {
         }
     }
 
+    /// Lets the runs note which statements they execute. This must precede [`Subject::prepare`].
+    pub(crate) fn measure_coverage(&mut self) -> Result<(), Failed> {
+        #[cfg(feature = "go")]
+        if let Some(programs) = &mut self.programs {
+            programs.measures_coverage = true;
+            return Ok(());
+        }
+        Err(Failed::usage(
+            "--coverage is for a Go solution, and there is none here; for Rust, use `cargo llvm-cov run`",
+        ))
+    }
+
     pub(super) fn is_in_go(&self) -> bool {
         self.solution.is_some()
     }
@@ -297,6 +309,10 @@ impl Subject {
     pub(crate) fn vet(&self) -> Vec<Location> {
         vec![]
     }
+
+    pub(crate) fn coverage(&self, _: bool) -> Option<(String, String)> {
+        None
+    }
 }
 
 #[cfg(feature = "go")]
@@ -344,6 +360,13 @@ impl Subject {
     /// Returns the error with which the builder has ended a campaign.
     pub(crate) fn failed_build(&self) -> Option<Failed> {
         self.builds.as_ref()?.failure()
+    }
+
+    /// Returns the cover profile of the runs so far, and its summary.
+    pub(crate) fn coverage(&self, verbose: bool) -> Option<(String, String)> {
+        use crate::report::coverage::{profile, summary};
+        let coverage = self.programs.as_ref().filter(|programs| programs.measures_coverage)?.coverage();
+        Some((profile(&coverage), summary(&coverage, &self.listing(), verbose)))
     }
 
     /// Returns what `go vet` finds in the compiled labs.

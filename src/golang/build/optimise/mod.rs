@@ -3,5 +3,5 @@
 pub(in crate::golang) mod detector;
 pub(super) mod dispatcher;
 pub(super) mod jumps;
-pub(super) mod outline;
+pub(in crate::golang) mod outline;
 pub(in crate::golang) mod rewrite;

@@ -6,16 +6,16 @@ use wasm_encoder::{Encode as _, Instruction};
 use wasmparser::{BinaryReaderError, ElementItems, ElementKind, Operator, Parser, Payload, TypeRef};
 
 /// A part of the module, and the bytes that replace it.
-pub(super) type Change = (Range<usize>, Vec<u8>);
+pub(in crate::golang) type Change = (Range<usize>, Vec<u8>);
 
 /// What a module declares before its code. Functions are numbered from the imports on.
 #[derive(Default)]
-pub(super) struct Outline<'a> {
+pub(in crate::golang) struct Outline<'a> {
     /// Number of types, and of global variables.
     pub(super) types: u32,
-    pub(super) globals: u32,
+    pub(in crate::golang) globals: u32,
     /// The module and the name of each imported function.
-    pub(super) imports: Vec<(&'a str, &'a str)>,
+    pub(in crate::golang) imports: Vec<(&'a str, &'a str)>,
     /// The type of each function.
     pub(super) functions: Vec<u32>,
     /// The functions in the table, and the position of the first one.
@@ -24,7 +24,7 @@ pub(super) struct Outline<'a> {
 }
 
 impl<'a> Outline<'a> {
-    pub(super) fn read(module: &'a [u8]) -> Result<Outline<'a>, BinaryReaderError> {
+    pub(in crate::golang) fn read(module: &'a [u8]) -> Result<Outline<'a>, BinaryReaderError> {
         let mut outline = Outline::default();
         for payload in Parser::new(0).parse_all(module) {
             match payload? {
@@ -65,7 +65,7 @@ impl<'a> Outline<'a> {
     }
 }
 
-pub(super) fn encoded(instructions: &[Instruction<'_>]) -> Vec<u8> {
+pub(in crate::golang) fn encoded(instructions: &[Instruction<'_>]) -> Vec<u8> {
     let mut bytes = Vec::new();
     for instruction in instructions {
         instruction.encode(&mut bytes);

@@ -57,7 +57,7 @@ pub(in crate::golang) fn rewrite(module: &[u8], calls: Calls) -> Result<Vec<u8>,
         };
         let Some((id, range)) = payload.as_section() else { continue };
         match added {
-            Some(entry) => new.section(&RawSection { id, data: &with_entry(&module[range], &entry)? }),
+            Some(entry) => new.section(&RawSection { id, data: &with_entries(&module[range], 1, &entry)? }),
             None => new.section(&RawSection { id, data: &module[range] }),
         };
     }
@@ -85,7 +85,7 @@ fn changed_calls(
 }
 
 /// Returns the new body of a function. `old` is where the module contains the old one.
-fn apply(mut changes: Vec<Change>, module: &[u8], old: Range<usize>) -> Vec<u8> {
+pub(in crate::golang) fn apply(mut changes: Vec<Change>, module: &[u8], old: Range<usize>) -> Vec<u8> {
     changes.sort_unstable_by_key(|(bytes, _)| bytes.start);
     let mut body = Vec::with_capacity(old.len() + 16);
     let mut done = old.start;
@@ -98,13 +98,17 @@ fn apply(mut changes: Vec<Change>, module: &[u8], old: Range<usize>) -> Vec<u8> 
     body
 }
 
-/// Returns a section with one more entry at its end. A section begins with the number of its entries.
-fn with_entry(section: &[u8], entry: &[u8]) -> Result<Vec<u8>, BinaryReaderError> {
+/// Returns a section with `count` more entries at its end. A section begins with the number of its entries.
+pub(in crate::golang) fn with_entries(
+    section: &[u8],
+    count: u32,
+    entries: &[u8],
+) -> Result<Vec<u8>, BinaryReaderError> {
     let mut reader = BinaryReader::new(section, 0);
     let mut longer = Vec::new();
-    (reader.read_var_u32()? + 1).encode(&mut longer);
+    (reader.read_var_u32()? + count).encode(&mut longer);
     longer.extend_from_slice(&section[reader.current_position()..]);
-    longer.extend_from_slice(entry);
+    longer.extend_from_slice(entries);
     Ok(longer)
 }
 
