@@ -41,6 +41,10 @@ impl Environment {
         self.sim.is_paused(self.group)
     }
 
+    pub(crate) fn slowness(&self) -> sim::Slowness {
+        self.sim.slowness(self.group)
+    }
+
     /// Returns the next 64 bits of the random stream.
     pub(crate) fn random_bits(&self) -> u64 {
         self.random.borrow_mut().bits()

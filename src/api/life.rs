@@ -45,7 +45,7 @@ impl Life {
         apply: ApplySender,
         random: Random,
     ) -> Boot {
-        let ctx = Ctx::new(sim.clone(), self.group, self.service.clone(), random);
+        let ctx = Ctx::new(sim.with_clock_of(self.group), self.group, self.service.clone(), random);
         Boot::new(network, servers, persister, apply, ctx)
     }
 

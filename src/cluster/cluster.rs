@@ -19,7 +19,7 @@ use crate::disk::Disk;
 use crate::fact::Fact;
 use crate::net::{Dice, Network, RuleGuard, rules};
 use crate::sim::{self, GroupId, JoinHandle, Place, Sim, Sleep};
-use crate::trace::{Event, Trace, server_in_run};
+use crate::trace::{Event, Listening, Trace, server_in_run};
 
 /// What a run has used, counted like in the course's tester.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -285,6 +285,11 @@ impl Cluster {
     /// Returns the failure that ended the run from outside of the scenario, if there was one.
     pub fn aborted(&self) -> Option<Ref<'_, Failure>> {
         Ref::filter_map(self.aborted.borrow(), Option::as_ref).ok()
+    }
+
+    /// Passes the events of this group to `listener` until the result is dropped.
+    pub(crate) fn listen(&self, listener: impl FnMut(&Event<'_>) + 'static) -> Listening {
+        self.trace.listen(listener)
     }
 
     /// Writes to the trace what the scenario does, for actions that no other event reports.

@@ -62,6 +62,8 @@ pub(crate) struct Concurrency {
     pub(crate) clusters: RefCell<Vec<Weak<Cluster>>>,
     /// How many values of its service's fields each server may read. With 0, it reports no changes of fields.
     pub(crate) field_budget: Cell<u64>,
+    /// Whether a crash ends the calls of `Submit`, even in an edition whose killed servers must return from them.
+    pub(crate) crash_ends_calls: Cell<bool>,
     probes: RefCell<Vec<Weak<dyn Probe>>>,
     /// The first one of each rule, and of each pair of lines that race.
     pub(crate) observations: RefCell<Vec<Observation>>,
@@ -117,9 +119,11 @@ impl Concurrency {
         let cluster =
             self.clusters.borrow().iter().filter_map(Weak::upgrade).rfind(|cluster| cluster.settings.first <= number);
         if let Some(cluster) = cluster {
-            cluster
-                .trace
-                .show(&event(Incarnation { server: ServerId::new(number - cluster.settings.first), ..server }));
+            let event = event(Incarnation { server: ServerId::new(number - cluster.settings.first), ..server });
+            if let Event::Stalled { time, .. } = event {
+                cluster.stall_begins(time);
+            }
+            cluster.trace.show(&event);
         }
     }
 }
@@ -129,15 +133,26 @@ impl Cluster {
         self.sim.shared()
     }
 
-    /// Sets how goroutines stall at random from now on. Servers in Rust never stall.
+    pub(crate) fn let_crashes_end_calls(&self) {
+        self.concurrency().crash_ends_calls.set(true);
+    }
+
+    pub(super) fn has_goroutines(&self) -> bool {
+        self.concurrency().is_used()
+    }
+
+    /// Sets how goroutines stall at random from now on. Tasks in Rust never do.
     pub fn set_stalling(&self, stalling: Stalling) {
         self.record(|| Action::Stalling(stalling));
         self.concurrency().stalls.set(stalling);
     }
 
-    /// Lets a goroutine stall when it reaches a line.
+    /// Lets a goroutine stall when it reaches a line. Without a line, a task in Rust can stall, too.
     pub fn stall(&self, stall: Stall) {
         self.record(|| Action::Stall(stall.clone()));
+        if stall.place.is_empty() && !self.has_goroutines() {
+            return self.stall_task(&stall);
+        }
         self.concurrency().stalls.choose(Stall { server: self.number_in_run(stall.server), ..stall });
     }
 }

@@ -12,6 +12,7 @@ use super::lab_kind::{LabKind, Layout};
 use super::recording::Recording;
 use super::services::instances::Instances;
 use crate::base::Gid;
+use crate::trace::pairs::Pairs;
 use crate::trace::{Event, Trace};
 
 /// Makes the cluster of a group, from the number of earlier groups and from what its servers are.
@@ -28,6 +29,8 @@ pub(crate) struct Deployment {
     groups: RefCell<Vec<Rc<Cluster>>>,
     last_gid: Cell<Gid>,
     pub(crate) instances: Instances,
+    /// What aimed faults have reached.
+    pub(crate) pairs: RefCell<Pairs>,
 }
 
 impl Deployment {
@@ -46,6 +49,7 @@ impl Deployment {
             groups: RefCell::default(),
             last_gid: Cell::new(0),
             instances: Instances::default(),
+            pairs: RefCell::default(),
         });
         deployment.create(0, if lab.layout() == Layout::FixedGroups { LabKind::Controller } else { lab });
         deployment

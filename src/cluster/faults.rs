@@ -171,14 +171,14 @@ impl Cluster {
 }
 
 /// An active fault that the course's network does not have.
-struct Fault {
-    cluster: Rc<Cluster>,
+pub(super) struct Fault {
+    pub(super) cluster: Rc<Cluster>,
     /// Different for every fault of the run.
-    number: u64,
+    pub(super) number: u64,
 }
 
 impl Fault {
-    fn begin(cluster: &Rc<Cluster>) -> Fault {
+    pub(super) fn begin(cluster: &Rc<Cluster>) -> Fault {
         cluster.faults.set(cluster.faults.get() + 1);
         if cluster.faults.get() == 1 {
             cluster.network_changed();

@@ -86,6 +86,8 @@ pub(super) struct Viewer<'a> {
     pub(super) servers: usize,
     pub(super) disk: &'a Disk,
     pub(super) trace: &'a Trace,
+    /// Whether the server's clock has never been slow. Otherwise, the rules cannot judge its deadlines.
+    pub(super) has_true_time: bool,
 }
 
 impl GlassBox {
@@ -105,7 +107,8 @@ impl GlassBox {
         if std::mem::replace(&mut self.unknown, variables) != variables {
             viewer.trace.show(&Event::Unread { server: viewer.server, variables });
         }
-        let inspection = shown.inspection();
+        let mut inspection = shown.inspection();
+        inspection.election_deadline = inspection.election_deadline.filter(|_| viewer.has_true_time);
         let first = self.saves.is_none();
         let saved = self.was_saved(viewer.disk);
         let before = std::mem::replace(&mut self.inspection, inspection);
@@ -329,7 +332,7 @@ mod tests {
         /// Looks at the server. Returns how many inspections and how many reads of saved state have been reported so
         /// far.
         fn look(&mut self) -> (usize, usize) {
-            let viewer = Viewer { server: S0, servers: 3, disk: &self.disk, trace: &self.trace };
+            let viewer = Viewer { server: S0, servers: 3, disk: &self.disk, trace: &self.trace, has_true_time: true };
             self.glass.look(&self.shown, &viewer);
             let listener = self.listener.borrow();
             (listener.told, listener.read)

@@ -11,6 +11,7 @@
 //! | `actions`, `recording` | What a scenario does, as data |
 //! | `lifecycle` | Construct, start, crash, connect, disconnect; the kind of network |
 //! | `faults` | Faults that the course's tester lacks: crashes at certain steps, pauses, held messages |
+//! | `slowdown` | Slow saves, services and clocks, and long stalls |
 //! | `sampler` | Checks a server's state after each of its steps |
 //! | `glass_box` | Reports changes of the internal state that a server shows |
 //! | `deployment` | The groups of a run, each of them a cluster |
@@ -51,6 +52,7 @@ mod sampler;
 mod service;
 mod services;
 mod settings;
+mod slowdown;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
 mod stalls;
 #[cfg(test)]
@@ -75,6 +77,7 @@ pub use services::client::Client;
 pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;
 pub(crate) use settings::Settings;
+pub(crate) use slowdown::{SHORT_STALL, Slow, Slowdown};
 pub use stalls::{Stall, Stalling};
 #[cfg(feature = "go")]
 pub(crate) use {

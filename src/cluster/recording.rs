@@ -2,10 +2,12 @@
 
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::time::Duration;
 
+use super::Slow;
 use super::actions::{Action, Actions};
 use super::cluster::Cluster;
-use crate::base::{ClientId, Gid, Instant};
+use crate::base::{ClientId, Gid, Instant, ServerId};
 use crate::net::rules;
 use crate::trace::Invocation;
 
@@ -17,6 +19,8 @@ pub(crate) enum Activity {
     Invoke(ClientId, Invocation),
     /// Lets a client reach no server.
     Isolate(ClientId),
+    /// Begins a slowdown as the fault with this number.
+    SlowDown(u64, ServerId, Slow, Duration),
 }
 
 /// An entry of a recording. Servers have their numbers within the group.

@@ -2,7 +2,9 @@
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::{Rc, Weak};
+use std::time::Duration;
 
+use super::Concurrency;
 use super::glass_box::{GlassBox, Viewer};
 use crate::api::{Inspect, KvServer, Life, LogScope, Raft, ServerState};
 use crate::base::{Alive, Gid, Incarnation, Index, SHARDS, ShardState, ShownShards};
@@ -136,6 +138,20 @@ impl Sampler {
         }
     }
 
+    /// Returns how long its service takes for a message, if a slowdown says so.
+    pub(super) fn service_time(&self) -> Option<Duration> {
+        Some(self.sim.slowness(self.group).service).filter(|time| !time.is_zero())
+    }
+
+    /// Lets the running task, which has taken a message from Raft, wait for that time.
+    pub(super) fn delay_service(&self) {
+        if let Some(time) = self.service_time()
+            && !self.sim.shared::<Concurrency>().is_used()
+        {
+            self.sim.change_pace(self.group, |pace| pace.delay_running_task(self.sim.now() + time));
+        }
+    }
+
     /// Returns whether the server has ever claimed to be the leader.
     pub(super) fn has_led(&self) -> bool {
         self.has_led.get()
@@ -162,7 +178,8 @@ impl Sampler {
             return;
         };
         let Sampler { servers, disk, trace, .. } = self;
-        let viewer = Viewer { server: self.incarnation, servers: *servers, disk, trace };
+        let has_true_time = self.sim.with_clock_of(self.group).now() == self.sim.now();
+        let viewer = Viewer { server: self.incarnation, servers: *servers, disk, trace, has_true_time };
         self.glass_box.borrow_mut().look(shown, &viewer);
     }
 }

@@ -49,7 +49,7 @@ pub(super) async fn take_all(service: Service, mut channel: Taker<ApplyMsg>) {
             cluster.abort_apply(evidence, servers);
         }
         let least = (is_ignored && ignored >= IGNORED).then_some(IGNORING);
-        if let Some(time) = cluster.service_time().max(least) {
+        if let Some(time) = cluster.service_time().max(least).max(service.raft.service_time()) {
             let pause = cluster.sim.sleep(time);
             drop(cluster);
             pause.await;
@@ -69,6 +69,10 @@ impl Cluster {
     pub fn stop_snapshots(&self, server: ServerId) {
         self.record(|| Action::StopSnapshots(server));
         self.keeps_log.borrow_mut().insert(server);
+    }
+
+    pub(crate) fn has_snapshots(&self) -> bool {
+        self.settings.snapshots || self.settings.max_raft_state.is_some()
     }
 
     /// Lets the tester forget what a server has applied when it restarts.

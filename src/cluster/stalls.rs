@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use rustc_hash::FxHashMap;
 
+use super::SHORT_STALL;
 use crate::base::{Instant, PerServer, Random, Seed, ServerId};
 use crate::fact::Fact;
 
@@ -27,7 +28,7 @@ pub enum Stalling {
 pub struct Stall {
     /// The server.
     pub server: ServerId,
-    /// The line, such as `raft/raft.go:101`. Its folders can be missing.
+    /// The line, such as `raft/raft.go:101`. Its folders can be missing. If it is empty, any line counts at which Raft's lock is free.
     pub place: String,
     /// How often the server reaches the line up to the stall.
     pub pass: u64,
@@ -43,6 +44,8 @@ pub(crate) struct Drawn {
     pub(crate) awaits_message: bool,
     /// Its position among the random stalls, or none if a step has asked for it.
     number: Option<usize>,
+    /// Whether that step has named no line.
+    is_anywhere: bool,
 }
 
 /// Random stalls take at most this part of a server's time, after the first `BURST`. Otherwise, a solution that locks very
@@ -70,7 +73,9 @@ struct Plan {
     earned: PerServer<Instant>,
     drawn: Vec<Stall>,
     chosen: Vec<Stall>,
-    facts: Vec<Fact>,
+    /// The chosen stalls that have ended, and for those without a line, that instant. A run can have dozens of these, so
+    /// a report only names one that has just ended.
+    facts: Vec<(Option<Instant>, Fact)>,
 }
 
 impl StallPlan {
@@ -96,9 +101,12 @@ impl StallPlan {
         self.open().drawn.clone()
     }
 
-    /// Describes the chosen stalls that have ended.
-    pub(crate) fn facts(&self) -> Vec<Fact> {
-        self.open().facts.clone()
+    /// Describes the chosen stalls that can have led to a finding at this instant.
+    pub(crate) fn facts(&self, at: Option<Instant>) -> Vec<Fact> {
+        let matters = |(end, _): &&(Option<Instant>, Fact)| {
+            end.zip(at).is_none_or(|(end, at)| (end..=end + SHORT_STALL).contains(&at))
+        };
+        self.open().facts.iter().filter(matters).take(NAMED).map(|(_, fact)| fact.clone()).collect()
     }
 
     /// Decides whether a goroutine stalls at a line. `is_locked` tells whether Raft's lock is held.
@@ -111,30 +119,34 @@ impl StallPlan {
     ) -> Option<Drawn> {
         // Steps cannot choose what happens before the first one.
         let mut plan = (now > Instant::START).then(|| self.open())?;
-        plan.take_chosen(server, place).or_else(|| plan.at_random(server, place, now, is_locked))
+        plan.take_chosen(server, place, &is_locked).or_else(|| plan.at_random(server, place, now, is_locked))
     }
 
     /// Notes how long a stall has taken.
-    pub(crate) fn ended(&self, drawn: &Drawn, time: Duration, fact: impl FnOnce() -> Fact) {
+    pub(crate) fn ended(&self, drawn: &Drawn, now: Instant, time: Duration, fact: impl FnOnce() -> Fact) {
         let mut plan = self.open();
         match drawn.number {
             Some(number) if drawn.awaits_message => plan.drawn[number].time = time.min(drawn.time),
-            None if plan.facts.len() < NAMED => plan.facts.push(fact()),
+            None => plan.facts.push((drawn.is_anywhere.then_some(now), fact())),
             _ => {}
         }
     }
 }
 
 impl Plan {
-    fn take_chosen(&mut self, server: ServerId, place: &str) -> Option<Drawn> {
+    fn take_chosen(&mut self, server: ServerId, place: &str, is_locked: impl Fn() -> bool) -> Option<Drawn> {
+        let fits = |wanted: &str| match wanted {
+            "" => !is_locked(),
+            _ => place.strip_suffix(wanted).is_some_and(|folder| folder.is_empty() || folder.ends_with('/')),
+        };
         let is_due = |stall: &mut Stall| {
-            let is_here = stall.server == server
-                && place.strip_suffix(&stall.place).is_some_and(|folder| folder.is_empty() || folder.ends_with('/'));
+            let is_here = stall.server == server && fits(&stall.place);
             stall.pass = stall.pass.saturating_sub(is_here.into());
             is_here && stall.pass == 0
         };
-        let time = self.chosen.extract_if(.., is_due).map(|stall| stall.time).max().filter(|time| !time.is_zero())?;
-        Some(Drawn { time, awaits_message: false, number: None })
+        let stall =
+            self.chosen.extract_if(.., is_due).filter(|stall| !stall.time.is_zero()).max_by_key(|stall| stall.time)?;
+        Some(Drawn { time: stall.time, awaits_message: false, number: None, is_anywhere: stall.place.is_empty() })
     }
 
     fn at_random(
@@ -166,7 +178,7 @@ impl Plan {
         let time = Duration::from_micros(if awaits_message { 10_000 } else { 50 + (bits >> 32) % (longest - 50) });
         *earned = now.max(*earned) + time * SHARE;
         self.drawn.push(Stall { server, place: place.to_owned(), pass, time });
-        Some(Drawn { time, awaits_message, number: Some(self.drawn.len() - 1) })
+        Some(Drawn { time, awaits_message, number: Some(self.drawn.len() - 1), is_anywhere: false })
     }
 }
 

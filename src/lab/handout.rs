@@ -27,6 +27,9 @@ const EMBEDDED: [&str; 14] = [
 /// One section for each lab that only exists in Go, and one for each of their scenarios. Many tests share a scenario.
 const GO_LABS: &str = include_str!("../../labs/handout/go-labs.md");
 
+/// The section for the tests of these labs that consist of steps.
+const AIMED: &str = "aimed";
+
 /// A chapter of the handout.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Chapter {
@@ -81,9 +84,10 @@ fn in_go(part: &Part, texts: &[Section]) -> Chapter {
         let name =
             if test.info.course_name.is_empty() { String::new() } else { format!("`{}`: ", test.info.course_name) };
         let network = if test.unreliable { "unreliable" } else { "reliable" };
-        let parameters = test.parameters.iter().map(|(name, value)| [", ", name, " = ", &value.to_string()].concat());
+        let parameters = test.stated_parameters().map(|(name, value)| [", ", name, " = ", &value.to_string()].concat());
         let head = format!("{name}{}; {network} network, servers = {}", test.info.title, test.servers);
-        let text = format!("{head}{}.\n\n{}", parameters.collect::<String>(), text_of(test.scenario_name()));
+        let script = if test.named_lab().is_some() { AIMED } else { test.scenario_name() };
+        let text = format!("{head}{}.\n\n{}", parameters.collect::<String>(), text_of(script));
         Section { name: test.path(), also: vec![], text }
     };
     let sections = part.tests.iter().map(|test| section(test)).collect();
@@ -175,7 +179,10 @@ mod tests {
             let scenarios = crate::scenario::all().filter(|scenario| scenario.go_lab() == Some(*lab));
             std::iter::once(lab.name()).chain(scenarios.map(|scenario| scenario.name)).collect::<Vec<_>>()
         };
-        assert_sections(&chapter(GO_LABS), &crate::cluster::GoLab::ALL.iter().flat_map(of_lab).collect::<Vec<_>>());
+        assert_sections(
+            &chapter(GO_LABS),
+            &crate::cluster::GoLab::ALL.iter().flat_map(of_lab).chain([AIMED]).collect::<Vec<_>>(),
+        );
     }
 
     #[test]
@@ -213,7 +220,8 @@ mod tests {
     fn facts(test: &Test) -> String {
         let network = if test.unreliable { "unreliable" } else { "reliable" };
         let snapshots = if test.snapshots { ", with snapshots" } else { "" };
-        let parameters: Vec<String> = test.parameters.iter().map(|(name, value)| format!("{name} = {value}")).collect();
+        let parameters: Vec<String> =
+            test.stated_parameters().map(|(name, value)| format!("{name} = {value}")).collect();
         let parameters = if parameters.is_empty() { String::new() } else { format!("; {}", parameters.join(", ")) };
         let (least, most) = (test.latency.start().as_micros(), test.latency.end().as_micros());
         let latency = match (least, most) {

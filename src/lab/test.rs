@@ -144,6 +144,11 @@ impl Test {
         LabKind::ALL.into_iter().find(|lab| *lab as u64 == number)
     }
 
+    /// Returns the parameters without the entry that names the service.
+    pub(crate) fn stated_parameters(&self) -> impl Iterator<Item = (&String, &u64)> {
+        self.parameters.iter().filter(|(name, _)| *name != SERVICE)
+    }
+
     pub(crate) fn with_named_lab(mut self, lab: Option<LabKind>) -> Test {
         Arc::make_mut(&mut self.parameters).extend(lab.map(|lab| (SERVICE.to_owned(), lab as u64)));
         self

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use super::{Needs, Rule};
+use crate::trace::pairs::Pairs;
 use crate::trace::{Description, Event, ReplyDescription, Variables};
 
 /// What an implementation has shown, in one run or in many runs.
@@ -33,6 +34,9 @@ pub struct Shown {
     /// The longest time without a leader to which the five-second limit applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     limited_election_us: Option<u64>,
+    /// What aimed faults have reached.
+    #[serde(default, skip_serializing_if = "Pairs::is_empty")]
+    pub(crate) pairs: Pairs,
 }
 
 impl Shown {
@@ -101,6 +105,7 @@ impl Shown {
             },
             heartbeats_per_second: self.heartbeats_per_second.max(other.heartbeats_per_second),
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
+            pairs: self.pairs.or(other.pairs),
         }
     }
 

@@ -12,6 +12,7 @@ use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, Prog
 
 use super::checklist::{first_pass_line, result_line};
 use super::limits::{disabled_rules, limits};
+use super::pairs::pairs_table;
 use super::problems::{full_text, short_text, vet_text};
 use super::replay::{program, quoted};
 use super::row::Row;
@@ -217,6 +218,9 @@ impl Human {
             lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
             lines.extend(limits(summary, self.rules));
             lines.extend(rates(summary));
+        }
+        if self.verbose {
+            lines.extend(pairs_table(summary.shown.pairs));
         }
         lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
         lines.extend(disabled_rules(summary, self.rules));

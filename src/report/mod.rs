@@ -46,6 +46,7 @@ mod html;
 mod human;
 mod likely;
 mod limits;
+mod pairs;
 mod plain;
 mod problems;
 mod replay;

@@ -10,10 +10,11 @@ use std::time::Duration;
 
 use super::drops::one_by_one;
 use super::join::{JoinHandle, joined};
+use super::pace::Paces;
 use super::place::{self, Place, TaskStatus};
 use super::pulse::Pulse;
 use super::sleep::Sleep;
-use super::task::{BoxedTask, Group, GroupId, Observer, Taken, Tasks};
+use super::task::{BoxedTask, Group, GroupId, Observer, Taken, TaskKey, Tasks};
 use super::timer::{Action, TimerKey, Timers};
 use super::{Limit, Limits};
 use crate::base::{Clock, Incarnation, Instant, Random};
@@ -60,8 +61,9 @@ impl Simulation {
             after_step: RefCell::default(),
             instructions: Cell::new(0),
             shared: RefCell::default(),
+            paces: RefCell::default(),
         };
-        Simulation { sim: Sim(Rc::new(core)) }
+        Simulation { sim: Sim(Rc::new(core), None) }
     }
 
     /// Returns a handle for code that runs in the simulation.
@@ -88,7 +90,7 @@ impl Drop for Simulation {
         let actions = core.timers.borrow_mut().drain();
         let (groups, after_step) = (core.groups.take(), core.after_step.take());
         one_by_one(tasks, drop);
-        drop((actions, groups, after_step));
+        drop((actions, groups, after_step, core.paces.take()));
     }
 }
 
@@ -102,7 +104,11 @@ fn next_run() -> u64 {
 
 /// A handle to a simulation. It spawns tasks, sleeps and schedules actions. Cloning it is cheap.
 #[derive(Clone)]
-pub struct Sim(pub(super) Rc<Core>);
+pub struct Sim(
+    pub(super) Rc<Core>,
+    /// The group whose clock it shows, or none for the true time.
+    pub(super) Option<GroupId>,
+);
 
 pub(super) struct Core {
     pub(super) clock: Rc<Clock>,
@@ -126,6 +132,7 @@ pub(super) struct Core {
     instructions: Cell<u64>,
     /// At most one value of each type; see [`Sim::shared`].
     shared: RefCell<Vec<Rc<dyn Any>>>,
+    pub(super) paces: RefCell<Paces>,
 }
 
 /// The group and task whose code is running.
@@ -139,7 +146,8 @@ struct AtWork {
 impl Sim {
     /// Returns the current virtual time.
     pub fn now(&self) -> Instant {
-        self.0.clock.now()
+        let now = self.0.clock.now();
+        self.drift().map_or(now, |drift| Instant::from_micros(drift.read(now.as_micros())))
     }
 
     /// Returns the limits of this run.
@@ -313,7 +321,7 @@ impl Sim {
     }
 
     pub(super) fn insert_timer(&self, instant: Instant, action: Action) -> TimerKey {
-        self.0.timers.borrow_mut().insert(instant.max(self.now()), action)
+        self.0.timers.borrow_mut().insert(self.earliest(instant), action)
     }
 
     /// Runs `call` as code of `group`, inside or outside of a task.
@@ -399,6 +407,11 @@ impl Core {
     fn poll(&self, choice: usize) {
         let Some(task) = self.tasks.borrow_mut().take(choice) else { return };
         let Taken { key, group, observed, spawned, mut future, waker } = task;
+        if observed && let Some(until) = self.delay_of(group, key, spawned) {
+            self.tasks.borrow_mut().put_back(key, future, None);
+            self.timers.borrow_mut().insert(until, Action::Wake { waker, group: Some(group) });
+            return;
+        }
         let observer = if observed { self.groups.borrow()[group.0 as usize].observer.clone() } else { None };
         if let Some(observer) = &observer {
             observer.before_poll();
@@ -423,6 +436,13 @@ impl Core {
             let group = self.group_name(group);
             self.spinning.replace(Some(TaskStatus { group, spawned, wait, is_ready: false }));
         }
+    }
+
+    /// Returns until when a ready task has to wait, if it has to.
+    fn delay_of(&self, group: GroupId, task: TaskKey, spawned: Place) -> Option<Instant> {
+        let (until, begun) = self.paces.borrow_mut().get_mut(&group)?.admit(task, self.clock.now());
+        begun.into_iter().for_each(|stall| (stall.on_begin)(spawned));
+        (until > self.clock.now()).then_some(until)
     }
 
     fn set_at_work(&self, at_work: Option<AtWork>) -> Option<AtWork> {

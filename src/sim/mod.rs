@@ -9,6 +9,7 @@
 //! | `executor` | The main loop: run ready tasks, then advance the clock |
 //! | `task` | Tasks, their wakers, and groups of tasks that are cancelled together |
 //! | `timer` | The timer queue, ordered by instant and sequence number |
+//! | `pace` | Slow clocks, and tasks that stall |
 //! | `limits` | The resource limits of a run |
 //! | `drops` | Dropping values whose destructors may panic |
 //! | `place` | Where tasks were spawned, and where they wait |
@@ -24,6 +25,7 @@ mod handover;
 mod join;
 mod limits;
 mod notify;
+mod pace;
 mod place;
 mod pulse;
 mod sleep;
@@ -40,6 +42,9 @@ pub use handover::{HandOver, Taker, handover};
 pub use join::JoinHandle;
 pub use limits::{Limit, Limits};
 pub use notify::Notify;
+pub(crate) use pace::TaskStall;
+#[cfg(feature = "go")]
+pub(crate) use pace::{Drift, Slowness};
 pub(crate) use place::shown_location;
 pub use place::{Place, TaskStatus, Wait, forget_wait, waits};
 pub use pulse::{Beat, Pulse};

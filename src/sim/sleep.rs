@@ -35,6 +35,12 @@ impl Sleep {
             timers.set_waker(timer, context.waker());
             return Poll::Pending;
         }
+        // A slow clock has not come as far yet.
+        if self.sim.now() < self.until {
+            drop(timers);
+            self.timer = None;
+            return self.poll_unnoted(context);
+        }
         Poll::Ready(())
     }
 }

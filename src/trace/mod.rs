@@ -15,6 +15,7 @@
 //! | `digest` | The hash of a run |
 //! | `forward` | Several clusters in one trace |
 //! | `text`, `topic` | The text form of a trace |
+//! | `pairs` | The situations and disturbances of aimed faults |
 //! | `scene` | The state of all servers at one instant |
 //! | `folded` | Omits the retries of calls that hang |
 //! | `states` | Lines about the internal state of servers |
@@ -29,6 +30,8 @@ mod folded;
 mod forward;
 mod inspection;
 mod invocation;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) mod pairs;
 mod scene;
 mod states;
 mod stream;
@@ -48,6 +51,8 @@ pub use inspection::{Inspection, LogChange, Progress, Role, SavedState};
 pub use invocation::{Answer, Assignment, Invocation, Stage, Submitted, Transfer};
 pub use scene::{Condition, Scene, ServerState, ShownState};
 pub use states::WithStates;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use stream::Listening;
 pub use stream::{Sink, Trace, Wants};
 pub use subject::Subject;
 pub use text::{Destination, FINDING, Lines, TextSink};

@@ -44,6 +44,13 @@ impl Trace {
         Rc::new(Trace { clock, digest, events: Cell::new(0), sinks: RefCell::new(sinks), wants, wants_acts })
     }
 
+    /// Passes all events to `listener` until the result is dropped. Like a sink, it must not emit any.
+    pub(crate) fn listen(self: &Rc<Trace>, listener: impl FnMut(&Event<'_>) + 'static) -> Listening {
+        let sink: Rc<RefCell<dyn Sink>> = Rc::new(RefCell::new(Listener(listener)));
+        self.sinks.borrow_mut().push(sink.clone());
+        Listening { trace: self.clone(), sink }
+    }
+
     /// Emits an event at the current instant.
     pub fn emit(&self, event: &Event<'_>) {
         let at = self.clock.now();
@@ -106,5 +113,25 @@ impl Trace {
     /// Returns the number of events so far.
     pub fn events(&self) -> u64 {
         self.events.get()
+    }
+}
+
+struct Listener<F>(F);
+
+impl<F: FnMut(&Event<'_>)> Sink for Listener<F> {
+    fn event(&mut self, _: Instant, event: &Event<'_>) {
+        (self.0)(event);
+    }
+}
+
+/// Removes a listener when it is dropped.
+pub(crate) struct Listening {
+    trace: Rc<Trace>,
+    sink: Rc<RefCell<dyn Sink>>,
+}
+
+impl Drop for Listening {
+    fn drop(&mut self) {
+        self.trace.sinks.borrow_mut().retain(|sink| !Rc::ptr_eq(sink, &self.sink));
     }
 }

@@ -5,6 +5,7 @@ pub(crate) mod browser;
 pub(crate) mod diagram;
 pub(crate) mod expected;
 pub(crate) mod junit;
+pub(crate) mod slowdowns;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

@@ -71,7 +71,8 @@ fn stalls_do_not_move_the_limit_of_heartbeats() {
             "time.Sleep(heartbeatInterval)",
             "<-ticker.C",
         );
-        solution.0.write("mine.toml", "[[test]]\nname = 'idle'\nservers = 3\nsteps = \"stalls harsh\\nsleep 6 s\"\n");
+        let steps = "stalls harsh\nslow clock on all by 50 ms\nsleep 1 s\nheal\nsleep 5 s";
+        solution.0.write("mine.toml", &format!("[[test]]\nname = 'idle'\nservers = 3\nsteps = {steps:?}\n"));
         solution.run(&["test", "mine.toml", "-n", "40", "--traces", "none"])
     };
     play(100).says(0, &["40 runs passed"]);
@@ -146,4 +147,10 @@ fn race_only_costs_points_if_the_lab_says_so() {
         let told = std::fs::read_to_string(solution.0.path(name).join("src/grade.md")).expect("it is there");
         assert!(told.contains("in GetState") && told.contains("holding no lock"), "{told}");
     }
+}
+
+#[test]
+fn slowdowns_take_their_time() {
+    let solution = Solution::new().with_services();
+    super::common::slowdowns::take_their_time(&solution.0, |arguments| solution.run(arguments));
 }

@@ -17,20 +17,20 @@ fn test(bench: &Bench, names: &[&str]) -> common::Ended {
 #[test]
 fn the_reference_passes() {
     test(&Bench::new(), &["3A", "3B", "-n", "2"]).says(0, &["46 runs passed, 0 failed"]);
-    test(&Bench::new(), &["3X", "-n", "10"]).says(0, &["100 runs passed, 0 failed"]);
+    test(&Bench::new(), &["3X", "-n", "10"]).says(0, &["120 runs passed, 0 failed"]);
 }
 
 #[test]
 fn another_correct_service_passes() {
     test(&Bench::impostor("kv-honest"), &["3A", "3B", "-n", "1"]).says(0, &["23 runs passed, 0 failed"]);
-    test(&Bench::impostor("kv-honest"), &["3X", "-n", "10"]).says(0, &["100 runs passed, 0 failed"]);
+    test(&Bench::impostor("kv-honest"), &["3X", "-n", "10"]).says(0, &["120 runs passed, 0 failed"]);
 }
 
 #[test]
 fn same_seed_gives_the_same_run() {
     let ended =
         test(&Bench::new(), &["kv-random-keys", "kv-snapshot-random-keys", "3X", "-n", "2", "--check-determinism"]);
-    ended.says(0, &["24 runs passed, 0 failed"]);
+    ended.says(0, &["28 runs passed, 0 failed"]);
 }
 
 #[test]

@@ -19,6 +19,7 @@ mod variant;
 // The reader of gob in `parsers` expects this name.
 use parsers::base;
 
+mod aimed;
 mod bugs;
 mod campaigns;
 mod check;

@@ -15,14 +15,14 @@ fn test(bench: &Bench, arguments: &[&str]) -> common::Ended {
 #[test]
 fn correct_controllers_pass() {
     for bench in [Bench::new(), Bench::impostor("controller-honest")] {
-        test(&bench, &["4A", "4X", "-k", "controller", "-n", "20"]).says(0, &["120 runs passed, 0 failed"]);
+        test(&bench, &["4A", "4X", "-k", "controller", "-n", "20"]).says(0, &["140 runs passed, 0 failed"]);
     }
 }
 
 #[test]
 fn same_seed_gives_the_same_run() {
     test(&Bench::new(), &["4A", "4X", "-k", "controller", "-n", "3", "--check-determinism"])
-        .says(0, &["18 runs passed, 0 failed"]);
+        .says(0, &["21 runs passed, 0 failed"]);
 }
 
 #[test]

@@ -33,11 +33,13 @@ pub(in crate::cluster) fn place(
 ) -> (Rc<dyn Raft>, ApplyReceiver) {
     let trace = cluster.trace.clone();
     let above = Above { server, trace: trace.clone(), restored: RefCell::new(restored) };
+    let observer = Rc::downgrade(&sampler);
     let below = Below { server, cluster: Rc::downgrade(cluster), trace, sampler };
     let origin = channel.origin();
     let taken = move |message: &ApplyMsg| {
         above.trace.act(server, || Effect::Applies(Stack::default()), &origin);
         above.applied(message);
+        observer.upgrade().inspect(|sampler| sampler.delay_service());
     };
     (Rc::new(below), ApplyReceiver::new(channel, taken))
 }

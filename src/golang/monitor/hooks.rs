@@ -6,6 +6,7 @@ use wasmtime::{Error, Linker, Result};
 
 use super::Monitor;
 use super::goroutine::Operation;
+use super::journal::TAKING;
 use super::races::{ACQUIRES, FORGETS, RELEASES};
 use super::shadow::Kind;
 use super::stack::{Runtime, Stack};
@@ -67,6 +68,9 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     tells(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
     tells(linker, "mark", |monitor, stack| {
+        if stack.argument(0) == TAKING {
+            monitor.stalls.takes(stack.goroutine);
+        }
         monitor.record_in_journal(|journal, symbols| journal.mark(stack, symbols));
         monitor.record_for_service(|service, symbols| service.mark(stack, symbols));
     })?;

@@ -51,6 +51,9 @@ pub(in crate::golang) struct Stalls {
     pub(in crate::golang) ended: usize,
     /// Since when some goroutine has stalled without a gap, up to this step. What the step sends was not due earlier.
     pub(in crate::golang) since: Option<Instant>,
+    /// The time that a slow service needs for a message, and the goroutine that has yet to spend it.
+    pub(in crate::golang) service_time: Duration,
+    slow_applier: Option<Id>,
 }
 
 impl Stalls {
@@ -67,6 +70,11 @@ impl Stalls {
         for stall in &mut self.active {
             stall.arrived.get_or_insert_with(&name);
         }
+    }
+
+    /// Notes that a goroutine of the service takes a message from Raft.
+    pub(super) fn takes(&mut self, goroutine: Id) {
+        self.slow_applier = Some(goroutine).filter(|_| !self.service_time.is_zero());
     }
 
     /// Notes that the tester calls `Start`.
@@ -100,7 +108,7 @@ impl Stalls {
             place: place.to_string(),
             arrived,
         };
-        plan.ended(&drawn, time, fact);
+        plan.ended(&drawn, now, time, fact);
         self.ended += 1;
         Duration::ZERO
     }
@@ -129,6 +137,10 @@ impl Monitor {
             is_locked()
                 || self.locks.addresses().any(|lock| self.locks.is_of_raft(lock) || self.fields.is_of_raft(lock))
         };
+        if self.stalls.slow_applier.take_if(|applier| *applier == stack.goroutine && !is_locked()).is_some() {
+            goroutine.is_interrupted = true;
+            return Some(self.stalls.service_time);
+        }
         let drawn = plan.draw(server.server, place, self.now, is_locked)?;
         let after = (before != 0 && before != line).then(|| self.symbols.line(before).place.clone());
         let stall =

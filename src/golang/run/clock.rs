@@ -3,6 +3,8 @@
 //! An instruction takes one nanosecond. Real machines are faster, but there the servers share the processor. All times
 //! are in nanoseconds since the run began.
 
+use crate::sim::{Drift, Slowness};
+
 /// Work of a step that runs at this speed. The rest is faster by the factor [`PROCESSORS`], because a real machine has
 /// several processors for the goroutines of a busy server. Otherwise, a few hundred goroutines that look for news every
 /// millisecond would keep a server busy for ever.
@@ -56,6 +58,11 @@ pub(super) struct Clock {
     pub(super) stopped: Option<u64>,
     /// Number of instructions in steps that have ended, until someone takes it.
     pub(super) instructions: u64,
+    /// Turns its time into the one that the program sees.
+    pub(super) drift: Drift,
+    /// The time of a slow save, and that of all such saves in this step.
+    save_time: u64,
+    slow_saves: u64,
 }
 
 impl Clock {
@@ -65,10 +72,19 @@ impl Clock {
         self.time = self.time.max(now);
     }
 
+    pub(super) fn set_slowness(&mut self, slowness: Slowness) {
+        self.drift.set_loss(self.time, slowness.clock_loss);
+        self.save_time = slowness.save.as_nanos() as u64;
+    }
+
+    pub(super) fn saves(&mut self) {
+        self.slow_saves += self.save_time;
+    }
+
     pub(super) fn now(&self, fuel: u64) -> u64 {
         let work = self.executed(fuel) + self.encoding;
         let serial = if self.is_parallel { 0 } else { work.min(SERIAL) };
-        self.time + self.saving + serial + (work - serial) / u64::from(PROCESSORS)
+        self.time + self.saving + self.slow_saves + serial + (work - serial) / u64::from(PROCESSORS)
     }
 
     /// Returns the number of instructions in this step.
@@ -79,7 +95,8 @@ impl Clock {
     /// Returns whether the step has to end now.
     pub(super) fn is_overdue(&self, fuel: u64, was_overloaded: bool) -> bool {
         self.stopped.is_none()
-            && self.now(fuel) - self.time > if was_overloaded { OVERLOADED_STEP } else { LONGEST_STEP }
+            && self.now(fuel) - self.time - self.slow_saves
+                > if was_overloaded { OVERLOADED_STEP } else { LONGEST_STEP }
     }
 
     /// Adds the time for encoding a list. Raftlab's gob has a cache, so it needs few instructions.
@@ -120,6 +137,7 @@ impl Clock {
             is_parallel: self.is_parallel || executed + self.encoding > SERIAL,
             stopped: self.stopped.and(Some(FUEL)),
             instructions: self.instructions + executed,
+            drift: self.drift,
             ..Clock::default()
         };
     }

@@ -188,7 +188,9 @@ impl Mailbox {
         self.was_overloaded = std::mem::take(&mut self.is_overloaded);
         let until = timeout.map(|timeout| {
             let late = self.overshoot.between(OVERSHOOT) * 1_000;
-            Instant::from_micros(self.clock.time.saturating_add(timeout).saturating_add(late) / 1_000)
+            Instant::from_micros(
+                self.clock.time.saturating_add(self.clock.drift.stretch(timeout)).saturating_add(late) / 1_000,
+            )
         });
         Wait { until, listens }
     }
@@ -196,6 +198,7 @@ impl Mailbox {
     /// Records what the server saves.
     pub(super) fn saves(&mut self, memory: &[u8], state: Vec<u8>, snapshot: Option<Bytes>) {
         self.has_saved = true;
+        self.clock.saves();
         self.clock.copies(state.len() + snapshot.as_ref().map_or(0, Bytes::len));
         self.clock.uses_entries(self.frames.len() < BACKLOG);
         if let Some(recorder) = &mut self.recorder {

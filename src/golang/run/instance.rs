@@ -24,6 +24,7 @@ use super::reporter::Reporter;
 use super::shared::Shared;
 use crate::api::{Environment, OutOfMemory};
 use crate::base::Instant;
+use crate::cluster::Concurrency;
 use crate::golang::inspect::Whereabouts;
 use crate::sim::{Notify, Place};
 use crate::trace::{Act, Computed};
@@ -199,6 +200,9 @@ impl Instance {
         }
         self.guest.open().monitor.find_survivors(now);
         self.reporter.report();
+        if self.environment.shared::<Concurrency>().crash_ends_calls.get() {
+            calls.end_all();
+        }
     }
 
     /// Delivers a frame with the next step.
@@ -235,10 +239,15 @@ impl Instance {
     /// Begins a step, or continues one.
     pub(super) fn begin(&self) {
         let mut mailbox = self.guest.open();
-        if mailbox.wait.is_some() {
-            self.began.set(self.environment.now());
-        }
+        let is_new_step = mailbox.wait.is_some();
         mailbox.begin(self.environment.now());
+        if is_new_step {
+            self.began.set(self.environment.now());
+            // The wait that has just ended keeps its speed. Otherwise, a ticker would seem late, and then catch up.
+            let slowness = self.environment.slowness();
+            mailbox.clock.set_slowness(slowness);
+            mailbox.monitor.stalls.service_time = slowness.service;
+        }
     }
 
     /// Runs the goroutines for at least one slice. Returns whether all of them wait now.

@@ -123,7 +123,7 @@ fn clock_time_get(mut call: Call<'_>, clock: u32, _precision: u64, at: u32) -> R
     let mailbox = guest.open();
     // Clock 0 shows the date. The other clock is monotonic, and must not show zero.
     let start = if clock == 0 { mailbox.date } else { 1 };
-    let now = start + mailbox.clock.now(fuel);
+    let now = start + mailbox.clock.drift.read(mailbox.clock.now(fuel));
     write(memory, at, &now.to_le_bytes())?;
     Ok(SUCCESS)
 }

@@ -12,6 +12,7 @@ pub(in crate::oracle) struct StallClock {
     /// The time of the stalls that have ended.
     ended: Duration,
     stopped_at: Option<Instant>,
+    changed_at: Option<Instant>,
 }
 
 impl StallClock {
@@ -27,8 +28,13 @@ impl StallClock {
         Instant::START + at.since(Instant::START).saturating_sub(self.lag(at))
     }
 
+    /// Returns whether a stall has begun or ended at this very instant.
+    pub(in crate::oracle) fn has_just_changed(&self, at: Instant) -> bool {
+        self.changed_at == Some(at)
+    }
+
     fn set(&mut self, at: Instant, is_stopped: bool) {
-        *self = StallClock { ended: self.lag(at), stopped_at: is_stopped.then_some(at) };
+        *self = StallClock { ended: self.lag(at), stopped_at: is_stopped.then_some(at), changed_at: Some(at) };
     }
 }
 

@@ -63,7 +63,11 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     }
     let members = parts.members();
     let checks_clients = parts.deployment.lab.is_go_only() && is_watched;
-    let of_clients = if checks_clients { Shown::without_raft() } else { Shown::default() };
+    let mut of_clients = if checks_clients { Shown::without_raft() } else { Shown::default() };
+    if let Some(across) = parts.across.as_ref().filter(|_| parts.deployment.lab == LabKind::Sharded) {
+        of_clients = across.borrow().shown();
+    }
+    of_clients.pairs = parts.deployment.pairs.take();
     let watches = || members.iter().filter(|_| is_watched).map(|member| member.watch.borrow());
     Run {
         outcome,

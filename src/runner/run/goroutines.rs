@@ -9,7 +9,7 @@ use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
 use crate::scenario::Script;
 
-fn stalling(test: &Test) -> Stalling {
+pub(in crate::runner) fn stalling(test: &Test) -> Stalling {
     if let Script::Steps(steps) = &test.script
         && let Some(own) = steps.first_stalling()
     {
@@ -60,7 +60,7 @@ pub(super) fn conclude(run: &Concurrency, test: &Test, rules: Rules, outcome: &m
         also.iter().position(|finding| finding.severity_in(&test.info) == Severity::Advice).unwrap_or(also.len());
     also.splice(warnings..warnings, found);
     if let Some(finding) = outcome.finding_mut() {
-        finding.evidence.extend(run.stalls.facts());
+        finding.evidence.extend(run.stalls.facts(finding.at));
     }
 }
 

@@ -84,14 +84,22 @@ pub fn shrink(
     let config = config.into();
     let (jobs, time_budget, interrupted) = (effort.jobs, effort.time_budget, effort.interrupted.clone());
     // A run that hangs can take most of the budget. So the search gets all of it again.
-    let new_stop = move || Stop::new(&interrupted, Instant::now().checked_add(time_budget));
-    let mut stop = new_stop();
+    let new_stop = move |time| Stop::new(&interrupted, Instant::now().checked_add(time));
+    let mut stop = new_stop(time_budget);
     let stop_of_search = new_stop.clone();
     let search = move |_, (): &mut (), worker: &Worker<'_, Report>| {
         let (whole, recording) = play_recorded(&test, &config, seed);
         worker.report(Report::Original(whole.clone().into()));
         if !whole.outcome.passed() {
-            search(&test, &config, seed, (whole, recording), jobs, &stop_of_search(), worker);
+            search(
+                &test,
+                &config,
+                seed,
+                (whole, recording),
+                jobs,
+                &[time_budget / 2, time_budget].map(&stop_of_search),
+                worker,
+            );
         }
         true
     };
@@ -100,7 +108,7 @@ pub fn shrink(
         match event {
             Event::Report(Report::Original(run)) => {
                 original = Some(run);
-                stop = new_stop();
+                stop = new_stop(time_budget);
             }
             Event::Report(Report::Failed(obstacle)) => failed = Some(obstacle),
             Event::Report(Report::Better(found, played)) => {
@@ -126,7 +134,7 @@ fn search(
     seed: Seed,
     (whole, recording): (Run, Vec<Recorded>),
     jobs: usize,
-    stop: &Stop,
+    [halfway, stop]: &[Stop; 2],
     worker: &Worker<'_, Report>,
 ) {
     let config = &config.with_rules(config.rules.focused_on(&whole));
@@ -136,7 +144,8 @@ fn search(
     } else {
         play_recorded(test, config, seed)
     };
-    let start = match start::repeated(test, config, seed, &run, &actions, jobs, stop) {
+    let short = start::single_round(test, config, seed, &run, jobs, halfway);
+    let start = match short.map_or_else(|| start::repeated(test, config, seed, &run, &actions, jobs, stop), Ok) {
         Ok(start) => start,
         // More seeds might have repeated the failure. The other obstacles do not depend on time.
         Err(Obstacle::Other) if stop.reason().is_some() => return,

@@ -3,17 +3,19 @@
 use std::time::Duration;
 
 use super::Obstacle;
-use super::alike::{HANG, hangs};
+use super::alike::{HANG, hangs, repeats};
 use super::search::{Candidate, FailedSteps, first_success, try_steps, with_early_snapshots};
 use crate::base::{Instant, Seed};
 use crate::cluster::Recorded;
 use crate::fact::Fact;
 use crate::lab::Test;
 use crate::runner::run::config::RunConfig;
+use crate::runner::run::goroutines::stalling;
 use crate::runner::run::outcome::Outcome;
+use crate::runner::run::play::play_recorded;
 use crate::runner::run::run_result::Run;
 use crate::runner::scheduling::stop::Stop;
-use crate::scenario::{Ending, Steps, Variant};
+use crate::scenario::{Ending, Script, Steps, Variant};
 
 /// Number of seeds with which the search tries to repeat the run. The original one nearly always suffices.
 const SEEDS: u64 = 50;
@@ -21,6 +23,9 @@ const SEEDS: u64 = 50;
 /// Number of recorded steps for which the outlines get one more seed first. Omitting so many steps takes longer.
 const STEPS_PER_SEED: usize = 100;
 const SEEDS_AHEAD: usize = 8;
+
+/// Number of single rounds of aimed faults that are tried. This gives each pair several chances.
+const ROUNDS: usize = 400;
 
 /// Plays steps that do the same as the recorded scenario, until they fail in the same way.
 pub(super) fn repeated(
@@ -60,6 +65,37 @@ pub(super) fn repeated(
     };
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();
     first_success(pool.as_ref(), attempts.len(), attempt).ok_or(obstacle)
+}
+
+/// Searches a seed whose first round of aimed faults fails like `run`, and returns its steps. Omitting the earlier rounds of
+/// `run` itself would move its faults out of their windows.
+pub(super) fn single_round(
+    test: &Test,
+    config: &RunConfig,
+    seed: Seed,
+    run: &Run,
+    jobs: usize,
+    stop: &Stop,
+) -> Option<FailedSteps> {
+    let Script::Steps(steps) = &test.script else { return None };
+    let round = steps.with_one_round(stalling(test))?;
+    let test = Test { script: Script::Steps(round.clone().into()), ..test.clone() };
+    let attempt = |number: usize| {
+        if stop.reason().is_some() {
+            return None;
+        }
+        let seed = seed.of_run("single round", number as u64);
+        let (short, recording) = play_recorded(&test, config, seed);
+        if !repeats(&short, run, test.lab()) {
+            return None;
+        }
+        // If plain steps miss the window, the round itself is still a small test.
+        repeated(&test, config, seed, &short, &recording, 1, stop)
+            .ok()
+            .or_else(|| try_steps(test.clone(), round.clone(), config, seed, run))
+    };
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();
+    first_success(pool.as_ref(), ROUNDS, attempt)
 }
 
 /// Returns the steps for a recording, and the reason if they do not fail.

@@ -67,7 +67,9 @@ impl Check {
     fn line(&mut self, line: &Line) -> Result<Use, SyntaxError> {
         let servers = self.frame.servers as u64;
         let steps = match &line.step {
-            Step::Sleep { time } => return Ok(Use { steps: 1, sleep: time.most() }),
+            Step::Sleep { time } | Step::AimFaults { time } => {
+                return Ok(Use { steps: 1, sleep: time.most() });
+            }
             Step::Repeat { times, steps } => {
                 let Use { steps, sleep } = self.block(steps)?;
                 let most = times.0.most;
@@ -87,6 +89,10 @@ impl Check {
                 self.is_in_background = is_inside;
                 // The other steps do not wait for these.
                 return Ok(Use { sleep: Duration::ZERO, ..used });
+            }
+            Step::KeepSubmitting { pause, time } => {
+                let rounds = time.most().as_micros() / pause.most().as_micros().max(1_000);
+                return Ok(Use { steps: (rounds as u64).saturating_mul(servers), sleep: time.most() });
             }
             Step::Start { commands: Commands::Random(count), .. } => count.most.saturating_mul(servers),
             Step::Restart { .. } | Step::Heal {} => RESTART * servers,
@@ -129,16 +135,31 @@ impl Check {
             Step::DuplicateOne { message, .. } if message.is_reply => {
                 "only requests can arrive twice, because nobody waits for a second reply"
             }
-            Step::SlowServices { .. } | Step::StopSnapshots { .. } if self.lab != LabKind::Raft => {
+            Step::SlowServices { .. } if self.lab != LabKind::Raft => {
+                "this step changes the tester's service; `slow service on` works with the implementation's own"
+            }
+            Step::StopSnapshots { .. } if self.lab != LabKind::Raft => {
                 "this step changes the tester's service, but tests with clients use the implementation's own"
             }
             // The rules allow a server 10 s to make progress. A slower service would make correct ones fail.
             Step::SlowServices { time } if time.most() > Duration::from_secs(1) => "services can take at most 1 s",
-            // A leader would lose its role, although the rules know of no fault.
-            Step::Stall { time, .. } if time.most() > Duration::from_millis(50) => {
-                "a stall takes at most 50 ms; `pause` stops a server for longer"
+            Step::SlowService { time, .. } | Step::SlowSaves { time, .. } if time.most() > Duration::from_secs(1) => {
+                "this can take at most 1 s"
             }
-            Step::Stall { place, .. }
+            Step::SlowClock { time, .. } if time.most() > Duration::from_millis(100) => {
+                "a clock can lose at most 100 ms in a second"
+            }
+            Step::Stall { time, .. } if time.most() > Duration::from_secs(5) => {
+                "a stall takes at most 5 s; `pause` stops a server for longer"
+            }
+            Step::KeepSubmitting { pause, .. } if pause.most() < Duration::from_millis(1) => {
+                "the pause must be at least 1 ms"
+            }
+            Step::AimFaults { .. } if self.frame.servers < 3 => "aimed faults need at least three servers",
+            Step::AimFaults { .. } if self.is_in_background => {
+                "aimed faults end all other faults, so they cannot be in the background"
+            }
+            Step::Stall { place: Some(place), .. }
                 if place.0.rsplit_once(".go:").is_none_or(|(_, line)| line.parse::<u32>().is_err()) =>
             {
                 "name a file and a line, such as \"raft.go:101\""

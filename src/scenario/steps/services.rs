@@ -88,6 +88,8 @@ impl Step {
                 | Step::Heal {}
                 | Step::Network { .. }
                 | Step::Stalls { .. }
+                | Step::KeepSubmitting { .. }
+                | Step::AimFaults { .. }
         );
         !is_of_run && self.client().is_none() && self.blocks().is_empty() && self.refers_to().is_none()
     }
@@ -98,6 +100,7 @@ impl Step {
         match self {
             Step::Put { version: Some(_), .. } => lab.has_versions(),
             Step::Lock { .. } | Step::Unlock { .. } => lab == Lock,
+            Step::KeepSubmitting { .. } | Step::AimFaults { .. } => lab.has_raft(),
             Step::Submit { .. } => lab == Machine,
             Step::TakeOver { .. } => lab == MovingShards,
             Step::Move { .. } | Step::Query { number: Some(_), .. } => matches!(lab, Controller | Sharded),

@@ -27,7 +27,7 @@ impl Part for Stalling {
 pub(super) fn step(Stall { server, place, pass, time }: &Stall) -> Step {
     Step::Stall {
         servers: one(*server),
-        place: Text(place.clone()),
+        place: (!place.is_empty()).then(|| Text(place.clone())),
         time: Time::exactly(*time),
         pass: (*pass > 1).then_some(Index(*pass)),
     }

@@ -63,14 +63,22 @@ steps! {
         /// Lets the tester's services take up to this time for each command or snapshot, so that Raft has to wait for them.
         /// Keep it to a few ms if your Raft holds its lock while it applies. Otherwise, its leaders miss heartbeats.
         SlowServices("slow services") { "to" time: Time }
+        /// Lets the services of these servers take this time for each command or snapshot. It also works with your own service.
+        /// Like the next two faults, it lasts until `end`, `heal` or a crash.
+        SlowService("slow service") { "on" servers: Servers, "to" time: Time, "as" name: Option<FaultName> }
+        /// Lets each save take this time. The server does nothing else meanwhile.
+        SlowSaves("slow saves") { "on" servers: Servers, "to" time: Time, "as" name: Option<FaultName> }
+        /// Lets the clocks of these servers lose this time in each second.
+        SlowClock("slow clock") { "on" servers: Servers, "by" time: Time, "as" name: Option<FaultName> }
         /// Lets the tester's services on these servers take no more snapshots.
         StopSnapshots("stop snapshots") { "on" servers: Servers }
         /// Sets how goroutines lose the processor at random: never, for up to 3 ms, which is the default, or as in the X
-        /// parts. Servers in Rust never stall.
+        /// parts. Tasks in Rust never stall at random.
         Stalls("stalls") { "" stalling: Stalling }
         /// Stalls the next goroutine that reaches a line such as `"raft.go:101"`, or the N-th one. The line must lock, use a
-        /// channel or a `Cond`, start a goroutine or send a request.
-        Stall("stall") { "" servers: Servers, "at" place: Text, "for" time: Time, "on pass" pass: Option<Index> }
+        /// channel or a `Cond`, start a goroutine or send a request. Without a line, it stalls the next goroutine that does
+        /// so while Raft's lock is free, or the next task in Rust. The others go on. More than 50 ms count as a fault.
+        Stall("stall") { "" servers: Servers, "at" place: Option<Text>, "for" time: Time, "on pass" pass: Option<Index> }
     }
     "Network" {
         /// Makes the network `reliable`, `unreliable` (it loses a tenth of the messages and delays requests) or `reordering` (it
@@ -145,6 +153,14 @@ steps! {
         Move("move shard") { "" shard: Shard, "to" group: Gid, "by" client: Option<Client> }
         /// Reads the newest configuration, or the one with this number. The rules check it.
         Query("query") { "" number: Option<Number>, "by" client: Option<Client> }
+    }
+    "Load and aimed faults" {
+        /// Submits a command or begins a call after each pause, and does not wait for answers. Each of `C1` to `C8` makes one
+        /// call at a time. The test continues meanwhile.
+        KeepSubmitting("keep submitting") { "every" pause: Time, "for" time: Time }
+        /// Begins rounds for this time, at least one. Each brings about a situation, disturbs the servers at that instant, heals, and leaves
+        /// them idle. All open calls must then return. It needs at least three servers.
+        AimFaults("aim faults") { "for" time: Time }
     }
     "Time, repetition and chance" {
         /// Waits.

@@ -37,7 +37,7 @@ const RETRY: Duration = Duration::from_secs(1);
 pub(in crate::oracle) struct HeartbeatRate {
     /// The latest tenure of each server.
     tenures: PerServer<Tenure>,
-    /// When a server last resumed after a pause.
+    /// When a server last resumed after a pause or a stall.
     resumed: Option<Instant>,
     /// The most heartbeats to one peer in a second.
     most: Option<usize>,
@@ -293,9 +293,12 @@ impl Oracle for HeartbeatRate {
 
     const MEASURES: bool = true;
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::RequestSent { call, computed, description, .. } => {
+                if world.stalls().of(call.from.server).has_just_changed(at) {
+                    self.resumed = Some(at);
+                }
                 return self.sent((at, computed), call, description);
             }
             Event::ReplyDelivered { call, .. } => self.replied(call),

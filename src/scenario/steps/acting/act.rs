@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::play::{FOREVER, Player};
 use crate::base::{ControllerRequest, ServerId};
-use crate::cluster::{Stall, Step as Outcome};
+use crate::cluster::{Slow, Stall, Step as Outcome};
 use crate::scenario::steering::prefer;
 use crate::scenario::steps::names::ServerName;
 use crate::scenario::steps::servers::{Server, Servers};
@@ -39,10 +39,20 @@ impl Player {
             Step::Resume { servers } => self.each(servers, |server| faults.resume(t, server)).await?,
             Step::Elect { server } => drop(prefer(t, self.server(server).await?).await),
             Step::SlowServices { time } => t.slow_services(self.draw(|random| time.draw(random))),
+            Step::SlowService { servers, time, name } => {
+                self.slow_down(servers, Slow::Service, *time, name.as_ref()).await?
+            }
+            Step::SlowSaves { servers, time, name } => {
+                self.slow_down(servers, Slow::Saves, *time, name.as_ref()).await?
+            }
+            Step::SlowClock { servers, time, name } => {
+                self.slow_down(servers, Slow::Clock, *time, name.as_ref()).await?
+            }
             Step::StopSnapshots { servers } => self.each(servers, |server| t.stop_snapshots(server)).await?,
 
             Step::Stalls { stalling } => t.cluster().set_stalling(*stalling),
-            Step::Stall { servers, place: Text(place), time, pass } => {
+            Step::Stall { servers, place, time, pass } => {
+                let place = place.as_ref().map_or_else(String::new, |place| place.0.clone());
                 let (time, pass) = (self.draw(|random| time.draw(random)), pass.map_or(1, |pass| pass.0));
                 self.each(servers, |server| t.cluster().stall(Stall { server, place: place.clone(), pass, time }))
                     .await?;
@@ -103,6 +113,9 @@ impl Player {
             Step::Query { number, client } => {
                 self.configure(ControllerRequest::Query(number.map(|number| number.0)), or_first(*client)).await?;
             }
+
+            Step::KeepSubmitting { pause, time } => self.keep_submitting(*pause, self.draw(|random| time.draw(random))),
+            Step::AimFaults { time } => Box::pin(self.aim_faults(self.draw(|random| time.draw(random)))).await?,
 
             Step::Sleep { time } => t.sleep(self.draw(|random| time.draw(random))).await,
             Step::AwaitBackground { limit } => self.await_background(self.time(*limit, FOREVER)).await?,

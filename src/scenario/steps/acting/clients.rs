@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::rc::{Rc, Weak};
 use std::time::Duration;
 
+use super::load::LOAD_CLIENTS;
 use super::play::Player;
 use crate::base::{ClientId, ServerId};
 use crate::cluster::{Client, ControllerClient, LabKind, Step as Outcome};
@@ -12,6 +13,7 @@ use crate::fact::Fact;
 use crate::scenario::kv::checks::{element, expect_value};
 use crate::scenario::steps::block::Block;
 use crate::scenario::steps::servers::Servers;
+use crate::scenario::steps::table::Step;
 use crate::scenario::steps::value::{Text, Time};
 use crate::scenario::tester::Tester;
 use crate::sim::Notify;
@@ -68,8 +70,11 @@ impl Queue {
 impl Clients {
     /// Creates all clients that the steps use, so that they have the same numbers as in the trace.
     pub(super) fn of(t: &Tester, steps: &Block) -> Clients {
-        let last =
-            steps.flattened().iter().filter_map(|line| line.step.client()).map(ClientId::number).max().unwrap_or(0);
+        let last_of = |step: &Step| match step {
+            Step::KeepSubmitting { .. } | Step::AimFaults { .. } => Some(LOAD_CLIENTS),
+            _ => step.client().map(ClientId::number),
+        };
+        let last = steps.flattened().iter().filter_map(|line| last_of(&line.step)).max().unwrap_or(0);
         let of_controller = |_| {
             let controller = t.cluster().controller_client_of(&[]);
             Operator::of(controller.client.clone(), Some(controller))

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::play::Player;
 use crate::base::ServerId;
-use crate::cluster::{FaultGuard, Held, Paused, Step as Outcome, Temporary};
+use crate::cluster::{FaultGuard, Held, Paused, Slow, Slowdown, Step as Outcome, Temporary};
 use crate::net::Mishap;
 use crate::net::rules::{Duplicate, Lose, OneWay, SlowRequests};
 use crate::scenario::steering::revive_all;
@@ -37,6 +37,7 @@ enum Key {
 enum Fault {
     Rules { _guards: Vec<FaultGuard> },
     Temporary { _guard: Temporary },
+    Slow { _guards: Vec<Slowdown> },
     Keeps(Held),
 }
 
@@ -179,6 +180,20 @@ impl Player {
 
     pub(in crate::scenario::steps) fn delay(&self, Share { per_thousand }: Share, name: Option<&FaultName>) {
         self.begin(name, || vec![self.t.cluster().inject(SlowRequests { per_thousand })]);
+    }
+
+    pub(super) async fn slow_down(
+        &self,
+        servers: &Servers,
+        what: Slow,
+        time: Time,
+        name: Option<&FaultName>,
+    ) -> Outcome {
+        let servers = self.servers(servers).await?;
+        let slow = |server| self.t.cluster().slow_down(server, what, self.draw(|random| time.draw(random)));
+        let begin = || Fault::Slow { _guards: servers.into_iter().filter_map(slow).collect() };
+        self.shared.faults.begin(name.map(|name| &name.0), begin);
+        Ok(())
     }
 
     /// Lets servers crash at a later moment.

@@ -17,6 +17,7 @@ impl Player {
         client.connect_all();
         client.make_controller().await;
         self.tester_of(1)?;
+        self.shared.members.borrow_mut().insert(1);
         client.invoke(Invocation::InitConfig(toggled(&Assignment::default(), 1))).await;
         Ok(())
     }
@@ -53,6 +54,11 @@ impl Player {
 
     /// Changes or reads the configuration. The rules check the answers.
     pub(super) async fn configure(&self, request: ControllerRequest, client: ClientId) -> Outcome {
+        match &request {
+            ControllerRequest::Join(groups) => self.shared.members.borrow_mut().extend(groups.keys()),
+            ControllerRequest::Leave(gids) => self.shared.members.borrow_mut().retain(|gid| !gids.contains(gid)),
+            _ => {}
+        }
         let operator = self.shared.clients.get(client);
         if self.t.lab() == LabKind::Sharded {
             self.shared.administrator.in_turn(self.t.sharded().administrator().perform(request)).await;
@@ -96,7 +102,8 @@ impl Player {
                 continue;
             }
             client.invoke(Invocation::ChangeConfigTo(toggled(&old, gid))).await;
-            if !joins && !controller.query().await?.groups.contains(&gid) {
+            let new = controller.query().await?;
+            if !joins && !new.groups.contains(&gid) {
                 self.t.deployment().shut_down(gid);
                 self.shared.departed.borrow_mut().insert(gid);
             }

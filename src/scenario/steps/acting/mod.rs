@@ -8,12 +8,16 @@
 //! | `commands` | Submits commands, and checks what servers apply |
 //! | `faults` | Faults that last until a later step |
 //! | `clients` | Clients, and their operations |
+//! | `load` | Commands and calls for which the test does not wait |
+//! | `aimed/` | Faults at the instant of a situation |
 //! | `groups` | Groups of servers, and configurations |
 
 pub(super) mod act;
+mod aimed;
 pub(super) mod cast;
 pub(super) mod clients;
 pub(super) mod commands;
 pub(super) mod faults;
 mod groups;
+mod load;
 pub(super) mod play;

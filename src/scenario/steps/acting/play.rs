@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use super::clients::{Clients, Queue};
 use super::faults::Faults;
+use super::load::Load;
 use crate::base::{Gid, Random, ServerId, Term};
 use crate::cluster::{Failure, LabKind, Step as Outcome};
 use crate::fact::Fact;
@@ -47,11 +48,14 @@ pub(super) struct Shared {
     pub(super) clients: Clients,
     /// The requests to the controller of a sharded service until 2024.
     pub(super) administrator: Queue,
+    /// The groups that have shards once all changes so far are complete.
+    pub(super) members: RefCell<BTreeSet<Gid>>,
     /// The groups that are down because they have left.
     pub(super) departed: RefCell<BTreeSet<Gid>>,
     /// The clients that keep writing, and whether they have to stop.
     pub(super) writers: RefCell<Vec<JoinHandle<()>>>,
     pub(super) is_ending: Cell<bool>,
+    pub(super) load: Load,
     background: RefCell<Vec<JoinHandle<()>>>,
     /// The first failure of a step in the background.
     failure: RefCell<Option<Failure>>,
@@ -116,7 +120,10 @@ impl Player {
                     self.block(steps).await?;
                 }
             }
-            Step::Background { steps } => self.begin_background(steps.clone()),
+            Step::Background { steps } => {
+                let steps = steps.clone();
+                self.begin_background(async move |player| player.block(&steps).await);
+            }
             _ => {
                 self.t.announce_step(line.at.line, format_args!("{line}"));
                 self.leader.set(None);
@@ -143,13 +150,13 @@ impl Player {
         })
     }
 
-    /// Performs steps in a task of their own.
-    fn begin_background(&self, steps: Block) {
+    /// Does something in a task of its own.
+    pub(super) fn begin_background(&self, work: impl AsyncFnOnce(&Player) -> Outcome + 'static) {
         let player = Player::new(self.t.clone(), self.shared.clone());
         player.names.replace(self.names.borrow().clone());
         player.terms.replace(self.terms.borrow().clone());
         let task = self.t.spawn(async move {
-            if let Err(failure) = player.block(&steps).await {
+            if let Err(failure) = work(&player).await {
                 player.shared.failure.borrow_mut().get_or_insert(failure);
             }
         });
@@ -157,7 +164,7 @@ impl Player {
     }
 
     /// Returns the failure of a step in the background, if there was one.
-    fn check_background(&self) -> Outcome {
+    pub(super) fn check_background(&self) -> Outcome {
         self.shared.failure.take().map_or(Ok(()), Err)
     }
 

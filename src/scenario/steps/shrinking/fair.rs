@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::ending::TERMS_SETTLE;
 use super::fair_calls::Calls;
 use crate::base::{Gid, ServerId};
-use crate::cluster::LabKind;
+use crate::cluster::{LabKind, SHORT_STALL};
 use crate::scenario::steps::Steps;
 use crate::scenario::steps::block::Line;
 use crate::scenario::steps::servers::{Count, Role, Server, Servers};
@@ -159,9 +159,13 @@ impl Harm {
             | Step::Hold { .. }
             | Step::Copy { .. }
             | Step::Duplicate { .. }
+            | Step::SlowService { .. }
+            | Step::SlowSaves { .. }
+            | Step::SlowClock { .. }
             | Step::Delay { .. } => self.faults += 1,
             Step::DelayOne { time, .. } if time.most() > SHORT_DELAY => self.faults += 1,
             Step::LoseOne { .. } | Step::DelayOne { .. } | Step::DuplicateOne { .. } => self.has_been = true,
+            Step::Stall { time, .. } if time.most() > SHORT_STALL => self.has_been = true,
             Step::SlowServices { time } => self.has_slow_services = time.most() > SHORT_SERVICE,
             Step::End { .. } => self.faults = self.faults.saturating_sub(1),
             Step::Reach { servers: Servers::These(_), .. } => self.is_unknown = true,

@@ -7,11 +7,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::base::ClientId;
+use crate::cluster::Stalling;
 use crate::scenario::steps::Steps;
 use crate::scenario::steps::block::Line;
 use crate::scenario::steps::servers::Client;
 use crate::scenario::steps::table::Step;
-use crate::scenario::steps::value::Text;
+use crate::scenario::steps::value::{Text, Time};
 
 /// Number of clients that compete for a key.
 const WRITERS: usize = 3;
@@ -37,6 +38,18 @@ impl Steps {
         outlines.splice(..0, tails);
         outlines.dedup();
         outlines
+    }
+
+    /// Returns the steps with only one round of aimed faults, or none if they aim no faults.
+    pub(crate) fn with_one_round(&self, stalling: Stalling) -> Option<Steps> {
+        let mut lines = self.block.to_vec();
+        lines.iter_mut().find(|line| matches!(line.step, Step::AimFaults { .. }))?.step =
+            Step::AimFaults { time: Time::exactly(Duration::ZERO) };
+        // Otherwise, the stalls would depend on the name of the part.
+        if self.first_stalling().is_none() {
+            lines.insert(0, Line::of(Step::Stalls { stalling }));
+        }
+        Some(Steps::sound(lines))
     }
 
     pub(crate) fn keeps_writing(&self) -> bool {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::calls::Callers;
 use crate::base::{Command, Gid, Instant, Party, ServerId};
-use crate::cluster::{Action, Activity, LabKind, Recorded};
+use crate::cluster::{Action, Activity, LabKind, Recorded, Slow};
 use crate::scenario::steps::block::Line;
 use crate::scenario::steps::messages::{CrashPoint, Filter, Lost, OneMessage, Share, Side};
 use crate::scenario::steps::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName};
@@ -101,6 +101,10 @@ impl Writer {
                 Activity::Action(action) => self.action(*at, action),
                 Activity::Invoke(client, invocation) => self.invocation(*at, *client, invocation),
                 Activity::Isolate(client) => self.isolate(*at, *client),
+                Activity::SlowDown(number, server, what, time) => {
+                    self.wait_until(*at);
+                    self.slow_down(*number, *server, *what, *time);
+                }
             }
         }
     }
@@ -153,6 +157,16 @@ impl Writer {
             Action::Reach(client, servers) => self.reach(*client, servers),
             Action::Get(..) | Action::Put(..) | Action::Append(..) | Action::Configure(..) => self.operate(action),
         }
+    }
+
+    fn slow_down(&mut self, number: u64, server: ServerId, what: Slow, time: Duration) {
+        let (servers, time) = (one(server), Time::exactly(time));
+        let name = Some(FaultName(self.unused_name(number, "slowdown")));
+        self.step(match what {
+            Slow::Saves => Step::SlowSaves { servers, time, name },
+            Slow::Service => Step::SlowService { servers, time, name },
+            Slow::Clock => Step::SlowClock { servers, time, name },
+        });
     }
 
     fn crash_later(&mut self, fault: Option<u64>, server: ServerId, point: CrashPoint) {
@@ -243,6 +257,10 @@ impl Writer {
             Fault::Delay(_) => "delays",
             Fault::SingleCall(..) => "mishap",
         };
+        self.unused_name(number, word)
+    }
+
+    fn unused_name(&mut self, number: u64, word: &str) -> Name {
         let is_taken = |name: &Name| self.names.values().any(|other| other == name);
         let numbered = (2..).map(|number| Name::new(&format!("{word}-{number}")));
         let mut names = std::iter::once(Name::new(word)).chain(numbered);

@@ -321,6 +321,9 @@ impl Step {
             | Step::Cut { name, .. }
             | Step::Lose { name, .. }
             | Step::Duplicate { name, .. }
+            | Step::SlowService { name, .. }
+            | Step::SlowSaves { name, .. }
+            | Step::SlowClock { name, .. }
             | Step::Delay { name, .. } => name.as_ref().map(|name| &name.0),
             Step::Hold { name, .. } | Step::Copy { name, .. } => name.as_ref().map(|name| &name.0),
             _ => None,
@@ -333,6 +336,9 @@ impl Step {
             | Step::Cut { name, .. }
             | Step::Lose { name, .. }
             | Step::Duplicate { name, .. }
+            | Step::SlowService { name, .. }
+            | Step::SlowSaves { name, .. }
+            | Step::SlowClock { name, .. }
             | Step::Delay { name, .. } => *name = None,
             Step::Hold { name, .. } | Step::Copy { name, .. } => *name = None,
             _ => {}
@@ -361,6 +367,9 @@ impl Step {
             | Step::Resume { servers }
             | Step::StopSnapshots { servers }
             | Step::Stall { servers, .. }
+            | Step::SlowService { servers, .. }
+            | Step::SlowSaves { servers, .. }
+            | Step::SlowClock { servers, .. }
             | Step::Reach { servers, .. } => vec![servers],
             Step::Cut { direction, .. } => vec![&mut direction.servers],
             Step::Partition { sides: Sides(sides), .. } => sides.iter_mut().collect(),

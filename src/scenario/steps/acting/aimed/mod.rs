@@ -1,0 +1,91 @@
+//! Aims faults at states. Random times rarely hit a window of a millisecond, but an event shows when it opens.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `round` | The group and the faults of one round |
+//! | `situations` | Brings a situation about, and waits for its instant |
+//! | `disturbances` | What happens then |
+//! | `reactions` | Stalls the code that reacts to an event |
+//! | `trigger` | Waits for an event |
+//! | `moves` | Lets groups join and leave |
+
+mod disturbances;
+mod moves;
+mod reactions;
+mod round;
+mod situations;
+mod trigger;
+
+use std::time::Duration;
+
+use self::round::Round;
+use super::play::Player;
+use crate::base::ClientId;
+use crate::cluster::{LabKind, Step as Outcome};
+use crate::scenario::steering::all_agree;
+use crate::trace::pairs::{DISTURBANCES, Disturbance, Pair, SITUATIONS, Situation};
+
+/// The usual time without new calls after a round. Further calls often hide that something is stuck.
+const IDLE: Duration = Duration::from_millis(500);
+
+/// That time after the last round. The rules about duties need it.
+const LONG_IDLE: Duration = Duration::from_secs(3);
+
+impl Player {
+    /// Plays the pairs in a random order, so that all are equally likely, and none repeats before the others have come.
+    pub(super) async fn aim_faults(&self, time: Duration) -> Outcome {
+        let (end, deployment) = (self.t.now() + time, self.t.deployment());
+        // The course has its own tests for this. Here, that mistake would hide all others.
+        self.t.let_crashes_end_calls();
+        self.heal()?;
+        self.join_first_groups().await?;
+        self.check_service().await?;
+        let mut pairs = self.possible_pairs();
+        pairs.iter().for_each(|pair| deployment.pairs.borrow_mut().possible.insert(*pair));
+        self.draw(|random| random.shuffle(&mut pairs));
+        for pair in pairs.into_iter().cycle() {
+            if let Some(round) = Round::begin(self).await? {
+                round.play(pair).await?;
+            }
+            self.heal()?;
+            self.await_calls().await?;
+            self.t.sleep(if self.t.now() + IDLE < end { IDLE } else { LONG_IDLE }).await;
+            self.check_service().await?;
+            if self.t.now() >= end {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn possible_pairs(&self) -> Vec<Pair> {
+        let lab = self.t.lab();
+        let has_snapshots = self.t.deployment().groups().iter().any(|group| group.has_snapshots());
+        let situations = SITUATIONS.into_iter().filter(|(situation, _)| match situation {
+            Situation::SnapshotSent | Situation::SnapshotInstalled => has_snapshots,
+            Situation::ShardInTransit => lab.has_groups(),
+            _ => true,
+        });
+        let disturbances = DISTURBANCES.into_iter().filter(|(disturbance, _)| match disturbance {
+            Disturbance::Snapshot => has_snapshots,
+            Disturbance::Retry => !matches!(lab, LabKind::Raft | LabKind::Machine),
+            Disturbance::Move => lab.has_groups(),
+            _ => true,
+        });
+        situations
+            .flat_map(|(situation, _)| disturbances.clone().map(move |(disturbance, _)| (situation, disturbance)))
+            .collect()
+    }
+
+    /// Checks that the servers work, and reads all keys before later writes can hide a wrong value.
+    async fn check_service(&self) -> Outcome {
+        if self.t.lab() == LabKind::Raft {
+            return all_agree(&self.t).await;
+        }
+        for key in self.keys() {
+            self.begin_call(async move |player| player.read(key, None, ClientId::new(1), None).await);
+        }
+        self.submit(1);
+        self.await_calls().await
+    }
+}

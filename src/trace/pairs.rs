@@ -1,0 +1,91 @@
+//! The situations at which tests aim faults, and which of them have met which disturbance.
+
+use serde::{Deserialize, Serialize};
+
+/// Stored results contain the numbers of these variants, and of the disturbances.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Situation {
+    Batch,
+    SnapshotSent,
+    SnapshotInstalled,
+    Elected,
+    Deposed,
+    CallOpen,
+    ShardInTransit,
+    Restored,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Disturbance {
+    HeldMessages,
+    Retry,
+    Snapshot,
+    SameLeader,
+    Crash,
+    Move,
+    Stall,
+    CutOff,
+}
+
+pub(crate) type Pair = (Situation, Disturbance);
+
+pub(crate) const SITUATIONS: [(Situation, &str); 8] = [
+    (Situation::Batch, "applier in a batch"),
+    (Situation::SnapshotSent, "snapshot under way"),
+    (Situation::SnapshotInstalled, "snapshot just installed"),
+    (Situation::Elected, "leader just elected"),
+    (Situation::Deposed, "leader just deposed"),
+    (Situation::CallOpen, "call open"),
+    (Situation::ShardInTransit, "shard in transit"),
+    (Situation::Restored, "server just restored"),
+];
+
+pub(crate) const DISTURBANCES: [(Disturbance, &str); 8] = [
+    (Disturbance::HeldMessages, "held messages"),
+    (Disturbance::Retry, "retry"),
+    (Disturbance::Snapshot, "snapshot"),
+    (Disturbance::SameLeader, "same leader"),
+    (Disturbance::Crash, "crash"),
+    (Disturbance::Move, "move"),
+    (Disturbance::Stall, "stall"),
+    (Disturbance::CutOff, "cut off"),
+];
+
+/// A set of pairs. Each situation has one bit for each disturbance.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct PairSet([u8; 8]);
+
+impl PairSet {
+    pub(crate) fn insert(&mut self, (situation, disturbance): Pair) {
+        self.0[situation as usize] |= 1 << disturbance as u8;
+    }
+
+    pub(crate) fn contains(self, (situation, disturbance): Pair) -> bool {
+        self.0[situation as usize] & 1 << disturbance as u8 != 0
+    }
+
+    pub(crate) fn len(self) -> u32 {
+        self.0.iter().map(|bits| bits.count_ones()).sum()
+    }
+
+    fn or(self, other: PairSet) -> PairSet {
+        PairSet(std::array::from_fn(|place| self.0[place] | other.0[place]))
+    }
+}
+
+/// The pairs of one run, or of many.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Pairs {
+    pub(crate) possible: PairSet,
+    pub(crate) reached: PairSet,
+}
+
+impl Pairs {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.possible.len() == 0
+    }
+
+    pub(crate) fn or(self, other: Pairs) -> Pairs {
+        Pairs { possible: self.possible.or(other.possible), reached: self.reached.or(other.reached) }
+    }
+}

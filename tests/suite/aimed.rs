@@ -1,0 +1,36 @@
+//! Aimed faults, and the steps that slow a server down.
+
+use crate::common::{Bench, slowdowns};
+
+#[test]
+fn campaign_reaches_all_pairs() {
+    let ended =
+        Bench::new().run(&["test", "2X/aimed-snapshots", "-n", "10", "--strict", "--verbose", "--traces", "none"]);
+    ended.says(0, &["aimed faults: 42 of 42 pairs reached"]);
+}
+
+#[test]
+fn rules_do_not_change_the_runs() {
+    let digest = |rules| {
+        let ended = Bench::new().run(&["test", "-k", "aimed", "-n", "1", "--traces", "none", "--rules", rules]);
+        ended.says(0, &["6 runs passed"]);
+        ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
+    };
+    assert_eq!(digest("all"), digest("none"));
+}
+
+#[test]
+fn slowdowns_take_their_time() {
+    let bench = Bench::new();
+    slowdowns::take_their_time(&bench, |arguments| bench.run(arguments));
+}
+
+#[test]
+fn aimed_run_shrinks_to_plain_steps() {
+    let mut bench = Bench::impostor("forgets-log");
+    bench.run(&["shrink", "2X/aimed", "--iteration", "1", "--out", "small.toml"]).says(0, &[]);
+    let text = std::fs::read_to_string(bench.path("small.toml")).expect("it was written");
+    assert!(text.contains("restart ") && !text.contains("aim faults"), "{text}");
+    bench.becomes("reference");
+    bench.run(&["test", "small.toml", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
+}
