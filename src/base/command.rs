@@ -73,7 +73,6 @@ impl Command {
         Command(Repr::Described(Arc::new((self, text))))
     }
 
-    #[cfg(not(target_family = "wasm"))]
     pub(crate) fn description(&self) -> Option<&str> {
         if let Repr::Described(described) = &self.0 { Some(&described.1) } else { None }
     }
