@@ -3,11 +3,14 @@
 use super::round::Round;
 use super::trigger::Trigger;
 use crate::base::ServerId;
-use crate::cluster::{FaultGuard, Held, Stall, Step as Outcome};
+use crate::cluster::{FaultGuard, Held, LabKind, Stall, Step as Outcome};
 use crate::net::Messages;
 use crate::scenario::steering::revive_all;
 use crate::trace::pairs::Disturbance;
 use crate::trace::{Event, RpcKind};
+
+/// Enough commands for two snapshots of the tester's service.
+const BURST: usize = 20;
 
 impl Round<'_> {
     /// Collects the messages that a disturbance delivers later.
@@ -59,6 +62,10 @@ impl Round<'_> {
     async fn deliver_snapshot(&self, server: ServerId) -> bool {
         let _paused = self.t.cluster().pause(server);
         let lost = self.lose(Messages::REQUESTS.to(server));
+        // A server whose election timer has expired refuses the snapshot. So these commands come at once.
+        if self.t.lab() == LabKind::Raft {
+            self.player.submit(BURST);
+        }
         self.leave_behind(server).await;
         drop(lost);
         let _entries = self.lose(Messages::REQUESTS.to(server).of(RpcKind::AppendEntries));
