@@ -40,7 +40,7 @@ client C2 reaches S0
 
 const OF_SERVICES: [(LabKind, &str); 4] = [
     (LabKind::Lock, "lock \"a\" by C1\nput \"k\" \"v\" at version 0\nunlock \"a\" by C1\n"),
-    (LabKind::Machine, "submit Inc\nsubmit Echo 3 on leader by C2\n"),
+    (LabKind::Machine, "submit Inc\nsubmit Echo 0\nsubmit Echo 3 on leader by C2\n"),
     (LabKind::Sharded, "join 100\nkeep writing \"k\" by C2\nhold client replies as held in group 100\nend held\n"),
     (LabKind::MovingShards, "isolate C0\ntake over by C1\ncrash leader in group 2\n"),
 ];

@@ -379,7 +379,7 @@ impl Part for Submitted {
 
     fn read(words: &mut Words) -> Result<Submitted, SyntaxError> {
         if words.take("Echo") {
-            return words.need_positive().map(Submitted::Echo);
+            return words.take_number()?.map(Submitted::Echo).ok_or_else(|| words.unexpected());
         }
         [Submitted::Inc, Submitted::Null]
             .into_iter()
