@@ -6,6 +6,7 @@
 //! |---|---|
 //! | Write a Raft or a service | [`api`] |
 //! | Give it a command line | [`cli::main`] or [`cli::main_of`] |
+//! | Test a Raft library | [`library`] and [`cli::main_of_library`] |
 //! | Write a test as a function | [`scenario`], whose [`Tester`](scenario::Tester) has the tools of [`cluster`] |
 //!
 //! Most programs need nothing else.
@@ -45,6 +46,8 @@ mod sim;
 pub mod cli;
 #[cfg(not(target_family = "wasm"))]
 pub mod cluster;
+#[cfg(not(target_family = "wasm"))]
+pub use cluster::library;
 #[cfg(not(target_family = "wasm"))]
 mod compat;
 #[cfg(not(target_family = "wasm"))]

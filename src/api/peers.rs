@@ -72,7 +72,7 @@ impl RequestSender {
     }
 
     /// Sends a request that is already encoded.
-    #[cfg(feature = "go")]
+    #[cfg(not(target_family = "wasm"))]
     pub(crate) fn send_encoded(&self, to: ServerId, request: Outgoing<'_>) -> Answer {
         self.network.call(&self.caller, to, request)
     }
@@ -124,7 +124,7 @@ impl Peer {
     }
 }
 
-#[cfg(feature = "go")]
+#[cfg(not(target_family = "wasm"))]
 impl Peers {
     /// Returns what sends the requests of this server to all others.
     pub(crate) fn sender(&self) -> &Rc<RequestSender> {

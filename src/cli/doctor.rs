@@ -53,7 +53,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         is_well &= !mappings.iter().any(Mapping::is_missing);
         // A service usually has the same Raft.
         let table = table(&mappings);
-        if part.has_raft() && shown.replace(table.clone()).as_ref() != Some(&table) {
+        if !mappings.is_empty() && shown.replace(table.clone()).as_ref() != Some(&table) {
             print(&format!(
                 "\nHow raftlab reads the {}:\n{table}\n",
                 if part == LabKind::Raft { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }

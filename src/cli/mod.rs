@@ -50,6 +50,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory as _, Parser as _};
 
 use crate::api::{MakeRaft, Submission};
+use crate::cluster::library::Library;
 #[cfg(all(unix, feature = "grade"))]
 use crate::grade::{Task, become_confined, parsed_for_a_grader};
 use crate::workflow::campaign::subject::Own;
@@ -65,12 +66,17 @@ pub fn main(name: &str, make: MakeRaft) -> ExitCode {
 
 /// Like [`main`], for an implementation that may also have a key/value service.
 pub fn main_of(name: &str, submission: Submission) -> ExitCode {
-    command_line(Own { name, submission, is_raftlab: false }, None)
+    command_line(Own { name, implementation: &submission.into(), is_raftlab: false }, None)
+}
+
+/// Like [`main`], for a library behind its adapter.
+pub fn main_of_library(name: &str, library: Library) -> ExitCode {
+    command_line(Own { name, implementation: &library.into(), is_raftlab: false }, None)
 }
 
 /// The command line of raftlab itself, which can also test Go solutions.
 pub fn main_of_raftlab(name: &str, submission: Submission) -> ExitCode {
-    command_line(Own { name, submission, is_raftlab: true }, Some(bugs::run))
+    command_line(Own { name, implementation: &submission.into(), is_raftlab: true }, Some(bugs::run))
 }
 
 /// The command `bugs`. Only raftlab itself has it, so that the linker leaves it out of the students' programs.

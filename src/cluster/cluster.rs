@@ -12,7 +12,7 @@ use super::recording::Recording;
 use super::sampler::Sampler;
 use super::services::kv::Kv;
 use super::settings::Settings;
-use super::{Failure, Step};
+use super::{Failure, Step, library};
 use crate::api::{KvServer, Life};
 use crate::base::{Command, Gid, Instant, Random, ServerId};
 use crate::disk::Disk;
@@ -39,6 +39,8 @@ pub struct Figures {
 #[derive(Default)]
 pub(super) struct Server {
     pub(super) disk: Disk,
+    /// What a library has synced.
+    pub(super) store: Rc<RefCell<library::Contents>>,
     pub(super) lives: u32,
     pub(super) running: Option<Running>,
 }
@@ -50,6 +52,7 @@ pub(super) struct Running {
     pub(super) raft: Rc<Sampler>,
     /// The implementation's own service on top of this Raft, if it has one.
     pub(super) kv: Option<Rc<dyn KvServer>>,
+    pub(super) library: Option<Rc<library::Server>>,
 }
 
 /// A cluster of servers in one simulation, with the helpers of the course.

@@ -1,11 +1,14 @@
 //! Makes the servers and clerks of the implementation under test.
 
+use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::deployment::Deployment;
 use super::lab_kind::LabKind;
+use super::library::{Env, Node};
 use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
 };
@@ -21,15 +24,34 @@ pub(crate) trait Factory: Send + Sync {
     /// Returns whether its Raft supports snapshots.
     fn has_snapshots(&self) -> bool;
 
-    fn raft(&self, boot: Boot) -> Rc<dyn Raft>;
+    /// Returns the election timeout if it is a library. Its servers then come from `node` instead of `raft`.
+    fn library_timeout(&self) -> Option<Duration> {
+        None
+    }
 
-    fn server(&self, boot: ServerBoot) -> Rc<dyn KvServer>;
+    fn node(&self, _: Env) -> Rc<RefCell<dyn Node>> {
+        unreachable!("it is no library")
+    }
 
-    fn clerk(&self, boot: ClerkBoot) -> Rc<dyn Clerk>;
+    fn raft(&self, _: Boot) -> Rc<dyn Raft> {
+        unreachable!("it is a library")
+    }
 
-    fn controller_clerk(&self, boot: ClerkBoot) -> Rc<dyn ControllerClerk>;
+    fn server(&self, _: ServerBoot) -> Rc<dyn KvServer> {
+        unreachable!("{HAS_SERVICE}")
+    }
 
-    fn shard_clerk(&self, boot: ShardClerkBoot) -> Rc<dyn Clerk>;
+    fn clerk(&self, _: ClerkBoot) -> Rc<dyn Clerk> {
+        unreachable!("{HAS_SERVICE}")
+    }
+
+    fn controller_clerk(&self, _: ClerkBoot) -> Rc<dyn ControllerClerk> {
+        unreachable!("{HAS_SERVICE}")
+    }
+
+    fn shard_clerk(&self, _: ShardClerkBoot) -> Rc<dyn Clerk> {
+        unreachable!("{HAS_SERVICE}")
+    }
 }
 
 /// What a new incarnation of a service's server receives.

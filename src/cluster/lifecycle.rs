@@ -52,6 +52,8 @@ impl Cluster {
         if self.kv.is_some() {
             let restored = self.restore_kv(incarnation)?;
             self.boot_kv(incarnation, restored);
+        } else if let Some(election_timeout) = self.settings.factory.library_timeout() {
+            self.boot_library(incarnation, election_timeout);
         } else {
             self.restore_service(incarnation)?;
             self.boot(incarnation);
@@ -106,7 +108,7 @@ impl Cluster {
         // The service's calls to its Raft sample the state themselves. Nothing else in this task can change the
         // state.
         self.sim.spawn_unobserved(life.group, service::take_all(service, take));
-        self.serve(Running { life, raft, kv: None });
+        self.serve(Running { life, raft, kv: None, library: None });
     }
 
     /// Creates what the Raft receives for this life.

@@ -6,6 +6,7 @@
 //! | File | Content |
 //! |---|---|
 //! | `services/` | The implementation's own services, and their clients |
+//! | `library/` | The interface for Raft libraries |
 //! | `cluster` | The cluster |
 //! | `settings` | The settings that are fixed when a cluster is made |
 //! | `actions`, `recording` | What a scenario does, as data |
@@ -45,6 +46,7 @@ mod glass_box;
 mod gob_snapshots;
 mod lab_kind;
 mod leaders;
+pub mod library;
 mod lifecycle;
 mod record;
 mod recording;

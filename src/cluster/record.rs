@@ -51,6 +51,11 @@ impl Record {
         self.logs[server.number()].get(index as usize)?.as_ref()
     }
 
+    /// Returns the command that any server has applied at an index.
+    pub(super) fn agreed(&self, index: Index) -> Option<&Command> {
+        self.logs.iter().find_map(|log| log.get(index as usize)?.as_ref())
+    }
+
     /// Records that a new incarnation has started, which has not applied anything.
     pub(super) fn restart(&mut self, server: ServerId) {
         self.last_applied[server.number()] = 0;
@@ -108,10 +113,25 @@ impl Record {
         if self.format == SnapshotFormat::Own {
             return postcard::to_extend(&(index, commands), Vec::new()).expect("commands are plain bytes").into();
         }
+        self.compact(server, index);
+        let commands = &self.logs[server.number()][..=index as usize];
+        self.taken.entry(index).or_insert_with(|| gob_snapshots::encode(self.format, index, commands)).clone()
+    }
+
+    /// Keeps the commands of a server's snapshot through `index`.
+    pub(super) fn compact(&mut self, server: ServerId, index: Index) {
         // The run has ended if servers have applied different commands.
+        let commands = &self.logs[server.number()][..=index as usize];
         self.compacted.extend(commands.iter().skip(self.compacted.len()).cloned());
         self.newest[server.number()] = index;
-        self.taken.entry(index).or_insert_with(|| gob_snapshots::encode(self.format, index, commands)).clone()
+    }
+
+    /// Replaces a server's record by the kept commands through `index`. Returns false if no snapshot has reached so far.
+    pub(super) fn restore(&mut self, server: ServerId, index: Index) -> bool {
+        let Some(commands) = self.compacted.get(..=index as usize) else { return false };
+        self.logs[server.number()] = commands.to_vec();
+        self.last_applied[server.number()] = index;
+        true
     }
 
     /// Returns the index and the commands of a snapshot. Like gob, this ignores bytes that follow one.

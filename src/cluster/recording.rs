@@ -21,6 +21,8 @@ pub(crate) enum Activity {
     Isolate(ClientId),
     /// Begins a slowdown as the fault with this number.
     SlowDown(u64, ServerId, Slow, Duration),
+    /// Asks a library to transfer the leadership to this server.
+    Transfer(ServerId),
 }
 
 /// An entry of a recording. Servers have their numbers within the group.

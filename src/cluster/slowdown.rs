@@ -62,7 +62,7 @@ impl Cluster {
                 Slow::Clock => pace.slowness.clock_loss = time,
             }
             if !self.has_goroutines() {
-                pace.clock.set_loss(self.now().as_micros(), pace.slowness.clock_loss);
+                pace.clock.follow(self.now().as_micros(), pace.slowness);
             }
         });
     }

@@ -88,31 +88,32 @@ impl Persister {
 
     /// Like [`Persister::save`], for a statement at `place`.
     pub(crate) fn save_at(&self, place: Option<Place>, state: Parts, snapshot: Option<Bytes>) {
+        self.save_with(place, || {
+            let sizes = (state.len(), snapshot.as_ref().map(Bytes::len));
+            let mut saved = self.disk.saved.borrow_mut();
+            saved.state = state;
+            if let Some(snapshot) = snapshot {
+                saved.snapshot = snapshot;
+            }
+            sizes
+        });
+    }
+
+    /// Calls `write`, unless the server crashes first. That returns the sizes of the saved state and of a new snapshot.
+    pub(crate) fn save_with(&self, place: Option<Place>, write: impl FnOnce() -> (usize, Option<usize>)) {
         if !self.alive.get() {
             return;
         }
         let fuse = self.disk.fuse.borrow_mut().take_if(Fuse::burn);
         if fuse.as_ref().is_none_or(|fuse| fuse.moment == Moment::After) {
             self.trace.act(self.incarnation, || Effect::Saves, || place?.of_submission());
-            self.write(state, snapshot);
+            let (state_len, snapshot_len) = write();
+            self.disk.saved.borrow_mut().saves += 1;
+            self.trace.emit(&Event::Saved { server: self.incarnation, state_len, snapshot_len });
         }
         if let Some(fuse) = fuse {
             self.alive.end();
             (fuse.then)();
-        }
-    }
-
-    fn write(&self, state: Parts, snapshot: Option<Bytes>) {
-        self.trace.emit(&Event::Saved {
-            server: self.incarnation,
-            state_len: state.len(),
-            snapshot_len: snapshot.as_ref().map(Bytes::len),
-        });
-        let mut saved = self.disk.saved.borrow_mut();
-        saved.saves += 1;
-        saved.state = state;
-        if let Some(snapshot) = snapshot {
-            saved.snapshot = snapshot;
         }
     }
 

@@ -201,7 +201,8 @@ fn start(
     measured: Option<(Vec<u8>, Measurement)>,
 ) -> Result<Loaded, Trouble> {
     let mut program = Program::load(solution, part, &compiled, cache, usage, measured).map_err(Trouble::Engine)?;
-    if part.has_raft() {
+    // An adapter says itself what its state and its messages mean.
+    if part.has_raft() && !solution.is_library() {
         let record = calibrate(&program, compiled.names);
         let unused = record.catalogue.unused_names();
         if !unused.is_empty() {

@@ -74,6 +74,8 @@ pub(crate) struct Properties {
     pub(crate) is_liveness: bool,
     /// Whether it judges the history of the clients, as some of the course's tests do.
     pub(crate) is_linearizability: bool,
+    /// Whether libraries are exempt.
+    pub(crate) is_for_students: bool,
     /// The variables of a server without which it cannot judge, besides the term.
     pub(crate) reads: Variables,
 }
@@ -87,6 +89,7 @@ pub(super) const fn about(subjects: &'static [Subject]) -> Properties {
         is_at_once: false,
         is_liveness: false,
         is_linearizability: false,
+        is_for_students: false,
         reads: Variables::NONE,
     }
 }
@@ -106,6 +109,10 @@ impl Properties {
 
     pub(super) const fn at_once(self) -> Properties {
         Properties { is_at_once: true, ..self }
+    }
+
+    pub(super) const fn for_students(self) -> Properties {
+        Properties { is_for_students: true, ..self }
     }
 
     pub(super) const fn liveness(self) -> Properties {

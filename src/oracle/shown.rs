@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::rules::go::goroutines::LOOP_AFTER_KILL;
 use super::{Needs, Rule};
 use crate::trace::pairs::Pairs;
 use crate::trace::{Description, Event, ReplyDescription, Variables};
@@ -34,6 +35,9 @@ pub struct Shown {
     /// The longest time without a leader to which the five-second limit applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     limited_election_us: Option<u64>,
+    /// The election timeout, if the implementation is a library.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) library_timeout_ms: Option<u64>,
     /// What aimed faults have reached.
     #[serde(default, skip_serializing_if = "Pairs::is_empty")]
     pub(crate) pairs: Pairs,
@@ -100,11 +104,13 @@ impl Shown {
             lacks_raft: (self.lacks_raft || other.lacks_raft)
                 && [self, other].iter().all(|one| one.lacks_raft || !one.watched),
             unknown: match (self.inspection, other.inspection) {
-                (true, true) => self.unknown.among(other.unknown),
+                // Only a run with a leader reveals what a library leaves out.
+                (true, true) if other.library_timeout_ms.is_none() => self.unknown.among(other.unknown),
                 _ => self.unknown.and(other.unknown),
             },
             heartbeats_per_second: self.heartbeats_per_second.max(other.heartbeats_per_second),
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
+            library_timeout_ms: self.library_timeout_ms.or(other.library_timeout_ms),
             pairs: self.pairs.or(other.pairs),
         }
     }
@@ -136,6 +142,10 @@ impl Shown {
 
     /// Returns what a rule lacks, in words, or none if it could be checked.
     pub fn lack_of(self, rule: &Rule) -> Option<String> {
+        let is_for_students = super::properties(rule.name).is_some_and(|properties| properties.is_for_students);
+        if self.library_timeout_ms.is_some() && (is_for_students || rule.name == LOOP_AFTER_KILL) {
+            return Some("the course's interface and budgets".to_owned());
+        }
         let reads = super::properties(rule.name).map_or(Variables::NONE, |properties| properties.reads);
         let unknown = self.unknown.among(reads).names();
         self.lacks(rule.needs).map(str::to_owned).or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))

@@ -41,6 +41,14 @@ impl Watch {
         }
     }
 
+    /// Like [`Watch::new`], for a library with this election timeout.
+    pub(crate) fn of_library(chosen: RuleSet, election_timeout: Duration) -> Watch {
+        let mut watch = Watch::new(chosen.filter(|rule| !rule.is_for_students));
+        watch.world.is_library = true;
+        watch.shown.library_timeout_ms = Some(election_timeout.as_millis() as u64);
+        watch
+    }
+
     /// Returns what the implementation has shown to the rules.
     pub fn shown(&self) -> Shown {
         self.shown.with_worst(self.rules.heartbeats.oracle.most(), self.rules.reelection.oracle.longest())

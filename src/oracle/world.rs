@@ -26,6 +26,9 @@ pub(super) struct World {
     calm: Calm,
     /// Whether no rule looks inside servers. Then only `members` is recorded.
     is_outside_only: bool,
+    /// Whether the servers are those of a library. They declare the meaning of all messages, and show each state before its
+    /// messages leave. So some rules can demand more.
+    pub(super) is_library: bool,
     servers: PerServer<Seen>,
     leaders: BTreeMap<Term, LeaderLog>,
     /// The terms of all entries that leaders have committed, from the first entry on.
@@ -69,6 +72,8 @@ pub(super) struct Seen {
     pub(super) now: Inspection,
     /// The previous inspection, or none at the first one of a life.
     pub(super) before: Option<Inspection>,
+    /// The previous inspection, even if it is of an earlier life.
+    pub(super) left: Inspection,
     /// The last known log. After a crash it stays here until the next life is inspected.
     pub(super) log: TermRuns,
     /// How the last inspection changed the log.
@@ -312,7 +317,7 @@ impl World {
         let speaker = match (*what, what.term()) {
             (Description::RequestVote { candidate, .. }, Some(term)) => (term, candidate),
             (_, Some(term)) => (term, sender),
-            (_, None) => return *self.heard_undescribed.of(server).of(sender) = true,
+            (_, None) => return *self.heard_undescribed.of(server).of(sender) = !self.is_library,
         };
         let heard = self.heard.of(server);
         if heard.last() == Some(&speaker) || heard.contains(&speaker) {
@@ -356,6 +361,7 @@ impl World {
         let seen = self.slot(server.server);
         let same_life = seen.life == Some(server.life);
         let left = seen.now;
+        seen.left = left;
         seen.before = same_life.then_some(seen.now);
         (seen.life, seen.now) = (Some(server.life), *inspection);
         let highest = if same_life { seen.highest_commit } else { 0 };

@@ -13,7 +13,7 @@ pub(crate) fn profile(coverage: &Coverage) -> String {
     for (file, block, has_run) in coverage.blocks() {
         let Some(has_run) = has_run else { continue };
         let [start, end] = [block.start, block.end].map(|(line, column)| format!("{line}.{column}"));
-        text += &format!("{}/{file}:{start},{end} {} {}\n", coverage.module, block.statements, u8::from(has_run));
+        text += &format!("{}:{start},{end} {} {}\n", coverage.import_path(file), block.statements, u8::from(has_run));
     }
     text
 }

@@ -169,8 +169,11 @@ impl<'a> Description<'a> {
         if let Some(explanation) = self.explanation {
             lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations));
         }
-        lines.labelled(Need::Second, "hint", self.hint(detail));
-        lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes));
+        // The usual mistakes are those of students with the course's interface.
+        if result.run.shown.library_timeout_ms.is_none() {
+            lines.labelled(Need::Second, "hint", self.hint(detail));
+            lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes));
+        }
         lines.labelled(
             Need::Third,
             "paper",

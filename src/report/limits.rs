@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::units::count;
+use crate::cluster::library::ELECTION_TIMEOUT;
 use crate::oracle::{ELECTION_BOUND, HEARTBEAT_BOUND, HEARTBEAT_RATE, REELECTION, RuleSet, rules};
 use crate::runner::{NOT_WRITTEN, Summary};
 
@@ -14,7 +15,11 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
         (true, false) => ": broken, but its rule is off",
     };
     let mut lines = Vec::new();
-    if let Some(most) = summary.shown.most_heartbeats() {
+    if let Some(timeout) = summary.shown.library_timeout_ms {
+        let shown = ELECTION_TIMEOUT.as_millis();
+        lines
+            .push(format!("all times are scaled: the library's election timeout of {timeout} ms counts as {shown} ms"));
+    } else if let Some(most) = summary.shown.most_heartbeats() {
         let state = state(most > HEARTBEAT_BOUND, HEARTBEAT_RATE);
         lines.push(format!("heartbeats per second: at worst {most}, limit {HEARTBEAT_BOUND}{state}"));
     }

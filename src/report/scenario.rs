@@ -42,7 +42,7 @@ pub fn scenario_name(finding: &Finding) -> String {
 /// Formats a shrunk scenario as a lab file with one test. Comments explain the failure, and tell its `story`.
 pub fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) -> String {
     let Some(finding) = found.run.outcome.finding() else { return String::new() };
-    let mut text = explained(finding, origin.test);
+    let mut text = explained(finding, origin);
     let Origin { test, seed, run } = origin;
     let (before, after) = (count(run.events, "event"), found.run.events);
     comment(&mut text, &format!("Shrunk from {}, seed {seed}: {before} before, {after} now.", test.path()), "");
@@ -89,7 +89,7 @@ fn milestone(milestone: Milestone) -> String {
 }
 
 /// Explains the failure: the broken rule and its meaning, the evidence, and the likely mistakes.
-fn explained(finding: &Finding, test: &TestInfo) -> String {
+fn explained(finding: &Finding, origin: &Origin<'_>) -> String {
     let mut text = String::new();
     let rule = rules().find(|rule| rule.name == finding.rule);
     let demand = rule.map_or_else(String::new, |rule| format!(" The rule says: {}", rule.says));
@@ -99,7 +99,7 @@ fn explained(finding: &Finding, test: &TestInfo) -> String {
     for sentence in sentences(&facts) {
         comment(&mut text, &sentence, "  ");
     }
-    let mistakes = likely(finding, test);
+    let mistakes = if origin.run.shown.library_timeout_ms.is_none() { likely(finding, origin.test) } else { vec![] };
     if !mistakes.is_empty() {
         comment(&mut text, "Usual causes, which `raftlab explain` describes:", "");
     }

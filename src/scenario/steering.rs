@@ -71,6 +71,12 @@ pub(super) async fn prefer(t: &Tester, server: ServerId) -> bool {
         if leads() {
             return true;
         }
+        // With pre-votes, its term would not rise.
+        if t.is_library() {
+            t.cluster().transfer_leadership(server);
+            until(t, Duration::from_millis(500), leads).await;
+            continue;
+        }
         let wanted = term_of(t, server) + 3;
         let others: Vec<Paused> =
             t.servers().filter(|other| *other != server).map(|other| t.cluster().pause(other)).collect();

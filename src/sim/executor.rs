@@ -278,6 +278,11 @@ impl Sim {
         }
     }
 
+    /// Makes the run independent of the order in which one step wakes tasks. In Tokio's channels, that order is random.
+    pub(crate) fn ignore_wake_order(&self) {
+        self.0.tasks.borrow_mut().ignores_wake_order = true;
+    }
+
     /// Waits for `duration`. Other ready tasks run first, even if `duration` is zero.
     #[track_caller]
     pub fn sleep(&self, duration: Duration) -> Sleep {

@@ -9,32 +9,44 @@ use crate::base::Instant;
 
 const SECOND: u128 = 1_000_000_000;
 
-/// A clock that loses time. It works with any unit, and never jumps.
-#[derive(Clone, Copy, Default)]
+/// A clock with a speed of its own. It works with any unit, and never jumps.
+#[derive(Clone, Copy)]
 pub(crate) struct Drift {
     /// What the true clock and this one showed when its speed last changed.
     origin: (u64, u64),
-    /// What it loses in a second.
-    loss: Duration,
+    /// The nanoseconds by which it advances in a second: now, and without a slowdown.
+    speed: u128,
+    full_speed: u128,
+}
+
+impl Default for Drift {
+    fn default() -> Drift {
+        Drift { origin: (0, 0), speed: SECOND, full_speed: SECOND }
+    }
 }
 
 impl Drift {
-    pub(crate) fn set_loss(&mut self, now: u64, loss: Duration) {
-        if loss != self.loss {
-            *self = Drift { origin: (now, self.read(now)), loss };
+    pub(crate) fn follow(&mut self, now: u64, slowness: Slowness) {
+        let scaled = |time| slowness.clock_scale.map_or(time, |(own, real)| time * own.as_nanos() / real.as_nanos());
+        let speed = scaled(SECOND - slowness.clock_loss.as_nanos());
+        if speed != self.speed {
+            *self = Drift { origin: (now, self.read(now)), speed, full_speed: scaled(SECOND) };
         }
     }
 
     /// Returns what it shows at a true time.
     pub(crate) fn read(&self, now: u64) -> u64 {
-        let passed = u128::from(now.saturating_sub(self.origin.0));
-        self.origin.1 + (passed * (SECOND - self.loss.as_nanos()) / SECOND) as u64
+        self.origin.1 + self.advance_in(now.saturating_sub(self.origin.0))
+    }
+
+    /// Returns how far it advances in a true time.
+    pub(crate) fn advance_in(&self, time: u64) -> u64 {
+        (u128::from(time) * self.speed / SECOND) as u64
     }
 
     /// Returns the true time in which it advances by at least `time`.
-    #[cfg(feature = "go")]
     pub(crate) fn stretch(&self, time: u64) -> u64 {
-        (u128::from(time) * SECOND).div_ceil(SECOND - self.loss.as_nanos()).try_into().unwrap_or(u64::MAX)
+        (u128::from(time) * SECOND).div_ceil(self.speed).try_into().unwrap_or(u64::MAX)
     }
 }
 
@@ -46,6 +58,8 @@ pub(crate) struct Slowness {
     pub(crate) service: Duration,
     /// What its clock loses in a second.
     pub(crate) clock_loss: Duration,
+    /// A time on a library's clock, and the true time that it takes.
+    pub(crate) clock_scale: Option<(Duration, Duration)>,
 }
 
 /// A stall of the task that is polled after a number of others.
@@ -112,6 +126,7 @@ impl Sim {
     /// Returns the first true instant at which the clock of this handle can show `instant`. It may regain its speed meanwhile.
     pub(super) fn earliest(&self, instant: Instant) -> Instant {
         let left = instant.as_micros().saturating_sub(self.now().as_micros());
+        let left = self.drift().map_or(left, |drift| Drift { speed: drift.full_speed, ..drift }.stretch(left));
         Instant::from_micros(self.0.clock.now().as_micros().saturating_add(left))
     }
 }
@@ -132,7 +147,8 @@ mod tests {
         for (millis, loss) in [(100, 100), (1_600, 0)] {
             let other = sim.clone();
             sim.schedule(Instant::from_millis(millis), move || {
-                other.change_pace(group, |pace| pace.clock.set_loss(1_000 * millis, Duration::from_millis(loss)));
+                let slowness = Slowness { clock_loss: Duration::from_millis(loss), ..Slowness::default() };
+                other.change_pace(group, |pace| pace.clock.follow(1_000 * millis, slowness));
             });
         }
         let end = simulation.run(group, async move {

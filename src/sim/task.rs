@@ -94,13 +94,22 @@ pub(super) struct Tasks {
     /// Groups whose tasks are not polled. `parked` contains the tasks of these groups that would otherwise be ready.
     paused: Vec<GroupId>,
     parked: Vec<usize>,
+    pub(super) ignores_wake_order: bool,
 }
 
 impl Tasks {
     /// Creates an empty set of tasks. `run` must be unique among the simulations of this thread.
     pub(super) fn new(run: u64) -> Tasks {
         WOKEN.with_borrow_mut(Vec::clear);
-        Tasks { run, slots: Slab::new(), serial: 0, ready: Vec::new(), paused: Vec::new(), parked: Vec::new() }
+        Tasks {
+            run,
+            slots: Slab::new(),
+            serial: 0,
+            ready: Vec::new(),
+            paused: Vec::new(),
+            parked: Vec::new(),
+            ignores_wake_order: false,
+        }
     }
 
     /// Adds a task that is ready to be polled.
@@ -126,6 +135,9 @@ impl Tasks {
     /// Moves each woken task to its ready queue, once.
     pub(super) fn collect_woken(&mut self) {
         WOKEN.with_borrow_mut(|woken| {
+            if self.ignores_wake_order {
+                woken.sort_unstable_by_key(|key| key.serial);
+            }
             for key in woken.iter() {
                 match self.slots.get_mut(key.slot) {
                     Some(task) if key.run == self.run && task.serial == key.serial && !task.queued => {

@@ -19,6 +19,11 @@ pub(in crate::cli) struct NewArgs {
     /// Write the reference implementation instead of a skeleton.
     #[arg(long)]
     pub(in crate::cli) solution: bool,
+
+    /// Write an empty adapter for a Raft library instead. The default language is Go.
+    #[arg(long, value_name = "LANGUAGE", num_args = 0..=1, require_equals = true, default_missing_value = "go")]
+    #[arg(conflicts_with = "solution")]
+    pub(in crate::cli) adapter: Option<crate::cli::new::adapter::Language>,
 }
 
 #[derive(clap::Args)]

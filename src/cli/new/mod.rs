@@ -1,5 +1,6 @@
 //! `raftlab new`: creates the crate that a student starts with, or a crate with the reference implementation.
 
+pub(super) mod adapter;
 mod name;
 mod settings;
 mod write;
@@ -14,12 +15,19 @@ use crate::workflow::output;
 use crate::workflow::student_crate::{files, source};
 
 pub(super) fn run(args: &NewArgs) -> Result<Exit, Failed> {
+    if args.adapter == Some(adapter::Language::Go) {
+        return adapter::in_go(&args.folder);
+    }
     let name = name::of_folder(&args.folder)?;
     let raftlab = args.raftlab.as_deref().map_or_else(|| Ok(Raftlab::of_this_program()), source::folder)?;
     write::check_vacant(&args.folder)?;
     let (manifest, lock) = (settings::manifest(&name, &raftlab), source::lock(&raftlab));
     // Write the manifest last. Without it, an incomplete folder does not look like a crate.
-    let mut files: Vec<(&str, &str)> = if args.solution { files::solution() } else { files::skeleton() };
+    let mut files: Vec<(&str, &str)> = match args.adapter {
+        Some(_) => adapter::IN_RUST.to_vec(),
+        None if args.solution => files::solution(),
+        None => files::skeleton(),
+    };
     files.extend(lock.as_deref().map(|lock| ("Cargo.lock", lock)));
     files.push(("Cargo.toml", &manifest));
     write::all(&args.folder, &files)?;
@@ -30,6 +38,7 @@ pub(super) fn run(args: &NewArgs) -> Result<Exit, Failed> {
 /// Returns the commands that the user is likely to need next.
 fn next_steps(args: &NewArgs, name: &str, raftlab: &Raftlab, files: u64) -> String {
     let (what, expected) = match args.solution {
+        false if args.adapter.is_some() => ("an empty adapter", "fails, and says what to write first"),
         false => ("the skeleton of a Raft and of services", "fails, and says what to write first"),
         true => ("raftlab's reference, Raft and services", "passes"),
     };
@@ -50,9 +59,10 @@ fn next_steps(args: &NewArgs, name: &str, raftlab: &Raftlab, files: u64) -> Stri
             "It depends on {used}. To use another folder with raftlab's sources, make it with --raftlab PATH.\n"
         ));
     }
-    text.push_str(
-        "The first build takes some minutes: raftlab and its libraries are compiled once. README.md describes the next \
-         steps.",
-    );
+    let guide = if args.adapter.is_some() { "raftlab's docs/libraries.md" } else { "README.md" };
+    text.push_str(&format!(
+        "The first build takes some minutes: raftlab and its libraries are compiled once. {guide} describes the next \
+         steps."
+    ));
     text
 }

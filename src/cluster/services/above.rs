@@ -96,7 +96,7 @@ impl Cluster {
                 if self.settings.lab == LabKind::Sharded {
                     raft.watch_shards(self.gid(), Rc::downgrade(&made), restored_index);
                 }
-                self.serve(Running { life, raft, kv: Some(made) });
+                self.serve(Running { life, raft, kv: Some(made), library: None });
             }
             None => {
                 life.end(&self.sim);

@@ -18,6 +18,7 @@ use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::coverage::assembly::Assembly;
 use crate::golang::coverage::blocks::{Block, blocks};
+use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::find::tester;
 
@@ -59,6 +60,8 @@ pub(in crate::golang) struct Build {
     module_folder: PathBuf,
     environment: Vec<String>,
     names: BTreeMap<String, String>,
+    /// The libraries that count as the user's own code.
+    own: Vec<String>,
 }
 
 fn guest_traits(solution: &Solution) -> Vec<&'static str> {
@@ -82,7 +85,9 @@ impl Build {
         cache: &Path,
         tell: &mut dyn FnMut(String),
     ) -> Result<Build, Trouble> {
-        let names = Settings::of(solution)?.names;
+        let Settings { names, library, .. } = Settings::of(solution)?;
+        let mut environment = vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))];
+        environment.extend(library.iter().flat_map(|library| library.environment()));
         let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
         let created = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder));
         let paths = Paths::of(solution, &go.root);
@@ -94,7 +99,8 @@ impl Build {
             sources: Sources::of(&paths, part, go, tell)?,
             module: paths.module,
             module_folder: paths.folder,
-            environment: vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))],
+            environment,
+            own: library.map(|library| library.own).unwrap_or_default(),
             names,
         })
     }
@@ -119,6 +125,7 @@ impl Build {
         let unwritable = |error| Trouble::Cache(folder.clone(), error);
         let _lock = lock(&folder).map_err(unwritable)?;
         self.describe_module(tell)?;
+        self.adopt_libraries()?;
         let built = folder.join(self.part.name()).with_extension("go.wasm");
         if !is_sound(&built) {
             // Go only reads its beginning to decide that it is up to date.
@@ -166,7 +173,7 @@ impl Build {
             }
             for (place, message) in vet::vet(package, &all, &overlay, &self.go, &self.folder)? {
                 let path = format!("{}/{place}", package.import_path);
-                let place = &path[self.module.len() + 1..];
+                let place = path.strip_prefix(&format!("{}/", self.module)).unwrap_or(&path);
                 // The package can also contain files that raftlab has added.
                 if place.rsplit_once(':').is_some_and(|(file, _)| self.sources.files.contains_key(file)) {
                     remarks.push((place.to_owned(), message));
@@ -187,9 +194,8 @@ impl Build {
         build.arg(format!("-gcflags={}", FLAGS.trim()));
         self.instrument(&mut build, FLAGS)?;
         let listing = output_of(build.arg("-o").arg(out.path().join("listed.wasm")).arg(self.program()))?.stderr;
-        let prefix = format!("{}/", self.module);
         Ok(Assembly::read(&String::from_utf8_lossy(&listing), |file| {
-            file.strip_prefix(&prefix).filter(|name| self.sources.files.contains_key(*name))
+            name_in_listing(file, &self.module).filter(|name| self.sources.files.contains_key(name))
         }))
     }
 
@@ -206,6 +212,22 @@ impl Build {
             all.insert(name.clone(), blocks(&String::from_utf8_lossy(&output.stdout), text));
         }
         Ok(all)
+    }
+
+    /// Adds the libraries that count as the user's own code to the sources.
+    fn adopt_libraries(&mut self) -> Result<(), Trouble> {
+        if self.own.is_empty() {
+            return Ok(());
+        }
+        let mut list = self.for_wasm(self.in_module("list"), &mut self.sources.overlay.clone())?;
+        let imported = list::packages(&mut list, [self.program().into()])?;
+        for path in &self.own {
+            // If Go lists nothing, the build says why.
+            if !self.sources.adopt(path, &imported) && !imported.is_empty() {
+                return Err(Settings::not_imported(&self.solution, path).into());
+            }
+        }
+        Ok(())
     }
 
     /// Writes the `go.mod` and `go.sum` that Go reads and updates instead of the student's.
@@ -359,6 +381,8 @@ impl Build {
         overlay.put(self.folder.join("go.mod"), format!("module guest\n\ngo 1.{OLDEST}\n"));
         let mut build = self.go.command(&self.folder, &self.folder);
         build.args(["build", "-o", "guest.wasm"]);
-        errors_of(self.for_wasm(build, &mut overlay)?.arg(self.program()))
+        // That module has no stand-in for TinyKV.
+        let program = if self.solution.is_library() { "./raftlab/cmd/library".to_owned() } else { self.program() };
+        errors_of(self.for_wasm(build, &mut overlay)?.arg(program))
     }
 }

@@ -14,11 +14,13 @@
 //! | `other_systems` | packages that have no files for WASI |
 //! | `sealed` | notices damage in the caches |
 //! | `optimise` | makes the result faster when it is loaded |
+//! | `adapter` | collects the files of a library instead |
 //! | `settings` | `raftlab.toml` |
 //! | `list`, `vet` | run `go list` and `go vet` |
 //! | `leftovers` | keeps Go's cache small over many edits |
 //! | `trouble` | errors |
 
+mod adapter;
 pub(super) mod compile;
 pub(super) mod compiler;
 pub(super) mod guest;

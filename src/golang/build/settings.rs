@@ -1,4 +1,5 @@
-//! `raftlab.toml`, next to a solution's `go.mod`: the paper's names for fields that raftlab does not recognise.
+//! `raftlab.toml`, next to a solution's `go.mod`: the paper's names for fields that raftlab does not recognise, and the
+//! settings of a library.
 //!
 //! ```toml
 //! [names]
@@ -9,9 +10,11 @@
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use serde::{Deserialize, Deserializer};
 
+use crate::cluster::library::ELECTION_TIMEOUTS;
 use crate::golang::Solution;
 use crate::lab::{Source, read_text};
 
@@ -48,8 +51,42 @@ pub(in crate::golang) struct Settings {
     /// The paper's names of fields. A key consists of the struct's name, a point and the field's name.
     #[serde(default, deserialize_with = "dotted")]
     pub(super) names: BTreeMap<String, String>,
+    pub(in crate::golang) library: Option<LibrarySettings>,
     #[serde(rename = "format")]
     _format: Option<u32>,
+}
+
+/// The table `[library]`.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(in crate::golang) struct LibrarySettings {
+    election_timeout_ms: u64,
+    /// The modules that count as the user's own code.
+    pub(super) own: Vec<String>,
+    /// What the adapter can read.
+    options: BTreeMap<String, toml::Value>,
+}
+
+impl Default for LibrarySettings {
+    fn default() -> LibrarySettings {
+        LibrarySettings { election_timeout_ms: 1_000, own: vec![], options: BTreeMap::new() }
+    }
+}
+
+impl LibrarySettings {
+    pub(in crate::golang) fn election_timeout(&self) -> Duration {
+        Duration::from_millis(self.election_timeout_ms)
+    }
+
+    /// Returns the program's environment variables. The first one makes the timeout a part of its digest.
+    pub(super) fn environment(&self) -> Vec<String> {
+        let mut variables = vec![format!("RAFTLAB_ELECTION_TIMEOUT={}", self.election_timeout_ms)];
+        for (name, value) in &self.options {
+            let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+            variables.push(format!("RAFTLAB_OPTION_{name}={text}"));
+        }
+        variables
+    }
 }
 
 /// Reads names. Without quotes, TOML takes `Raft.highest` as a key of the table `Raft`.
@@ -77,7 +114,7 @@ impl Settings {
     ///
     /// # Errors
     /// If the file cannot be read, or contains an unknown name.
-    pub(super) fn of(solution: &Solution) -> Result<Settings, WrongSettings> {
+    pub(in crate::golang) fn of(solution: &Solution) -> Result<Settings, WrongSettings> {
         let file = Settings::file(solution);
         let wrong = |problem: String| WrongSettings(format!("{}: {problem}", file.display()));
         let text = match read_text(&file) {
@@ -88,6 +125,9 @@ impl Settings {
         let source = Source { name: file.display().to_string(), text };
         let settings: Settings = source.toml().map_err(|error| WrongSettings(error.to_string()))?;
         settings.check().map_err(wrong)?;
+        if settings.library.is_some() && !solution.is_library() {
+            return Err(wrong("`[library]` needs an `adapter.go` that imports \"raftlab/library\"".to_owned()));
+        }
         Ok(settings)
     }
 
@@ -97,6 +137,10 @@ impl Settings {
     }
 
     fn check(&self) -> Result<(), String> {
+        if self.library.as_ref().is_some_and(|library| !ELECTION_TIMEOUTS.contains(&library.election_timeout())) {
+            let (least, most) = (ELECTION_TIMEOUTS.start().as_millis(), ELECTION_TIMEOUTS.end().as_millis());
+            return Err(format!("`election_timeout_ms` must be from {least} to {most}"));
+        }
         for (field, name) in &self.names {
             let is_word =
                 |word: &str| !word.is_empty() && word.chars().all(|letter| letter.is_alphanumeric() || letter == '_');
@@ -108,6 +152,12 @@ impl Settings {
             }
         }
         Ok(())
+    }
+
+    /// Returns the error for a module in `own` that the adapter does not use.
+    pub(super) fn not_imported(solution: &Solution, path: &str) -> WrongSettings {
+        let problem = format!("`own` names {path:?}, which the adapter does not import; use its path from go.mod");
+        WrongSettings(format!("{}: {problem}", Settings::file(solution).display()))
     }
 
     /// Returns the error for fields that the solution does not have.

@@ -38,6 +38,9 @@ impl Sources {
         go: &Toolchain,
         tell: &mut dyn FnMut(String),
     ) -> Result<Sources, Trouble> {
+        if paths.solution.is_library() {
+            return Ok(Sources::of_adapter(paths));
+        }
         let root = &paths.solution.root;
         let mut all = Sources::default();
         let (mut folders, mut packages): (Vec<PathBuf>, Vec<Package>) = packages(paths, lab).into_iter().unzip();

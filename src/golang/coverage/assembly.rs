@@ -33,7 +33,7 @@ fn short_name(symbol: &str) -> String {
 
 impl Assembly {
     /// `own_file` returns the name of a file if it is the student's.
-    pub(in crate::golang) fn read(listing: &str, own_file: impl Fn(&str) -> Option<&str>) -> Assembly {
+    pub(in crate::golang) fn read(listing: &str, own_file: impl Fn(&str) -> Option<String>) -> Assembly {
         let inlined: BTreeSet<String> =
             listing.lines().filter_map(|line| Some(short_name(line.split_once(": inlining call to ")?.1))).collect();
         let mut functions: BTreeMap<String, Function> = BTreeMap::new();
@@ -55,7 +55,7 @@ impl Assembly {
 
 impl Instruction {
     /// Reads a line such as `0x0003 00003 (lab/raft/log.go:12) Call …`, whose columns begin with tabs.
-    fn read(line: &str, own_file: impl Fn(&str) -> Option<&str>) -> Option<Instruction> {
+    fn read(line: &str, own_file: impl Fn(&str) -> Option<String>) -> Option<Instruction> {
         let mut columns = line.strip_prefix("\t0x")?.split('\t');
         let (addresses, place) = columns.next()?.strip_suffix(')')?.split_once(" (")?;
         let (file, line) = place.rsplit_once(':')?;
@@ -67,6 +67,6 @@ impl Instruction {
             _ => false,
         };
         let address = addresses.split_once(' ')?.1.parse().ok()?;
-        Some(Instruction { address, file: own_file(file)?.to_owned(), line: line.parse().ok()?, is_effect })
+        Some(Instruction { address, file: own_file(file)?, line: line.parse().ok()?, is_effect })
     }
 }

@@ -41,11 +41,19 @@ pub(super) struct Measurement {
 pub(crate) struct Coverage {
     /// The import path of the solution's packages.
     pub(crate) module: String,
+    /// Whether it can have files of other modules.
+    pub(crate) is_library: bool,
     blocks: BTreeMap<String, Vec<Block>>,
     lines: BTreeMap<(String, u32), Evidence>,
 }
 
 impl Coverage {
+    /// Returns the name of a file in a cover profile. That of another module already begins with its host.
+    pub(crate) fn import_path(&self, file: &str) -> String {
+        let has_host = self.is_library && file.split_once('/').is_some_and(|(first, _)| first.contains('.'));
+        if has_host { file.to_owned() } else { format!("{}/{file}", self.module) }
+    }
+
     pub(super) fn add(&mut self, Measurement { assembly, probes, blocks }: &Measurement) {
         self.blocks.extend(blocks.clone());
         for (name, function) in &assembly.functions {

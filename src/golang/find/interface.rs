@@ -60,6 +60,20 @@ const RENAMED: Interface = Interface {
     has_persister: false,
 };
 
+pub(super) const ADAPTER: Interface = Interface {
+    title: "adapter of a library",
+    program: "library",
+    signatures: "Start(*library.Env) library.Node, in a package that is not `main`",
+    ..USUAL
+};
+
+pub(in crate::golang) const TINYKV: Interface = Interface {
+    title: "TinyKV",
+    program: "_tinykv",
+    signatures: "the RawNode, Raft, RaftLog and MemoryStorage of TinyKV's skeleton",
+    ..USUAL
+};
+
 impl Interface {
     /// Returns the interface that comes closest to a Raft with these files. The compiler reports what still differs.
     pub(super) fn of(files: &[(PathBuf, Source)]) -> &'static Interface {

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `search` | which solution a user means |
 //! | `solution`, `labs` | its packages |
+//! | `adapter` | libraries, and TinyKV |
 //! | `edition` | the year that it was written for |
 //! | `course` | the tests of an edition |
 //! | `interface`, `syllabus` | the signatures and the tests of other courses |
@@ -12,6 +13,7 @@
 //! | `tester` | the course's files among the student's |
 //! | `source` | the imports and declarations of a Go file |
 
+pub(super) mod adapter;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) mod assemble;
 pub(super) mod course;

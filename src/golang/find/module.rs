@@ -11,6 +11,16 @@ impl Solution {
     }
 }
 
+/// Returns what reports call a file of a compiled program. Those of other modules keep their import path without the version.
+/// Go's own library has no such names, because a student can also have a `log/log.go`.
+#[cfg(feature = "go")]
+pub(in crate::golang) fn name_in_listing(file: &str, module: &str) -> Option<String> {
+    if let Some((library, rest)) = file.split_once("@v") {
+        return Some(format!("{library}/{}", rest.split_once('/')?.1));
+    }
+    Some(file.strip_prefix(module)?.strip_prefix('/')?.to_owned())
+}
+
 /// The content of a `go.mod` file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(in crate::golang) struct Module {

@@ -79,6 +79,9 @@ impl Solution {
 
     /// Returns the solution whose Raft is in this folder, if there is one.
     pub(super) fn of_package(folder: &Path) -> Option<Solution> {
+        if let Some(library) = Solution::of_library(folder) {
+            return Some(library);
+        }
         let (root, package) = (folder.parent()?.to_owned(), folder.file_name()?.to_str()?.to_owned());
         let is_usual = PACKAGES.contains(&package.as_str());
         // Do not read all Go code in a home folder.
@@ -174,7 +177,8 @@ impl Solution {
 
     /// Returns the folder of a lab's own package, like [`place`](Solution::place).
     pub(crate) fn folder(&self, lab: LabKind) -> PathBuf {
-        let package = self.packages(lab).swap_remove(0);
+        // An adapter can be in the root itself, which would leave a slash at the end.
+        let package: PathBuf = self.packages(lab)[0].components().collect();
         let here = std::env::current_dir().and_then(dunce::canonicalize);
         let below = here.ok().and_then(|here| package.strip_prefix(here).ok().map(Path::to_owned));
         below.filter(|below| !below.as_os_str().is_empty()).unwrap_or(package)

@@ -4,6 +4,7 @@
 //! the next hooks, and gives any change to the last write. This works wherever a variable is, also in maps and atomics.
 
 use std::collections::VecDeque;
+use std::path::Path;
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
@@ -14,6 +15,7 @@ use super::symbols::{Line, Symbols};
 use super::waits::Waits;
 use crate::base::Instant;
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
+use crate::golang::run::memory::word;
 use crate::trace::{self, Act, Argument, Effect, Heard, History, ReplyDescription, Variable};
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
@@ -40,6 +42,8 @@ pub(in crate::golang) struct Journal {
     /// The variables at the last hook, and the buffer for the next.
     watched: [Vec<Watched>; 2],
     last_write: Option<Write>,
+    /// The addresses of the variables, if an adapter has named them.
+    declared: Vec<(Variable, u32)>,
     /// Stacks by their return addresses, and the buffer for the next.
     stacks: FxHashMap<Vec<u32>, trace::Stack>,
     addresses: Vec<u32>,
@@ -77,6 +81,15 @@ struct Goroutine {
     returned: trace::Stack,
 }
 
+fn read_declared(memory: &[u8], variables: &[(Variable, u32)]) -> Vec<Watched> {
+    let read = |&(variable, at): &(Variable, u32)| {
+        // The length of a slice follows its pointer.
+        let value = word(memory, at.saturating_add(if variable == Variable::Log { 8 } else { 0 }));
+        Watched { variable, value: value.ok().map(u64::from), addresses: [at..at.saturating_add(4), 0..0] }
+    };
+    variables.iter().map(read).collect()
+}
+
 impl Journal {
     pub(in crate::golang) fn new(glass: Arc<Glass>, at: Whereabouts) -> Journal {
         Journal {
@@ -84,6 +97,7 @@ impl Journal {
             at,
             watched: Default::default(),
             last_write: None,
+            declared: vec![],
             stacks: FxHashMap::default(),
             addresses: vec![],
             written: FxHashMap::default(),
@@ -126,13 +140,29 @@ impl Journal {
         self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
     }
 
+    /// Begins to follow the variables of a library.
+    pub(in crate::golang) fn declare(&mut self, memory: &[u8], variables: Vec<(Variable, u32)>) {
+        let watched = read_declared(memory, &variables);
+        // A variable that has moved got its value at its new address, where nothing has followed it.
+        for (now, before) in
+            watched.iter().zip(&self.watched[0]).filter(|(now, before)| now.addresses != before.addresses)
+        {
+            let stack = self.written.get(&now.addresses[0].start).map(|(_, stack)| stack.clone()).unwrap_or_default();
+            let effect = Effect::Writes { variable: now.variable, values: [before.value, now.value] };
+            self.acts.push(Act { effect, stack, history: History::default() });
+        }
+        self.watched[0] = watched;
+        self.declared = variables;
+    }
+
     /// Records what the last write has changed. Every hook calls this first.
     pub(super) fn poll(&mut self, memory: &[u8]) {
-        let (Some(write), Some(layout)) = (self.last_write.as_mut().filter(|_| self.at.root != 0), &self.glass.layout)
-        else {
-            return;
-        };
-        layout.watch(memory, &self.at, &mut self.watched[1]);
+        let Some(write) = &mut self.last_write else { return };
+        match &self.glass.layout {
+            Some(layout) if self.at.root != 0 => layout.watch(memory, &self.at, &mut self.watched[1]),
+            Some(_) => return,
+            None => self.watched[1] = read_declared(memory, &self.declared),
+        }
         self.watched.swap(0, 1);
         let [now, before] = &self.watched;
         for (now, before) in now.iter().zip(before) {
@@ -305,6 +335,16 @@ impl Journal {
     pub(in crate::golang) fn does(&mut self, goroutine: Id, effect: Effect) {
         let stack = self.goroutines.get(&goroutine).map(|known| known.mark.clone()).unwrap_or_default();
         self.acts.push(Act { effect, stack, history: self.history(goroutine) });
+    }
+
+    /// Records an act of an adapter. If its library has called it, the act is that of the library's line.
+    pub(in crate::golang) fn adapter_does(&mut self, goroutine: Id, effect: Effect) {
+        let mark = &mut self.goroutines.entry(goroutine).or_default().mark;
+        let is_outside = |place: &Arc<str>| Path::new(&**place).parent() != Path::new(&*mark[0]).parent();
+        if let Some(first) = mark.iter().position(is_outside) {
+            *mark = mark[first..].into();
+        }
+        self.does(goroutine, effect);
     }
 
     /// Notes that a goroutine has taken a message from the apply channel.

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
+use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::pattern;
 use crate::golang::run::memory::word;
 use crate::sources::Listing;
@@ -168,14 +169,24 @@ impl Symbols {
 }
 
 impl Code {
-    fn in_module<'a>(&self, file: &'a str) -> Option<&'a str> {
-        file.strip_prefix(&self.module)?.strip_prefix('/')
+    /// Returns the name of a file in the solution's module, or in a library that counts as the user's own.
+    fn in_module(&self, file: &str) -> Option<String> {
+        name_in_listing(file, &self.module).filter(|name| !file.contains('@') || self.listing.code(name).is_some())
+    }
+
+    /// Changes Go's stack traces as if these libraries were in the solution's module.
+    pub(in crate::golang) fn with_own_paths(&self, stacks: &str) -> String {
+        let moved = |found: &regex::Captures<'_>| match self.in_module(&found[1]) {
+            Some(name) => format!("\t{}/{name}", self.module),
+            None => found[0].to_owned(),
+        };
+        pattern!(r"(?m)^\t(\S+@v\S+\.go)").replace_all(stacks, moved).into_owned()
     }
 
     fn owner(&self, file: &str) -> Owner {
         let is_in = |places: &[&str]| places.iter().any(|place| file.starts_with(place));
         match self.in_module(file) {
-            Some(name) if self.listing.code(name).is_some() => Owner::Student,
+            Some(name) if self.listing.code(&name).is_some() => Owner::Student,
             Some(_) => Owner::Tester,
             None if is_in(&[
                 "sync/mutex",
@@ -209,7 +220,7 @@ impl Code {
 
     /// Returns none for lines that are not the student's.
     fn line(&self, file: &str, number: i32) -> Option<Line> {
-        let name = self.in_module(file)?;
+        let name = &self.in_module(file)?;
         let before: Vec<&str> = self.listing.code(name)?.lines().take(number.try_into().ok()?).collect();
         let head = before.iter().rfind(|line| line.starts_with("func "));
         let head = head.and_then(|head| pattern!(r"^func\s+(?:\([^)]*?(\w+)(?:\[.*\])?\s*\)\s*)?(\w+)").captures(head));

@@ -61,7 +61,7 @@ pub(super) struct Clock {
     /// Turns its time into the one that the program sees.
     pub(super) drift: Drift,
     /// The time of a slow save, and that of all such saves in this step.
-    save_time: u64,
+    pub(super) save_time: u64,
     slow_saves: u64,
 }
 
@@ -73,7 +73,7 @@ impl Clock {
     }
 
     pub(super) fn set_slowness(&mut self, slowness: Slowness) {
-        self.drift.set_loss(self.time, slowness.clock_loss);
+        self.drift.follow(self.time, slowness);
         self.save_time = slowness.save.as_nanos() as u64;
     }
 

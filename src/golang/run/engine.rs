@@ -39,7 +39,9 @@ pub(in crate::golang) struct Program {
     pub(super) native: Arc<Native>,
     pub(in crate::golang) measurement: Option<Arc<Measurement>>,
     environment: Arc<[String]>,
-    code: Arc<Code>,
+    pub(super) code: Arc<Code>,
+    /// Whether each server has its own package variables outside of raftlab, too.
+    pub(super) has_processes: bool,
 }
 
 impl Program {
@@ -71,6 +73,7 @@ impl Program {
         Ok(Program {
             part,
             edition: solution.year(),
+            has_processes: solution.year().has_processes() || solution.is_library(),
             name: compiled.module.clone(),
             packages: solution.packages(part),
             glass: Arc::default(),

@@ -108,6 +108,8 @@ pub(super) enum Deed {
     Ready,
     /// An operation of a clerk has returned.
     Returned { clerk: u32, result: Vec<u8> },
+    /// An adapter uses its environment.
+    Library { operation: u32, arguments: Vec<u8> },
     /// It has printed a line.
     Printed(String),
     /// A statement has had an effect. Only a run with a journal has these.

@@ -133,7 +133,7 @@ impl Instance {
         let mut machine = program.machine(guest.clone());
         let fiber = async move { machine.run().await };
         Instance {
-            reporter: Reporter::attach(guest.clone(), environment.clone(), program.edition.has_processes()),
+            reporter: Reporter::attach(guest.clone(), environment.clone(), program.has_processes),
             program,
             fiber: RefCell::new(Box::pin(fiber)),
             guest,
@@ -293,7 +293,8 @@ impl Instance {
             end => {
                 let reason =
                     end.err().map_or_else(|| "main has returned".to_owned(), |error| error.root_cause().to_string());
-                died(&mailbox.output.last_words(), mailbox.exit, &reason, &self.program.name)
+                let last_words = self.program.code.with_own_paths(&mailbox.output.last_words());
+                died(&last_words, mailbox.exit, &reason, &self.program.name)
             }
         };
         drop(mailbox);

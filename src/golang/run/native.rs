@@ -118,6 +118,7 @@ impl Source {
         wasi::refuse(&mut linker, &module)?;
         wasi::define(&mut linker)?;
         door::define(&mut linker)?;
+        super::labs::library::define(&mut linker)?;
         crate::golang::monitor::hooks::define(&mut linker)?;
         linker.instantiate_pre(&module)
     }

@@ -1,14 +1,18 @@
 //! The loaded programs of a solution, which make its servers and clerks.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use super::engine::Program;
-use super::labs::{controller, deployed, kv, raft, service, shards};
+use super::labs::{controller, deployed, kv, library, raft, service, shards};
 use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
+use crate::cluster::library::{Env, Node};
 use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
+use crate::golang::build::settings::Settings;
 use crate::golang::inspect::{Glass, Mapping};
 use crate::golang::{Coverage, Solution};
 use crate::sources::Listing;
@@ -20,12 +24,16 @@ pub struct Programs {
     /// A campaign loads a lab when its first test is due.
     loaded: Arc<Mutex<BTreeMap<LabKind, Arc<Program>>>>,
     pub(crate) measures_coverage: bool,
+    library_timeout: Option<Duration>,
 }
 
 impl Programs {
     /// Returns the programs of a solution of which nothing is loaded yet.
     pub(crate) fn new(solution: &Solution) -> Programs {
-        Programs { solution: solution.clone(), loaded: Arc::default(), measures_coverage: false }
+        // The build reports invalid settings.
+        let settings = || Settings::of(solution).ok().and_then(|settings| settings.library).unwrap_or_default();
+        let library_timeout = solution.is_library().then(|| settings().election_timeout());
+        Programs { solution: solution.clone(), library_timeout, loaded: Arc::default(), measures_coverage: false }
     }
 
     /// Returns the student's files of all loaded labs, as they were compiled.
@@ -36,6 +44,7 @@ impl Programs {
     /// Returns which statements the finished runs have executed.
     pub(crate) fn coverage(&self) -> Coverage {
         let mut coverage = Coverage::default();
+        coverage.is_library = self.solution.is_library();
         for program in self.loaded().values() {
             coverage.module.clone_from(&program.name);
             program.measurement.iter().for_each(|measurement| coverage.add(measurement));
@@ -83,6 +92,14 @@ impl Factory for Programs {
 
     fn has_snapshots(&self) -> bool {
         self.solution.year().has_snapshots()
+    }
+
+    fn library_timeout(&self) -> Option<Duration> {
+        self.library_timeout
+    }
+
+    fn node(&self, env: Env) -> Rc<RefCell<dyn Node>> {
+        library::make(self.get(LabKind::Raft), env)
     }
 
     fn raft(&self, boot: Boot) -> Rc<dyn Raft> {

@@ -440,6 +440,8 @@ impl Server {
             }
             // `perform` has passed these on.
             Deed::Returned { .. } => {}
+            // Only adapters have these.
+            Deed::Library { .. } => {}
         }
     }
 

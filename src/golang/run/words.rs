@@ -11,8 +11,16 @@ impl Writer {
     }
 
     pub(super) fn text(self, text: &str) -> Writer {
-        let mut writer = self.number(text.len() as i64);
-        writer.0.extend(text.as_bytes());
+        self.data(text.as_bytes())
+    }
+
+    pub(super) fn numbers<const N: usize>(self, numbers: [u64; N]) -> Writer {
+        numbers.into_iter().fold(self, |writer, number| writer.number(number.cast_signed()))
+    }
+
+    pub(super) fn data(self, data: &[u8]) -> Writer {
+        let mut writer = self.number(data.len() as i64);
+        writer.0.extend(data);
         writer
     }
 
@@ -38,10 +46,24 @@ impl Reader<'_> {
     }
 
     pub(super) fn text(&mut self) -> Option<String> {
+        Some(String::from_utf8_lossy(self.data()?).into_owned())
+    }
+
+    pub(super) fn unsigned(&mut self) -> Option<u64> {
+        self.number().map(i64::cast_unsigned)
+    }
+
+    pub(super) fn numbers<const N: usize>(&mut self) -> Option<[u64; N]> {
+        let mut numbers = [0; N];
+        for number in &mut numbers {
+            *number = self.unsigned()?;
+        }
+        Some(numbers)
+    }
+
+    pub(super) fn data(&mut self) -> Option<&[u8]> {
         let length = self.length()?;
-        let (text, rest) = self.0.split_at_checked(length)?;
-        self.0 = rest;
-        Some(String::from_utf8_lossy(text).into_owned())
+        self.0.split_off(..length)
     }
 
     /// Reads the length of a list, and each element with `read`.

@@ -91,7 +91,12 @@ impl LineFinder<'_> {
         let mut reading = Reading { steps, listing: self.listing, service, found: vec![], notes: vec![] };
         named(&mut reading, finding);
         if let Some(at) = finding.at.filter(|_| reading.found.is_empty()) {
-            choose(&mut reading, finding, at);
+            if self.config.factory.library_timeout().is_some() {
+                // The other searches conclude from writes that are missing, and most of a library's variables are unknown.
+                reading.safety(&finding.evidence, at);
+            } else {
+                choose(&mut reading, finding, at);
+            }
         }
         if !reading.found.is_empty() {
             return Found { locations: reading.found, notes: reading.notes, ..Found::default() };

@@ -111,6 +111,10 @@ impl<'a> Reading<'a> {
                     _ => Variable::Log,
                 };
                 let message = if is_answer { self.reply(call) } else { self.request(call) };
+                // A save after the message is too late, even at the same instant.
+                if let Some(message) = message {
+                    self.steps = &self.steps[..self.steps.partition_point(|step| step.number <= message.number)];
+                }
                 // An election changes both, and the vote is the later statement.
                 let vote = self
                     .write(server, Variable::Vote, at)

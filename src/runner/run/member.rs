@@ -33,7 +33,10 @@ impl Member {
         wants: Wants,
         settings: Settings,
     ) -> Member {
-        let watch = Rc::new(RefCell::new(Watch::in_part(rules.watching, stage)));
+        let watch = Rc::new(RefCell::new(match settings.factory.library_timeout() {
+            Some(election_timeout) => Watch::of_library(rules.watching, election_timeout),
+            None => Watch::in_part(rules.watching, stage),
+        }));
         let notes = Rc::new(Notes::in_part(stage));
         let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![];
         if !rules.watching.is_empty() {

@@ -41,7 +41,10 @@ pub(in crate::scenario) async fn figure8_steps(t: Tester) -> Step {
     t.connect(rest[0]);
     t.check_one_leader().await?;
     t.sleep_elections(1).await;
-    check_not_committed(&t, CONTESTED, Fact::OnlyEarlierTermThere {})?;
+    // A library commits it together with an empty entry of the new term.
+    if !t.is_library() {
+        check_not_committed(&t, CONTESTED, Fact::OnlyEarlierTermThere {})?;
+    }
 
     // (d) The second leader restarts, wins the election with its newer entry, and replaces the old one.
     t.crash(first);

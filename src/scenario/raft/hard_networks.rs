@@ -66,6 +66,10 @@ pub(in crate::scenario) async fn figure8_unreliable(t: Tester) -> Step {
     }
 
     t.servers().for_each(|server| t.connect(server));
+    // Most replies take up to nine election timeouts. A leader that checks its quorum must step down then (thesis, §6.2).
+    if t.is_library() {
+        t.set_long_reordering(false);
+    }
     t.one(small_command(&t), servers, Retry::Allowed).await?;
     Ok(())
 }
@@ -125,7 +129,9 @@ async fn check_nothing_lost(t: &Tester, confirmed: &[u64]) -> Step {
     let mut applied = std::collections::BTreeSet::new();
     for index in 1..=last {
         let command = t.wait(index, servers, None).await?.unwrap_or_default();
-        applied.insert(integer_at(t, index, &command)?);
+        if !t.is_own_entry(&command) {
+            applied.insert(integer_at(t, index, &command)?);
+        }
     }
     for value in confirmed {
         let lost = || Fact::CommittedCommandMissing { command: *value, commands: last };
@@ -166,7 +172,7 @@ fn random_value(random: &mut Random) -> u64 {
 async fn is_committed(t: &Tester, index: u64, value: u64) -> Step<bool> {
     for pause in [10, 20, 50, 100, 200] {
         if let (1.., Some(command)) = t.n_committed(index)? {
-            return Ok(integer_at(t, index, &command)? == value);
+            return Ok(!t.is_own_entry(&command) && integer_at(t, index, &command)? == value);
         }
         t.sleep(Duration::from_millis(pause)).await;
     }

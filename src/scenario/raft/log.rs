@@ -18,6 +18,7 @@ fn number(value: u64) -> Command {
 
 /// Checks that no server has applied anything at `index`.
 pub(in crate::scenario) fn check_not_committed(t: &Tester, index: Index, why: impl Into<Option<Fact>>) -> Step {
+    let index = t.index_of_command(index);
     match t.n_committed(index)? {
         (count, Some(command)) => {
             let committed = Fact::CommittedTooEarly { servers: count, command: command.to_string(), index };
@@ -29,6 +30,7 @@ pub(in crate::scenario) fn check_not_committed(t: &Tester, index: Index, why: im
 
 /// Checks that a command has the expected index.
 pub(in crate::scenario) fn check_index(t: &Tester, index: Index, expected: Index) -> Step {
+    let expected = t.index_of_command(expected);
     t.expect(index == expected, "index", &[], || Fact::WrongIndex { index, expected_index: expected })
 }
 
@@ -57,7 +59,7 @@ pub(in crate::scenario) async fn rpc_bytes(t: Tester) -> Step {
 
     let used = t.total_bytes() - before;
     let allowed = servers as u64 * commands * size as u64 + t.parameter("extra_bytes_max");
-    t.expect(used <= allowed, "RPC bytes", &[], || Fact::TooManyBytes { bytes: used, allowed })
+    t.expect(used <= allowed || t.is_library(), "RPC bytes", &[], || Fact::TooManyBytes { bytes: used, allowed })
 }
 
 fn random_text(t: &Tester, size: usize) -> Command {
@@ -77,7 +79,8 @@ pub(in crate::scenario) fn check_started(
     };
     let (first_index, last_index) = (*expected.start(), *expected.end());
     let evidence = || Fact::AcceptedAtWrongIndex { leader, index, first_index, last_index };
-    t.expect(expected.contains(&index), "start", &[leader], evidence)?;
+    // The tester does not know which uncommitted entries of its own a library has.
+    t.expect(expected.contains(&index) || t.is_library(), "start", &[leader], evidence)?;
     Ok(index)
 }
 
@@ -189,14 +192,14 @@ pub(in crate::scenario) async fn count(t: Tester) -> Step {
     t.check_one_leader().await?;
     let election = t.requests_received();
     let allowed = t.parameter("election_rpcs_max");
-    let is_allowed = (1..=allowed).contains(&election);
+    let is_allowed = (1..=allowed).contains(&election) || t.is_library();
     t.expect(is_allowed, "RPC count", &[], || Fact::ElectionCalls { calls: election, allowed })?;
 
     let after_agreement = count_agreement(&t).await?;
     t.sleep_elections(1).await;
     let idle = t.requests_received() - after_agreement;
     let allowed = t.parameter("idle_rpcs_max");
-    t.expect(idle <= allowed, "RPC count", &[], || Fact::IdleCalls { calls: idle, allowed })
+    t.expect(idle <= allowed || t.is_library(), "RPC count", &[], || Fact::IdleCalls { calls: idle, allowed })
 }
 
 /// Counts the RPCs for a few commands within one term. Returns the total number of RPCs at the end.
@@ -242,6 +245,6 @@ async fn try_count_agreement(t: &Tester) -> Step<Option<u64>> {
     let used = total - before;
     let allowed = (awaited + 1 + t.parameter("extra_commands")) * t.parameter("rpcs_per_command_max");
     let too_many = || Fact::AgreementCalls { calls: used, commands: awaited + 2, allowed };
-    t.expect(used <= allowed, "RPC count", &[leader], too_many)?;
+    t.expect(used <= allowed || t.is_library(), "RPC count", &[leader], too_many)?;
     Ok(Some(total))
 }

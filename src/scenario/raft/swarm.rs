@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::crash_points::crash_soon;
-use crate::base::Random;
+use crate::base::{Random, ServerId};
 use crate::cluster::{FaultGuard, Held, Paused, Retry, Step};
 use crate::net::Messages;
 use crate::net::rules::{Duplicate, OneWay, SlowRequests};
@@ -82,7 +82,12 @@ pub(in crate::scenario) async fn swarm(t: Tester) -> Step {
     let mix = t.random(Mix::draw);
     t.cluster().slow_services(SERVICE_TIME);
     let mut faults = Faults::default();
+    let mut transfers = t.stream("transfers", 0);
+    let has_transfers = t.is_library() && transfers.chance(1, 2);
     for _ in 0..t.parameter("rounds") {
+        if has_transfers && transfers.chance(1, 4) {
+            t.cluster().transfer_leadership(ServerId::new(transfers.below(t.servers().count() as u64) as usize));
+        }
         disturb(&t, &mix, &mut faults)?;
         submit_everywhere(&t, t.random(|random| random.between(0..=mix.load))).await;
         let pause = t.random(|random| random.millis(0..=mix.pause));

@@ -129,6 +129,7 @@ pub(super) fn mismatch(line: &Line, lab: LabKind) -> Option<String> {
             | Step::Connect { .. }
             | Step::Partition { .. }
             | Step::Elect { .. }
+            | Step::Transfer { .. }
             | Step::Let { .. }
             | Step::ExpectLeader {}
             | Step::ExpectNoLeader {}

@@ -58,8 +58,11 @@ steps! {
         Pause("pause") { "" servers: Servers }
         /// Lets paused servers continue.
         Resume("resume") { "" servers: Servers }
-        /// Tries to make a server the leader: pauses all others until it requests votes.
+        /// Tries to make a server the leader: pauses all others until it requests votes. A library gets a transfer instead.
         Elect("elect") { "" server: Server }
+        /// Asks a library's leader to transfer its leadership, and does not wait. The course's interface has no transfer, so
+        /// there this is `elect`.
+        Transfer("transfer leadership") { "to" server: Server }
         /// Lets the tester's services take up to this time for each command or snapshot, so that Raft has to wait for them.
         /// Keep it to a few ms if your Raft holds its lock while it applies. Otherwise, its leaders miss heartbeats.
         SlowServices("slow services") { "to" time: Time }

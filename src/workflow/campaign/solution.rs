@@ -19,7 +19,7 @@ pub(crate) fn solution(args: &SubjectArgs) -> Result<Option<Solution>, Failed> {
     let folder = args.go.as_deref().unwrap_or(Path::new("."));
     let missing = format!(
         "there is no Go solution in {}: raftlab looks for a package `raft` or `raft1` that imports `labrpc`, as in the \
-         course's `src`",
+         course's `src`, for TinyKV's `raft`, or for a library's `adapter.go`",
         folder.display()
     );
     let problem = match search(folder) {

@@ -11,7 +11,6 @@ use regex::Regex;
 #[cfg(feature = "go")]
 use super::builds::{Builds, name_of};
 use super::solution::solution;
-use crate::api::Submission;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
 #[cfg(feature = "go")]
@@ -27,7 +26,7 @@ use crate::workflow::options::{LabArgs, SubjectArgs};
 pub(crate) struct Own<'a> {
     /// Its name in messages.
     pub(crate) name: &'a str,
-    pub(crate) submission: Submission,
+    pub(crate) implementation: &'a Implementation,
     /// Whether the program is raftlab's own binary, which can also test Go solutions.
     pub(crate) is_raftlab: bool,
 }
@@ -63,7 +62,7 @@ impl Subject {
 
     /// Returns the solution that the user selects, or else the program's own implementation.
     pub(crate) fn find(args: &SubjectArgs, own: Own<'_>) -> Result<Subject, Failed> {
-        let Own { name, submission, is_raftlab } = own;
+        let Own { name, implementation, is_raftlab } = own;
         if !is_raftlab && (args.go.is_some() || args.wasm.is_some() || args.reference) {
             return Err(Failed::usage(format!(
                 "this program tests {name}; raftlab itself has --go, --wasm and --reference"
@@ -77,7 +76,7 @@ impl Subject {
             None if args.go_version.is_some() => Err(Failed::usage(
                 "--go-version is for a Go solution, and there is none here: name its folder with --go",
             )),
-            None => Ok(Subject::new(name.to_owned(), submission.into())),
+            None => Ok(Subject::new(name.to_owned(), implementation.clone())),
         }
     }
 
@@ -115,12 +114,19 @@ impl Subject {
         filter: Option<&Regex>,
     ) -> Result<Vec<Arc<Test>>, Failed> {
         let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
-        select(&lab, args, self.solution.as_ref(), names, filter)
+        let mut tests = select(&lab, args, self.solution.as_ref(), names, filter)?;
+        if self.implementation.0.library_timeout().is_some() {
+            // The course's tester cannot run a library, so there is no verdict of the course.
+            for test in &mut tests {
+                Arc::make_mut(&mut Arc::make_mut(test).info).course_name.clear();
+            }
+        }
+        Ok(tests)
     }
 
     /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
     pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
-        let Some(solution) = &self.solution else { return };
+        let Some(solution) = self.solution.as_ref().filter(|solution| !solution.is_library()) else { return };
         let syllabus = solution.syllabus();
         let has_raft =
             |name: &str| tests.iter().any(|test| test.service().is_none() && test.info.part.eq_ignore_ascii_case(name));
@@ -176,6 +182,9 @@ impl Subject {
         // The sharded service may only lack its controller.
         let missing = if contents.contains(&(lab, true)) { LabKind::Controller } else { lab };
         Failed::usage(match (&self.solution, lab.service()) {
+            _ if self.implementation.0.library_timeout().is_some() => {
+                format!("{path} tests a {title}, and a library only runs the tests of Raft")
+            }
             (Some(solution), _) if contents.contains(&(missing, false)) => {
                 let folder = solution.folder(missing);
                 if lab.is_go_only() {
@@ -324,7 +333,8 @@ impl Subject {
         let has_raft = parts.iter().any(|part| part.has_raft());
         if !solution.is_started && has_raft {
             return Err(Failed::usage(format!(
-                "Raft is not started: the handler `RequestVote` in {} is still empty",
+                "Raft is not started: {} in {} is still empty",
+                if solution.is_library() { "`NewRawNode`" } else { "the handler `RequestVote`" },
                 solution.place().display()
             )));
         }

@@ -4,6 +4,7 @@ pub(super) mod clerk;
 pub(super) mod controller;
 pub(super) mod deployed;
 pub(super) mod kv;
+pub(super) mod library;
 pub(super) mod raft;
 pub(super) mod service;
 pub(super) mod shards;

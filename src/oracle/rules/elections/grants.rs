@@ -63,9 +63,12 @@ impl Oracle for Grants {
 
 /// Checks that a new vote is for the voter itself, or for a server that has sent it a request in that term.
 fn voted(world: &World, at: Instant, server: Incarnation, voter: &Seen) -> Result<(), Violation> {
-    let Some(before) = voter.before else { return Ok(()) };
     let (term, vote) = (voter.now.current_term, voter.now.voted_for);
-    let is_new = before.voted_for != vote;
+    let is_new = match voter.before {
+        Some(before) => before.voted_for != vote,
+        // A crash between two writes of a library can combine a new term with an old vote.
+        None => world.is_library && (voter.left.current_term, voter.left.voted_for) != (term, vote),
+    };
     match vote.filter(|candidate| is_new && *candidate != server.server) {
         Some(candidate) if !world.has_heard(server.server, term, candidate) => {
             let evidence =

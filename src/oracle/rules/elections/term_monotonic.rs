@@ -90,10 +90,15 @@ impl Oracle for TermMonotonic {
         severity: Severity::Safety,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::SENT.and(Heard::ANSWERED).and(Heard::STATE).and(Heard::SAVED);
+    const HEARS: Heard = Heard::SENT.and(Heard::ANSWERED).and(Heard::STATE).and(Heard::SAVED).and(Heard::DISK);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
+            // A library's writes and messages can lag behind its state. Only the term in its store must survive a crash.
+            Event::SavedInspected { server, saved, .. } if world.is_library => {
+                self.terms(server).binding = Some(Report { server, term: saved.current_term, at });
+            }
+            Event::Saved { .. } | Event::ReplySent { .. } | Event::RequestSent { .. } if world.is_library => {}
             Event::StateChanged { server, term, .. } => return self.report(Report { server, term, at }),
             Event::Saved { server, .. } => self.spoke(at, server, None),
             Event::ReplySent { server, description, .. } => self.spoke(at, server, description.term()),

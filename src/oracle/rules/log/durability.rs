@@ -88,6 +88,10 @@ impl Durability {
             }
             _ => Says::Term,
         };
+        // With asynchronous writes, a library answers heartbeats at once. No vote and no commit depends on such a reply.
+        if world.is_library && matches!(says, Says::Term | Says::Has(0, _)) {
+            return Ok(());
+        }
         // A reply with a term that the server has not entered only says that the server has seen that term.
         if term > seen.now.current_term {
             return Ok(());

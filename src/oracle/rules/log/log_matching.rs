@@ -23,6 +23,8 @@ pub(in crate::oracle) const RULE: &str = "log matching";
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct LogMatching {
     terms: BTreeMap<Term, Entries>,
+    /// The last entry with which a library has bootstrapped its logs. No leader has created it.
+    bootstrap: Option<(Term, Index)>,
 }
 
 /// The position of one term's entries in the first log that had them.
@@ -88,7 +90,10 @@ impl Oracle for LogMatching {
             }
             before = term;
         }
-        self.check_end(world, at, server, seen)
+        if world.is_library && at == Instant::START {
+            self.bootstrap = Some(seen.last_log());
+        }
+        if self.bootstrap == Some(seen.last_log()) { Ok(()) } else { self.check_end(world, at, server, seen) }
     }
 }
 

@@ -94,7 +94,12 @@ impl RequestTruth {
                 if !log.has_compacted(last) && log.term(last).is_none() {
                     return Some(Fact::HasAtIndex { term: None, index: last });
                 }
-                beyond(committed.last_index(), leader_commit)
+                beyond(committed.last_index(), leader_commit).or_else(|| {
+                    // A deposed leader must not mix its old term with what later leaders have committed.
+                    let index = world.is_library.then(|| world.committed_before(term.saturating_add(1)))?;
+                    let text = || format!("the leaders up to term {term} have only committed through index {index}");
+                    (leader_commit > index).then(|| Fact::sentence(text(), &[]))
+                })
             }
             Description::InstallSnapshot { last_included_index, last_included_term, .. } => {
                 world.life(call.from)?;
@@ -138,7 +143,12 @@ impl Oracle for RequestTruth {
                     self.before_campaigns.entry(campaign).or_insert(before);
                 }
             }
-            Event::Crashed { server } => self.suspects.retain(|claim| claim.call.from != server),
+            Event::Crashed { server } => {
+                self.suspects.retain(|claim| claim.call.from != server);
+                // If it has not saved its term, it can campaign in the same one again, with another log.
+                self.campaigns.retain(|(candidate, _), _| *candidate != server.server);
+                self.before_campaigns.retain(|(candidate, _), _| *candidate != server.server);
+            }
             _ => {}
         }
         Ok(())

@@ -12,6 +12,9 @@ use crate::scenario::steps::servers::{Count, Servers};
 use crate::scenario::steps::value;
 use crate::scenario::steps::value::{Commands, Content, Range, Time, Value};
 
+/// About as long as the course's `wait`, which needs an index that is known beforehand.
+const WAIT: Duration = Duration::from_secs(30);
+
 impl Player {
     /// Submits a command, and waits until servers have applied it. With `index`, they must apply it there.
     pub(in crate::scenario::steps) async fn one(
@@ -71,15 +74,17 @@ impl Player {
     pub(in crate::scenario::steps) async fn expect(
         &self,
         content: &Content,
-        index: Index,
+        number: Index,
         count: Option<Count>,
         limit: Option<Time>,
     ) -> Outcome {
         let (t, expected) = (&self.t, self.count(count));
-        let applied = if limit.is_some() {
+        let mut index = t.index_of_command(number);
+        let applied = if limit.is_some() || t.is_library() {
             // If servers have applied different commands, this ends the wait, and the next line fails.
-            let is_applied = || t.n_committed(index).map_or(true, |(count, _)| count >= expected);
-            until(t, self.time(limit, Duration::ZERO), is_applied).await;
+            let is_applied = || t.n_committed(t.index_of_command(number)).map_or(true, |(count, _)| count >= expected);
+            until(t, self.time(limit, WAIT), is_applied).await;
+            index = t.index_of_command(number);
             let (servers, applied) = t.n_committed(index)?;
             t.expect(servers >= expected, "wait", &[], || Fact::AppliedByTooFew { servers, index, expected })?;
             applied

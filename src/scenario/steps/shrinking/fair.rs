@@ -165,6 +165,7 @@ impl Harm {
             | Step::Delay { .. } => self.faults += 1,
             Step::DelayOne { time, .. } if time.most() > SHORT_DELAY => self.faults += 1,
             Step::LoseOne { .. } | Step::DelayOne { .. } | Step::DuplicateOne { .. } => self.has_been = true,
+            Step::Transfer { .. } => self.has_been = true,
             Step::Stall { time, .. } if time.most() > SHORT_STALL => self.has_been = true,
             Step::SlowServices { time } => self.has_slow_services = time.most() > SHORT_SERVICE,
             Step::End { .. } => self.faults = self.faults.saturating_sub(1),

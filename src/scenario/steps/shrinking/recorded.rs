@@ -101,6 +101,10 @@ impl Writer {
                 Activity::Action(action) => self.action(*at, action),
                 Activity::Invoke(client, invocation) => self.invocation(*at, *client, invocation),
                 Activity::Isolate(client) => self.isolate(*at, *client),
+                Activity::Transfer(server) => {
+                    self.wait_until(*at);
+                    self.step(Step::Transfer { server: (*server).into() });
+                }
                 Activity::SlowDown(number, server, what, time) => {
                     self.wait_until(*at);
                     self.slow_down(*number, *server, *what, *time);

@@ -124,6 +124,9 @@ impl Steps {
         };
         let fewer = |line: &Line| {
             let mut step = line.step.clone();
+            if let Step::Transfer { server } = &mut step {
+                *server = renamed(server)?;
+            }
             let is_left = step.servers_mut().into_iter().all(|servers| {
                 if let Servers::These(these) | Servers::AllBut(these) = &mut *servers {
                     *these = these.iter().filter_map(renamed).collect();

@@ -1,0 +1,36 @@
+//! Runs a Raft library under raftlab. raftlab's docs/libraries.md describes the interface.
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use raftlab::library::{Bytes, Env, Library, Message, Node};
+
+/// The shortest election timeout. All limits of the tests are multiples of it.
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(1);
+
+fn main() -> ExitCode {
+    raftlab::cli::main_of_library(env!("CARGO_PKG_NAME"), Library::new(ELECTION_TIMEOUT, Server::start))
+}
+
+struct Server {}
+
+impl Server {
+    /// Makes one incarnation of a server.
+    fn start(_env: Env) -> Server {
+        todo!("create your server from env.id(), env.ids() and env.store(), and pass a stored snapshot to env.restore")
+    }
+}
+
+impl Node for Server {
+    fn tick(&mut self) {
+        todo!("advance its clock. After each event: write to the store, env.show, sync, env.send, env.apply")
+    }
+
+    fn receive(&mut self, _message: Message) {
+        todo!("decode message.data, and pass it to your server")
+    }
+
+    fn propose(&mut self, _command: Bytes) {
+        todo!("propose the command, and do not wait")
+    }
+}

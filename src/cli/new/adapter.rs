@@ -1,0 +1,38 @@
+//! `raftlab new --adapter`: creates an empty adapter for a library.
+
+use std::path::Path;
+
+use super::write;
+use crate::report::quoted;
+use crate::workflow::error::{Exit, Failed};
+use crate::workflow::output;
+
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub(in crate::cli) enum Language {
+    Go,
+    Rust,
+}
+
+pub(super) const IN_RUST: [(&str, &str); 2] = [
+    (".gitignore", "/target\n/raftlab-runs\n"),
+    ("src/main.rs", include_str!("../../../labs/libraries/empty/main.rs")),
+];
+
+const IN_GO: [(&str, &str); 4] = [
+    (".gitignore", "/raftlab-runs\n"),
+    ("adapter.go", include_str!("../../../labs/libraries/empty/adapter.go")),
+    ("raftlab.toml", include_str!("../../../labs/libraries/empty/raftlab.toml")),
+    ("go.mod", "module adapter\n\ngo 1.22\n"),
+];
+
+pub(super) fn in_go(folder: &Path) -> Result<Exit, Failed> {
+    write::check_vacant(folder)?;
+    write::all(folder, &IN_GO)?;
+    let shown = folder.display().to_string();
+    output::say(&format!(
+        "created {shown}: an empty adapter in Go; --adapter=rust writes one in Rust\n\n    cd {}\n    raftlab test 3A      \
+         # fails, and says what to write first\n\nAdd your library with `go get`, and name it in raftlab.toml.",
+        quoted(&shown)
+    ));
+    Ok(Exit::Passed)
+}

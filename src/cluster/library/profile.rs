@@ -1,0 +1,60 @@
+//! What the tester does differently for a library.
+
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+use std::time::Duration;
+
+use super::env::id_of;
+use crate::base::{Command, Index, ServerId};
+use crate::cluster::faults::Fault;
+use crate::cluster::{Activity, Cluster};
+
+/// How long a library's election timeout takes for the tester. The library's clock runs faster or slower to fit this. So all
+/// limits, delays and faults of all tests and rules are multiples of its timeout.
+pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_millis(250);
+
+/// The timeouts that a library can have.
+pub(crate) const ELECTION_TIMEOUTS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(60);
+
+impl Cluster {
+    /// Returns whether the servers are those of a library. The course's budgets of calls and bytes then do not apply.
+    pub(crate) fn is_library(&self) -> bool {
+        self.settings.factory.library_timeout().is_some()
+    }
+
+    /// Returns whether an applied command stands for an entry of a library that no service sees.
+    pub(crate) fn is_own_entry(&self, command: &Command) -> bool {
+        command.as_bytes().is_empty() && self.is_library()
+    }
+
+    /// Returns the index of the `number`-th command, which tests mean by an index. A library has other entries in between. If
+    /// nobody has applied this command yet, the result is the lowest index that it can get.
+    pub(crate) fn index_of_command(&self, number: Index) -> Index {
+        if !self.is_library() {
+            return number;
+        }
+        let record = self.record.borrow();
+        let mut index = number;
+        for applied in 1..=record.max_index() {
+            if applied <= index && record.agreed(applied).is_some_and(|command| self.is_own_entry(command)) {
+                index += 1;
+            }
+        }
+        index
+    }
+
+    /// Asks a library's leaders to transfer their leadership. This causes an election, so it counts as a fault for a while.
+    pub(crate) fn transfer_leadership(self: &Rc<Cluster>, to: ServerId) {
+        self.record_activity(|| Activity::Transfer(to));
+        let fault = Fault::begin(self);
+        self.sim.schedule(self.now() + 2 * ELECTION_TIMEOUT, move || drop(fault));
+        for server in self.servers().filter(|server| *server != to) {
+            if self.state(server).is_some_and(|state| state.is_leader)
+                && let Some(leader) = self.running(server).and_then(|running| running.library)
+            {
+                self.note(format_args!("asks {server} to transfer its leadership to {to}"));
+                self.ask(server, |_| leader.env.with_node(|node| node.transfer(id_of(to))));
+            }
+        }
+    }
+}

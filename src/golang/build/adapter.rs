@@ -1,0 +1,80 @@
+//! Collects the files of a library's adapter. It has no tester to remove, so only import paths change.
+
+use std::path::Path;
+
+use super::guest;
+use super::list::Package;
+use super::paths::Paths;
+use super::sources::Sources;
+use super::toolchain::OLDEST;
+use crate::golang::find::adapter::IMPORT;
+use crate::golang::find::interface::TINYKV;
+use crate::golang::find::source::{is_test, sources};
+
+impl Sources {
+    /// Collects the packages of the user's module that the adapter needs.
+    pub(super) fn of_adapter(paths: &Paths<'_>) -> Sources {
+        let root = &paths.solution.root;
+        let adapter = root.join(&paths.solution.package);
+        let mut all = Sources::default();
+        for (name, text) in guest::files("raftlab/") {
+            let text = text
+                .replace("guest/solution/adapter", &paths.import(&adapter))
+                .replace("guest/solution/tinykv/raft", &paths.import(&adapter))
+                .replace("guest/solution/tinykv/", &format!("{}/proto/pkg/", paths.import(root)))
+                .replace("\"guest/", &format!("\"{}/", paths.import(root)));
+            all.overlay.put(root.join("raftlab").join(name), format!("//go:build go1.{OLDEST}\n\n{text}"));
+        }
+        let mut open = vec![adapter.clone()];
+        while let Some(folder) = open.pop() {
+            if !all.packages.insert(paths.import(&folder)) {
+                continue;
+            }
+            for (file, source) in sources(&folder).into_iter().filter(|(file, _)| !is_test(file)) {
+                let mut built = source.text.clone();
+                for import in &source.imports {
+                    let replacement = match import.as_str() {
+                        IMPORT => IMPORT,
+                        // Go's own needs most of a run's time to encode messages.
+                        "encoding/gob" if folder == adapter => "raftlab/gob",
+                        "github.com/golang/protobuf/proto"
+                            if *paths.solution.interface == TINYKV && folder.ends_with("eraftpb") =>
+                        {
+                            "raftlab/proto"
+                        }
+                        _ => {
+                            match paths.target(import, &folder) {
+                                Some(own) => open.push(own),
+                                None if paths.is_library(import) => drop(all.libraries.insert(import.clone())),
+                                None => {}
+                            }
+                            continue;
+                        }
+                    };
+                    let replacement = paths.import(&root.join(replacement));
+                    built = built.replacen(&format!("\"{import}\""), &format!("\"{replacement}\""), 1);
+                }
+                all.files.insert(paths.import(&file)[paths.module.len() + 1..].to_owned(), source.text);
+                all.overlay.put(file, built);
+            }
+        }
+        all
+    }
+
+    /// Lets the packages at and below an import path count as the user's own. Returns false if there is none.
+    pub(super) fn adopt(&mut self, path: &str, imported: &[Package]) -> bool {
+        let mut is_found = false;
+        for package in imported.iter().filter(|package| Path::new(&package.import_path).starts_with(path)) {
+            is_found |= !package.standard;
+            if package.module.as_ref().is_none_or(|module| module.main) {
+                continue;
+            }
+            self.packages.insert(package.import_path.clone());
+            for name in &package.go_files {
+                let text = std::fs::read_to_string(package.dir.join(name)).unwrap_or_default();
+                self.files.insert(format!("{}/{name}", package.import_path), text);
+            }
+        }
+        is_found
+    }
+}

@@ -1,0 +1,44 @@
+//! Recognises the adapter of a library, and a solution of the TinyKV course, whose adapter raftlab has.
+
+use std::path::Path;
+
+use super::interface::{ADAPTER, TINYKV};
+use super::solution::Solution;
+use super::source::{Source, pattern};
+use crate::lab::Year;
+
+/// The import path under which adapters get `guest/raftlab/library`.
+pub(in crate::golang) const IMPORT: &str = "raftlab/library";
+
+impl Solution {
+    /// Returns the library whose adapter is in this folder, or the solution of TinyKV whose Raft is.
+    pub(super) fn of_library(folder: &Path) -> Option<Solution> {
+        let read = |name| Some(Source::new(String::from_utf8_lossy(&std::fs::read(folder.join(name)).ok()?).into()));
+        let imports = |source: &Source, end| source.imports.iter().any(|import| Path::new(import).ends_with(end));
+        let (interface, is_started) =
+            if read("adapter.go").is_some_and(|source| source.imports.contains(&IMPORT.into())) {
+                (&ADAPTER, true)
+            } else {
+                let node = read("rawnode.go").filter(|source| imports(source, "proto/pkg/eraftpb"))?;
+                (&TINYKV, !pattern!(r"^[^{]*\{\s*return nil, nil\s*\}").is_match(node.code_of("NewRawNode")?))
+            };
+        // raftlab's own packages go below the root, and must be inside of the module.
+        let root = if folder.join("go.mod").is_file() { folder } else { folder.parent()? };
+        let year = Year::of(2024);
+        Some(Solution {
+            package: folder.strip_prefix(root).ok()?.to_str()?.to_owned(),
+            root: root.to_owned(),
+            edition: year.into(),
+            detected: year,
+            interface,
+            is_started,
+            services: vec![],
+            labs: vec![],
+        })
+    }
+
+    /// Returns whether it runs behind an adapter.
+    pub(crate) fn is_library(&self) -> bool {
+        [&ADAPTER, &TINYKV].contains(&self.interface)
+    }
+}
