@@ -54,9 +54,13 @@ inspect() {
     step "format"
     cargo fmt --all -- --check
     cargo fmt --manifest-path tests/fuzz/Cargo.toml -- --check
+    rustfmt --edition 2024 --check labs/libraries/*/src/main.rs labs/libraries/empty/main.rs
 
     step "lints"
     cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
+    for manifest in labs/libraries/*/Cargo.toml; do
+        cargo clippy --manifest-path "$manifest" --target-dir "$target/adapters" -- -D warnings
+    done
     ci/lint.sh
 
     step "documentation"

@@ -13,6 +13,25 @@ lint() {
 unformatted=$(lint '\.go$' gofmt -l)
 [ -z "$unformatted" ] || { echo "run gofmt on $unformatted"; exit 1; }
 GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
+
+# Adapters import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
+gopath=$(mktemp -d)
+trap 'rm -rf "$gopath"' EXIT
+mkdir -p "$gopath"/src/{adapters,example.com}
+cp -r src/golang/guest/raftlab "$gopath/src"
+cp -r tests/golang/tinykv "$gopath/src/example.com"
+cp -r labs/libraries/empty "$gopath/src/adapters"
+mv "$gopath/src/raftlab/cmd/_tinykv" "$gopath/src/adapters/tinykv"
+find "$gopath" -name '*.go' -exec sed -i -e '1i //go:build go1.22\n' -e '/^\/\/go:wasmimport/d' \
+    -e 's|guest/solution/tinykv/eraftpb|example.com/tinykv/proto/pkg/eraftpb|; s|guest/solution|example.com|' \
+    -e 's|"guest/|"|; s|"github.com/golang/protobuf|"raftlab|' {} +
+# These files allow functions without a body.
+touch "$gopath"/src/raftlab/{host,library}/empty.s
+for library in etcd hashicorp; do
+    ci/debian-adapter.sh $library "$gopath/src/adapters/$library" || skip "Debian's package of $library is not installed"
+done
+GO111MODULE=off CGO_ENABLED=0 GOPATH=$gopath:/usr/share/gocode go vet adapters/... example.com/...
+
 lint '\.sh$|^\.ci/run$' shellcheck --external-sources
 lint '\.py$' ruff check --quiet --no-cache
 lint '^(benches|ci|labs|src)/.*\.py$' mypy --strict --cache-dir /dev/null

@@ -4,6 +4,7 @@
 #   ci/night.sh                      all stages
 #   ci/night.sh bugs                 all known bugs in Rust
 #   ci/night.sh go                   all tests of both references in Go, and the fairness of grades over their gallery
+#   ci/night.sh libraries            the adapters in Rust, with each run played twice
 #   ci/night.sh platforms            ci/platforms.sh
 #   ci/night.sh fuzz                 ci/fuzz.sh
 #   ci/night.sh semver               compares the public interface with that of the last release
@@ -21,13 +22,19 @@ cd "$(dirname "$0")/.."
 case "$*" in
     "")
         failed=()
-        for stage in bugs go platforms fuzz semver seeds; do
+        for stage in bugs go libraries platforms fuzz semver seeds; do
             ci/night.sh $stage || failed+=("$stage")
         done
         [ ${#failed[@]} = 0 ] || { echo "these stages have failed: ${failed[*]}" >&2; exit 1; }
         exit 0
         ;;
     platforms | fuzz) exec "ci/$1.sh" ;;
+    libraries)
+        for manifest in labs/libraries/*/Cargo.toml; do
+            cargo run --release --manifest-path "$manifest" -- test all -n 50 --check-determinism --traces none
+        done
+        exit 0
+        ;;
     semver)
         command -v cargo-semver-checks >/dev/null || cargo install --locked cargo-semver-checks
         # Otherwise, the numbers of the versions would decide which changes are allowed.

@@ -1,6 +1,7 @@
 //! Solutions in Go, played without changes to their files. The tests need `go`, and raftlab with the feature `go`.
 #![cfg(feature = "go")]
 
+mod adapters;
 #[path = "../common/mod.rs"]
 mod common;
 mod concurrency;

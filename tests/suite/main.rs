@@ -35,6 +35,7 @@ mod histories;
 mod inputs;
 mod kv;
 mod layers;
+mod libraries;
 mod likely;
 mod outcomes;
 mod package;

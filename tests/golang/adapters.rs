@@ -1,0 +1,99 @@
+//! Libraries behind their adapters, and TinyKV. The libraries are Debian's packages, which `ci/tools.sh` installs.
+
+use std::path::Path;
+
+use crate::common::{self, Bench};
+use crate::{ONCE, Solution};
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn debian(library: &str) -> Option<Solution> {
+    if !["go.etcd.io", "github.com/hashicorp/raft"]
+        .iter()
+        .all(|path| Path::new("/usr/share/gocode/src").join(path).exists())
+    {
+        common::skip("Debian's packages of etcd and HashiCorp's Raft are not installed");
+        return None;
+    }
+    let bench = Bench::new();
+    let mut script = std::process::Command::new(root().join("ci/debian-adapter.sh"));
+    script.arg(library).arg(bench.path("src"));
+    common::run(script).says(0, &[]);
+    Some(Solution(bench))
+}
+
+fn tinykv() -> Solution {
+    let bench = Bench::new();
+    common::copy_all(&root().join("tests/golang/tinykv"), &bench.path("src"));
+    Solution(bench)
+}
+
+fn once(solution: &Solution, arguments: &str) -> common::Ended {
+    solution.run(&[&["test"], &ONCE[..], &arguments.split(' ').collect::<Vec<_>>()].concat())
+}
+
+#[test]
+fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
+    let Some(etcd) = debian("etcd") else { return };
+    let tests = "3A 3B 3C/persist1 3C/figure8-unreliable 3D/snapshot-install-un-crash 3X/swarm-3 3X/figure8-steps";
+    let ended = once(&etcd, &format!("{tests} --strict --verdict-only"));
+    ended.says(0, &["18 runs passed", "4 rules could not check", "1000 ms counts as 250 ms"]);
+    assert!(!ended.stderr.contains("course tests"), "{}", ended.stderr);
+
+    let etcd = etcd.with("adapter.go", "n.env.Store.Sync()", "defer n.env.Store.Sync()");
+    once(&etcd, "3A/initial-election").says(1, &["durable before visible", "--> go.etcd.io/", "and no save followed"]);
+    let etcd = etcd.with("adapter.go", "n.raw.Tick()", "go n.raw.Tick()");
+    once(&etcd, "3A/initial-election --rules data-race").says(1, &["data race", "--> go.etcd.io/"]);
+    let etcd = etcd.with("adapter.go", "ElectionTick: 10", "ElectionTick: 1");
+    once(&etcd, "3A/initial-election").says(1, &["PANICKED", "--> go.etcd.io/"]);
+    let etcd = etcd.with_settings("[library]\nown = [\"go.etcd.io/rafd\"]");
+    once(&etcd, "3A").says(2, &["raftlab.toml", "\"go.etcd.io/rafd\", which the adapter does not import"]);
+}
+
+#[test]
+fn hashicorp_passes_without_late_messages_and_stalls_in_its_own_code() {
+    let Some(hashicorp) = debian("hashicorp") else { return };
+    let tests = "3A/re-election 3B/basic-agree 3C/persist1 3D/snapshot-init";
+    once(&hashicorp, &format!("{tests} --rules=-data-race")).says(0, &["4 runs passed", "matchIndex: match truth"]);
+    let steps = "one\nstall all for 5 ms\nlet next = leader + 1\ntransfer leadership to next\nsleep 1 s\nstart 7 on next at index 2";
+    hashicorp.0.write("own.toml", &format!("[[test]]\nname = \"transfer\"\nservers = 3\nsteps = '''\n{steps}'''"));
+    let ended = hashicorp.run(&["replay", "own.toml", "--seed", "1", "--rules=-data-race"]);
+    ended.says(0, &[]);
+    assert!(ended.text().contains("stalls at github.com/hashicorp/raft/"), "{}", ended.text());
+}
+
+#[test]
+fn adapter_in_the_manual_passes() {
+    let Some(etcd) = debian("etcd") else { return };
+    let manual = std::fs::read_to_string(root().join("docs/libraries.md")).expect("it is text");
+    let code = manual.split("```go\n").nth(1).and_then(|rest| rest.split("```").next()).expect("it has Go");
+    let settings = std::fs::read_to_string(etcd.0.path("src/raftlab.toml")).expect("it is text");
+    let path = settings.split('"').nth(1).expect("it names the library");
+    let _ = std::fs::remove_file(etcd.0.path("src/async.go"));
+    etcd.0.write("src/adapter.go", &code.replace("go.etcd.io/raft/v3", path));
+    once(&etcd, "3B/rejoin 3C/persist2 3D/snapshot-init 3X/crash-at-saves --strict").says(0, &["4 runs passed"]);
+}
+
+#[test]
+fn tinykv_runs_without_an_adapter() {
+    once(&tinykv(), "3A/re-election 3B/rejoin 3C/persist1 --strict").says(0, &["(TinyKV", "3 runs passed"]);
+    let wrong = tinykv().with("raft/raft.go", "&Progress{Next:", "&Progress{Match: r.RaftLog.last().Index, Next:");
+    once(&wrong, "3B/rejoin").says(1, &["match truth", "&Progress{Match: r.RaftLog"]);
+    let wrong = tinykv().with("raft/rawnode.go", "Term: saved.Term, Vote: saved.Vote, ", "");
+    once(&wrong, "3C/persist1").says(1, &["term monotonicity"]);
+    let empty =
+        tinykv().with("raft/rawnode.go", "(*RawNode, error) {", "(*RawNode, error) { return nil, nil }\nfunc f() {");
+    once(&empty, "3A").says(2, &["Raft is not started: `NewRawNode`"]);
+}
+
+#[test]
+fn new_adapter_says_what_to_write_and_checks_its_settings() {
+    let empty = Solution(Bench::new());
+    empty.run(&["new", "--adapter", "src"]).says(0, &["an empty adapter in Go"]);
+    once(&empty, "3A").says(1, &["not written yet: create your server", "--> adapter.go:"]);
+    once(&empty, "4A").says(2, &["a library only runs the tests of Raft"]);
+    once(&empty.with_settings("[library]\nelection_timeout_ms = 0"), "3A").says(2, &["must be from 10 to 60000"]);
+    once(&Solution::new().with_settings("[library]"), "3A").says(2, &["`[library]` needs an `adapter.go`"]);
+}
