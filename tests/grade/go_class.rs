@@ -244,6 +244,16 @@ fn time_budget_for_builds_gives_no_zero() {
 }
 
 #[test]
+fn hand_in_cannot_pose_as_a_library() {
+    let school = School::for_go();
+    school.hand_in_go("rick", None);
+    let node = "package raft\n\nimport _ \"6.5840/proto/pkg/eraftpb\"\n\nfunc NewRawNode() {}\n";
+    school.bench.write("rick/src/raft/rawnode.go", node);
+    school.graded(&format!("rick {HOW}")).says(3, &["rick  not graded", "which raftlab does not grade"]);
+    assert!(school.submission("raftlab-grades", "rick")["score"].is_null());
+}
+
+#[test]
 fn failing_reference_stops_the_grading() {
     let school = School::for_go();
     school.hand_in_go("jane", None);

@@ -28,6 +28,12 @@ pub(crate) fn run(task: Task) -> ExitCode {
 fn solution() -> Result<Solution, Failed> {
     // `find` also searches the folders around `src`, which do not belong to the submission.
     let solution = Solution::find(Path::new("src")).filter(|solution| solution.place().starts_with("src"));
+    // A library has none of the course's budgets, and the rules believe its adapter.
+    if solution.as_ref().is_some_and(Solution::is_library) {
+        return Err(Failed::usage(
+            "it has a library's `adapter.go` or TinyKV's `rawnode.go`, which raftlab does not grade",
+        ));
+    }
     solution.ok_or_else(|| Failed::usage("there is no Raft package beside `labrpc`"))
 }
 
