@@ -86,6 +86,30 @@ fn a_second_of_a_test_has_four_election_timeouts() {
 }
 
 #[test]
+fn order_of_wakes_does_not_change_the_run() {
+    let digest = |order: [usize; 4]| {
+        let script = move |env: &Env, _| {
+            let bells = [(); 4].map(|()| raftlab::api::Notify::new());
+            for (number, bell) in (0..).zip(bells.clone()) {
+                let own = env.clone();
+                env.ctx().spawn(async move {
+                    bell.notified().await;
+                    own.store().set_snapshot(0, 0, vec![0; number]);
+                    own.store().sync();
+                });
+            }
+            let pause = env.ctx().sleep(Duration::from_millis(1));
+            env.ctx().spawn(async move {
+                pause.await;
+                order.iter().for_each(|number| bells[*number].notify());
+            });
+        };
+        run("none", "sleep 100 ms", script).digest
+    };
+    assert_eq!(digest([0, 1, 2, 3]), digest([3, 1, 0, 2]));
+}
+
+#[test]
 fn crash_keeps_the_synced_writes_before_it() {
     for (crash, kept) in [
         ("before its next save", (0, 0, false)),

@@ -11,8 +11,8 @@ use crate::api::{Boot, Ctx, Life};
 use crate::base::{Index, ServerId, Term};
 use crate::cluster::Cluster;
 use crate::cluster::sampler::Sampler;
-use crate::sim::Sim;
-use crate::trace::{Progress, Role};
+use crate::sim::{Place, Sim};
+use crate::trace::{Effect, Progress, Role};
 
 /// A server's identity, from 1. Most libraries use 0 for nobody. Traces count from 0, so `S0` has the identity 1.
 pub type Id = u64;
@@ -115,6 +115,15 @@ impl Env {
 
     pub(crate) fn is_alive(&self) -> bool {
         self.0.life.alive.get()
+    }
+
+    /// Tells the search for source lines which statement of an adapter in Rust causes the next event.
+    #[track_caller]
+    pub(super) fn act(&self, effect: impl FnOnce() -> Effect) {
+        let place = Place::caller();
+        if let Some(cluster) = self.0.cluster.upgrade() {
+            cluster.trace.act(self.0.life.incarnation, effect, || place.of_submission());
+        }
     }
 
     pub(super) fn sampler(&self) -> Option<Rc<Sampler>> {

@@ -11,15 +11,17 @@ use super::Env;
 use crate::base::{Command, Index};
 use crate::cluster::Cluster;
 use crate::fact::Fact;
-use crate::trace::Event;
+use crate::trace::{Effect, Event, Stack};
 
 /// What precedes the index in a snapshot, as in `guest/raftlab/library`.
 const PREFIX: &[u8] = b"commands through ";
 
 impl Env {
     /// Applies the command at an index of the library. Entries that no service sees can be left out, or have an empty command.
+    #[track_caller]
     pub fn apply(&self, index: Index, command: &[u8]) {
         self.skip_through(index.saturating_sub(1));
+        self.act(|| Effect::Applies(Stack::default()));
         self.record(index, Command::from(command));
         if let Some(sampler) = self.sampler() {
             sampler.delay_service();
@@ -43,6 +45,7 @@ impl Env {
     }
 
     /// Replaces the state machine by a snapshot. Each incarnation begins with an empty one.
+    #[track_caller]
     pub fn restore(&self, snapshot: &[u8]) {
         let Some(cluster) = self.cluster() else { return };
         let server = self.0.life.incarnation;
@@ -54,6 +57,7 @@ impl Env {
         self.0.applied.set(index);
         let stored = self.0.store.snapshot();
         let term = if stored.index == index { stored.term } else { 0 };
+        self.act(|| Effect::Applies(Stack::default()));
         cluster.trace.emit(&Event::SnapshotApplied { server, index, term, snapshot });
     }
 

@@ -15,7 +15,7 @@ use super::{Env, Id, Meaning};
 use crate::base::{Instant, Party};
 use crate::net::{Answer, Outgoing, OutgoingReply, Request, Responder};
 use crate::sim::Place;
-use crate::trace::{Computed, ReplyDescription};
+use crate::trace::{Computed, Effect, ReplyDescription};
 
 /// How long a message stays open. This is longer than the stalls of all built-in tests.
 const OPEN: Duration = Duration::from_secs(5);
@@ -105,6 +105,7 @@ impl Env {
     }
 
     /// Answers the message of a [call](Env::call).
+    #[track_caller]
     pub fn reply(&self, request: &Message, meaning: Meaning, data: &[u8]) {
         let mut requests = self.0.requests.borrow_mut();
         let position = requests.open.iter().rposition(|open| open.number == request.number);
@@ -135,8 +136,10 @@ impl Env {
         Some(self.0.boot.peers.sender().send_encoded(to, request))
     }
 
+    #[track_caller]
     fn answer(&self, request: Open, meaning: Meaning, data: &[u8], is_certain: bool) {
         self.read_store();
+        self.act(|| Effect::Answers(vec![]));
         let description = if is_certain { meaning.as_reply(request.meaning) } else { ReplyDescription::Other };
         request.responder.answer(OutgoingReply { description, reply: &meaning, bytes: &encode(meaning, data) });
     }

@@ -43,6 +43,7 @@ pub(in crate::golang::run) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         if let Some((journal, goroutine)) = mailbox.monitor.journal_of(memory) {
             match operation {
                 SEND | CALL => journal.adapter_does(goroutine, Effect::Sends(vec![])),
+                REPLY => journal.answers(goroutine, &[]),
                 SYNC => journal.adapter_does(goroutine, Effect::Saves),
                 APPLY | RESTORE => journal.adapter_does(goroutine, Effect::Applies(Stack::default())),
                 WATCH => journal.declare(memory, watched(Reader(&arguments))),
