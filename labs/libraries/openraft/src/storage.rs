@@ -44,10 +44,15 @@ impl Storage {
             env.store().compact(saved.index, saved.term, saved.data);
         }
         memory.applied.set((saved.index, saved.term));
-        memory
-            .votes
-            .borrow_mut()
-            .extend(env.store().get("vote").and_then(|vote| postcard::from_bytes::<VoteOf<Types>>(&vote).ok()));
+        if let Ok(vote) = postcard::from_bytes::<VoteOf<Types>>(&env.store().get("vote").unwrap_or_default()) {
+            memory.votes.borrow_mut().push(vote);
+            // A crash can come between the two writes of `save_vote`.
+            if vote.leader_id.term > env.store().vote().0 {
+                env.store().set_vote(vote.leader_id.term, 0);
+                env.store().sync();
+                env.show(State::new(vote.leader_id.term, 0, Role::Follower, 0));
+            }
+        }
         Storage { env, memory }
     }
 
