@@ -4,14 +4,15 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use super::args::ListArgs;
+use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::lab::{Lab, Points, Year};
 use crate::oracle::{self, Rule};
-use crate::workflow::campaign::subject::{lab_of, select};
+use crate::workflow::campaign::subject::{Own, lab_of, select};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
-pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
+pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
     if args.rules {
         return output::print(rules().as_bytes());
     }
@@ -24,6 +25,9 @@ pub(super) fn run(args: &ListArgs) -> Result<Exit, Failed> {
     if !names.is_empty() {
         let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
         lab.keep(&select(&lab, &options, solution.as_ref(), &names, None)?);
+    } else if own.implementation.0.library_timeout().is_some() || solution.as_ref().is_some_and(Solution::is_library) {
+        let of_raft: Vec<_> = lab.tests().filter(|test| test.lab() == LabKind::Raft).cloned().collect();
+        lab.keep(&of_raft);
     }
     output::print(tests(&lab).as_bytes())
 }

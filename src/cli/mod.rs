@@ -144,7 +144,7 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
         Command::Report(args) => report::run(&args),
         Command::Compare(args) => compare::run(&args),
         Command::Grep(args) => grep::run(&args, color),
-        Command::List(args) => list::run(&args),
+        Command::List(args) => list::run(&args, own),
         Command::Bugs(args) => match bugs {
             Some(run) => run(&args),
             None => Err(Failed::usage("only raftlab itself has the command `bugs`")),

@@ -82,6 +82,8 @@ fn tinykv_runs_without_an_adapter() {
     let wrong = tinykv().with("raft/raft.go", "&Progress{Next:", "&Progress{Match: r.RaftLog.last().Index, Next:");
     once(&wrong, "3B/rejoin").says(1, &["match truth", "&Progress{Match: r.RaftLog"]);
     let wrong = tinykv().with("raft/rawnode.go", "Term: saved.Term, Vote: saved.Vote, ", "");
+    // Like a solution of project 2A, this one also reads its members only from `Config.peers`.
+    let wrong = wrong.with("raft/rawnode.go", "members.Nodes", "members.Nodes[:0]");
     once(&wrong, "3C/persist1").says(1, &["term monotonicity"]);
     let empty =
         tinykv().with("raft/rawnode.go", "(*RawNode, error) {", "(*RawNode, error) { return nil, nil }\nfunc f() {");
@@ -93,7 +95,14 @@ fn new_adapter_says_what_to_write_and_checks_its_settings() {
     let empty = Solution(Bench::new());
     empty.run(&["new", "--adapter", "src"]).says(0, &["an empty adapter in Go"]);
     once(&empty, "3A").says(1, &["not written yet: create your server", "--> adapter.go:"]);
+    let listed = empty.run(&["list"]).text().to_owned();
+    assert!(listed.contains("3X/swarm-3") && !listed.contains("4A"), "{listed}");
     once(&empty, "4A").says(2, &["a library only runs the tests of Raft"]);
     once(&empty.with_settings("[library]\nelection_timeout_ms = 0"), "3A").says(2, &["must be from 10 to 60000"]);
+    let inside = Solution(Bench::new());
+    inside.run(&["new", "--adapter", "src/adapter"]).says(0, &[]);
+    std::fs::rename(inside.0.path("src/adapter/go.mod"), inside.0.path("src/go.mod")).expect("it has a go.mod");
+    inside.0.write("src/adapter/raftlab.toml", "[library]\nelection_timeout_ms = 0");
+    once(&inside, "3A").says(2, &["adapter/raftlab.toml", "must be from 10"]);
     once(&Solution::new().with_settings("[library]"), "3A").says(2, &["`[library]` needs an `adapter.go`"]);
 }

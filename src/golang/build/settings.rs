@@ -1,5 +1,5 @@
-//! `raftlab.toml`, next to a solution's `go.mod`: the paper's names for fields that raftlab does not recognise, and the
-//! settings of a library.
+//! `raftlab.toml`, next to `go.mod` or `adapter.go`: the paper's names for fields that raftlab does not recognise, and
+//! the settings of a library.
 //!
 //! ```toml
 //! [names]
@@ -132,6 +132,10 @@ impl Settings {
     }
 
     fn file(solution: &Solution) -> PathBuf {
+        let beside_adapter = solution.root.join(&solution.package).join("raftlab.toml");
+        if solution.is_library() && beside_adapter.exists() {
+            return beside_adapter;
+        }
         let module = solution.module().map(|module| module.file);
         module.unwrap_or_else(|| solution.root.join("go.mod")).with_file_name("raftlab.toml")
     }

@@ -97,11 +97,16 @@ func (r *Raft) step(m pb.Message) {
 	}
 }
 
-func (r *Raft) lead() {
-	r.State, r.Prs = StateLeader, map[uint64]*Progress{}
+func (r *Raft) resetProgress() {
+	r.Prs = map[uint64]*Progress{}
 	for _, id := range r.members {
 		r.Prs[id] = &Progress{Next: r.RaftLog.last().Index + 1}
 	}
+}
+
+func (r *Raft) lead() {
+	r.State = StateLeader
+	r.resetProgress()
 	r.propose(nil)
 }
 

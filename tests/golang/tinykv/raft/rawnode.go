@@ -26,6 +26,7 @@ func (s *MemoryStorage) Append(entries []pb.Entry) error {
 type Config struct {
 	ID, Applied                 uint64
 	ElectionTick, HeartbeatTick int
+	peers                       []uint64
 	Storage                     interface {
 		InitialState() (pb.HardState, pb.ConfState, error)
 		Entries(first, end uint64) ([]pb.Entry, error)
@@ -49,6 +50,10 @@ func NewRawNode(config *Config) (*RawNode, error) {
 	entries, err := config.Storage.Entries(1, math.MaxUint64)
 	log := &RaftLog{entries: append([]pb.Entry{{}}, entries...), committed: saved.Commit, stabled: uint64(len(entries))}
 	r := &Raft{config: config, Term: saved.Term, Vote: saved.Vote, RaftLog: log, members: members.Nodes}
+	if len(config.peers) > 0 {
+		r.members = config.peers
+	}
+	r.resetProgress()
 	r.resetTimer()
 	return &RawNode{r}, err
 }

@@ -69,6 +69,12 @@ func start(env *library.Env) library.Node {
 	config := raft.Config{ID: env.ID, ElectionTick: 10, HeartbeatTick: 2, Storage: n.storage, Applied: env.Store.Snapshot().Index}
 	raw, err := raft.NewRawNode(&config)
 	must(err)
+	if len(raw.Raft.Prs) == 0 {
+		// Until project 2B, the course passes the members in this field. Some later solutions refuse to get both.
+		*library.Field[[]uint64](&config, "peers") = slices.Clone(env.IDs)
+		raw, err = raft.NewRawNode(&config)
+		must(err)
+	}
 	// The course's tests use these fields, so all solutions have them.
 	n.raw, n.commit = raw, library.Field[uint64](raw.Raft.RaftLog, "committed")
 	n.log = library.Field[[]pb.Entry](raw.Raft.RaftLog, "entries")
@@ -121,7 +127,8 @@ func (n *node) advance() {
 	if last.Index >= store.Snapshot().Index+n.env.SnapshotInterval {
 		store.Compact(last.Index, last.Term, n.env.Snapshot(last.Index))
 		store.Sync()
-		must(n.storage.Compact(last.Index))
+		// The course always keeps two applied entries. The only error says that fewer are left.
+		_ = n.storage.Compact(max(last.Index, 2) - 2)
 	}
 	n.raw.Advance(ready)
 }
