@@ -17,6 +17,7 @@ mod toolchains;
 mod verdict;
 mod watch;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use common::diagram::opens_at_the_failure;
@@ -216,18 +217,27 @@ fn planted_bugs_are_caught() {
     catches_bugs(&reference().join("bugs"), || Solution::new().with_services());
 }
 
-/// Adds each patch in a folder to a correct solution, and plays the tests that it names.
+/// Adds each patch in a folder to a correct solution, and plays the tests that it names. Of the patches that the same
+/// rules find, it only plays the first. `ci/night.sh` sets `TEST_WHOLE_GALLERY`, and so plays all.
 fn catches_bugs(folder: &Path, correct: fn() -> Solution) {
     let mut missed = Vec::new();
-    for entry in std::fs::read_dir(folder).expect("there are bugs").flatten() {
+    let mut covered = BTreeSet::new();
+    let mut entries: Vec<_> = std::fs::read_dir(folder).expect("there are bugs").flatten().collect();
+    entries.sort_by_key(std::fs::DirEntry::file_name);
+    for entry in entries {
         let patch = std::fs::read_to_string(entry.path()).expect("it is text");
+        let solution = correct().with_bug(&patch);
+        let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
+        let is_first = covered.insert(rules.to_owned());
+        if !is_first && std::env::var_os("TEST_WHOLE_GALLERY").is_none() {
+            continue;
+        }
         let places = patch.lines().find_map(|line| line.strip_prefix("where: ")).expect("it says where");
         let places: Vec<&str> = places.split(' ').collect();
         let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
         let play =
             ["-n", iterations, "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
-        let ended = correct().with_bug(&patch).run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
-        let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
+        let ended = solution.run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
         let found: Vec<Value> =
             ended.json_of("run").iter().map(|run| run["failure"]["rule"].clone()).filter(Value::is_string).collect();
         if ended.code != Some(1) || !rules.split(", ").any(|rule| found.contains(&rule.into())) {

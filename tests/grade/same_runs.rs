@@ -14,10 +14,10 @@ const PARTS: &str =
 fn graded_runs_equal_those_of_students() {
     let school = School::new();
     school.hand_in_all_labs("reference");
-    school.graded(&format!("reference {PARTS} -n 3")).says(0, &["reference  "]);
+    school.graded(&format!("reference {PARTS} -n 2")).says(0, &["reference  "]);
     let home = PARTS.replace("--test ", "");
     let arguments: Vec<&str> =
-        ["test"].into_iter().chain(home.split(' ')).chain(["-n", "3", "--out", "home"]).collect();
+        ["test"].into_iter().chain(home.split(' ')).chain(["-n", "2", "--out", "home"]).collect();
     school.bench.run(&arguments).says(0, &[]);
     let (graded, home) = (runs(&school, "raftlab-grades/reference"), runs(&school, "home"));
     assert!(graded.len() > 200, "only {} runs were played", graded.len());

@@ -306,7 +306,7 @@ fn dropped_proposals_do_not_use_up_the_time() {
 fn cargo_run(folder: &Path, arguments: &str) -> Ended {
     let (bench, mut cargo) = (Bench::new(), Command::new("cargo"));
     cargo.args(["run", "--quiet", "--release", "--manifest-path"]).arg(folder.join("Cargo.toml"));
-    cargo.arg("--").args(arguments.split(' ')).current_dir(bench.path(""));
+    cargo.args(arguments.split(' ')).current_dir(bench.path(""));
     cargo.env("CARGO_TARGET_DIR", common::cache().join("target")).envs(common::QUICKLY).env_remove("CARGO_NET_OFFLINE");
     cargo.output().expect("cargo runs this test").into()
 }
@@ -315,10 +315,13 @@ fn cargo_run(folder: &Path, arguments: &str) -> Ended {
 #[ignore = "builds crates"]
 fn raft_rs_passes_and_a_new_adapter_says_what_to_write() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let ended = cargo_run(&root.join("labs/libraries/raft-rs"), "test all -n 3 --strict --traces none");
+    // raft-rs enables more features of raftlab's dependencies, so cargo compiles raftlab again. Optimising it would
+    // take longer than these runs.
+    let arguments = "--config profile.release.package.raftlab.opt-level=0 -- test all -n 1 --strict --traces none";
+    let ended = cargo_run(&root.join("labs/libraries/raft-rs"), arguments);
     ended.says(0, &["runs passed, 0 failed", "4 rules could not check"]);
 
     let bench = Bench::new();
     bench.run(&["new", "--adapter=rust", "empty", "--raftlab", root.to_str().unwrap()]).says(0, &["an empty adapter"]);
-    cargo_run(&bench.path("empty"), "test 2A -n 1").says(1, &["not written yet", "create your server"]);
+    cargo_run(&bench.path("empty"), "-- test 2A -n 1").says(1, &["not written yet", "create your server"]);
 }

@@ -15,8 +15,6 @@ use crate::reference_kv as kv;
 use crate::reference_raft as raft;
 use crate::reference_shardkv as shardkv;
 
-const ITERATIONS: u64 = 5;
-
 /// For each test, the number of log indices that it uses if no command is submitted twice, or the number of
 /// operations that its clients count. These numbers follow from the scenario, and agree with the course's own
 /// figures.
@@ -49,7 +47,8 @@ const OPS: [(&str, u64); 22] = [
 #[ignore = "slow: ci/check.sh --full runs it"]
 fn reference_passes_every_test() {
     for test in Lab::course(Edition::To2023).tests() {
-        for run in runs(test) {
+        // `ci/check.sh --full` also plays 20 iterations through the command line.
+        for run in runs(test, 1) {
             assert!(run.outcome.passed(), "{}: {:?}", test.path(), run.outcome);
             assert!(run.figures.virtual_time <= test.time_limit, "{}: {:?}", test.path(), run.figures);
         }
@@ -61,14 +60,14 @@ fn reference_uses_one_index_for_each_command() {
     let lab = Lab::course(Edition::To2023);
     for (name, expected) in OPS {
         let test = lab.tests().find(|test| test.info.name == name).expect("the course has it");
-        let ops: Vec<u64> = runs(test).iter().map(|run| run.figures.ops).collect();
+        let ops: Vec<u64> = runs(test, 5).iter().map(|run| run.figures.ops).collect();
         // With some seeds, a leader is deposed, and a command is submitted again.
         assert_eq!(ops.iter().min(), Some(&expected), "{name}: {ops:?}");
     }
 }
 
-fn runs(test: &Test) -> Vec<Run> {
-    let seeds = (1..=ITERATIONS).map(|iteration| Seed(0x5eed).of_run(&test.info.name, iteration));
+fn runs(test: &Test, iterations: u64) -> Vec<Run> {
+    let seeds = (1..=iterations).map(|iteration| Seed(0x5eed).of_run(&test.info.name, iteration));
     let submission = Submission::raft(raft::make)
         .with_kv(kv::make_server, kv::make_clerk)
         .with_controller(controller::make_server, controller::make_clerk)
