@@ -32,6 +32,11 @@ tests() {
         "$@" -Zunstable-options --report-time
 }
 
+# Runs a command with the settings of the tests that build crates, so that it can share their libraries.
+like_tests() {
+    env "$unstable" CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_LTO=off "$@"
+}
+
 build() { cargo test --locked --features grade --no-run --quiet; }
 
 quick() {
@@ -57,10 +62,10 @@ inspect() {
     rustfmt --edition 2024 --check labs/libraries/*/src/main.rs labs/libraries/empty/main.rs
 
     step "lints"
-    cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
     for manifest in labs/libraries/*/Cargo.toml; do
-        cargo clippy --manifest-path "$manifest" --target-dir "$target/adapters" -- -D warnings
+        like_tests cargo clippy --release --manifest-path "$manifest" --target-dir "$target/tmp/grade/target" -- -D warnings
     done
+    cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
     ci/lint.sh
 
     step "documentation"
@@ -107,8 +112,7 @@ full() {
     # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
     # for the service. They use the libraries that tests/suite/student.rs has already compiled.
     step "known bugs are caught"
-    env "$unstable" CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_LTO=off "$raftlab" \
-        bugs commit-prior-term-by-counting no-duplicate-detection --iterations 5 --cache "$target/tmp/grade"
+    like_tests "$raftlab" bugs commit-prior-term-by-counting no-duplicate-detection --iterations 5 --cache "$target/tmp/grade"
 
     # The same seeds give the same runs, with any number of workers.
     step "one worker and two give the same digest"

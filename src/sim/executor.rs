@@ -175,7 +175,7 @@ impl Sim {
         }
     }
 
-    /// Returns how many WebAssembly instructions were reported to [`Sim::count_instructions`].
+    /// Returns how many WebAssembly instructions were reported to `Sim::count_instructions`.
     pub fn instructions(&self) -> u64 {
         self.0.instructions.get()
     }

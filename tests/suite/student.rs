@@ -181,8 +181,11 @@ fn every_command_works(student: &Crate) {
             // `is_tidy` has run it, with the libraries that are already compiled.
             continue;
         }
-        // A few iterations are enough to show that the command works.
-        let command = command.split(" -n ").next().expect("there is something before").replace(" --open", "");
+        let command = match command.split_once(" -n ") {
+            // Long campaigns repeat what the callers play, so this only checks that their parts exist.
+            Some((campaign, _)) => campaign.replace(" -- test ", " -- list "),
+            None => command.replace(" --open", ""),
+        };
         let shortened = if command.contains(" test ") && command.contains(" -- ") { " -n 1" } else { "" };
         student.types(&format!("{command}{shortened}")).says(0, &[]);
     }
@@ -193,7 +196,7 @@ fn every_command_works(student: &Crate) {
 fn solution_passes_and_its_readme_commands_work() {
     let solution = Crate::new("solution", &["--solution"]);
     solution.is_tidy();
-    solution.raftlab("test 2A 2B -n 2 --traces none").says(0, &["0 failed"]);
+    solution.raftlab("test 2A 2B kv-one-key 4A shards-static -n 1 --traces none").says(0, &["0 failed"]);
     every_command_works(&solution);
 }
 
