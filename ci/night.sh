@@ -30,9 +30,10 @@ case "$*" in
         ;;
     platforms | fuzz) exec "ci/$1.sh" ;;
     libraries)
-        for manifest in labs/libraries/*/Cargo.toml; do
-            cargo run --release --manifest-path "$manifest" -- test all -n 50 --check-determinism --traces none
-        done
+        play=(test all -n 50 --check-determinism --traces none)
+        cargo run --release --manifest-path labs/libraries/raft-rs/Cargo.toml -- "${play[@]}"
+        # openraft is known to break this rule; see docs/libraries.md.
+        cargo run --release --manifest-path labs/libraries/openraft/Cargo.toml -- "${play[@]}" --rules all,-durable-acknowledgements
         exit 0
         ;;
     semver)

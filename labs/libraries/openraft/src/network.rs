@@ -2,7 +2,8 @@
 
 use std::error::Error;
 
-use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
+use futures_util::FutureExt;
+use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError};
 use openraft::network::{RPCOption, RaftNetworkFactory, v2::RaftNetworkV2};
 use openraft::raft::{self, AppendEntriesResponse as Appended};
 use openraft::type_config::alias::{SnapshotMetaOf, VoteOf};
@@ -37,7 +38,7 @@ impl Client {
     async fn call<T: DeserializeOwned>(&self, meaning: Meaning, request: Request, option: RPCOption) -> Reply<T> {
         let call = self.0.env.call(self.1, meaning, &to_stdvec(&request).expect("it is plain data"));
         let reply = self.0.env.ctx().timeout(option.hard_ttl(), call).await.flatten();
-        Ok(postcard::from_bytes(&reply.unwrap_or_default()).map_err(|missing| Unreachable::new(&missing))?)
+        Ok(postcard::from_bytes(&reply.unwrap_or_default()).map_err(|missing| NetworkError::new(&missing))?)
     }
 }
 
@@ -62,9 +63,13 @@ impl RaftNetworkV2<Types> for Client {
         &mut self,
         vote: VoteOf<Types>,
         snapshot: Snapshot,
-        _: impl Future<Output = ReplicationClosed>,
+        cancel: impl Future<Output = ReplicationClosed>,
         o: RPCOption,
     ) -> Result<raft::SnapshotResponse<Types>, StreamingError<Types>> {
+        // Otherwise, a deposed leader would go on, and send newer snapshots in its old term.
+        if let Some(closed) = cancel.now_or_never() {
+            return Err(closed.into());
+        }
         let (index, log_term) = position(snapshot.meta.last_log_id);
         let meaning = Meaning::Snapshot { term: vote.leader_id.term, index, log_term };
         Ok(self.call(meaning, Request::Snapshot(vote, snapshot.meta, snapshot.snapshot), o).await?)
