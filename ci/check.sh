@@ -62,6 +62,7 @@ inspect() {
     rustfmt --edition 2024 --check labs/libraries/*/src/main.rs labs/libraries/empty/main.rs
 
     step "lints"
+    # The adapters come first, because later tests need the lock of this target folder.
     for manifest in labs/libraries/*/Cargo.toml; do
         like_tests cargo clippy --release --manifest-path "$manifest" --target-dir "$target/tmp/grade/target" -- -D warnings
     done

@@ -1,5 +1,5 @@
 //! A student's way from an empty folder to a passing 4B. The tests run `raftlab new`, compile the new crate with
-//! cargo, and run every command in its README.
+//! cargo, and check the commands in its README.
 //!
 //! The patches in `tests/student` write a Raft and a service into the skeleton, part by part. They may have to change
 //! when the skeleton changes.
@@ -165,7 +165,7 @@ fn each_part_passes_once_it_is_written() {
     every_command_works(&student);
 }
 
-/// Runs every command in the crate's README.
+/// Runs the commands in the crate's README, except for long campaigns.
 #[track_caller]
 fn every_command_works(student: &Crate) {
     let readme = fs::read_to_string(student.bench.path(student.name).join("README.md")).expect("there is one");
@@ -182,7 +182,7 @@ fn every_command_works(student: &Crate) {
             continue;
         }
         let command = match command.split_once(" -n ") {
-            // Long campaigns repeat what the callers play, so this only checks that their parts exist.
+            // Long campaigns mostly repeat other tests, so this only checks that their parts exist.
             Some((campaign, _)) => campaign.replace(" -- test ", " -- list "),
             None => command.replace(" --open", ""),
         };

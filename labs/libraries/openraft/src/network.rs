@@ -66,7 +66,7 @@ impl RaftNetworkV2<Types> for Client {
         cancel: impl Future<Output = ReplicationClosed>,
         o: RPCOption,
     ) -> Result<raft::SnapshotResponse<Types>, StreamingError<Types>> {
-        // Otherwise, a deposed leader would go on, and send newer snapshots in its old term.
+        // Without this check, a deposed leader would send newer snapshots in its old term.
         if let Some(closed) = cancel.now_or_never() {
             return Err(closed.into());
         }
