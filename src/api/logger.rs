@@ -69,6 +69,7 @@ pub struct LogScope {
 
 impl LogScope {
     /// Enters the scope. Does nothing if `trace` does not want log lines.
+    #[inline]
     pub fn enter(trace: &Rc<Trace>, server: Incarnation) -> LogScope {
         let entered = trace.wants_log_lines();
         if entered {
@@ -79,6 +80,7 @@ impl LogScope {
 }
 
 impl Drop for LogScope {
+    #[inline]
     fn drop(&mut self) {
         if self.entered {
             SCOPES.with_borrow_mut(Vec::pop);

@@ -157,6 +157,9 @@ impl Flavor for Buffer<'_> {
         match bytes {
             // Most numbers are encoded as a single byte.
             [byte] => self.0.push(*byte),
+            // A copy of a known size needs no call. Most commands have eight bytes.
+            [first, second] => self.0.extend_from_slice(&[*first, *second]),
+            _ if let Ok(word) = <&[u8; 8]>::try_from(bytes) => self.0.extend_from_slice(word),
             _ => self.0.extend_from_slice(bytes),
         }
         Ok(())

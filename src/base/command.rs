@@ -18,15 +18,20 @@ const DESCRIBED: usize = 140;
 #[derive(Clone)]
 pub struct Command(Repr);
 
-/// Nearly all commands are integers, so these are stored without an allocation.
-///
-/// Invariant: eight bytes are never `Bytes`.
+/// Nearly all commands are integers, so these are stored without an allocation. Logs are copied all the time, so the others
+/// only take a pointer.
 #[derive(Clone)]
+// A shorter tag would leave the integer unaligned, which makes a copy several times as slow.
+#[repr(u64)]
 enum Repr {
     Integer([u8; 8]),
-    Bytes(Bytes),
-    /// A command, and what traces show for it.
-    Described(Arc<(Command, String)>),
+    Shared(Arc<Shared>),
+}
+
+struct Shared {
+    bytes: Bytes,
+    /// What traces show for the command.
+    description: Option<String>,
 }
 
 impl PartialEq for Command {
@@ -54,12 +59,9 @@ impl Command {
     }
 
     /// Returns the command as an integer, or none if it is not eight bytes long.
+    #[inline]
     pub fn as_integer(&self) -> Option<u64> {
-        match self.0 {
-            Repr::Integer(bytes) => Some(u64::from_le_bytes(bytes)),
-            Repr::Bytes(_) => None,
-            Repr::Described(ref described) => described.0.as_integer(),
-        }
+        self.as_bytes().try_into().ok().map(u64::from_le_bytes)
     }
 
     /// Lets traces show `value` instead of the bytes, on all servers. A service passes the request that it has encoded.
@@ -70,26 +72,34 @@ impl Command {
             return self;
         }
         let text = super::shortened(&format!("{value:?}"), DESCRIBED).replace(char::is_control, " ");
-        Command(Repr::Described(Arc::new((self, text))))
+        let bytes = match &self.0 {
+            Repr::Integer(bytes) => Bytes::copy_from_slice(bytes),
+            Repr::Shared(shared) => shared.bytes.clone(),
+        };
+        Command::shared(bytes, Some(text))
+    }
+
+    fn shared(bytes: Bytes, description: Option<String>) -> Command {
+        Command(Repr::Shared(Arc::new(Shared { bytes, description })))
     }
 
     pub(crate) fn description(&self) -> Option<&str> {
-        if let Repr::Described(described) = &self.0 { Some(&described.1) } else { None }
+        if let Repr::Shared(shared) = &self.0 { shared.description.as_deref() } else { None }
     }
 
     /// Returns the command's bytes.
+    #[inline]
     pub fn as_bytes(&self) -> &[u8] {
         match &self.0 {
             Repr::Integer(bytes) => bytes,
-            Repr::Bytes(bytes) => bytes,
-            Repr::Described(described) => described.0.as_bytes(),
+            Repr::Shared(shared) => &shared.bytes,
         }
     }
 }
 
 impl Default for Command {
     fn default() -> Command {
-        Command(Repr::Bytes(Bytes::new()))
+        Command::shared(Bytes::new(), None)
     }
 }
 
@@ -97,7 +107,7 @@ impl From<Bytes> for Command {
     fn from(bytes: Bytes) -> Command {
         match bytes.as_ref().try_into() {
             Ok(integer) => Command(Repr::Integer(integer)),
-            Err(_) => Command(Repr::Bytes(bytes)),
+            Err(_) => Command::shared(bytes, None),
         }
     }
 }
@@ -109,15 +119,17 @@ impl From<String> for Command {
 }
 
 impl From<&[u8]> for Command {
+    #[inline]
     fn from(bytes: &[u8]) -> Command {
         match bytes.try_into() {
             Ok(integer) => Command(Repr::Integer(integer)),
-            Err(_) => Command(Repr::Bytes(Bytes::copy_from_slice(bytes))),
+            Err(_) => Command::shared(Bytes::copy_from_slice(bytes), None),
         }
     }
 }
 
 impl Serialize for Command {
+    #[inline]
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_bytes(self.as_bytes())
     }

@@ -34,6 +34,7 @@ impl Instant {
     }
 
     /// Returns the time from `earlier` to `self`, or zero if `earlier` is later.
+    #[inline]
     pub const fn since(self, earlier: Instant) -> Duration {
         Duration::from_micros(self.0.saturating_sub(earlier.0))
     }
@@ -43,6 +44,7 @@ impl Add<Duration> for Instant {
     type Output = Instant;
 
     /// Drops fractions of a microsecond. The sum saturates far beyond the length of any run.
+    #[inline]
     fn add(self, duration: Duration) -> Instant {
         let micros = duration.as_secs().saturating_mul(1_000_000).saturating_add(u64::from(duration.subsec_micros()));
         Instant(self.0.saturating_add(micros))

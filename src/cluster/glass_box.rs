@@ -108,12 +108,14 @@ impl GlassBox {
             viewer.trace.show(&Event::Unread { server: viewer.server, variables });
         }
         let mut inspection = shown.inspection();
-        inspection.election_deadline = inspection.election_deadline.filter(|_| viewer.has_true_time);
+        if !viewer.has_true_time {
+            inspection.election_deadline = None;
+        }
         let first = self.saves.is_none();
         let saved = self.was_saved(viewer.disk);
-        let before = std::mem::replace(&mut self.inspection, inspection);
-        let news = first || is_news(&before, &inspection);
-        let ends_otherwise = ends(&before) != ends(&inspection) || self.log.ends_otherwise(shown);
+        let news = first || is_news(&self.inspection, &inspection);
+        let ends_otherwise = ends(&self.inspection) != ends(&inspection) || self.log.ends_otherwise(shown);
+        self.inspection = inspection;
         let kept = if saved || ends_otherwise { self.look_at_log(shown) } else { None };
         let progressed = self.look_at_progress(shown, viewer.servers);
         if news || progressed || kept.is_some() {
@@ -153,9 +155,12 @@ impl GlassBox {
     }
 
     /// Updates the leader's progress of each follower. Returns whether it has changed.
+    #[inline]
     fn look_at_progress(&mut self, shown: &dyn Inspect, servers: usize) -> bool {
         if self.inspection.role != Role::Leader {
-            return !std::mem::take(&mut self.progress).is_empty();
+            let has_led = !self.progress.is_empty();
+            self.progress.clear();
+            return has_led;
         }
         self.scratch.resize(servers, Progress::default());
         shown.progress(&mut self.scratch);

@@ -178,7 +178,7 @@ impl Sampler {
             return;
         };
         let Sampler { servers, disk, trace, .. } = self;
-        let has_true_time = self.sim.with_clock_of(self.group).now() == self.sim.now();
+        let has_true_time = self.sim.has_true_time(self.group);
         let viewer = Viewer { server: self.incarnation, servers: *servers, disk, trace, has_true_time };
         self.glass_box.borrow_mut().look(shown, &viewer);
     }

@@ -75,9 +75,6 @@ impl Heard {
         HANDLED = 28;
     }
 
-    /// Number of kinds.
-    pub(super) const KINDS: usize = 29;
-
     pub(super) const NOTHING: Heard = Heard(0);
 
     /// Returns the union of both sets.
@@ -85,22 +82,10 @@ impl Heard {
         Heard(self.0 | other.0)
     }
 
-    /// Returns whether the set contains the kind with this number.
-    pub(super) const fn has(self, kind: usize) -> bool {
-        self.0 & 1 << kind != 0
-    }
-
-    /// Returns the numbers of all kinds in the set.
+    /// Returns whether both sets have a kind in common.
     #[inline]
-    pub(super) fn kinds(self) -> impl Iterator<Item = usize> {
-        let mut left = self.0;
-        std::iter::from_fn(move || {
-            let kind = left.trailing_zeros() as usize;
-            (left != 0).then(|| {
-                left &= left - 1;
-                kind
-            })
-        })
+    pub(super) const fn overlaps(self, other: Heard) -> bool {
+        self.0 & other.0 != 0
     }
 
     /// Returns the kinds of an event that `world` has already recorded.

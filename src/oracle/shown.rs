@@ -54,6 +54,7 @@ impl Shown {
         Shown { lacks_raft: true, ..Shown::watched() }
     }
 
+    #[inline]
     pub(super) fn observe(&mut self, event: &Event<'_>) {
         match event {
             Event::RequestSent { description, .. } => self.requests |= **description != Description::Other,

@@ -225,6 +225,7 @@ impl World {
     }
 
     /// Records an event, before the rules check it.
+    #[inline]
     pub(super) fn observe(&mut self, at: Instant, event: &Event<'_>) {
         self.members.observe(event);
         self.configurations.observe(at, event);
@@ -287,6 +288,7 @@ impl World {
     }
 
     /// Records the consequences of an event, after the rules have checked it.
+    #[inline]
     pub(super) fn settle(&mut self, event: &Event<'_>) {
         let Event::Inspected { server, .. } = *event else { return };
         if self.is_outside_only || self.half_lit || self.lacks(Variables::LOG) {

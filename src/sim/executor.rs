@@ -145,6 +145,7 @@ struct AtWork {
 
 impl Sim {
     /// Returns the current virtual time.
+    #[inline]
     pub fn now(&self) -> Instant {
         let now = self.0.clock.now();
         self.drift().map_or(now, |drift| Instant::from_micros(drift.read(now.as_micros())))
@@ -325,6 +326,7 @@ impl Sim {
         self.0.tasks.borrow().is_paused(group)
     }
 
+    #[inline]
     pub(super) fn insert_timer(&self, instant: Instant, action: Action) -> TimerKey {
         self.0.timers.borrow_mut().insert(self.earliest(instant), action)
     }
@@ -413,7 +415,7 @@ impl Core {
         let Some(task) = self.tasks.borrow_mut().take(choice) else { return };
         let Taken { key, group, observed, spawned, mut future, waker } = task;
         if observed && let Some(until) = self.delay_of(group, key, spawned) {
-            self.tasks.borrow_mut().put_back(key, future, None);
+            self.tasks.borrow_mut().put_back(key, future, waker.clone(), None);
             self.timers.borrow_mut().insert(until, Action::Wake { waker, group: Some(group) });
             return;
         }
@@ -426,7 +428,7 @@ impl Core {
         let pending = future.as_mut().poll(&mut Context::from_waker(&waker)).is_pending();
         let wait = place::noted();
         let rest = if pending {
-            self.tasks.borrow_mut().put_back(key, future, wait)
+            self.tasks.borrow_mut().put_back(key, future, waker, wait)
         } else {
             self.tasks.borrow_mut().remove(key);
             Some(future)
@@ -450,6 +452,7 @@ impl Core {
         (until > self.clock.now()).then_some(until)
     }
 
+    #[inline]
     fn set_at_work(&self, at_work: Option<AtWork>) -> Option<AtWork> {
         // Code between two tasks is short, so the pulse keeps showing the previous one.
         if let (Some(pulse), Some(AtWork { group, task })) = (&self.pulse, at_work) {
@@ -458,7 +461,15 @@ impl Core {
         self.at_work.replace(at_work)
     }
 
+    #[inline]
     fn end_step(&self) {
+        if !self.after_step.borrow().is_empty() {
+            self.do_after_step();
+        }
+    }
+
+    #[cold]
+    fn do_after_step(&self) {
         while !self.after_step.borrow().is_empty() {
             let actions = self.after_step.take();
             actions.into_iter().for_each(|action| action());

@@ -117,6 +117,12 @@ impl Sim {
         Sim(self.0.clone(), Some(group))
     }
 
+    /// Returns whether the clock of a group shows the true time.
+    #[inline]
+    pub(crate) fn has_true_time(&self, group: GroupId) -> bool {
+        self.0.paces.borrow().is_empty() || self.with_clock_of(group).now() == self.0.clock.now()
+    }
+
     #[inline]
     pub(super) fn drift(&self) -> Option<Drift> {
         let group = self.1?;

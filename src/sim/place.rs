@@ -77,16 +77,19 @@ thread_local! {
 
 /// Records that the running task waits for `on`, which was called at `place`. If there are several records in one
 /// poll, the last one counts.
+#[inline]
 pub fn waits(on: &'static str, place: Place) {
     NOTED.set(Some(Wait { on, place }));
 }
 
 /// Clears the record of the running task.
+#[inline]
 pub fn forget_wait() {
     NOTED.set(None);
 }
 
 /// Returns the record of the latest poll.
+#[inline]
 pub(crate) fn noted() -> Option<Wait> {
     NOTED.get()
 }

@@ -42,7 +42,8 @@ pub(super) struct Task {
     wait: Option<Wait>,
     /// None while the task is being polled.
     pub(super) future: Option<BoxedTask>,
-    pub(super) waker: Waker,
+    /// Also none during a poll. Moving it saves two atomic operations.
+    waker: Option<Waker>,
     queued: bool,
 }
 
@@ -113,13 +114,23 @@ impl Tasks {
     }
 
     /// Adds a task that is ready to be polled.
+    #[inline]
     pub(super) fn insert(&mut self, group: GroupId, observed: bool, spawned: Place, future: BoxedTask) {
         self.serial += 1;
         let serial = self.serial;
         let entry = self.slots.vacant_entry();
         let slot = entry.key();
         let waker = Waker::from(Arc::new(TaskWaker(TaskKey { run: self.run, serial, slot })));
-        entry.insert(Task { serial, group, observed, spawned, wait: None, future: Some(future), waker, queued: true });
+        entry.insert(Task {
+            serial,
+            group,
+            observed,
+            spawned,
+            wait: None,
+            future: Some(future),
+            waker: Some(waker),
+            queued: true,
+        });
         self.queue_of(group).push(slot);
     }
 
@@ -133,8 +144,11 @@ impl Tasks {
     }
 
     /// Moves each woken task to its ready queue, once.
+    #[inline]
     pub(super) fn collect_woken(&mut self) {
-        WOKEN.with_borrow_mut(|woken| {
+        // Unlike `with`, this is always inlined. It cannot fail while a simulation runs.
+        let _ = WOKEN.try_with(|woken| {
+            let mut woken = woken.borrow_mut();
             if self.ignores_wake_order {
                 woken.sort_unstable_by_key(|key| key.serial);
             }
@@ -157,20 +171,30 @@ impl Tasks {
     }
 
     /// Takes a ready task out for polling. `choice` is its position in the ready queue.
+    #[inline]
     pub(super) fn take(&mut self, choice: usize) -> Option<Taken> {
         let slot = self.ready.swap_remove(choice);
         let task = self.slots.get_mut(slot)?;
         task.queued = false;
         let key = TaskKey { run: self.run, serial: task.serial, slot };
-        let (group, observed, spawned, waker) = (task.group, task.observed, task.spawned, task.waker.clone());
-        Some(Taken { key, group, observed, spawned, future: task.future.take()?, waker })
+        let Task { group, observed, spawned, .. } = *task;
+        Some(Taken { key, group, observed, spawned, future: task.future.take()?, waker: task.waker.take()? })
     }
 
     /// Puts a pending task back after its poll. Returns the future if the task was cancelled during the poll.
-    pub(super) fn put_back(&mut self, key: TaskKey, future: BoxedTask, wait: Option<Wait>) -> Option<BoxedTask> {
+    #[inline]
+    pub(super) fn put_back(
+        &mut self,
+        key: TaskKey,
+        future: BoxedTask,
+        waker: Waker,
+        wait: Option<Wait>,
+    ) -> Option<BoxedTask> {
         match self.slots.get_mut(key.slot) {
             Some(task) if task.serial == key.serial => {
-                (task.future, task.wait) = (Some(future), wait);
+                task.future = Some(future);
+                task.waker = Some(waker);
+                task.wait = wait;
                 None
             }
             _ => Some(future),

@@ -39,6 +39,7 @@ pub(super) struct Timers {
 }
 
 impl Timers {
+    #[inline]
     pub(super) fn insert(&mut self, at: Instant, action: Action) -> TimerKey {
         self.sequence += 1;
         let slot = self.actions.insert((self.sequence, action)) as u32;
@@ -48,6 +49,7 @@ impl Timers {
     }
 
     /// Cancels a timer and returns its action. The heap skips its entry later.
+    #[inline]
     pub(super) fn cancel(&mut self, key: TimerKey) -> Option<Action> {
         match self.actions.get(key.slot as usize) {
             Some((sequence, _)) if *sequence == key.sequence => Some(self.actions.remove(key.slot as usize).1),
@@ -94,6 +96,7 @@ impl Timers {
     }
 
     /// Removes and returns the next action if it is due at `now` and its sequence number is at most `newest`.
+    #[inline]
     pub(super) fn pop_due(&mut self, now: Instant, newest: u64) -> Option<Action> {
         self.next_instant()?;
         let Reverse((at, key)) = *self.heap.peek()?;

@@ -27,6 +27,10 @@ debug = false
 overflow-checks = true
 ";
 
+/// Those of raftlab's own settings for libraries that apply without features. Cargo ignores the profiles of a dependency, so
+/// each crate has to repeat them.
+pub(crate) const OVERRIDES: &str = include_str!("overrides.toml");
+
 /// Where a crate gets raftlab from.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Raftlab {
@@ -101,6 +105,14 @@ impl Raftlab {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn overrides_are_those_of_raftlab() {
+        let [own, repeated] = [OWN, OVERRIDES].map(|text| text.parse::<Table>().expect("it is TOML"));
+        for (name, setting) in repeated["profile"]["release"]["package"].as_table().expect("it is a table") {
+            assert_eq!(own["profile"]["release"]["package"].get(name), Some(setting), "{name}");
+        }
+    }
 
     #[test]
     fn package_uses_the_versions_of_raftlab() {

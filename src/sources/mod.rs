@@ -30,6 +30,7 @@ mod tests;
 mod tests_only;
 
 pub use listing::{Line, Listing};
+pub(crate) use manifest::OVERRIDES;
 pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manifest};
 pub use package::{Package, Source};
 pub use search::{Sighting, search};

@@ -506,6 +506,7 @@ pub enum Event<'a> {
 
 impl Event<'_> {
     /// Adds the event to `digest`, without formatting anything.
+    #[inline]
     pub(super) fn fold(&self, digest: &mut Digest) {
         match *self {
             Event::Began { servers } => fold(digest, 1, &[servers as u64]),

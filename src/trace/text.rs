@@ -450,17 +450,32 @@ struct Line {
     last: Option<(Instant, [u8; 10])>,
 }
 
+/// The digits of 00 to 99, which save every second division.
+const PAIRS: [[u8; 2]; 100] = {
+    let mut pairs = [[0; 2]; 100];
+    let mut number = 0;
+    while number < 100 {
+        pairs[number as usize] = [b'0' + number / 10, b'0' + number % 10];
+        number += 1;
+    }
+    pairs
+};
+
 /// Returns the last `N` digits of a number.
+#[inline]
 fn digits<const N: usize>(mut number: u64) -> [u8; N] {
     let mut text = [0; N];
-    for digit in text.iter_mut().rev() {
-        (*digit, number) = (b'0' + (number % 10) as u8, number / 10);
+    let (odd, pairs) = text.as_rchunks_mut();
+    for pair in pairs.iter_mut().rev() {
+        *pair = PAIRS[(number % 100) as usize];
+        number /= 100;
     }
+    odd.fill(b'0' + (number % 10) as u8);
     text
 }
 
 impl Line {
-    #[inline]
+    #[inline(always)]
     fn begin(&mut self, at: Instant, topic: Topic) {
         self.instant(at);
         self.buffer.push(b' ');
@@ -477,14 +492,19 @@ impl Line {
         self.buffer.extend_from_slice(text.as_bytes());
     }
 
+    #[inline(always)]
     fn number(&mut self, number: u64) {
         // Most numbers of servers, lives and terms have one digit.
+        if number < 10 { self.buffer.push(b'0' + number as u8) } else { self.long_number(number) }
+    }
+
+    fn long_number(&mut self, number: u64) {
         match number {
-            0..=9 => self.buffer.push(b'0' + number as u8),
             // Copying a fixed number of bytes needs no call.
             10..=99 => self.buffer.extend_from_slice(&digits::<2>(number)),
             100..=999 => self.buffer.extend_from_slice(&digits::<3>(number)),
             1_000..=9_999 => self.buffer.extend_from_slice(&digits::<4>(number)),
+            10_000..=99_999 => self.buffer.extend_from_slice(&digits::<5>(number)),
             _ => self.buffer.extend_from_slice(self.digits.format(number).as_bytes()),
         }
     }
@@ -496,30 +516,34 @@ impl Line {
     }
 
     /// Writes an instant in the same form as [`Instant`]'s `Display`.
+    #[inline]
     fn instant(&mut self, at: Instant) {
+        match &self.last {
+            Some((last, text)) if *last == at => self.buffer.extend_from_slice(text),
+            _ => self.new_instant(at),
+        }
+    }
+
+    fn new_instant(&mut self, at: Instant) {
         let micros = at.as_micros();
         if micros > 999_999_999 {
             // No lab takes 1000 seconds, but the result must still be correct.
             return self.display(at);
         }
-        let text = self.last.filter(|(last, _)| *last == at).map_or_else(
-            || {
-                let mut text = [b'.'; 10];
-                text[..3].copy_from_slice(&digits::<3>(micros / 1_000_000));
-                text[4..].copy_from_slice(&digits::<6>(micros % 1_000_000));
-                text
-            },
-            |(_, text)| text,
-        );
+        let mut text = [b'.'; 10];
+        text[..3].copy_from_slice(&digits::<3>(micros / 1_000_000));
+        text[4..].copy_from_slice(&digits::<6>(micros % 1_000_000));
         self.last = Some((at, text));
         self.buffer.extend_from_slice(&text);
     }
 
+    #[inline]
     fn server(&mut self, server: ServerId) {
         self.buffer.push(b'S');
         self.number(server.number() as u64);
     }
 
+    #[inline]
     fn incarnation(&mut self, server: Incarnation) {
         self.server(server.server);
         self.buffer.push(b'.');

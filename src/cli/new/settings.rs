@@ -1,6 +1,6 @@
 //! The manifest of a new crate: its package, its dependencies, and convenient settings.
 
-use crate::sources::{Raftlab, package_manifest};
+use crate::sources::{OVERRIDES, Raftlab, package_manifest};
 
 const SETTINGS: &str = r#"
 # This crate is its own workspace, even inside another crate's folder.
@@ -13,11 +13,12 @@ unsafe_code = "forbid"
 [lints.clippy]
 await_holding_refcell_ref = "warn"
 
-# Tests play minutes of virtual time.
+# Tests simulate minutes of virtual time.
 [profile.dev]
 opt-level = 1
 
 [profile.release]
+opt-level = 2
 debug = "line-tables-only"
 # An index below 0 is a mistake, so it must cause a panic.
 overflow-checks = true
@@ -28,5 +29,5 @@ debug = false
 "#;
 
 pub(super) fn manifest(name: &str, raftlab: &Raftlab) -> String {
-    package_manifest(name, raftlab) + SETTINGS
+    package_manifest(name, raftlab) + SETTINGS + OVERRIDES
 }

@@ -121,14 +121,6 @@ macro_rules! rules {
         /// The properties of the rules of each oracle.
         const PROPERTIES: &[Properties] = &[$($properties),*];
 
-        /// The events that each oracle needs.
-        const HEARS: &[Heard] = &[$(<$($path)::+ as Oracle>::HEARS),*];
-
-        /// Passes an event to one oracle each.
-        const TELL: &[Tell] = &[$(|rules, findings, world, at, event| {
-            rules.$name.observe(findings, world, at, event);
-        }),*];
-
         impl Rules {
             pub(super) fn new(is_chosen: impl Fn(&Rule) -> bool) -> Rules {
                 Rules { $($name: Watched::new(&is_chosen)),* }
@@ -140,6 +132,14 @@ macro_rules! rules {
                 $(self.$name.check_clock(findings, world, at);)*
             }
 
+            /// Passes an event to the oracles that need one of its kinds.
+            #[inline(always)]
+            fn tell(&mut self, heard: Heard, findings: &mut Findings, world: &World, at: Instant, event: &Event<'_>) {
+                $(if heard.overlaps(<$($path)::+ as Oracle>::HEARS) {
+                    self.$name.observe(findings, world, at, event);
+                })*
+            }
+
             /// Informs the rules that the run has ended at `at`.
             pub(super) fn finish(&mut self, findings: &mut Findings, world: &World, at: Instant) {
                 $(self.$name.finish(findings, world, at);)*
@@ -148,35 +148,19 @@ macro_rules! rules {
     };
 }
 
-/// A function that passes an event to one oracle.
-type Tell = fn(&mut Rules, &mut Findings, &World, Instant, &Event<'_>);
-
-/// For each kind of event, the places in the table of the oracles that need it, as bits. Most events concern few
-/// rules, so this is much faster than asking every rule.
-const LISTENERS: [u64; Heard::KINDS] = {
-    let mut listeners = [0; Heard::KINDS];
-    let mut place = 0;
-    while place < HEARS.len() {
-        let mut kind = 0;
-        while kind < Heard::KINDS {
-            if HEARS[place].has(kind) {
-                listeners[kind] |= 1 << place;
-            }
-            kind += 1;
-        }
-        place += 1;
-    }
-    listeners
-};
-
 impl Rules {
     /// Passes an event to the rules that need it. `world` has already recorded it.
+    #[inline]
     pub(super) fn observe(&mut self, findings: &mut Findings, world: &World, at: Instant, event: &Event<'_>) {
-        let mut listeners = Heard::of(event, world).kinds().fold(0, |all, kind| all | LISTENERS[kind]);
-        while listeners != 0 {
-            TELL[listeners.trailing_zeros() as usize](self, findings, world, at, event);
-            // Remove the lowest bit.
-            listeners &= listeners - 1;
+        // Each frequent kind gets its own copy of `tell`, in which the compiler only keeps the calls of its rules.
+        match Heard::of(event, world) {
+            Heard::SENT => self.tell(Heard::SENT, findings, world, at, event),
+            Heard::DELIVERED => self.tell(Heard::DELIVERED, findings, world, at, event),
+            Heard::ANSWERED => self.tell(Heard::ANSWERED, findings, world, at, event),
+            Heard::RETURNED => self.tell(Heard::RETURNED, findings, world, at, event),
+            Heard::APPLIED => self.tell(Heard::APPLIED, findings, world, at, event),
+            Heard::SAVED => self.tell(Heard::SAVED, findings, world, at, event),
+            heard => self.tell(heard, findings, world, at, event),
         }
     }
 }

@@ -65,8 +65,19 @@ pub(in crate::oracle) enum Change {
 
 impl Members {
     /// Records an event, and returns what it has changed.
+    #[inline]
     pub(in crate::oracle) fn observe(&mut self, event: &Event<'_>) -> Change {
-        self.change = self.record(event);
+        match event {
+            // These are most events of a run.
+            Event::RequestSent { .. }
+            | Event::RequestDelivered { .. }
+            | Event::ReplySent { .. }
+            | Event::ReplyDelivered { .. }
+            | Event::Applied { .. }
+            | Event::Saved { .. }
+            | Event::Inspected { .. } => self.change = Change::Nothing,
+            _ => self.change = self.record(event),
+        }
         self.change
     }
 
@@ -75,6 +86,7 @@ impl Members {
         self.change
     }
 
+    #[inline(never)]
     fn record(&mut self, event: &Event<'_>) -> Change {
         match *event {
             Event::Began { servers } => self.servers = servers,

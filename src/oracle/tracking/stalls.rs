@@ -25,6 +25,9 @@ impl StallClock {
     /// Returns what the clock shows at the virtual instant `at`.
     #[inline]
     pub(in crate::oracle) fn read(&self, at: Instant) -> Instant {
+        if self.changed_at.is_none() {
+            return at;
+        }
         Instant::START + at.since(Instant::START).saturating_sub(self.lag(at))
     }
 

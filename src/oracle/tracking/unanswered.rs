@@ -52,6 +52,10 @@ impl<N> Unanswered<N> {
     {
         let requests = &mut self.0.get_mut(server)?.requests;
         let last = requests.iter().rposition(|(number, _)| *number == call)?;
+        // Most handlers answer at once.
+        if requests.len() == 1 {
+            return requests.pop().map(|(_, note)| note);
+        }
         let (_, note) = requests.remove(last);
         Some(requests.iter().find(|(number, _)| *number == call).map_or(note, |(_, first)| first.clone()))
     }

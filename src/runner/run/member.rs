@@ -41,7 +41,7 @@ impl Member {
         let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![];
         if !rules.watching.is_empty() {
             let referee = Referee::new(rules, watch.clone(), sim.clone(), notes.clone());
-            sinks.extend([watch.clone() as Rc<RefCell<dyn Sink>>, Rc::new(RefCell::new(referee))]);
+            sinks.push(Rc::new(RefCell::new(referee)));
         }
         sinks.extend(listeners);
         let (trace, first) = (Trace::new(clock, sinks, wants), settings.first);

@@ -65,7 +65,7 @@ impl RunParts {
             Some(scope) => {
                 let watch = Rc::new(RefCell::new(Watch::new(checked.watching.filter(|rule| rule.scope == scope))));
                 let referee = Referee::new(rules, watch.clone(), sim.clone(), Rc::default());
-                let mut sinks: Vec<Listener> = vec![watch.clone(), Rc::new(RefCell::new(referee))];
+                let mut sinks: Vec<Listener> = vec![Rc::new(RefCell::new(referee))];
                 sinks.extend(listeners);
                 across = Some(watch);
                 // A group does not know whether the others are up.

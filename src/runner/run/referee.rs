@@ -71,7 +71,7 @@ impl fmt::Display for Rules {
     }
 }
 
-/// Receives every event after the rules.
+/// Passes every event to the rules, and acts on what they find.
 pub(super) struct Referee {
     rules: Rules,
     watch: Rc<RefCell<Watch>>,
@@ -97,13 +97,16 @@ impl Referee {
 }
 
 impl Sink for Referee {
-    fn event(&mut self, _: Instant, _: &Event<'_>) {
-        let found = self.watch.borrow().found();
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        // The rules are borrowed while their own findings go to the trace.
+        let Ok(mut watch) = self.watch.try_borrow_mut() else { return };
+        watch.event(at, event);
+        let found = watch.found();
         if found == self.known {
             return;
         }
         self.known = found;
-        if !self.rules.keep_going && self.watch.borrow().has_found(self.rules.failing()) {
+        if !self.rules.keep_going && watch.has_found(self.rules.failing()) {
             // Stop at once, because the first evidence is the clearest.
             return self.sim.stop();
         }

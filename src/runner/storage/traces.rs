@@ -6,6 +6,8 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use zstd::zstd_safe::CParameter;
+
 use crate::base::Seed;
 use crate::lab::TestInfo;
 use crate::trace::Destination;
@@ -219,7 +221,11 @@ pub struct Recorded(zstd::Encoder<'static, Vec<u8>>);
 
 impl Recorded {
     pub(in crate::runner) fn new() -> io::Result<Recorded> {
-        zstd::Encoder::new(Vec::new(), LEVEL).map(Recorded)
+        let mut encoder = zstd::Encoder::new(Vec::new(), LEVEL)?;
+        // A line mostly repeats the last few. Small tables compress as well, and leave the processor's caches to the run.
+        encoder.set_parameter(CParameter::HashLog(10))?;
+        encoder.set_parameter(CParameter::WindowLog(17))?;
+        Ok(Recorded(encoder))
     }
 
     /// Returns the whole trace in zstd's format.

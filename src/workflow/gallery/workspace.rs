@@ -8,7 +8,7 @@ use super::super::error::Failed;
 use super::patch::Sources;
 use super::patches::Bug;
 use super::root::REFERENCE;
-use crate::sources::{PROFILE, Raftlab, package_manifest};
+use crate::sources::{OVERRIDES, PROFILE, Raftlab, package_manifest};
 
 /// The workspace's folder, relative to the repository's root.
 const FOLDER: &str = "target/raftlab-bugs";
@@ -58,7 +58,7 @@ impl Workspace {
         let names: Vec<&str> = self.members.iter().map(|member| member.name.as_str()).collect();
         let light = |member: &Member| format!("\n[profile.release.package.{}]\n{LIGHT}", member.package);
         let light: String = self.members.iter().map(light).collect();
-        let workspace = format!("[workspace]\nresolver = \"3\"\nmembers = {names:?}\n{PROFILE}{light}");
+        let workspace = format!("[workspace]\nresolver = \"3\"\nmembers = {names:?}\n{PROFILE}{OVERRIDES}{light}");
         write(&self.folder.join("Cargo.toml"), &workspace)?;
         let raftlab = Raftlab::Folder(self.root.clone());
         if self.lock.is_file() {
