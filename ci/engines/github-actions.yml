@@ -3,6 +3,9 @@
 #
 # For a solution in Go, set the variable RAFTLAB in the repository's settings to the repository of raftlab, such as
 # `owner/raftlab`.
+#
+# Each night has new seeds. Eight slices of four minutes and the build take about an hour of a runner's time, however slow the
+# implementation is. To search longer, raise --time-budget and timeout-minutes. For pull requests, use github-gate.yml.
 name: campaign
 
 on:
@@ -21,15 +24,20 @@ jobs:
       - uses: actions/checkout@v4
         with:
           repository: ${{ vars.RAFTLAB || github.repository }}
-      - run: cargo build --locked --release ${{ vars.RAFTLAB && '--features go' || '' }}
+      - run: rustup toolchain install stable --profile minimal
+      # The program of a crate can have any name.
+      - run: |
+          cargo +stable install --locked --path . --root built ${{ vars.RAFTLAB && '--features go' || '' }}
+          cp built/bin/* built/raftlab
       - uses: actions/upload-artifact@v4
         with:
           name: program
-          path: target/release/raftlab
+          path: built/raftlab
 
   slice:
     needs: build
     runs-on: ubuntu-latest
+    timeout-minutes: 20
     strategy:
       # A failure in one slice must not stop the others.
       fail-fast: false
@@ -47,11 +55,14 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           name: program
+          # Beside the packages of a solution in Go, a file `raftlab` would break the build.
+          path: ${{ runner.temp }}
       # Exit code 1 means that the slice is complete, but a run has failed. The merge reports this.
       - run: |
-          chmod +x raftlab
-          ./raftlab test all -n 2000 --traces failed --out "slices/${{ matrix.slice }}" \
-            --partition "slice:${{ matrix.slice }}/${{ strategy.job-total }}" || [ $? -eq 1 ]
+          raftlab=${RUNNER_TEMP:-.}/raftlab
+          chmod +x "$raftlab"
+          "$raftlab" test all -n 2000 --traces failed --time-budget 4m --seed "${GITHUB_RUN_NUMBER:-0x5eed}" \
+            --out "slices/${{ matrix.slice }}" --partition "slice:${{ matrix.slice }}/${{ strategy.job-total }}" || [ $? -eq 1 ]
       # Also upload the results of a slice that did not end.
       - uses: actions/upload-artifact@v4
         if: always()

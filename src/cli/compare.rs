@@ -10,7 +10,8 @@ use crate::workflow::options::MessageFormat;
 pub(super) fn run(args: &CompareArgs) -> Result<Exit, Failed> {
     let paths = [&*args.baseline, &*args.campaign];
     let names = paths.map(|path| path.display().to_string());
-    let (comparison, manifest) = gate::compare_stored(paths, [&names[0], &names[1]], args.gate.as_deref())?;
+    let (comparison, manifest) =
+        gate::compare_stored(paths, [&names[0], &names[1]], args.gate.as_deref(), args.allow_known)?;
     let replay = ReplayCommand::of_this_program(&manifest.options);
     if args.message_format == MessageFormat::Json {
         Json::new(std::io::stdout(), replay.clone()).comparison(&comparison);

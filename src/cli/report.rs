@@ -35,7 +35,8 @@ pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
 
 fn compare(args: &ReportArgs, baseline: &Path) -> Result<Comparison, Failed> {
     let names = [&*baseline.display().to_string(), gate::HERE];
-    let (comparison, _) = gate::compare_stored([baseline, &args.folder], names, args.gate.as_deref())?;
+    let (comparison, _) =
+        gate::compare_stored([baseline, &args.folder], names, args.gate.as_deref(), args.allow_known)?;
     Ok(comparison)
 }
 

@@ -236,9 +236,11 @@ impl<'a> Reporter<'a> {
         if let Some(error) = json_error {
             output::warning(&format!("cannot write JSON to stdout: {error}; the summary above is complete"));
         }
+        let are_failures_known =
+            self.plan.gate.allow_known && comparison.is_some_and(|comparison| !comparison.has_more_problems());
         if interrupted {
             Exit::Interrupted
-        } else if summary.failed() > 0 {
+        } else if summary.failed() > 0 && !are_failures_known {
             Exit::Failed
         } else if comparison.is_some_and(|comparison| comparison.verdict() == Verdict::Worse) {
             Exit::Worse
@@ -256,6 +258,13 @@ impl Reporter<'_> {
         let Some(comparison) = comparison else { return };
         self.json.iter_mut().for_each(|json| json.comparison(comparison));
         self.human.begin("");
+        if !comparison.failures.shared.is_empty() && !comparison.has_more_problems() {
+            self.human.begin(if plan.gate.allow_known {
+                "the baseline has these problems, too, so --allow-known lets them pass"
+            } else {
+                "the baseline has failures, too; with --allow-known, only new or more frequent problems fail"
+            });
+        }
         // Scripts read the verdict of the comparison from the last line.
         let text = comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay);
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.name));

@@ -98,6 +98,7 @@ impl Cluster {
     pub(crate) fn with_settings(sim: Sim, group: GroupId, trace: Rc<Trace>, settings: Settings) -> Rc<Cluster> {
         let has_service = settings.lab != LabKind::Raft;
         let network = Network::new(sim.clone(), trace.clone(), Dice::new(&settings.streams), settings.servers);
+        network.set_type_meter(settings.factory.type_meter());
         let cut = rules::Cut::all(settings.servers);
         let ends = rules::ClientEnds::default();
         // The labs above Raft have no long delays (`lab-spec/kv.md` §2).
@@ -229,6 +230,11 @@ impl Cluster {
     /// Returns the number of encoded bytes sent so far, as the network counts them.
     pub fn total_bytes(&self) -> u64 {
         self.network.total_bytes()
+    }
+
+    /// Returns how many of these bytes only describe types, or none if the encoding has no such descriptions.
+    pub(crate) fn type_bytes(&self) -> Option<u64> {
+        self.network.type_bytes()
     }
 
     /// Returns the number of requests that reached a handler, summed over the current incarnations of all servers.

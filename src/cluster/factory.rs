@@ -13,6 +13,7 @@ use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
 };
 use crate::base::{Gid, ServerId};
+use crate::net::TypeMeter;
 
 /// An implementation in any language. It owns its program, and all workers of a campaign share it.
 ///
@@ -26,6 +27,11 @@ pub(crate) trait Factory: Send + Sync {
 
     /// Returns the election timeout if it is a library. Its servers then come from `node` instead of `raft`.
     fn library_timeout(&self) -> Option<Duration> {
+        None
+    }
+
+    /// Returns what measures the descriptions of types in its messages, if its encoding sends any.
+    fn type_meter(&self) -> Option<TypeMeter> {
         None
     }
 

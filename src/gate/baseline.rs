@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::details::{Detail, Details};
 use crate::lab::utf8;
 use crate::runner::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
 use crate::trace::Digest;
@@ -112,26 +113,33 @@ pub enum BaselineError {
     Store(#[from] StoreError),
 }
 
-impl Baseline {
-    /// Opens a campaign's folder or a baseline file.
-    ///
-    /// # Errors
-    /// If it cannot be read.
-    pub fn open(path: &Path) -> Result<Baseline, BaselineError> {
+/// A baseline with the details of its runs. Programs create a [`Baseline`] with all its fields, so that cannot get more.
+pub(crate) struct Detailed {
+    pub(crate) baseline: Baseline,
+    /// For each test, in the manifest's order. None if they were not stored.
+    pub(super) details: Option<Vec<Details>>,
+}
+
+impl Detailed {
+    pub(super) fn plain(baseline: &Baseline) -> Detailed {
+        Detailed { baseline: baseline.clone(), details: None }
+    }
+
+    pub(super) fn detail(&self, test: usize, iteration: u64) -> &Detail {
+        self.details.as_ref().and_then(|details| details[test].get(&iteration)).unwrap_or(Detail::NONE)
+    }
+
+    pub(crate) fn open(path: &Path) -> Result<Detailed, BaselineError> {
         if !path.is_dir() {
-            return Baseline::read(path);
+            return Detailed::read(path);
         }
         let stored = StoredCampaign::open(path)?;
         let mut collector = Collector::new(stored.manifest.clone());
         stored.read(|result| collector.add(&result))?;
-        Ok(collector.finish())
+        Ok(collector.detailed())
     }
 
-    /// Reads a baseline file.
-    ///
-    /// # Errors
-    /// If it cannot be read.
-    pub fn read(path: &Path) -> Result<Baseline, BaselineError> {
+    fn read(path: &Path) -> Result<Detailed, BaselineError> {
         let at = |error| BaselineError::Io { path: path.to_owned(), error };
         let bytes = fs::read(path).map_err(at)?;
         let text = if bytes.starts_with(&zstd::zstd_safe::MAGICNUMBER.to_le_bytes()) {
@@ -142,11 +150,7 @@ impl Baseline {
         parse(&utf8(&text)).map_err(|text| BaselineError::Unreadable { path: path.to_owned(), text })
     }
 
-    /// Writes the baseline atomically. After an error, the old file is unchanged.
-    ///
-    /// # Errors
-    /// Those of the file system.
-    pub fn write(&self, path: &Path) -> Result<(), BaselineError> {
+    pub(crate) fn write(&self, path: &Path) -> Result<(), BaselineError> {
         let at = |error| BaselineError::Io { path: path.to_owned(), error };
         let text = self.text().map_err(|error| at(error.into()))?;
         let is_compressed = path.extension().is_some_and(|ending| ending == "zst");
@@ -157,17 +161,60 @@ impl Baseline {
     fn text(&self) -> serde_json::Result<String> {
         let mut text = String::from("{\n");
         // Writing into a string cannot fail.
-        let _ = writeln!(text, "\"campaign\": {},", serde_json::to_string_pretty(&self.manifest)?);
+        let _ = writeln!(text, "\"campaign\": {},", serde_json::to_string_pretty(&self.baseline.manifest)?);
         let _ = writeln!(text, "\"columns\": {},\n\"tests\": [", json!(COLUMNS));
-        for (place, test) in self.tests.iter().enumerate() {
-            let (path, sums) = (self.manifest.tests[place].info.path(), serde_json::to_string(&test.sums())?);
+        for (place, test) in self.baseline.tests.iter().enumerate() {
+            let (path, sums) = (self.baseline.manifest.tests[place].info.path(), serde_json::to_string(&test.sums())?);
             let runs: Vec<String> = test.runs.values().map(serde_json::to_string).collect::<Result<_, _>>()?;
             let runs = runs.join(",\n");
-            let comma = if place + 1 < self.tests.len() { "," } else { "" };
-            let _ = writeln!(text, "{{\"test\": {}, \"sums\": {sums}, \"runs\": [\n{runs}\n]}}{comma}", json!(path));
+            let details = match &self.details {
+                Some(details) => format!(", \"details\": {{{}}}", detail_lines(&details[place])?),
+                None => String::new(),
+            };
+            let comma = if place + 1 < self.baseline.tests.len() { "," } else { "" };
+            let _ = writeln!(
+                text,
+                "{{\"test\": {}, \"sums\": {sums}, \"runs\": [\n{runs}\n]{details}}}{comma}",
+                json!(path)
+            );
         }
         text.push_str("]\n}\n");
         Ok(text)
+    }
+}
+
+/// Returns the members of a JSON object, one run per line.
+fn detail_lines(details: &Details) -> serde_json::Result<String> {
+    let mut lines = Vec::new();
+    for (iteration, detail) in details {
+        lines.push(format!("\n\"{iteration}\": {}", serde_json::to_string(detail)?));
+    }
+    Ok(lines.join(","))
+}
+
+impl Baseline {
+    /// Opens a campaign's folder or a baseline file.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn open(path: &Path) -> Result<Baseline, BaselineError> {
+        Ok(Detailed::open(path)?.baseline)
+    }
+
+    /// Reads a baseline file.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn read(path: &Path) -> Result<Baseline, BaselineError> {
+        Ok(Detailed::read(path)?.baseline)
+    }
+
+    /// Writes the baseline atomically. After an error, the old file is unchanged.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn write(&self, path: &Path) -> Result<(), BaselineError> {
+        Detailed::plain(self).write(path)
     }
 
     /// Returns the number of runs.
@@ -258,16 +305,17 @@ struct TestFile {
     test: String,
     sums: Sums,
     runs: Vec<Played>,
+    details: Option<Details>,
 }
 
-fn parse(text: &[u8]) -> Result<Baseline, String> {
+fn parse(text: &[u8]) -> Result<Detailed, String> {
     let problem =
         |error: serde_json::Error| if error.is_eof() { format!("it is cut off: {error}") } else { error.to_string() };
     let Head { campaign: Version { format } } = serde_json::from_slice(text).map_err(problem)?;
     if format > Manifest::FORMAT {
         return Err(format!("it has format {format}, which needs a later raftlab"));
     }
-    let file: BaselineFile = serde_json::from_slice(text).map_err(problem)?;
+    let mut file: BaselineFile = serde_json::from_slice(text).map_err(problem)?;
     if file.columns != COLUMNS && file.columns != COLUMNS[..COLUMNS.len() - 1] {
         return Err(format!("its columns are {}", file.columns.join(", ")));
     }
@@ -277,6 +325,7 @@ fn parse(text: &[u8]) -> Result<Baseline, String> {
         return Err("its runs do not match its tests".to_owned());
     }
     let is_whole = file.tests.iter().all(|test| test.sums.runs == test.runs.len() as u64);
+    let details = file.tests.iter_mut().map(|test| test.details.take()).collect();
     let tests = file.tests.into_iter().map(|test| TestRuns {
         cpu_us: test.sums.cpu_us,
         reelections: test.sums.reelections,
@@ -284,7 +333,7 @@ fn parse(text: &[u8]) -> Result<Baseline, String> {
     });
     let baseline = Baseline { tests: tests.collect(), manifest: file.campaign };
     // Only complete campaigns are saved.
-    Ok(if is_whole { baseline.ended() } else { baseline })
+    Ok(Detailed { baseline: if is_whole { baseline.ended() } else { baseline }, details })
 }
 
 impl From<Played> for Line {
@@ -356,6 +405,7 @@ struct Collected {
     runs: BTreeMap<u64, Played>,
     cpu_us: u64,
     reelections: Histogram,
+    details: Details,
 }
 
 impl Collector {
@@ -378,8 +428,18 @@ impl Collector {
             return;
         }
         test.runs.insert(result.iteration, Played::of(result));
+        let detail = Detail::of(&result.run);
+        if detail != *Detail::NONE {
+            test.details.insert(result.iteration, detail);
+        }
         test.cpu_us += result.cpu.as_micros() as u64;
         result.run.reelections.iter().for_each(|duration| test.reelections.add(duration.as_millis() as u64));
+    }
+
+    /// Like [`Collector::finish`], with the details of the runs.
+    pub(crate) fn detailed(mut self) -> Detailed {
+        let details = self.tests.iter_mut().map(|test| std::mem::take(&mut test.details)).collect();
+        Detailed { baseline: self.finish(), details: Some(details) }
     }
 
     /// Returns the baseline with all collected runs.

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use super::baseline::{Baseline, Played};
+use super::baseline::{Baseline, Detailed, Played};
 use super::figure::Figure;
 use super::pairing::{Failures, Incomparable, Paired, pair, seeds_agree};
+use super::problems::{Occurrences, occurrences};
 use super::stats::{holm, sign_test, signed_rank_test};
 use super::thresholds::Thresholds;
 use super::unpaired;
@@ -78,6 +79,8 @@ pub struct Row {
     pub chance: Option<f64>,
     /// The verdict, or none if the figure is only shown.
     pub verdict: Option<Verdict>,
+    /// If this is set, the row counts the runs without this problem instead of those that pass.
+    pub(crate) problem: Option<String>,
     evidence: Evidence,
     is_paired: bool,
 }
@@ -124,6 +127,11 @@ impl Comparison {
         self.rows().all(|(_, row)| row.is_paired)
     }
 
+    /// Returns whether runs fail more often than in the baseline, or in a new way.
+    pub(crate) fn has_more_problems(&self) -> bool {
+        self.rows().any(|(_, row)| row.figure == Figure::Passed && row.verdict == Some(Verdict::Worse))
+    }
+
     fn rows_mut(&mut self) -> impl Iterator<Item = &mut Row> {
         self.overall.iter_mut().chain(self.tests.iter_mut().flat_map(|test| &mut test.rows))
     }
@@ -139,7 +147,18 @@ pub fn compare(
     names: [&str; 2],
     thresholds: &Thresholds,
 ) -> Result<Comparison, Incomparable> {
-    let (paired, remarks) = pair(baseline, campaign, names)?;
+    compare_detailed([&Detailed::plain(baseline), &Detailed::plain(campaign)], names, thresholds, false)
+}
+
+/// Like [`compare`]. With `allows_known`, a problem is only worse if it is new or more frequent.
+pub(crate) fn compare_detailed(
+    sides: [&Detailed; 2],
+    names: [&str; 2],
+    thresholds: &Thresholds,
+    allows_known: bool,
+) -> Result<Comparison, Incomparable> {
+    let [baseline, campaign] = sides.map(|side| &side.baseline);
+    let (paired, remarks) = pair(sides, names, allows_known)?;
     let seed = baseline.manifest.seed.parse().unwrap_or(Seed(0));
     let failures = Failures::of(&paired, seed);
     let tests: Vec<TestComparison> = paired.iter().map(test).collect();
@@ -149,8 +168,31 @@ pub fn compare(
     if !seeds_agree(&baseline.manifest, &campaign.manifest) && comparison.identical() < comparison.pairs() {
         without_pairs(&mut comparison, &paired);
     }
+    if allows_known {
+        add_problems(&mut comparison, occurrences(sides, &paired));
+    }
     judge(&mut comparison, thresholds);
     Ok(comparison)
+}
+
+/// Adds a row for each problem, and leaves the proofs to these rows.
+fn add_problems(comparison: &mut Comparison, problems: Vec<Occurrences>) {
+    // Any edit can move a known problem to other runs, also to those of a test that had none.
+    for row in comparison.rows_mut() {
+        row.evidence.is_proof = false;
+    }
+    let is_paired = comparison.is_paired();
+    for Occurrences { problem, test, is_free, is_new } in problems {
+        let mut row = Row { problem: Some(problem), is_paired, ..share(Figure::Passed, &is_free) };
+        row.evidence.is_proof = is_new;
+        if !is_paired {
+            (row.evidence.worse, row.evidence.better) = unpaired::chances_of_share(&is_free);
+        }
+        match test {
+            Some(place) => comparison.tests[place].rows.push(row),
+            None => comparison.overall.push(row),
+        }
+    }
 }
 
 /// Replaces the evidence of all rows by that of tests for independent runs.
@@ -174,7 +216,7 @@ fn is_identical((one, other): &(&Played, &Played)) -> bool {
 fn test(paired: &Paired<'_>) -> TestComparison {
     let identical = paired.runs.iter().filter(|pair| is_identical(pair)).count() as u64;
     let mut rows = vec![passed(&paired.runs), clean(&paired.runs)];
-    rows.extend(Figure::MEASURED.map(|figure| measured(figure, &paired.runs)));
+    rows.extend(Figure::MEASURED.map(|figure| measured(figure, std::slice::from_ref(paired))));
     rows.push(Row::new(Figure::Cpu, Some(paired.cpu_us), Evidence::NONE));
     TestComparison { test: paired.test.clone(), pairs: paired.runs.len() as u64, identical, rows }
 }
@@ -189,7 +231,7 @@ fn overall(paired: &[Paired<'_>], tests: &[TestComparison]) -> Vec<Row> {
         let own = tests.iter().flat_map(|test| &test.rows).filter(|row| row.figure == figure);
         let changes: Vec<f64> = own.filter_map(|row| row.change).collect();
         let change = (!changes.is_empty()).then(|| changes.iter().sum::<f64>() / changes.len() as f64);
-        Row { change, ..Row::new(figure, None, measured(figure, &all).evidence) }
+        Row { change, ..Row::new(figure, None, measured(figure, paired).evidence) }
     }));
     let runs = all.len() as f64;
     let cpu = paired.iter().map(|test| (test.cpu_us, test.runs.len() as f64 / runs));
@@ -199,20 +241,21 @@ fn overall(paired: &[Paired<'_>], tests: &[TestComparison]) -> Vec<Row> {
 }
 
 fn passed(runs: &[(&Played, &Played)]) -> Row {
-    share(Figure::Passed, runs, |run| run.failure.is_none())
+    let is_good: Vec<_> = runs.iter().map(|(one, other)| (one.failure.is_none(), other.failure.is_none())).collect();
+    share(Figure::Passed, &is_good)
 }
 
 /// Compares the share of runs that broke no rule, among the pairs in which both runs passed.
 fn clean(runs: &[(&Played, &Played)]) -> Row {
     let passed = |(one, other): &&(&Played, &Played)| one.failure.is_none() && other.failure.is_none();
-    share(Figure::Clean, &runs.iter().filter(passed).copied().collect::<Vec<_>>(), |run| run.warnings == 0)
+    let is_good: Vec<_> =
+        runs.iter().filter(passed).map(|(one, other)| (one.warnings == 0, other.warnings == 0)).collect();
+    share(Figure::Clean, &is_good)
 }
 
 /// Compares the share of good runs, and tests whether the runs that changed did so by chance.
-fn share(figure: Figure, runs: &[(&Played, &Played)], is_good: fn(&Played) -> bool) -> Row {
-    let count = |before: bool, now: bool| {
-        runs.iter().filter(|(one, other)| (is_good(one), is_good(other)) == (before, now)).count() as u64
-    };
+fn share(figure: Figure, is_good: &[(bool, bool)]) -> Row {
+    let count = |before: bool, now: bool| is_good.iter().filter(|pair| **pair == (before, now)).count() as u64;
     let (lost, won, bad_before) = (count(true, false), count(false, true), count(false, true) + count(false, false));
     let evidence = Evidence {
         worse: sign_test(lost, won),
@@ -220,20 +263,19 @@ fn share(figure: Figure, runs: &[(&Played, &Played)], is_good: fn(&Played) -> bo
         pairs: lost + won,
         is_proof: bad_before == 0 && lost > 0,
     };
-    let total = runs.len() as f64;
+    let total = is_good.len() as f64;
     let (before, now) = (bad_before as f64, (bad_before + lost - won) as f64);
     Row::new(figure, (total > 0.0).then(|| ((total - before) / total, (total - now) / total)), evidence)
 }
 
-/// Compares a measured figure. Skips pairs with a failed run, because the figures of a run that ended early mean
-/// nothing.
-fn measured(figure: Figure, runs: &[(&Played, &Played)]) -> Row {
+/// Compares a measured figure of these tests.
+fn measured(figure: Figure, tests: &[Paired<'_>]) -> Row {
     let (mut before, mut now, mut differences) = (Vec::new(), Vec::new(), Vec::new());
-    for pair @ (one, other) in runs.iter().filter(|(one, other)| one.failure.is_none() && other.failure.is_none()) {
+    for (one, other) in tests.iter().flat_map(|test| &test.measured) {
         let (Some(old), Some(new)) = (figure.of(one), figure.of(other)) else { continue };
         before.push(old);
         now.push(new);
-        if !is_identical(pair) && old != new {
+        if !is_identical(&(one, other)) && old != new {
             // This relative difference only changes its sign if both values are swapped.
             differences.push((new - old) / (new + old));
         }
@@ -258,7 +300,17 @@ impl Row {
             (false, true) => None,
             (false, false) => Some(now / before - 1.0),
         });
-        Row { figure, baseline, campaign, change, chance: None, verdict: None, evidence, is_paired: true }
+        Row {
+            figure,
+            baseline,
+            campaign,
+            change,
+            chance: None,
+            verdict: None,
+            problem: None,
+            evidence,
+            is_paired: true,
+        }
     }
 
     /// Returns whether the mean has changed in this direction by enough to matter.
@@ -303,8 +355,10 @@ fn judge_cpu(comparison: &mut Comparison, thresholds: &Thresholds) {
     if thresholds.cpu_ratio.is_none() {
         return;
     }
-    let single = comparison.tests.first_mut().map(|test| &mut test.rows).filter(|_| comparison.overall.is_empty());
-    let rows = single.unwrap_or(&mut comparison.overall);
+    let rows = match &mut comparison.tests[..] {
+        [single] => &mut single.rows,
+        _ => &mut comparison.overall,
+    };
     for row in rows.iter_mut().filter(|row| row.figure == Figure::Cpu) {
         let is_worse = row.has_moved(Verdict::Worse, thresholds);
         row.verdict = Some(if is_worse { Verdict::Worse } else { Verdict::Same });

@@ -3,6 +3,7 @@
 //! | file | what it is |
 //! |---|---|
 //! | `baseline` | the figures of a campaign, and their file |
+//! | `details`, `problems` | all findings of each run, and how often each one appears |
 //! | `figure` | the figures that are compared |
 //! | `pairing` | finds the runs that two campaigns have in common |
 //! | `stats`, `unpaired` | the statistical tests |
@@ -18,6 +19,9 @@
 //! *Runs that pass.* One failed run proves a mistake. So if the baseline passed all runs of a test, the test is worse
 //! as soon as one run fails. If the baseline failed, too, McNemar's exact test compares how many runs changed from
 //! pass to fail and from fail to pass.
+//!
+//! *Known problems.* With `--allow-known`, only a problem that the baseline lacks is a proof. McNemar's test compares
+//! each of the others separately, so that a frequent one hides none.
 //!
 //! *Measured figures.* Wilcoxon's signed-rank test examines the relative differences of pairs in which both runs
 //! passed. It only assumes that the differences are symmetric around 0 if a change has no effect. This is true here,
@@ -43,8 +47,10 @@
 
 mod baseline;
 mod compare;
+mod details;
 mod figure;
 mod pairing;
+mod problems;
 mod stats;
 mod thresholds;
 mod unpaired;
@@ -54,3 +60,4 @@ pub use compare::{Comparison, Row, TestComparison, Verdict, compare};
 pub use figure::Figure;
 pub use pairing::{FailedRun, Failures, Incomparable, check};
 pub use thresholds::{Thresholds, ThresholdsError};
+pub(crate) use {baseline::Detailed, compare::compare_detailed};

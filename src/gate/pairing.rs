@@ -2,10 +2,14 @@
 
 use std::sync::Arc;
 
-use super::baseline::{Baseline, Played, TestRuns};
+use super::baseline::{Detailed, Played};
+use super::details::Detail;
 use crate::base::Seed;
 use crate::lab::TestInfo;
 use crate::runner::{Ending, Manifest, TestPlan};
+
+/// Two releases have this version, and define a test differently.
+const SHARED_VERSION: &str = "0.1.1";
 
 /// Why two campaigns cannot be compared, and what the user can do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -17,6 +21,10 @@ pub(super) struct Paired<'a> {
     pub(super) test: Arc<TestInfo>,
     /// Pairs of runs, the baseline's first.
     pub(super) runs: Vec<(&'a Played, &'a Played)>,
+    /// The pairs whose figures can be compared. Those of a run that has ended early mean nothing.
+    pub(super) measured: Vec<(Played, Played)>,
+    /// The index of the test in each campaign.
+    pub(super) places: [usize; 2],
     /// Mean processor time per run in each campaign, in microseconds.
     pub(super) cpu_us: (f64, f64),
 }
@@ -74,13 +82,11 @@ pub fn check(baseline: &Manifest, campaign: &Manifest, names: [&str; 2]) -> Resu
     if before != now {
         return differ("--rules", before, now, &format!("play with --rules {before}"));
     }
-    let common = common(baseline, campaign);
-    if common.is_empty() {
+    if common(baseline, campaign).is_empty() {
         return differ("what is played", &parts(baseline), &parts(campaign), remedy(baseline, campaign));
     }
-    let changed = common.iter().filter(|(one, other)| baseline.tests[*one].digest != campaign.tests[*other].digest);
-    let changed: Vec<String> = changed.map(|(one, _)| baseline.tests[*one].info.path()).collect();
-    if !changed.is_empty() && baseline.is_of_same_release(campaign) {
+    let changed = changed_tests(baseline, campaign);
+    if !changed.is_empty() && baseline.is_of_same_release(campaign) && baseline.raftlab != SHARED_VERSION {
         return Err(Incomparable(format!(
             "cannot compare: {there} and {here} have different versions of {}: use the same --lab file and the same \
              raftlab, or save a new baseline with --save-baseline",
@@ -92,9 +98,18 @@ pub fn check(baseline: &Manifest, campaign: &Manifest, names: [&str; 2]) -> Resu
     Ok(remarks(baseline, campaign, names).into_iter().chain(changed).collect())
 }
 
+/// Returns the tests that both campaigns have, but define differently.
+fn changed_tests(baseline: &Manifest, campaign: &Manifest) -> Vec<String> {
+    let tests =
+        common(baseline, campaign).into_iter().map(|(one, other)| (&baseline.tests[one], &campaign.tests[other]));
+    tests.filter(|(one, other)| one.digest != other.digest).map(|(one, _)| one.info.path()).collect()
+}
+
 /// Returns whether a seed plays the same run in both campaigns, unless the implementation has changed.
 pub(super) fn seeds_agree(baseline: &Manifest, campaign: &Manifest) -> bool {
-    baseline.is_of_same_release(campaign) && baseline.go_version() == campaign.go_version()
+    baseline.is_of_same_release(campaign)
+        && baseline.go_version() == campaign.go_version()
+        && changed_tests(baseline, campaign).is_empty()
 }
 
 /// Returns what the user can do if the campaigns have no test in common.
@@ -148,10 +163,11 @@ fn parts(manifest: &Manifest) -> String {
 
 /// Returns the runs that both campaigns have, for each test, and remarks about the comparison.
 pub(super) fn pair<'a>(
-    baseline: &'a Baseline,
-    campaign: &'a Baseline,
+    sides: [&'a Detailed; 2],
     names: [&str; 2],
+    allows_known: bool,
 ) -> Result<(Vec<Paired<'a>>, Vec<String>), Incomparable> {
+    let [baseline, campaign] = sides.map(|side| &side.baseline);
     let mut remarks = check(&baseline.manifest, &campaign.manifest, names)?;
     let [there, here] = names;
     for (side, name) in [(baseline, there), (campaign, here)] {
@@ -172,7 +188,7 @@ pub(super) fn pair<'a>(
     for (one, other) in common(&baseline.manifest, &campaign.manifest) {
         let (own, new) = (&baseline.tests[one], &campaign.tests[other]);
         has = [has[0] + own.runs.len(), has[1] + new.runs.len()];
-        tests.push(paired(baseline.manifest.tests[one].info.clone(), own, new));
+        tests.push(paired(sides, [one, other], allows_known));
     }
     let pairs = tests.iter().map(|test| test.runs.len()).sum::<usize>();
     if pairs == 0 {
@@ -184,12 +200,45 @@ pub(super) fn pair<'a>(
             "of these tests, {there} has {one} runs and {here} has {other}: the {pairs} that are in both are compared"
         ));
     }
+    remarks.extend(missing_details(sides, names, allows_known));
     Ok((tests, remarks))
 }
 
-fn paired<'a>(test: Arc<TestInfo>, baseline: &'a TestRuns, campaign: &'a TestRuns) -> Paired<'a> {
-    let runs = baseline.runs.iter().filter_map(|(iteration, run)| Some((run, campaign.runs.get(iteration)?)));
-    Paired { test, runs: runs.collect(), cpu_us: (baseline.cpu_us as f64, campaign.cpu_us as f64) }
+/// Says what is compared less exactly, because an earlier release has not stored it.
+fn missing_details(sides: [&Detailed; 2], names: [&str; 2], allows_known: bool) -> Vec<String> {
+    let mut remarks = Vec::new();
+    let has_type_bytes =
+        |side: &Detailed| side.details.iter().flatten().flatten().any(|(_, run)| run.type_bytes.is_some());
+    for (side, name) in sides.into_iter().zip(names) {
+        if !has_type_bytes(side) && sides.into_iter().any(has_type_bytes) {
+            remarks.push(format!("bytes include the names of types and fields, because {name} does not count them separately; a new baseline does"));
+        }
+        if allows_known && side.details.is_none() {
+            remarks.push(format!(
+                "{name} only names one finding of each run, which can hide a new one; a new baseline names all"
+            ));
+        }
+    }
+    remarks
+}
+
+fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Paired<'_> {
+    let [baseline, campaign] = [0, 1].map(|side| &sides[side].baseline.tests[places[side]]);
+    let runs: Vec<_> =
+        baseline.runs.iter().filter_map(|(iteration, run)| Some((run, campaign.runs.get(iteration)?))).collect();
+    let is_whole = |run: &Played, detail: &Detail| run.failure.is_none() || allows_known && detail.only_breaks_rules;
+    let less = |run: &Played, bytes: u64| Played { bytes: run.bytes.saturating_sub(bytes), ..run.clone() };
+    let mut measured = Vec::new();
+    for (one, other) in &runs {
+        let [before, now] = [0, 1].map(|side| sides[side].detail(places[side], one.iteration));
+        if is_whole(one, before) && is_whole(other, now) {
+            // Descriptions of types can only be left out if both runs have counted them.
+            let (types_before, types_now) = before.type_bytes.zip(now.type_bytes).unwrap_or_default();
+            measured.push((less(one, types_before), less(other, types_now)));
+        }
+    }
+    let test = sides[0].baseline.manifest.tests[places[0]].info.clone();
+    Paired { test, runs, measured, places, cpu_us: (baseline.cpu_us as f64, campaign.cpu_us as f64) }
 }
 
 impl Failures {

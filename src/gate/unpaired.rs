@@ -11,20 +11,26 @@ type Samples = [Vec<f64>; 2];
 
 /// Returns the probabilities that chance alone makes a figure of these tests look as much worse, and as much better.
 pub(super) fn chances(figure: Figure, tests: &[Paired<'_>]) -> (f64, f64) {
+    let is_share = matches!(figure, Figure::Passed | Figure::Clean);
     let value = |run: &Played| match figure {
         Figure::Passed => Some(f64::from(run.failure.is_none())),
-        _ if run.failure.is_some() => None,
-        Figure::Clean => Some(f64::from(run.warnings == 0)),
-        Figure::Cpu => None,
+        Figure::Clean => run.failure.is_none().then_some(f64::from(run.warnings == 0)),
         _ => figure.of(run),
     };
     let samples = |test: &Paired<'_>| {
-        [0, 1].map(|side| test.runs.iter().filter_map(|(one, other)| value([one, other][side])).collect())
+        let runs =
+            if is_share { test.runs.clone() } else { test.measured.iter().map(|(one, other)| (one, other)).collect() };
+        [0, 1].map(|side| runs.iter().filter_map(|(one, other)| value([one, other][side])).collect())
     };
     let samples: Vec<Samples> = tests.iter().map(samples).collect();
-    let is_share = matches!(figure, Figure::Passed | Figure::Clean);
     let (fewer, more) = if is_share { fisher(&samples) } else { rank_sum(&samples) };
     if figure.more_is_better() { (fewer, more) } else { (more, fewer) }
+}
+
+/// Like [`chances`], for whether the runs of both campaigns are good.
+pub(super) fn chances_of_share(is_good: &[(bool, bool)]) -> (f64, f64) {
+    let (before, now) = is_good.iter().map(|(one, other)| (f64::from(*one), f64::from(*other))).unzip();
+    fisher(&[[before, now]])
 }
 
 /// Fisher's exact test for values of 0 and 1. Returns the probabilities that the campaign has so few ones, and so many.

@@ -51,3 +51,6 @@ pub struct OutgoingReply<'a> {
     /// The encoded reply.
     pub bytes: &'a [u8],
 }
+
+/// Returns how many bytes of an encoded message only describe its types.
+pub(crate) type TypeMeter = fn(&[u8]) -> usize;

@@ -17,6 +17,7 @@ use bytes::Bytes;
 
 use super::answer::{Answer, Calls, Pending};
 use super::caller::Caller;
+use super::encoded::TypeMeter;
 use super::encoded::{Outgoing, OutgoingReply, Request};
 use super::service::Service;
 use super::wire::{CallEvent, Wire};
@@ -62,6 +63,8 @@ impl Network {
             numbers: RefCell::default(),
             first: Cell::new(0),
             bytes: Cell::new(0),
+            type_meter: Cell::new(None),
+            type_bytes: Cell::new(0),
         }))
     }
 
@@ -127,6 +130,15 @@ impl Network {
         self.0.bytes.get()
     }
 
+    pub(crate) fn set_type_meter(&self, meter: Option<TypeMeter>) {
+        self.0.type_meter.set(meter);
+    }
+
+    /// Returns how many of [`Network::total_bytes`] only describe types, or none if nothing measures that.
+    pub(crate) fn type_bytes(&self) -> Option<u64> {
+        self.0.type_meter.get().map(|_| self.0.type_bytes.get())
+    }
+
     /// Returns whether a task of the group waits for the outcome of a call.
     pub fn is_awaited_by(&self, group: GroupId) -> bool {
         self.0.calls.borrow().iter().any(|(_, call)| call.group == group && call.caller.is_some() && !call.abandoned)
@@ -160,6 +172,8 @@ struct Fabric {
     /// The number of the first server in texts.
     first: Cell<usize>,
     bytes: Cell<u64>,
+    type_meter: Cell<Option<TypeMeter>>,
+    type_bytes: Cell<u64>,
 }
 
 /// A message that a rule has put on a shelf.
@@ -234,10 +248,17 @@ impl Flight {
 }
 
 impl Fabric {
+    fn count_bytes(&self, message: &[u8]) {
+        self.bytes.set(self.bytes.get() + message.len() as u64);
+        if let Some(measure) = self.type_meter.get() {
+            self.type_bytes.set(self.type_bytes.get() + measure(message) as u64);
+        }
+    }
+
     /// Steps 2 and 3: counts the call and sends it, or lets it fail if the target is unreachable.
     fn hand_over(self: &Rc<Fabric>, caller: &Caller, to: ServerId, request: Outgoing<'_>) -> usize {
         self.rpcs.set(self.rpcs.get() + 1);
-        self.bytes.set(self.bytes.get() + request.bytes.len() as u64);
+        self.count_bytes(request.bytes);
         let Outgoing { name, description, args, bytes, computed, place } = request;
         let call = caller.call(self.next_number(), name, description.kind(), to);
         if let Wire::Server(call) = call {
@@ -443,7 +464,7 @@ impl Fabric {
         }
         let fabric = self.clone();
         self.sim.schedule(until, move || {
-            fabric.bytes.set(fabric.bytes.get() + bytes.len() as u64);
+            fabric.count_bytes(&bytes);
             call.tell(&fabric.trace, CallEvent::ReplyDelivered(&description));
             fabric.resolve(key, Some(bytes));
         });

@@ -35,6 +35,7 @@ mod wire;
 
 pub use answer::Answer;
 pub use caller::Caller;
+pub(crate) use encoded::TypeMeter;
 pub use encoded::{Handler, Outgoing, OutgoingReply, Request};
 pub use fabric::{Network, Responder, RuleGuard};
 pub use fault::{Fault, Mishap};

@@ -41,6 +41,9 @@ pub struct Shown {
     /// What aimed faults have reached.
     #[serde(default, skip_serializing_if = "Pairs::is_empty")]
     pub(crate) pairs: Pairs,
+    /// How many of a single run's bytes were gob's descriptions of types.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) type_bytes: Option<u64>,
 }
 
 impl Shown {
@@ -113,6 +116,7 @@ impl Shown {
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
             library_timeout_ms: self.library_timeout_ms.or(other.library_timeout_ms),
             pairs: self.pairs.or(other.pairs),
+            type_bytes: None,
         }
     }
 

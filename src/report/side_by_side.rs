@@ -76,7 +76,7 @@ impl SideBySide {
 /// Returns whether a row is shown. All changes are. Totals are shown, too, unless all runs are identical.
 fn is_worth_a_line(comparison: &Comparison, (test, row): &(Option<&TestComparison>, &Row)) -> bool {
     let has_changed = row.verdict.is_some_and(|verdict| verdict != Verdict::Same);
-    let sums_up = test.is_none() || comparison.overall.is_empty();
+    let sums_up = test.is_none() || comparison.tests.len() == 1;
     has_changed || (sums_up && comparison.identical() < comparison.pairs())
 }
 
@@ -85,7 +85,7 @@ impl Figures {
         let value = |value: Option<f64>| value.map_or_else(String::new, |value| shown(row.figure, value));
         Figures {
             test: name(test),
-            figure: title(row.figure),
+            figure: title(row),
             baseline: value(row.baseline),
             now: value(row.campaign),
             change: change(row),
@@ -109,14 +109,22 @@ pub(super) fn name(test: Option<&TestComparison>) -> String {
     test.map_or_else(|| "all tests".to_owned(), |test| test.test.path())
 }
 
-fn title(figure: Figure) -> String {
-    let unit = match figure {
+/// Returns what a row counts or measures.
+fn subject(row: &Row) -> String {
+    match &row.problem {
+        Some(problem) => format!("runs without \"{}\"", clipped(&line(problem), FAILURE_MAX).trim_end()),
+        None => row.figure.title().to_owned(),
+    }
+}
+
+fn title(row: &Row) -> String {
+    let unit = match row.figure {
         Figure::Passed | Figure::Clean => ", %",
         Figure::VirtualTime => ", s",
         Figure::Reelection | Figure::LongestReelection | Figure::Cpu => ", ms",
         Figure::Rpcs | Figure::Bytes | Figure::Ops => "",
     };
-    format!("{}{unit}", figure.title())
+    format!("{}{unit}", subject(row))
 }
 
 /// Formats a value in the unit of [`title`].
@@ -183,7 +191,7 @@ fn verdict(comparison: &Comparison) -> (String, String) {
 fn named(test: Option<&TestComparison>, row: &Row) -> String {
     let change = change(row);
     let change = if change.is_empty() { change } else { format!(" ({change})") };
-    format!("{} of {}{change}", row.figure.title(), name(test))
+    format!("{} of {}{change}", subject(row), name(test))
 }
 
 fn summed_up(changed: &[String]) -> String {

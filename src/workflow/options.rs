@@ -59,7 +59,7 @@ pub(crate) struct SubjectArgs {
     #[arg(long, conflicts_with_all = ["go", "wasm", "go_version"])]
     pub(crate) reference: bool,
 
-    /// Stop unless this version of Go compiles the solution. With another one, a seed plays another run.
+    /// Stop unless this version of Go compiles the solution. With another one, a seed gives another run.
     #[arg(long, value_name = "VERSION", conflicts_with = "wasm")]
     pub(crate) go_version: Option<String>,
 }
@@ -144,6 +144,10 @@ pub(crate) struct GateArgs {
     /// Compare the campaign with this baseline or campaign folder. The exit code is 5 if anything got worse.
     #[arg(long, value_name = "FILE")]
     pub(crate) baseline: Option<PathBuf>,
+
+    /// Let the problems of the baseline pass. Only a new or more frequent one, or a worse figure, fails the command.
+    #[arg(long, requires = "baseline")]
+    pub(crate) allow_known: bool,
 
     /// Save this campaign as a baseline, and create its folder. The file is compressed if its name ends in .zst.
     #[arg(long, value_name = "FILE")]

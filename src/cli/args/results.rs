@@ -14,6 +14,10 @@ pub(in crate::cli) struct CompareArgs {
     #[arg(value_name = "B")]
     pub(in crate::cli) campaign: PathBuf,
 
+    /// Count a problem as worse only if it is new or more frequent.
+    #[arg(long)]
+    pub(in crate::cli) allow_known: bool,
+
     /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE")]
     pub(in crate::cli) gate: Option<PathBuf>,
@@ -63,6 +67,10 @@ pub(in crate::cli) struct ReportArgs {
     /// Also compare the campaign with this baseline or campaign folder.
     #[arg(long, value_name = "FILE")]
     pub(in crate::cli) baseline: Option<PathBuf>,
+
+    /// Count a problem as worse only if it is new or more frequent.
+    #[arg(long, requires = "baseline")]
+    pub(in crate::cli) allow_known: bool,
 
     /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE", requires = "baseline")]

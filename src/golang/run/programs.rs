@@ -13,8 +13,9 @@ use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardC
 use crate::cluster::library::{Env, Node};
 use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
 use crate::golang::build::settings::Settings;
-use crate::golang::inspect::{Glass, Mapping};
+use crate::golang::inspect::{Glass, Mapping, type_bytes};
 use crate::golang::{Coverage, Solution};
+use crate::net::TypeMeter;
 use crate::sources::Listing;
 
 /// The programs of a solution in Go, one for each lab. Clones share them, and the last one frees them.
@@ -96,6 +97,11 @@ impl Factory for Programs {
 
     fn library_timeout(&self) -> Option<Duration> {
         self.library_timeout
+    }
+
+    fn type_meter(&self) -> Option<TypeMeter> {
+        // A library chooses its own encoding.
+        if self.solution.is_library() { None } else { Some(type_bytes) }
     }
 
     fn node(&self, env: Env) -> Rc<RefCell<dyn Node>> {

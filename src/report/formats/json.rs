@@ -176,7 +176,7 @@ fn rounded(rate: Option<f64>) -> Option<f64> {
 
 /// Returns a figure of a test. `part` and `test` are null for all tests together. Times are in microseconds.
 fn figure_object(test: Option<&TestComparison>, row: &Row) -> Value {
-    json!({
+    let mut object = json!({
         "type": "figure",
         "part": test.map(|test| &test.test.part),
         "test": test.map(|test| &test.test.name),
@@ -188,7 +188,12 @@ fn figure_object(test: Option<&TestComparison>, row: &Row) -> Value {
         "change": row.change,
         "chance": row.chance,
         "verdict": row.verdict.map(Verdict::name),
-    })
+    });
+    if let Some(problem) = &row.problem {
+        object["figure"] = json!("without_problem");
+        object["problem"] = json!(problem);
+    }
+    object
 }
 
 /// Returns a broken rule, whether or not a run failed because of it.

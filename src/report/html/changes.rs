@@ -62,7 +62,7 @@ impl Changes {
         figures.sort();
         figures.dedup();
         let all = figures.into_iter().map(|figure| {
-            let rows = comparison.rows().filter(|(_, row)| row.figure == figure);
+            let rows = comparison.rows().filter(|(_, row)| row.figure == figure && row.problem.is_none());
             Changes::drawn(figure.title(), rows.filter_map(|(test, row)| Changed::of(test, row)).collect())
         });
         all.flatten().collect()

@@ -69,6 +69,10 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     }
     of_clients.pairs = parts.deployment.pairs.take();
     let watches = || members.iter().filter(|_| is_watched).map(|member| member.watch.borrow());
+    let mut shown = watches()
+        .fold(of_clients, |shown, watch| shown.or(watch.shown()))
+        .in_groups(parts.deployment.lab == LabKind::Sharded);
+    shown.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
     Run {
         outcome,
         checks_met,
@@ -77,9 +81,7 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
         events: trace.events(),
         figures: parts.figures(),
         reelections: watches().flat_map(|watch| watch.reelections().to_vec()).collect(),
-        shown: watches()
-            .fold(of_clients, |shown, watch| shown.or(watch.shown()))
-            .in_groups(parts.deployment.lab == LabKind::Sharded),
+        shown,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::gate::{Baseline, BaselineError, Collector, Comparison, Thresholds, check, compare};
+use crate::gate::{BaselineError, Collector, Comparison, Detailed, Thresholds, check, compare_detailed};
 use crate::runner::{Manifest, RunResult};
 use crate::workflow::error::Failed;
 use crate::workflow::options::GateArgs;
@@ -16,7 +16,8 @@ pub(crate) const HERE: &str = "this campaign";
 
 /// What to compare and save after all runs have finished.
 pub(crate) struct Gate {
-    baseline: Option<(Baseline, String)>,
+    baseline: Option<(Detailed, String)>,
+    allows_known: bool,
     thresholds: Thresholds,
     save: Option<PathBuf>,
     played: Collector,
@@ -33,7 +34,7 @@ impl Gate {
         let mut baseline = None;
         if let Some(path) = &args.baseline {
             let (read, name) = (open(path)?, path.display().to_string());
-            check(&read.manifest, manifest, [&name, HERE]).map_err(Failed::usage)?;
+            check(&read.baseline.manifest, manifest, [&name, HERE]).map_err(Failed::usage)?;
             baseline = Some((read, name));
         }
         if let Some(path) = &args.save_baseline {
@@ -47,6 +48,7 @@ impl Gate {
         }
         Ok(Some(Gate {
             baseline,
+            allows_known: args.allow_known,
             thresholds,
             save: args.save_baseline.clone(),
             played: Collector::new(manifest.clone()),
@@ -64,11 +66,13 @@ impl Gate {
             self.not_done();
             return Ok(None);
         }
-        let played = self.played.finish().ended();
+        let mut played = self.played.detailed();
+        played.baseline = played.baseline.ended();
         let comparison = match &self.baseline {
-            Some((baseline, name)) => {
-                Some(compare(baseline, &played, [name, HERE], &self.thresholds).map_err(Failed::usage)?)
-            }
+            Some((baseline, name)) => Some(
+                compare_detailed([baseline, &played], [name, HERE], &self.thresholds, self.allows_known)
+                    .map_err(Failed::usage)?,
+            ),
             None => None,
         };
         if let Some(path) = &self.save {
@@ -87,11 +91,13 @@ impl Gate {
     }
 }
 
-fn save(played: &Baseline, path: &Path) -> Result<(), Failed> {
+fn save(played: &Detailed, path: &Path) -> Result<(), Failed> {
     played.write(path).map_err(|error| Failed::trouble(format!("cannot save the baseline: {error}")))?;
-    if played.failed() > 0 {
-        let failed = played.failed();
-        output::warning(&format!("{failed} runs of the baseline failed: later campaigns can also fail them"));
+    let failed = played.baseline.failed();
+    if failed > 0 {
+        output::warning(&format!(
+            "{failed} runs of the baseline failed: with --allow-known, later campaigns can also fail them"
+        ));
     }
     Ok(())
 }
@@ -101,16 +107,18 @@ pub(crate) fn compare_stored(
     paths: [&Path; 2],
     names: [&str; 2],
     thresholds: Option<&Path>,
+    allows_known: bool,
 ) -> Result<(Comparison, Manifest), Failed> {
     let thresholds = self::thresholds(thresholds)?;
     let (baseline, campaign) = (open(paths[0])?, open(paths[1])?);
-    let comparison = compare(&baseline, &campaign, names, &thresholds).map_err(Failed::usage)?;
-    Ok((comparison, campaign.manifest))
+    let comparison =
+        compare_detailed([&baseline, &campaign], names, &thresholds, allows_known).map_err(Failed::usage)?;
+    Ok((comparison, campaign.baseline.manifest))
 }
 
 /// Opens a campaign's folder or a baseline file.
-fn open(path: &Path) -> Result<Baseline, Failed> {
-    Baseline::open(path).map_err(|error| match error {
+fn open(path: &Path) -> Result<Detailed, Failed> {
+    Detailed::open(path).map_err(|error| match error {
         BaselineError::Io { error, .. } if error.kind() == std::io::ErrorKind::NotFound => {
             Failed::usage(format!("there is no {}; `raftlab test --save-baseline {0}` writes it", path.display()))
         }

@@ -5,6 +5,7 @@
 //! definition or after a whole value. A server can save any bytes, so nothing is trusted.
 
 pub(crate) mod commands;
+pub(crate) mod overhead;
 pub(crate) mod text;
 
 use std::rc::Rc;
@@ -79,6 +80,8 @@ struct Stream<'a> {
     names: Option<FxHashMap<i64, Vec<&'a [u8]>>>,
     /// The types that interfaces have held, by their registered names. Only filled together with `names`.
     held: FxHashMap<&'a [u8], i64>,
+    /// Number of skipped bytes that name or define the student's types.
+    type_bytes: usize,
 }
 
 impl<'a> Stream<'a> {
@@ -92,6 +95,7 @@ impl<'a> Stream<'a> {
             fields: 0,
             names: None,
             held: FxHashMap::default(),
+            type_bytes: 0,
         }
     }
 
@@ -237,6 +241,7 @@ impl<'a> Stream<'a> {
     }
 
     fn skip_interface(&mut self, depth: usize) -> Option<()> {
+        let before = self.rest.len();
         let name = self.bytes()?;
         if name.is_empty() {
             return Some(());
@@ -248,7 +253,12 @@ impl<'a> Stream<'a> {
         match held {
             BOOL..=COMPLEX => self.bytes().map(drop),
             // The length only reaches to the next definition.
-            _ => self.unsigned().and(self.begin_value(held)).and_then(|()| self.skip(held, depth)),
+            _ => {
+                self.unsigned()?;
+                self.type_bytes += before - self.rest.len();
+                self.begin_value(held)?;
+                self.skip(held, depth)
+            }
         }
     }
 

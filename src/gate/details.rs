@@ -1,0 +1,45 @@
+//! What the gate knows about runs beyond the columns of a baseline. Files before release 0.1.2 lack it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::fact::Fact;
+use crate::runner::{Finding, Run};
+
+/// The details of one test's runs, by iteration. It leaves out the runs that have the default.
+pub(super) type Details = BTreeMap<u64, Detail>;
+
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Detail {
+    /// How many of the run's bytes were gob's descriptions of types.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) type_bytes: Option<u64>,
+    /// The names of all its findings, including warnings.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) problems: BTreeSet<String>,
+    /// Whether it failed although it passed its test's own checks. Its figures are then those of a whole run.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) only_breaks_rules: bool,
+}
+
+impl Detail {
+    pub(super) const NONE: &Detail = &Detail { type_bytes: None, problems: BTreeSet::new(), only_breaks_rules: false };
+
+    pub(super) fn of(run: &Run) -> Detail {
+        Detail {
+            type_bytes: run.shown.type_bytes,
+            problems: run.findings().map(problem).collect(),
+            only_breaks_rules: !run.outcome.passed() && run.checks_met == Some(true),
+        }
+    }
+}
+
+/// Returns what identifies a finding in later versions of the code. Lines move, so they are no part of it.
+fn problem(finding: &Finding) -> String {
+    match finding.evidence.first() {
+        Some(Fact::DataRace { variable }) => format!("{} on {variable}", finding.rule),
+        _ => finding.rule.clone(),
+    }
+}

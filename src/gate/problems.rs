@@ -1,0 +1,97 @@
+//! Counts each problem separately, for a gate that allows those of its baseline.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::baseline::{Detailed, Played};
+use super::pairing::Paired;
+
+/// A test that never had a problem is worse if it now has it in every run, and has at least this many. Statistics would
+/// need twenty runs to notice that it is broken.
+const ALWAYS: usize = 3;
+
+/// Further findings of a run are told apart up to this number. A damaged file can claim any.
+const FURTHER_MAX: u64 = 20;
+
+/// Where one problem appears.
+pub(super) struct Occurrences {
+    pub(super) problem: String,
+    /// The place of its test among the paired ones, or none for all tests.
+    pub(super) test: Option<usize>,
+    /// For each pair of runs, whether the baseline's is free of the problem, and whether the campaign's is.
+    pub(super) is_free: Vec<(bool, bool)>,
+    /// Whether it counts as worse without statistics.
+    pub(super) is_new: bool,
+}
+
+/// Returns the problems of two campaigns, for all tests and for each one. The baseline comes first.
+pub(super) fn occurrences(sides: [&Detailed; 2], paired: &[Paired<'_>]) -> Vec<Occurrences> {
+    let [before, now] = sides.map(|side| problems_by_run(side, sides));
+    let known: BTreeSet<&String> = before.iter().flat_map(BTreeMap::values).flatten().collect();
+    let seen: BTreeSet<&String> = now.iter().flat_map(BTreeMap::values).flatten().collect();
+    let unchecked = failures_without_baseline(sides[1], &now, paired);
+    let mut all = Vec::new();
+    for &problem in known.union(&seen) {
+        if !known.contains(problem) || unchecked.contains(problem) {
+            // Runs without a partner count, too. Otherwise, their errors would pass the gate.
+            let is_free = now.iter().flat_map(BTreeMap::values).map(|run| (true, !run.contains(problem))).collect();
+            all.push(Occurrences { problem: problem.clone(), test: None, is_free, is_new: true });
+            continue;
+        }
+        let mut overall = Vec::new();
+        for (place, test) in paired.iter().enumerate() {
+            let lacks = |runs: &ByIteration, run: &Played| !runs[&run.iteration].contains(problem);
+            let [old, new] = [&before[test.places[0]], &now[test.places[1]]];
+            let is_free: Vec<_> = test.runs.iter().map(|(one, other)| (lacks(old, one), lacks(new, other))).collect();
+            overall.extend(&is_free);
+            if is_free.iter().any(|pair| *pair != (true, true)) {
+                let is_new = is_free.len() >= ALWAYS && is_free.iter().all(|pair| *pair == (true, false));
+                all.push(Occurrences { problem: problem.clone(), test: Some(place), is_free, is_new });
+            }
+        }
+        if paired.len() > 1 {
+            all.push(Occurrences { problem: problem.clone(), test: None, is_free: overall, is_new: false });
+        }
+    }
+    all
+}
+
+/// The problems of each run of a test.
+type ByIteration = BTreeMap<u64, BTreeSet<String>>;
+
+/// Names the problems of one side in the way that both `sides` allow.
+fn problems_by_run(side: &Detailed, sides: [&Detailed; 2]) -> Vec<ByIteration> {
+    let have_details = sides.iter().all(|side| side.details.is_some());
+    // A run that has ended at its first error has fewer findings.
+    let end_alike = sides[0].baseline.manifest.rules == sides[1].baseline.manifest.rules;
+    let problems = |test: usize, run: &Played| {
+        if have_details {
+            return side.detail(test, run.iteration).problems.clone();
+        }
+        let counted = if end_alike { run.warnings.min(FURTHER_MAX) } else { 0 };
+        let further = (1..=counted).map(|count| format!("{count} or more further findings"));
+        run.failure.iter().cloned().chain(further).collect()
+    };
+    let tests = side.baseline.tests.iter().enumerate();
+    tests.map(|(place, test)| test.runs.values().map(|run| (run.iteration, problems(place, run))).collect()).collect()
+}
+
+/// Returns the problems of the runs that fail a test which the baseline lacks. Most tests share their checks, so a known
+/// name is no evidence that such a failure is known.
+fn failures_without_baseline<'a>(
+    campaign: &Detailed,
+    problems: &'a [ByIteration],
+    paired: &[Paired<'_>],
+) -> BTreeSet<&'a String> {
+    let mut found = BTreeSet::new();
+    for (place, test) in campaign.baseline.tests.iter().enumerate() {
+        if paired.iter().any(|pair| pair.places[1] == place) {
+            continue;
+        }
+        for run in test.runs.values() {
+            if run.failure.is_some() && !campaign.detail(place, run.iteration).only_breaks_rules {
+                found.extend(&problems[place][&run.iteration]);
+            }
+        }
+    }
+    found
+}

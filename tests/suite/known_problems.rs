@@ -1,0 +1,84 @@
+//! With `--allow-known`, only a new or more frequent problem fails the gate.
+
+use std::fs;
+use std::ops::RangeInclusive;
+
+use serde_json::{Value, json};
+
+use crate::common::{Bench, Ended};
+
+#[test]
+fn known_failures_pass_and_others_do_not() {
+    let mut bench = Bench::impostor("forgets-votes");
+    let test = |bench: &Bench, more: &str| {
+        bench.shell(&format!("$PROGRAM test initial-election -n 3 --traces none --verdict-only {more}"))
+    };
+    test(&bench, "--save-baseline base.json").says(1, &[]);
+    test(&bench, "--baseline base.json").says(1, &["--allow-known"]);
+    let gate = "--baseline base.json --allow-known";
+    test(&bench, gate).says(0, &["the same as base.json"]);
+    test(&bench, "--allow-known").says(2, &["--baseline"]);
+    bench.becomes("silent");
+    test(&bench, gate).says(1, &["worse than base.json: runs without "]);
+    test(&bench, "--save-baseline base.json").says(1, &[]);
+    test(&bench, &format!("{gate} re-election")).says(1, &["worse than base.json"]);
+}
+
+/// A problem in some iterations of the test with this index.
+type Planted = (&'static str, usize, RangeInclusive<usize>);
+
+/// Compares two copies of `clean.json` in which runs have these problems. `edit` changes the second one further.
+fn compare(bench: &Bench, before: &[Planted], now: &[Planted], edit: fn(&mut Value)) -> Ended {
+    for (name, problems) in [("before.json", before), ("now.json", now)] {
+        let text = fs::read(bench.path("clean.json")).expect("it is saved");
+        let mut file: Value = serde_json::from_slice(&text).expect("it is JSON");
+        for (problem, test, iterations) in problems.iter().cloned() {
+            let test = &mut file["tests"][test];
+            for iteration in iterations {
+                test["runs"][iteration - 1][2] = json!(format!("violated: {problem}"));
+                let detail = &mut test["details"][iteration.to_string()];
+                let mut all = detail["problems"].as_array().cloned().unwrap_or_default();
+                all.push(json!(problem));
+                *detail = json!({"problems": all, "only_breaks_rules": true});
+            }
+        }
+        if name == "now.json" {
+            edit(&mut file);
+        }
+        bench.write(name, &file.to_string());
+    }
+    bench.run(&["compare", "before.json", "now.json", "--allow-known"])
+}
+
+#[test]
+fn each_problem_is_counted_separately() {
+    const ALWAYS: Planted = ("heartbeat rate", 0, 1..=20);
+    const RARE: Planted = ("vote uniqueness", 0, 3..=3);
+    let bench = Bench::new();
+    let save = |runs| {
+        bench.shell(&format!(
+            "$PROGRAM test initial-election re-election -n {runs} --traces none --save-baseline clean.json"
+        ))
+    };
+    save(20).says(0, &[]);
+    let same = |_: &mut Value| ();
+    compare(&bench, &[ALWAYS], &[RARE, ALWAYS], same).says(5, &["runs without \"vote uniqueness\" of all tests"]);
+    compare(&bench, &[RARE, ALWAYS], &[(RARE.0, 0, 1..=18), ALWAYS], same).says(5, &["vote uniqueness"]);
+    compare(&bench, &[RARE], &[(RARE.0, 1, 5..=6)], same).says(0, &["neither better nor worse"]);
+    compare(&bench, &[ALWAYS], &[], same).says(0, &["better than"]);
+
+    let more_rpcs = |file: &mut Value| {
+        for run in file["tests"][0]["runs"].as_array_mut().expect("it has runs") {
+            run[1] = json!("0");
+            run[4] = json!(1000);
+        }
+    };
+    compare(&bench, &[ALWAYS], &[ALWAYS], more_rpcs).says(5, &["RPCs per op of 2A/initial-election"]);
+
+    let of_earlier_release = |file: &mut Value| file["tests"][0]["details"] = Value::Null;
+    compare(&bench, &[ALWAYS], &[ALWAYS], of_earlier_release).says(0, &["only names one finding"]);
+    compare(&bench, &[ALWAYS], &[ALWAYS, RARE], of_earlier_release).says(5, &["vote uniqueness"]);
+
+    save(3).says(0, &[]);
+    compare(&bench, &[RARE], &[(RARE.0, 1, 1..=3)], same).says(5, &["of 2A/re-election"]);
+}
