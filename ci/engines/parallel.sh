@@ -46,7 +46,7 @@ copy() {
     from=$(realpath "$2")
     to=input/$1/$(basename "$(dirname "$from")")
     mkdir -p "$folder/$to"
-    tar -cC "$(dirname "$from")" --exclude=.git --exclude=target --exclude=raftlab-runs --exclude-tag-all=slices.log \
+    tar -cC "$(dirname "$from")" --exclude=.git --exclude=target --exclude='*raftlab-runs' --exclude-tag-all=slices.log \
         -- "$(basename "$from")" | tar -xC "$folder/$to"
     echo "$to/$(basename "$from")"
 }

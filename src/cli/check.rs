@@ -9,5 +9,5 @@ pub(super) fn run(args: CheckArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let CheckArgs { names, filter, seed, jobs, fail_fast, subject, lab, rules, out, reports, output } = args;
     let preset = TestArgs { is_check: true, ..TestArgs::defaults() };
     let args = TestArgs { names, filter, seed, jobs, fail_fast, subject, lab, rules, out, reports, output, ..preset };
-    test::run(&crate::cli::resolve::resolve(args, own)?)
+    test::run(crate::cli::resolve::resolve(args, own)?)
 }

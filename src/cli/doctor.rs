@@ -9,8 +9,9 @@ use super::args::DoctorArgs;
 use crate::cluster::LabKind;
 use crate::golang::{Loader, Mapping, Programs, Solution, go_root};
 use crate::report::vet_text;
-use crate::workflow::campaign::subject::{cache, located};
+use crate::workflow::campaign::subject::located;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::cache::{self, Lease};
 use crate::workflow::output;
 
 /// Fails if a part does not compile, or if rules have to do without a variable.
@@ -21,7 +22,8 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         .ok_or_else(|| Failed::usage("there is no Go solution here"))?;
     let print = |text: &str| output::print(text.as_bytes());
     print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.origin()))?;
-    let cache = cache();
+    let cache = cache::folder();
+    let _lease = Lease::take(&solution.build_folder(&cache))?;
     let loader = Loader::new(&solution, &cache, 1)?;
     print(&format!(
         "toolchain  {} in {}\ncache      {}\n",

@@ -9,8 +9,9 @@ use super::args::TestArgs;
 use crate::base::Seed;
 use crate::report::count;
 use crate::runner::{Planned, Rules, Slice, StoreError, StoredCampaign};
-use crate::workflow::campaign::newest::{RUNS, newest_campaign};
 use crate::workflow::error::Failed;
+use crate::workflow::folders::history::newest_campaign;
+use crate::workflow::folders::runs::RUNS;
 use crate::workflow::options::{LabArgs, Partition, RulesArgs, SeedChoice, SubjectArgs};
 
 /// An earlier campaign and its failures.

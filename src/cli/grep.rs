@@ -12,9 +12,10 @@ use super::trace_files::{TraceFile, traces_of};
 use super::view;
 use crate::report::View;
 use crate::runner::{is_finding_line, lines_of};
-use crate::workflow::campaign::newest::{RUNS, newest_campaign};
 use crate::workflow::campaign::plan::cores;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::history::newest_campaign;
+use crate::workflow::folders::runs::RUNS;
 use crate::workflow::output;
 
 /// Number of traces per thread whose matches are held in memory at a time.
@@ -24,10 +25,7 @@ const SEPARATOR: &[u8] = b"--\n";
 
 pub(super) fn run(args: &GrepArgs, color: ColorChoice) -> Result<Exit, Failed> {
     let view = view::resolve(&args.view, crate::cli::colour::colours_stdout(color))?;
-    let text = if args.fixed_strings { regex::escape(&args.pattern) } else { args.pattern.clone() };
-    let pattern = RegexBuilder::new(&text).case_insensitive(args.ignore_case).build().map_err(|error| {
-        Failed::usage(format!("`{}` is not a regular expression: {error}\n-F searches for plain text", args.pattern))
-    })?;
+    let pattern = pattern(args)?;
     let traces = traces(args)?;
     let jobs = args.jobs.map_or_else(cores, usize::from);
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build();
@@ -61,9 +59,35 @@ pub(super) fn run(args: &GrepArgs, color: ColorChoice) -> Result<Exit, Failed> {
     })
 }
 
+/// Returns one expression that matches wherever one of the user's patterns does.
+fn pattern(args: &GrepArgs) -> Result<Regex, Failed> {
+    let compile = |text: &str| {
+        RegexBuilder::new(text).case_insensitive(args.ignore_case).build().map_err(|error| {
+            Failed::usage(format!("`{text}` is not a regular expression: {error}\n-F searches for plain text"))
+        })
+    };
+    let typed = if args.regexp.is_empty() { args.pattern.as_slice() } else { &args.regexp };
+    let mut alternatives = Vec::new();
+    for text in typed {
+        let text = if args.fixed_strings { regex::escape(text) } else { text.clone() };
+        // An error should quote what the user has typed.
+        let alone = compile(&text)?;
+        if typed.len() == 1 && !args.word_regexp {
+            return Ok(alone);
+        }
+        alternatives.push(format!("(?:{text})"));
+    }
+    let any = alternatives.join("|");
+    // As in grep, the match itself need not begin or end with a letter.
+    compile(&if args.word_regexp { format!(r"\b{{start-half}}(?:{any})\b{{end-half}}") } else { any })
+}
+
 /// Returns the traces to search, and fails if there are none.
 fn traces(args: &GrepArgs) -> Result<Vec<TraceFile>, Failed> {
     let mut roots = args.paths.clone();
+    if let Some(first) = args.pattern.as_ref().filter(|_| !args.regexp.is_empty()) {
+        roots.insert(0, first.into());
+    }
     if roots.is_empty() {
         let missing = || Failed::usage(format!("there is no campaign in {RUNS}; name the folder to search"));
         roots.push(newest_campaign(Path::new(RUNS)).ok_or_else(missing)?);
@@ -132,7 +156,12 @@ fn search(trace: &TraceFile, pattern: &Regex, view: View, args: &GrepArgs) -> (V
         if !printer.view.keeps(line) || is_finding_line(line) {
             return true;
         }
-        if pattern.is_match(line) == args.invert_match {
+        // After the last match, only its context is left to print.
+        let has_enough = args.max_count == Some(matches);
+        if has_enough && since_match >= after {
+            return false;
+        }
+        if has_enough || pattern.is_match(line) == args.invert_match {
             since_match = since_match.saturating_add(1);
             if matches > 0 && since_match <= after {
                 printer.print(number, '-', line);

@@ -17,6 +17,7 @@
 mod args;
 mod bugs;
 mod check;
+mod clean;
 mod colour;
 mod compare;
 mod diagram;
@@ -121,7 +122,7 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
     match command {
         Command::New(args) => new::run(&args),
         Command::Check(args) => check::run(*args, own),
-        Command::Test(args) => test::run(&crate::cli::resolve::resolve(*args, own)?),
+        Command::Test(args) => test::run(crate::cli::resolve::resolve(*args, own)?),
         #[cfg(feature = "go")]
         Command::Doctor(args) => doctor::run(args),
         #[cfg(not(feature = "go"))]
@@ -144,6 +145,7 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
         Command::Report(args) => report::run(&args),
         Command::Compare(args) => compare::run(&args),
         Command::Grep(args) => grep::run(&args, color),
+        Command::Clean(args) => clean::run(&args),
         Command::List(args) => list::run(&args, own),
         Command::Bugs(args) => match bugs {
             Some(run) => run(&args),

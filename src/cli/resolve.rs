@@ -14,10 +14,10 @@ use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
-use crate::workflow::campaign::newest::RUNS;
 use crate::workflow::campaign::plan::{Plan, SEED, cores, fresh_seed};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
+use crate::workflow::folders::runs::RUNS;
 use crate::workflow::options::{MessageFormat, Partition, SeedChoice};
 use crate::workflow::{output, partition};
 
@@ -111,6 +111,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         traces: TraceOptions { keep, folder, budget: args.trace_budget },
         // `--traces none` without `--out` writes nothing to disk.
         keeps_results: keep != Keep::Nothing || args.out.is_some(),
+        has_default_folder: args.out.is_none(),
         plain_traces: args.plain_traces,
         resume: args.resume,
         shrinks: args.shrink,
@@ -241,13 +242,10 @@ fn parts(tests: &[Arc<Test>]) -> Vec<&str> {
     parts
 }
 
-/// Returns a new folder's path, such as `raftlab-runs/20261121-091500-2C`. Appends a number if the folder exists.
+/// Returns a new folder's path, such as `raftlab-runs/20261121-091500-2C`.
 fn new_folder(tests: &[Arc<Test>]) -> PathBuf {
     let now = humantime::format_rfc3339_seconds(SystemTime::now()).to_string();
     let digits: String = now.chars().filter(char::is_ascii_digit).collect();
     let (day, time) = digits.split_at(8);
-    let name = format!("{day}-{time}-{}", parts(tests).join("-"));
-    let folder = Path::new(RUNS).join(&name);
-    let numbered = (2..).map(|number| Path::new(RUNS).join(format!("{name}.{number}")));
-    std::iter::once(folder).chain(numbered).find(|folder| !folder.exists()).expect("numbers do not end")
+    Path::new(RUNS).join(format!("{day}-{time}-{}", parts(tests).join("-")))
 }

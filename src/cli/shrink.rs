@@ -74,7 +74,7 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
         ));
     }
     let strict = if config.rules.strict { " --strict" } else { "" };
-    output::say(&format!("written to {shown}; play it with `raftlab test {shown}{strict}`"));
+    output::say(&format!("written to {shown}; run it with `raftlab test {shown}{strict}`"));
     Ok(())
 }
 

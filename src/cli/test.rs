@@ -18,9 +18,9 @@ use crate::runner::{
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::gate::Gate;
 use crate::workflow::campaign::locate::{first_cause, locate};
-use crate::workflow::campaign::newest::previous_campaign;
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::history::previous_campaign;
 use crate::workflow::interrupt::stop_on_signals;
 use crate::workflow::output;
 
@@ -33,13 +33,16 @@ const SHRUNK: usize = 5;
 /// Number of seconds that a user can wait for the explanation of a failure.
 const SOON: f64 = 3.0;
 
-pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
+pub(super) fn run(mut plan: Plan) -> Result<Exit, Failed> {
     plan.build(&[])?;
     let campaign = plan.campaign();
     let mut manifest = Manifest::new(&campaign, &plan.subject.name, &plan.options);
     manifest.program.extend(plan.subject.program.as_deref());
-    let previous = previous_campaign(&plan.traces.folder, &manifest).filter(|_| !plan.quiet && !plan.resume);
+    let previous = previous_campaign(&plan.traces.folder, plan.subject.sources().as_deref(), &manifest)
+        .filter(|_| !plan.quiet && !plan.resume);
     let mut gate = Gate::open(&plan.gate, &manifest)?;
+    plan.reserve_folder().map_err(|error| cannot_trace(&plan, &error))?;
+    let plan = &plan;
     let traces = TraceFolder::create(plan.traces.clone()).map_err(|error| cannot_trace(plan, &error))?;
     let traces = Arc::new(traces.compressing(!plan.plain_traces));
     let mut progress = Progress::new(&campaign);
@@ -48,6 +51,7 @@ pub(super) fn run(plan: &Plan) -> Result<Exit, Failed> {
     plan.suspected.iter().for_each(|(test, iteration)| progress.suspect(*test, *iteration));
     let store = if plan.keeps_results { Some(store(plan, &manifest, &mut progress, &mut gate)?) } else { None };
     let interrupted = stop_on_signals()?;
+    plan.note_folder();
     let before = progress.played();
     let mut reporter = Reporter::new(plan, store, gate, before);
     // Whoever reads a log afterwards finds the same at its end.

@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use crate::runner::StoredCampaign;
-use crate::workflow::campaign::newest::{RUNS, campaigns_in};
 use crate::workflow::error::Failed;
+use crate::workflow::folders::history::campaigns_in;
+use crate::workflow::folders::runs::RUNS;
 
 /// The endings of a plain trace and of a compressed one.
 const ENDINGS: [&str; 2] = [".log", ".log.zst"];

@@ -65,6 +65,7 @@ pub use storage::manifest::{Manifest, TestPlan};
 pub use storage::merge::{Contradiction, Merged};
 pub use storage::progress::Progress;
 pub use storage::record::{FindingRecord, Record};
+pub(crate) use storage::store::{LOCK, MANIFEST};
 pub use storage::store::{Store, StoreError, StoredCampaign};
 pub use storage::traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};
 #[cfg(feature = "grade")]

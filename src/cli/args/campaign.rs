@@ -37,12 +37,12 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume", help_heading = "Tests and runs")]
     pub(in crate::cli) failed: Option<Option<PathBuf>>,
 
-    /// Play every run twice to check that it only depends on the seed. Without this option, raftlab checks the first run of
+    /// Repeat every run to check that it only depends on the seed. Without this option, raftlab checks the first run of
     /// each test, unless it is an expensive one in Go.
     #[arg(long, help_heading = "Tests and runs")]
     pub(in crate::cli) check_determinism: bool,
 
-    /// Only play each run once, even the first one of a test, and do not search for the source lines of failures. This saves up to
+    /// Repeat no run, not even the first one of a test, and do not search for the source lines of failures. This saves up to
     /// half of a short campaign whose verdict is all that matters.
     #[arg(long, conflicts_with = "check_determinism", help_heading = "Tests and runs")]
     pub(in crate::cli) verdict_only: bool,
@@ -111,7 +111,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, requires = "out", help_heading = "Traces and results")]
     pub(in crate::cli) resume: bool,
 
-    /// Play only this part of the runs, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the part from
+    /// Run only this part of the campaign, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the part from
     /// the variables of Slurm, Kubernetes or the CI system.
     #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
     pub(in crate::cli) partition: Option<Partition>,

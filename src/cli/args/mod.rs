@@ -74,6 +74,10 @@ pub(super) enum Command {
     Compare(CompareArgs),
     /// Search the traces of a campaign.
     Grep(GrepArgs),
+    /// Remove the campaigns in raftlab-runs, and the cache of compiled solutions.
+    ///
+    /// Only removes what raftlab has written. Grades, baselines, shrunk tests and campaigns in other places stay.
+    Clean(CleanArgs),
     /// List all tests or all rules.
     List(ListArgs),
     /// Explain a part, test, rule, check, outcome or mistake, or how to write your own tests.

@@ -76,3 +76,18 @@ pub(in crate::cli) struct ReportArgs {
     #[arg(long, value_name = "FILE", requires = "baseline")]
     pub(in crate::cli) gate: Option<PathBuf>,
 }
+
+#[derive(clap::Args)]
+pub(in crate::cli) struct CleanArgs {
+    /// Only show what would be removed.
+    #[arg(short = 'n', long)]
+    pub(in crate::cli) dry_run: bool,
+
+    /// Only remove the campaigns.
+    #[arg(long)]
+    pub(in crate::cli) results: bool,
+
+    /// Only empty the cache.
+    #[arg(long)]
+    pub(in crate::cli) cache: bool,
+}

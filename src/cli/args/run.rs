@@ -6,14 +6,14 @@ use super::traces::ViewArgs;
 use crate::base::{Instant, Seed};
 use crate::workflow::options::{LabArgs, RulesArgs, SubjectArgs, parse_jobs, parse_positive};
 
-/// Which run of a test is played, and how.
+/// Which run of a test is repeated, and how.
 #[derive(clap::Args)]
 pub(in crate::cli) struct RunArgs {
     /// The seed of the run, which the report of the failure contains.
     #[arg(long, value_name = "SEED")]
     pub(in crate::cli) seed: Option<Seed>,
 
-    /// Play this iteration of the campaign with the seed --campaign-seed.
+    /// Repeat this iteration of the campaign with the seed --campaign-seed.
     #[arg(long, value_name = "K", conflicts_with = "seed", value_parser = parse_positive::<u64>)]
     pub(in crate::cli) iteration: Option<u64>,
 
@@ -52,7 +52,7 @@ pub(in crate::cli) struct ReplayArgs {
     #[command(flatten)]
     pub(in crate::cli) run: RunArgs,
 
-    /// Play the run twice and compare the results.
+    /// Run it twice and compare the results.
     #[arg(long)]
     pub(in crate::cli) check_determinism: bool,
 

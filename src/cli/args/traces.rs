@@ -20,12 +20,32 @@ pub(in crate::cli) struct ShowArgs {
 #[derive(clap::Args)]
 pub(in crate::cli) struct GrepArgs {
     /// A regular expression.
-    #[arg(value_name = "REGEX")]
-    pub(in crate::cli) pattern: String,
+    #[arg(value_name = "REGEX", required_unless_present = "regexp")]
+    pub(in crate::cli) pattern: Option<String>,
 
     /// Campaigns' folders, folders in them, or traces. The default is the newest campaign in raftlab-runs.
     #[arg(value_name = "DIR")]
     pub(in crate::cli) paths: Vec<PathBuf>,
+
+    /// Search for this pattern, which can begin with `-`. Can be repeated. All other arguments are then folders.
+    #[arg(short = 'e', long, value_name = "REGEX", allow_hyphen_values = true)]
+    pub(in crate::cli) regexp: Vec<String>,
+
+    /// Take the pattern as an extended regular expression. This is the default.
+    #[arg(short = 'E', long, conflicts_with = "fixed_strings")]
+    extended_regexp: bool,
+
+    /// Print the number of each line. This is the default, except with --columns.
+    #[arg(short = 'n', long, conflicts_with = "columns")]
+    line_number: bool,
+
+    /// Match only whole words, so that S1 does not find S10.
+    #[arg(short = 'w', long)]
+    pub(in crate::cli) word_regexp: bool,
+
+    /// Stop after N matching lines in each trace.
+    #[arg(short = 'm', long, value_name = "N")]
+    pub(in crate::cli) max_count: Option<u64>,
 
     /// Take the pattern as plain text.
     #[arg(short = 'F', long)]

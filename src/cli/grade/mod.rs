@@ -15,7 +15,8 @@ use crate::workflow::grading::earlier::Earlier;
 use crate::workflow::grading::files::Files;
 use crate::workflow::grading::folder::{open, taken};
 use crate::workflow::grading::intake::Intake;
-use crate::workflow::grading::{diagrams, earlier, intake, labs, libraries, plan, starter, tools};
+use crate::workflow::grading::progress::Progress;
+use crate::workflow::grading::{diagrams, earlier, intake, labs, libraries, place, plan, starter, tools};
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::options::MessageFormat;
 use show::Show;
@@ -40,8 +41,10 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut earlier = Earlier::read(&folder, &intake, args)?;
     let labs = labs::select(args, &intake.editions, &earlier.precedent)?;
     let mut class = plan::class(args, &labs, &intake, &folder.path)?;
-    earlier.join(&class, &labs, args.resume)?;
+    earlier.join(&class, &labs, args)?;
+    folder.class.is_auto = args.is_auto();
     let mut files = Files::of_class(args, folder, &labs, &intake, earlier.grades, earlier.is_rescored)?;
+    let _lease = place::lease(args)?;
     tools::provide(args, &mut class, &mut intake)?;
     if class.library.is_none() {
         speak_go(&[]);

@@ -73,6 +73,13 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
     solution.year().guest_traits().into_iter().chain(own.into_iter().flatten()).collect()
 }
 
+impl Solution {
+    /// Returns the folder in `cache` to which its builds write.
+    pub(crate) fn build_folder(&self, cache: &Path) -> PathBuf {
+        cache.join(format!("{:016x}", hash(self.root.as_os_str().as_encoded_bytes())))
+    }
+}
+
 impl Build {
     /// Reads a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
     ///
@@ -88,7 +95,7 @@ impl Build {
         let Settings { names, library, .. } = Settings::of(solution)?;
         let mut environment = vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))];
         environment.extend(library.iter().flat_map(|library| library.environment()));
-        let folder = cache.join(format!("{:016x}", hash(solution.root.as_os_str().as_encoded_bytes())));
+        let folder = solution.build_folder(cache);
         let created = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder));
         let paths = Paths::of(solution, &go.root);
         Ok(Build {

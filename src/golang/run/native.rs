@@ -59,7 +59,12 @@ impl Native {
             "winch" => (source.compile(Strategy::Winch)?, None),
             "cranelift" => (source.compile(Strategy::Cranelift)?, None),
             "quick" => (source.compile(Strategy::Winch).or_else(|_| source.compile(Strategy::Cranelift))?, None),
-            "" if usage.is_confined || source.marker().exists() => (source.compile(Strategy::Cranelift)?, None),
+            "" if usage.is_confined => (source.compile(Strategy::Cranelift)?, None),
+            "" if source.marker().exists() => {
+                // A full cache drops its oldest files, and the marker should stay as long as its code.
+                let _ = std::fs::write(source.marker(), "");
+                (source.compile(Strategy::Cranelift)?, None)
+            }
             "" => match source.compile(Strategy::Winch) {
                 Ok(code) => (code, Some(source)),
                 // Winch supports fewer processors.

@@ -23,6 +23,9 @@ const DEPTH_MAX: usize = 32;
 /// Maximum length of a path below `src`, in bytes. The copy of a submission can be in a folder with a longer path.
 const PATH_MAX: usize = 1_024;
 
+/// The folders and links in which `raftlab test` keeps a student's results. They are no part of a hand-in.
+pub(in crate::grade) const RESULTS: [&str; 2] = ["raftlab-runs", ".raftlab-runs"];
+
 /// Why a submission cannot be built. It tells the author what to change.
 pub(super) type Refusal = String;
 
@@ -51,7 +54,7 @@ impl Wanted {
             Wanted::Everything => &[],
             Wanted::Rust => &["target", ".git", "tests", "benches", "examples"],
             // The build adds a folder `raftlab` with the functions of the harness. Nothing else can be in it.
-            Wanted::Go => &[".git", "__MACOSX", "raftlab", "raftlab-grades", "raftlab-runs"],
+            Wanted::Go => &[".git", "__MACOSX", "raftlab", "raftlab-grades"],
         };
         !others.iter().any(|other| *other == name)
     }
@@ -193,6 +196,9 @@ impl Gather {
             return Err(format!("src has more than {DEPTH_MAX} levels of folders"));
         }
         for name in names(folder).map_err(|error| format!("src cannot be read: {error}"))? {
+            if RESULTS.iter().any(|results| name == *results) {
+                continue;
+            }
             let (file, path) = (folder.join(&name), prefix.join(&name));
             if path.as_os_str().len() > PATH_MAX {
                 return Err(format!("src contains a path of more than {PATH_MAX} bytes"));

@@ -6,6 +6,8 @@ use std::path::{Component, Path, PathBuf};
 
 use flate2::read::MultiGzDecoder;
 
+use crate::grade::compiling::gather::RESULTS;
+
 /// The endings of archives that raftlab unpacks, the longest first.
 const ENDINGS: [&str; 5] = [".tar.gz", ".tgz", ".tar", ".zip", ".gz"];
 
@@ -13,7 +15,7 @@ const ENDINGS: [&str; 5] = [".tar.gz", ".tgz", ".tar", ".zip", ".gz"];
 const OTHER_ENDINGS: [&str; 6] = [".tar.bz2", ".tar.xz", ".tar.zst", ".7z", ".rar", ".tbz2"];
 
 /// Folders that contain no sources of the student.
-pub(super) const SKIPPED: [&str; 4] = [".git", "__MACOSX", "target", "node_modules"];
+pub(super) const SKIPPED: [&str; 6] = [".git", "__MACOSX", "target", "node_modules", RESULTS[0], RESULTS[1]];
 
 /// Other files than sources and archives are only unpacked up to this size, because repositories contain large logs.
 const OTHER_FILE_MAX: u64 = 256 << 10;
@@ -110,7 +112,7 @@ impl Target<'_> {
             // Windows PowerShell separates folders with backslashes.
             let (name, size) = (String::from_utf8_lossy(entry.name_raw()).replace('\\', "/"), entry.size());
             if entry.is_symlink() {
-                self.left_out += 1;
+                self.leave_out(Path::new(&name));
             } else if name.ends_with('/') {
                 self.folder(Path::new(&name))?;
             } else {
@@ -136,12 +138,19 @@ impl Target<'_> {
             } else if kind.is_dir() {
                 self.folder(&path)?;
             } else if !kind.is_pax_global_extensions() {
-                self.left_out += 1;
+                self.leave_out(&path);
             }
             Ok(())
         });
         self.budget.read = archive.into_inner().limit().checked_sub(1).ok_or_else(|| self.budget.exceeded())?;
         unpacked
+    }
+
+    /// Counts a link or a device, unless it is among raftlab's results, where no code can be missing.
+    fn leave_out(&mut self, path: &Path) {
+        if !path.iter().any(|part| RESULTS.iter().any(|results| part == *results)) {
+            self.left_out += 1;
+        }
     }
 
     /// Returns where an entry belongs, or none if it is not unpacked.

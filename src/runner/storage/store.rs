@@ -13,6 +13,7 @@ use super::files::{remove_unfinished, write_whole};
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
+use super::traces::traces_in;
 use crate::lab::{TestInfo, read_text, utf8};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
@@ -20,12 +21,12 @@ use crate::runner::explain::Locations;
 use crate::runner::results::summary::Summary;
 
 /// The file that describes the campaign.
-const MANIFEST: &str = "campaign.json";
+pub(crate) const MANIFEST: &str = "campaign.json";
 /// The file with one line per run.
 const RESULTS: &str = "results.jsonl";
 
 /// The file that the writing process locks. On Windows, nobody else could read the results while they are locked.
-const LOCK: &str = ".lock";
+pub(crate) const LOCK: &str = ".lock";
 
 /// The file with the source lines of some findings. Only a campaign that has some has it.
 const LOCATIONS: &str = "locations.json";
@@ -114,6 +115,8 @@ impl Store {
         Store::check_free(folder)?;
         fs::create_dir_all(folder).map_err(at(folder))?;
         let lock = lock(folder)?;
+        // Another command may have created and finished its campaign since the first check.
+        Store::check_free(folder)?;
         remove_unfinished(folder);
         let results = open_results(folder, Some(0))?;
         // Lines of an earlier implementation must not appear with the new results. Usually there are none.
@@ -269,6 +272,14 @@ impl StoredCampaign {
     /// Returns the source lines of findings.
     pub fn locations(&self) -> Locations {
         locations_in(&self.folder)
+    }
+
+    /// Returns the files that the campaign can have written to its folder. The manifest comes last, so that a folder from
+    /// which only some were removed still counts as a campaign.
+    pub(crate) fn files(&self) -> Vec<PathBuf> {
+        let mut files = traces_in(&self.folder);
+        files.extend([RESULTS, LOCATIONS, LOCK, MANIFEST].map(|name| self.folder.join(name)));
+        files
     }
 
     /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.

@@ -196,15 +196,22 @@ impl TraceFolder {
 /// Returns the number of traces in a campaign's folder, and their size in bytes. Ignores files that cannot be read,
 /// because raftlab did not write them.
 fn stored_in(folder: &Path) -> (u64, u64) {
-    let entries = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten();
-    let files = entries(folder).flat_map(|test| entries(&test.path()));
-    let traces = files.filter(|file| is_trace(&file.file_name().to_string_lossy()));
-    let sizes = traces.filter_map(|trace| trace.metadata().ok()).map(|trace| trace.len());
+    let sizes = traces_in(folder).into_iter().filter_map(|trace| trace.metadata().ok()).map(|trace| trace.len());
     sizes.fold((0, 0), |(files, bytes), size| (files + 1, bytes + size))
 }
 
+/// Returns the traces that [`TraceFolder::store`] has written to a campaign's folder.
+pub(super) fn traces_in(folder: &Path) -> Vec<PathBuf> {
+    let entries = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten();
+    let tests = entries(folder).filter(|test| test.file_type().is_ok_and(|kind| kind.is_dir()));
+    let files = tests.flat_map(|test| entries(&test.path()));
+    files.filter(|file| is_trace(&file.file_name().to_string_lossy())).map(|file| file.path()).collect()
+}
+
 fn is_trace(name: &str) -> bool {
-    [COMPRESSED, PLAIN].iter().any(|ending| name.ends_with(&format!(".{ending}")))
+    let Some((run, COMPRESSED | PLAIN)) = name.split_once('.') else { return false };
+    let Some((iteration, seed)) = run.split_once("-0x") else { return false };
+    iteration.parse::<u64>().is_ok() && u64::from_str_radix(seed, 16).is_ok()
 }
 
 /// Writes a file. Removes it after an error, because a partial trace would look like a complete one.

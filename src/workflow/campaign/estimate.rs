@@ -17,9 +17,8 @@ pub(crate) fn note(plan: &Plan, played: u64) -> Option<String> {
     let events = plan.tests.iter().map(|planned| {
         planned.test.prospect().events as f64 * plan.slice.count(planned.iterations).unwrap_or_default() as f64
     });
-    let each = if plan.subject.is_in_go() { IN_GO } else { IN_RUST };
-    let seconds =
-        events.sum::<f64>() * each * (1.0 - played as f64 / runs) / plan.jobs.min(super::plan::cores()) as f64;
+    let whole = seconds(events.sum(), plan.subject.is_in_go());
+    let seconds = whole * (1.0 - played as f64 / runs) / plan.jobs.min(super::plan::cores()) as f64;
     (seconds >= LONG.as_secs_f64()).then(|| {
         format!(
             "this takes about {} at the pace of raftlab's own solution. To shorten it, use `raftlab check`, name fewer \
@@ -29,8 +28,14 @@ pub(crate) fn note(plan: &Plan, played: u64) -> Option<String> {
     })
 }
 
-fn rounded(seconds: f64) -> String {
+/// Returns the processor time that a reference needs for so many events.
+pub(crate) fn seconds(events: f64, is_in_go: bool) -> f64 {
+    events * if is_in_go { IN_GO } else { IN_RUST }
+}
+
+pub(crate) fn rounded(seconds: f64) -> String {
     match seconds / 60.0 {
+        ..2.0 => format!("{} s", seconds.ceil()),
         minutes @ ..100.0 => format!("{minutes:.0} minutes"),
         minutes => format!("{:.0} hours", minutes / 60.0),
     }

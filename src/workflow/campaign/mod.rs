@@ -7,7 +7,7 @@
 //! | `builds`, `new_go` | Compiles the labs of a solution in Go when they are due; tries an unknown version of Go |
 //! | `estimate` | How long a campaign will take |
 //! | `locate` | The source lines of its findings |
-//! | `gate`, `newest` | Its baseline, and the campaign before it |
+//! | `gate` | Its baseline |
 
 #[cfg(feature = "go")]
 pub(crate) mod builds;
@@ -15,7 +15,6 @@ pub(crate) mod estimate;
 pub(crate) mod gate;
 pub(crate) mod locate;
 pub(crate) mod new_go;
-pub(crate) mod newest;
 pub(crate) mod plan;
 pub(crate) mod solution;
 pub(crate) mod subject;

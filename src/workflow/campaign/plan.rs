@@ -1,5 +1,6 @@
 //! A campaign that is ready to run, with everything that the user has chosen.
 
+use std::io;
 use std::num::NonZero;
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,9 @@ use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::{CampaignSpec, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
+use crate::workflow::folders::{history, runs};
 use crate::workflow::options::{GateArgs, Reports};
+use crate::workflow::output;
 
 /// Default seed.
 pub(crate) const SEED: Seed = Seed(0x5eed);
@@ -49,6 +52,8 @@ pub(crate) struct Plan {
     pub(crate) plain_traces: bool,
     /// Whether results are stored in the campaign's folder, beside the traces.
     pub(crate) keeps_results: bool,
+    /// Whether raftlab chooses that folder.
+    pub(crate) has_default_folder: bool,
     pub(crate) resume: bool,
     /// Whether failures are shrunk at the end.
     pub(crate) shrinks: bool,
@@ -99,6 +104,29 @@ impl Plan {
             return Ok(());
         }
         all.try_for_each(|test| self.subject.build(test))
+    }
+
+    /// Makes room for the results. A default folder gets another name if a second command has taken it.
+    pub(crate) fn reserve_folder(&mut self) -> io::Result<()> {
+        if self.keeps_results && self.traces.folder.starts_with(runs::RUNS) {
+            runs::prepare()?;
+            if self.has_default_folder {
+                self.traces.folder = runs::reserve(&self.traces.folder)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Links the stored campaign to its solution, and warns of results in the solution's hand-in.
+    pub(crate) fn note_folder(&self) {
+        let Some(sources) = self.subject.sources() else { return };
+        if self.keeps_results {
+            // Without the note, the next campaign only cannot say what has changed.
+            let _ = history::remember(&self.traces.folder, &sources);
+        }
+        for warning in runs::in_hand_in(&sources, &self.traces.folder) {
+            output::warning(&warning);
+        }
     }
 
     /// Returns the number of runs, or none if that is not known before the campaign.

@@ -3,7 +3,7 @@
 
 #[cfg(feature = "go")]
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use regex::Regex;
@@ -19,6 +19,8 @@ use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test, Year};
 use crate::runner::{Builder, Location};
 use crate::sources::{Listing, Package};
 use crate::workflow::error::Failed;
+#[cfg(feature = "go")]
+use crate::workflow::folders::cache::{self, Lease};
 use crate::workflow::options::{LabArgs, SubjectArgs};
 
 /// The implementation that a program was built with.
@@ -44,6 +46,9 @@ pub(crate) struct Subject {
     /// What compiles them, once it is prepared.
     #[cfg(feature = "go")]
     builds: Option<Arc<Builds>>,
+    /// Keeps their files in the cache.
+    #[cfg(feature = "go")]
+    lease: Option<Lease>,
 }
 
 impl Subject {
@@ -57,6 +62,8 @@ impl Subject {
             solution: None,
             #[cfg(feature = "go")]
             builds: None,
+            #[cfg(feature = "go")]
+            lease: None,
         }
     }
 
@@ -94,6 +101,14 @@ impl Subject {
 
     pub(super) fn is_in_go(&self) -> bool {
         self.solution.is_some()
+    }
+
+    /// Returns the folder of its Raft package in Go, or of its crate, if that is known.
+    pub(crate) fn sources(&self) -> Option<PathBuf> {
+        match &self.solution {
+            Some(solution) => Some(solution.place()),
+            None => Package::of_this_program().filter(|_| self.program.is_none()).map(|package| package.folder),
+        }
     }
 
     /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
@@ -338,7 +353,8 @@ impl Subject {
                 solution.place().display()
             )));
         }
-        let cache = cache();
+        let cache = cache::folder();
+        self.lease = Some(Lease::take(&solution.build_folder(&cache))?);
         // The explanation of a failure uses all cores.
         let loader = Loader::new(solution, &cache, jobs.max(rayon::current_num_threads()))?;
         let go = loader.version();
@@ -429,26 +445,7 @@ fn load_module(module: &Path) -> Result<Subject, Failed> {
     let failed = |trouble: &dyn std::fmt::Display| Failed::usage(format!("{}: {trouble}", module.display()));
     let mut digest = Digest::EMPTY;
     digest.bytes(&std::fs::read(module).map_err(|error| failed(&error))?);
-    let implementation = crate::wasm::load(module, &cache()).map_err(|trouble| failed(&trouble))?;
+    let implementation = crate::wasm::load(module, &cache::folder()).map_err(|trouble| failed(&trouble))?;
     let name = format!("the submission in {}", module.display());
     Ok(Subject { program: Some(digest.to_string()), ..Subject::new(name, implementation) })
-}
-
-/// The variable that names another folder for compiled solutions.
-#[cfg(feature = "go")]
-pub(crate) const CACHE: &str = "RAFTLAB_CACHE";
-
-/// Returns the folder that keeps compiled solutions between invocations.
-#[cfg(feature = "go")]
-pub(crate) fn cache() -> std::path::PathBuf {
-    users_cache().unwrap_or_else(|| std::env::temp_dir().join("raftlab"))
-}
-
-/// Returns that folder, unless the user has none of their own.
-#[cfg(feature = "go")]
-pub(crate) fn users_cache() -> Option<std::path::PathBuf> {
-    let folder =
-        |variable: &str| std::env::var_os(variable).map(std::path::PathBuf::from).filter(|folder| folder.is_absolute());
-    let usual = || if cfg!(windows) { folder("LOCALAPPDATA") } else { Some(folder("HOME")?.join(".cache")) };
-    folder(CACHE).or_else(|| Some(folder("XDG_CACHE_HOME").or_else(usual)?.join("raftlab")))
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use crate::sources::Raftlab;
-use crate::workflow::campaign::subject::users_cache;
+use crate::workflow::folders::cache::{Lease, users_folder};
 use crate::workflow::student_crate::source::folder as raftlab_in;
 
 /// Returns the raftlab that submissions are built with: the folder given by `--raftlab`, or the clone that contains
@@ -27,8 +27,16 @@ fn is_clone(folder: &Path) -> bool {
 
 /// Returns the folder that keeps compiled libraries between invocations.
 pub(crate) fn cache(args: &GradeArgs) -> Result<PathBuf, Failed> {
-    let cache = args.cache.clone().or_else(|| Some(users_cache()?.join(env!("CARGO_PKG_VERSION"))));
+    let cache = args.cache.clone().or_else(|| Some(users_folder()?.join(env!("CARGO_PKG_VERSION"))));
     let cache =
         cache.ok_or_else(|| Failed::usage("HOME is not set; name a folder for compiled libraries with --cache"))?;
     std::path::absolute(&cache).map_err(|error| Failed::usage(format!("--cache {}: {error}", cache.display())))
+}
+
+/// Keeps these libraries in raftlab's cache while the result lives. A folder that `--cache` names is never emptied.
+pub(crate) fn lease(args: &GradeArgs) -> Result<Option<Lease>, Failed> {
+    match cache(args) {
+        Ok(folder) if args.cache.is_none() => Lease::take(&folder).map(Some),
+        _ => Ok(None),
+    }
 }

@@ -47,6 +47,7 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
         std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
             .any(|folder| folder.join(program).is_file())
     };
+    let _lease = place::lease(args)?;
     let mut class = plan::empty(args, &labs::select(args, &[], &Default::default())?, &place::cache(args)?)?;
     let has_go = is_installed("go");
     if !has_go || is_installed("cargo") {

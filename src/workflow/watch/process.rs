@@ -11,8 +11,8 @@ use tempfile::TempDir;
 use crate::base::Seed;
 use crate::report::watch::{Status, Symptom};
 use crate::runner::end_group;
-use crate::workflow::campaign::subject::CACHE;
 use crate::workflow::error::Exit;
+use crate::workflow::folders::cache::CACHE;
 
 const VARIABLE: &str = "RAFTLAB_WATCH_ROUND";
 

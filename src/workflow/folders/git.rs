@@ -1,0 +1,31 @@
+//! Keeps results out of Git.
+
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::path::Path;
+use std::process::Command;
+
+/// Lets the repository around the current folder ignore everything with this name, if there is a repository.
+///
+/// The pattern goes to `.git/info/exclude`. A `.gitignore` is the user's file, and one within the results cannot hide a link.
+pub(super) fn ignore(name: &str) -> io::Result<()> {
+    if !std::env::current_dir()?.ancestors().any(|folder| folder.join(".git").exists()) {
+        return Ok(());
+    }
+    // Worktrees and submodules keep this file elsewhere.
+    let answer = Command::new("git").args(["rev-parse", "--git-common-dir"]).output()?;
+    if !answer.status.success() {
+        return Ok(());
+    }
+    let folder = Path::new(String::from_utf8_lossy(&answer.stdout).trim_end()).join("info");
+    let file = folder.join("exclude");
+    // The repository can be somebody's hand-in, whose links lead anywhere.
+    if folder.is_symlink() || fs::symlink_metadata(&file).is_ok_and(|found| !found.is_file()) {
+        return Ok(());
+    }
+    if String::from_utf8_lossy(&fs::read(&file).unwrap_or_default()).lines().any(|line| line == name) {
+        return Ok(());
+    }
+    fs::create_dir_all(folder)?;
+    File::options().create(true).append(true).open(file)?.write_all(format!("\n{name}\n").as_bytes())
+}

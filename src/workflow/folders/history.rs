@@ -1,0 +1,92 @@
+//! Finds earlier campaigns.
+//!
+//! A campaign lies where its command was started, and the printed name of a solution depends on that folder, too. So
+//! each campaign notes which solution it has tested, and the cache lists the recent campaigns of each solution.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::runs::RUNS;
+use super::{cache, entries};
+use crate::runner::{MANIFEST, Manifest, StoredCampaign, TestPlan, write_whole};
+use crate::trace::Digest;
+
+/// The file of a campaign that identifies its solution.
+pub(super) const SOLUTION: &str = ".solution";
+
+/// Number of recent campaigns among which the previous one is searched.
+const RECENT: usize = 20;
+
+/// Returns the campaign in `folder` that was started or finished last. Returns none if there is none.
+pub(crate) fn newest_campaign(folder: &Path) -> Option<PathBuf> {
+    campaigns_in(folder).pop()
+}
+
+/// Returns the newest campaign that has run one of the same tests with the same implementation. `folder` is that of the
+/// new campaign, and `sources` that of the implementation, if it is known.
+pub(crate) fn previous_campaign(folder: &Path, sources: Option<&Path>, manifest: &Manifest) -> Option<StoredCampaign> {
+    let key = sources.map(key_of);
+    let is_same_solution = |other: &StoredCampaign| match fs::read_to_string(other.folder.join(SOLUTION)) {
+        Ok(noted) => Some(noted) == key,
+        // Earlier releases only stored the name, which means the same solution in the same current folder.
+        Err(_) => {
+            (key.is_none() || other.folder.starts_with(RUNS))
+                && other.manifest.implementation == manifest.implementation
+        }
+    };
+    let is_comparable = |other: &StoredCampaign| {
+        let is_planned = |test: &TestPlan| manifest.tests.iter().any(|own| own.info.path() == test.info.path());
+        // Other slices are parts of the same campaign.
+        is_same_solution(other) && other.manifest.slice == manifest.slice && other.manifest.tests.iter().any(is_planned)
+    };
+    let parent = folder.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let mut candidates: Vec<PathBuf> = campaigns_in(parent).into_iter().rev().take(RECENT).collect();
+    // The report shows the path, so a campaign nearby keeps its short one.
+    let nearby: Vec<PathBuf> = candidates.iter().filter_map(|folder| dunce::canonicalize(folder).ok()).collect();
+    candidates.extend(key.iter().flat_map(|key| listed(key)).filter(|folder| !nearby.contains(folder)));
+    oldest_first(candidates).iter().rev().filter_map(|other| StoredCampaign::open(other).ok()).find(is_comparable)
+}
+
+/// Notes that the campaign in `folder` tests the implementation in `sources`.
+pub(crate) fn remember(folder: &Path, sources: &Path) -> io::Result<()> {
+    let key = key_of(sources);
+    write_whole(&folder.join(SOLUTION), key.as_bytes())?;
+    let mut recent = listed(&key);
+    recent.insert(0, dunce::canonicalize(folder)?);
+    recent.truncate(RECENT);
+    fs::create_dir_all(cache::folder())?;
+    write_whole(&list_of(&key), &serde_json::to_vec(&recent)?)
+}
+
+/// Returns what identifies a solution. It is a hash, because campaigns are shared, and a path can contain a user's name.
+fn key_of(sources: &Path) -> String {
+    let whole = dunce::canonicalize(sources).unwrap_or_else(|_| sources.to_owned());
+    let mut digest = Digest::EMPTY;
+    digest.bytes(whole.as_os_str().as_encoded_bytes());
+    digest.to_string()
+}
+
+fn list_of(key: &str) -> PathBuf {
+    cache::folder().join(key).with_extension(cache::CAMPAIGN_LIST)
+}
+
+/// Returns the recent campaigns of a solution. A damaged list only costs one comparison, so it counts as empty.
+fn listed(key: &str) -> Vec<PathBuf> {
+    serde_json::from_slice(&fs::read(list_of(key)).unwrap_or_default()).unwrap_or_default()
+}
+
+/// Returns the folders in `folder`, the newest campaign last.
+pub(crate) fn campaigns_in(folder: &Path) -> Vec<PathBuf> {
+    oldest_first(entries(folder).into_iter().filter(|path| path.is_dir()).collect())
+}
+
+fn oldest_first(mut folders: Vec<PathBuf>) -> Vec<PathBuf> {
+    // Use the manifest's modification time, because folders that users have named need not start with a time. Copied
+    // files can have equal times. Then the name decides.
+    folders.sort_by_cached_key(|folder| {
+        let written = fs::metadata(folder.join(MANIFEST)).and_then(|file| file.modified());
+        (written.ok(), folder.clone())
+    });
+    folders
+}

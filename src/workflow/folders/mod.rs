@@ -1,0 +1,72 @@
+//! Where raftlab keeps files between commands.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `runs` | Creates the folders of campaigns outside of the hand-in |
+//! | `git` | Keeps them out of Git |
+//! | `history` | Finds earlier campaigns |
+//! | `cache` | Compiled solutions, and the limit of their size |
+//! | `clean` | Removes campaigns |
+
+pub(crate) mod cache;
+pub(crate) mod clean;
+mod git;
+pub(crate) mod history;
+pub(crate) mod runs;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Returns what a folder contains, sorted by name. A folder that cannot be read counts as empty.
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    let mut paths: Vec<PathBuf> =
+        fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
+    paths.sort();
+    paths
+}
+
+/// Returns the folders in a folder, without links to others.
+fn subfolders(folder: &Path) -> Vec<PathBuf> {
+    entries(folder).into_iter().filter(|path| is_real_folder(path)).collect()
+}
+
+fn is_real_folder(path: &Path) -> bool {
+    fs::symlink_metadata(path).is_ok_and(|found| found.is_dir())
+}
+
+/// Returns the last part of a path, or an empty text if that is not Unicode.
+fn name_of(path: &Path) -> &str {
+    path.file_name().and_then(|name| name.to_str()).unwrap_or_default()
+}
+
+/// Returns the size of a file, or of all files below a folder. It follows no links.
+fn size_of(path: &Path) -> u64 {
+    match fs::symlink_metadata(path) {
+        Ok(found) if found.is_dir() => entries(path).iter().map(|entry| size_of(entry)).sum(),
+        Ok(found) => found.len(),
+        Err(_) => 0,
+    }
+}
+
+/// Returns whether a running command holds the lock of this file.
+fn is_locked(file: &Path) -> bool {
+    // NFS only gives an exclusive lock to a writer.
+    let opened = fs::File::options().write(true).open(file);
+    opened.is_ok_and(|file| matches!(file.try_lock(), Err(fs::TryLockError::WouldBlock)))
+}
+
+/// What `raftlab clean` has done with a campaign or with the cache, or would do.
+pub(crate) struct Cleaned {
+    pub(crate) path: PathBuf,
+    /// The size of the removed files.
+    pub(crate) bytes: u64,
+    /// Whether files stay because a running command uses them.
+    pub(crate) is_in_use: bool,
+    pub(crate) error: Option<std::io::Error>,
+}
+
+impl Cleaned {
+    fn new(path: &Path) -> Cleaned {
+        Cleaned { path: path.to_owned(), bytes: 0, is_in_use: false, error: None }
+    }
+}

@@ -1,0 +1,164 @@
+//! Creates the folders of campaigns.
+//!
+//! The course's Makefile packs all of `src`, and deletes the archive at 20 MB. So a folder for results below `src` is a
+//! link, whose target lies beside `src`. Each link has a target of its own: a script that removes `raftlab-runs` expects
+//! an empty one afterwards.
+
+use std::fs;
+use std::io;
+#[cfg(unix)]
+use std::os::unix::fs::symlink;
+#[cfg(windows)]
+use std::os::windows::fs::symlink_dir as symlink;
+use std::path::{Path, PathBuf};
+
+use super::{git, is_real_folder, subfolders};
+use crate::golang::Solution;
+use crate::runner::MANIFEST;
+
+/// The default folder for campaigns.
+pub(crate) const RUNS: &str = "raftlab-runs";
+
+/// The folder beside `src` with the targets of the links.
+pub(super) const TARGETS: &str = ".raftlab-runs";
+
+/// The course's deepest packages, such as `kvraft1/rsm`, lie this far below `src`.
+const PACKAGE_DEPTH: usize = 2;
+
+/// Creates [`RUNS`] in the current folder, unless it exists.
+pub(crate) fn prepare() -> io::Result<()> {
+    let runs = Path::new(RUNS);
+    // Results do not depend on Git, which need not even be installed.
+    let _ = git::ignore(RUNS);
+    // An unpacked hand-in has the link without its target.
+    if is_own_link(runs) && !runs.exists() {
+        let _ = remove_link(runs);
+    }
+    if runs.is_dir() {
+        return Ok(());
+    }
+    match create(runs) {
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists && runs.is_dir() => Ok(()),
+        created => created,
+    }
+}
+
+/// Creates a folder that no other command gets. Its name has a number at the end if `wanted` exists.
+pub(crate) fn reserve(wanted: &Path) -> io::Result<PathBuf> {
+    first_free(wanted, create)
+}
+
+fn first_free(wanted: &Path, create: fn(&Path) -> io::Result<()>) -> io::Result<PathBuf> {
+    let mut path = wanted.to_owned();
+    let mut number = 1;
+    // Only the creation can tell: after a look, another command could still take the name.
+    while let Err(error) = create(&path) {
+        if error.kind() != io::ErrorKind::AlreadyExists {
+            return Err(error);
+        }
+        number += 1;
+        path = wanted.with_added_extension(number.to_string());
+    }
+    Ok(path)
+}
+
+/// Creates a folder, or a link to one if it would be in a hand-in. Fails if the path exists.
+fn create(path: &Path) -> io::Result<()> {
+    let whole = std::path::absolute(path)?;
+    let parent = dunce::canonicalize(whole.parent().unwrap_or(&whole))?;
+    if let Some(src) = hand_in_around(&parent)
+        && link_out_of(&src, &parent, path).is_ok()
+    {
+        return Ok(());
+    }
+    // If links do not work here, `in_hand_in` finds this folder, and the user gets a warning.
+    fs::create_dir(path)
+}
+
+/// Makes `link`, which is in `parent`, lead to a new folder beside `src`.
+fn link_out_of(src: &Path, parent: &Path, link: &Path) -> io::Result<()> {
+    // A container may have only `src` mounted, and would lose everything beside it.
+    if is_mount_point(src) {
+        return Err(io::ErrorKind::CrossesDevices.into());
+    }
+    let targets = src.with_file_name(TARGETS);
+    fs::create_dir_all(&targets)?;
+    if !is_real_folder(&targets) {
+        return Err(io::ErrorKind::NotADirectory.into());
+    }
+    let ignored = targets.join(".gitignore");
+    if fs::symlink_metadata(&ignored).is_err() {
+        fs::write(ignored, "*\n")?;
+    }
+    let target = first_free(&targets.join(link.file_name().unwrap_or_default()), |path| fs::create_dir(path))?;
+    // A relative link still works after the repository has been moved or copied.
+    let up: PathBuf = parent.ancestors().take_while(|folder| folder.starts_with(src)).map(|_| "..").collect();
+    let linked = symlink(up.join(TARGETS).join(target.file_name().unwrap_or_default()), link);
+    if linked.is_err() {
+        let _ = fs::remove_dir(target);
+    }
+    linked
+}
+
+#[cfg(unix)]
+fn is_mount_point(folder: &Path) -> bool {
+    use std::os::unix::fs::MetadataExt as _;
+    let device = |path: &Path| fs::metadata(path).map(|found| found.dev()).ok();
+    device(folder) != device(&folder.join(".."))
+}
+
+#[cfg(not(unix))]
+fn is_mount_point(_: &Path) -> bool {
+    false
+}
+
+/// Returns whether this is one of the links that raftlab creates.
+pub(super) fn is_own_link(path: &Path) -> bool {
+    fs::read_link(path).is_ok_and(|target| target.parent().is_some_and(|parent| parent.ends_with(TARGETS)))
+}
+
+pub(super) fn remove_link(link: &Path) -> io::Result<()> {
+    if cfg!(windows) { fs::remove_dir(link) } else { fs::remove_file(link) }
+}
+
+/// Returns the course's `src` if a folder really lies in it, and not only behind a link.
+pub(super) fn hand_in_around(folder: &Path) -> Option<PathBuf> {
+    let is_of_course = |src: &Path| Solution::is_go(src) || Solution::is_go(&src.join("labrpc"));
+    let folder = dunce::canonicalize(folder).ok()?;
+    folder.ancestors().find(|src| src.ends_with("src") && is_of_course(src)).map(Path::to_owned)
+}
+
+/// Returns each [`RUNS`] in `src` and its packages, including links.
+pub(super) fn all_below(src: &Path) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    let mut open = vec![(src.to_owned(), 0)];
+    while let Some((folder, depth)) = open.pop() {
+        let runs = folder.join(RUNS);
+        if depth < PACKAGE_DEPTH {
+            open.extend(subfolders(&folder).into_iter().filter(|inner| *inner != runs).map(|inner| (inner, depth + 1)));
+        }
+        if fs::symlink_metadata(&runs).is_ok() {
+            found.push(runs);
+        }
+    }
+    found
+}
+
+/// Returns warnings about results that the course's Makefile would pack with a solution. `campaign` is the current one.
+pub(crate) fn in_hand_in(solution: &Path, campaign: &Path) -> Vec<String> {
+    const HARM: &str = "The course's Makefile packs them, and deletes a hand-in of 20 MB";
+    let Some(src) = hand_in_around(solution) else { return vec![] };
+    let mut warnings = Vec::new();
+    for runs in all_below(&src).iter().filter(|runs| is_real_folder(runs)) {
+        if subfolders(runs).iter().any(|folder| folder.join(MANIFEST).is_file()) {
+            let runs = runs.display();
+            warnings.push(format!(
+                "{runs} contains results. {HARM}. Move them out of src, or run `raftlab clean --results`"
+            ));
+        }
+    }
+    if !campaign.starts_with(RUNS) && hand_in_around(campaign) == Some(src) {
+        warnings.push(format!("--out puts the results into src. {HARM}. Choose a folder outside of src"));
+    }
+    warnings
+}
