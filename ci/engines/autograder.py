@@ -7,7 +7,7 @@ both, and the job's log, so raftlab does not mention hidden tests there.
 
 This folder must also contain:
 
-- `lab.toml`, which defines the tests.
+- `lab.toml`, which defines the tests. Unless it states `iterations`, this script uses `-n auto`.
 - A wheel of raftlab for Linux, unless RAFTLAB_WHEEL has the URL of one. `docs/install.md` says how to build it. The
   runner stops after 15 minutes, which is not enough to compile raftlab.
 - `ci/go.sh` as `go.sh`, unless the runner's own Go is good enough. With another version, the same seeds play other runs.
@@ -19,7 +19,9 @@ Classroom 50 publishes this folder, so put nothing secret into it: students can 
 with secret seeds get new ones for each submission. To keep tests secret, grade the clones with `raftlab grade` instead.
 """
 
+import contextlib
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -71,17 +73,31 @@ def install_go(sources: Path | None) -> None:
         os.environ.pop("GOROOT", None)
 
 
+def download_libraries(submission: Path, options: list[object]) -> None:
+    """Grading itself is offline. Most submissions need no library, and the grade says so if one is missing."""
+    command = ["raftlab", "grade", submission, *options, "--download-libraries", "--quiet"]
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        subprocess.run([str(word) for word in command], check=False, timeout=60)
+
+
+def states_iterations(lab: Path) -> bool:
+    return lab.is_file() and re.search(rb"""(?m)^[^#\n]*iterations["' ]*=""", lab.read_bytes()) is not None
+
+
 def main() -> None:
     submission, grades = Path.cwd(), HERE / "grades"
     install_raftlab()
     sources = find_sources()
-    if any(submission.rglob("*.go")):
-        install_go(sources)
     # A tag such as `submit/final` contains no time. The runner replaces this one by the commit's.
     os.environ.setdefault("SOURCE_DATE_EPOCH", str(int(time.time())))
     options: list[object] = ["--raftlab", sources] if sources else []
     if (HERE / "skeleton").is_dir():
         options += ["--skeleton", HERE / "skeleton"]
+    if any(submission.rglob("*.go")):
+        install_go(sources)
+        download_libraries(submission, options)
+    if not states_iterations(HERE / "lab.toml"):
+        options += ["-n", "auto"]
     run("raftlab", "grade", submission, "--lab", HERE / "lab.toml", *options, "--time-budget", TIME_BUDGET,
         "--out", grades, "--classroom", "result.json")
     shutil.copy(grades / submission.name / "feedback.md", "release-body.md")

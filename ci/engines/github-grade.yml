@@ -13,8 +13,8 @@ on:
         description: lab file, in this repository or in raftlab's
         default: raftlab/labs/2C.toml
       iterations:
-        description: how often each test is played
-        default: "200"
+        description: number of runs per test, or auto
+        default: auto
 
 permissions:
   contents: read
@@ -37,6 +37,9 @@ jobs:
       - run: |
           cargo install --locked --path raftlab --features grade
           raftlab grade --prepare --raftlab raftlab --cache cache
+      # Grading itself is offline. If a library is missing, the grade of its submission says so.
+      - run: raftlab grade submissions --download-libraries
+        continue-on-error: true
       # User input comes through variables, because GitHub would execute it as a part of the script. Exit code 0 means
       # that all submissions were graded, even with low grades. The summary is always shown, except if it is larger than
       # GitHub allows.

@@ -50,8 +50,10 @@ spec:
           command: [sh, -c]
           args:
             # Exit code 3 means that a submission is not graded. The merge reports this if no retry helps.
+            # Grading itself is offline. If a library is missing, the grade of its submission says so.
             - |
-              raftlab grade submissions.zip --edition 2024 --test 3C --partition auto \
+              raftlab grade submissions.zip --partition auto --download-libraries --quiet
+              raftlab grade submissions.zip --edition 2024 --test 3C -n auto --partition auto \
                 --out "slices/$JOB_COMPLETION_INDEX" --resume --quiet
           resources:
             # raftlab starts as many workers as the limit has processors.

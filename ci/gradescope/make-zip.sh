@@ -15,16 +15,21 @@ if [ $# -ne 1 ]; then
     exit 2
 fi
 here=$(cd "$(dirname "$0")" && pwd)
-zip=$(realpath "$1")
-lab=$(realpath "${LAB:-$here/lab.toml}")
-secret=$(realpath "${SECRET:-$here/secret}")
+
+# On macOS, realpath refuses a file that does not exist yet.
+absolute() { case $1 in /*) echo "$1" ;; *) echo "$PWD/$1" ;; esac; }
+
+zip=$(absolute "$1")
+lab=$(absolute "${LAB:-$here/lab.toml}")
+secret=$(absolute "${SECRET:-$here/secret}")
 
 skeleton=()
 if [ -n "${SKELETON:-}" ]; then
-    course=$(realpath -e "$SKELETON")
+    course=$(cd "$(absolute "$SKELETON")" && pwd)
     while IFS= read -r -d '' file; do
+        file=${file#./}
         skeleton+=("--prefix=skeleton/${file%"${file##*/}"}" "--add-file=$course/$file")
-    done < <(find "$course" -type f \( -name '*.go' -o -name go.mod -o -name go.sum \) -printf '%P\0')
+    done < <(cd "$course" && find . -type f \( -name '*.go' -o -name go.mod -o -name go.sum \) -print0)
 fi
 
 if [ ! -f "$secret" ]; then
@@ -45,8 +50,8 @@ install -m 644 "$lab" "$files/lab.toml"
 install -m 600 "$secret" "$files/secret"
 
 # raftlab's sources have their own folder in the archive. Each --add-file uses the --prefix before it, and the last
-# --prefix is for the committed files.
+# --prefix is for the committed files. The Bash of macOS takes an empty array for an unset variable.
 git archive --format=zip --output="$zip" --prefix= --add-file="$files/setup.sh" \
     --add-file="$files/run_autograder" --add-file="$files/lab.toml" --add-file="$files/secret" \
-    "${skeleton[@]}" --prefix=raftlab/ HEAD
+    ${skeleton[@]+"${skeleton[@]}"} --prefix=raftlab/ HEAD
 echo "$zip" >&2

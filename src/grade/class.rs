@@ -78,6 +78,10 @@ pub(crate) struct Setup {
     pub(crate) policy: Policy,
     /// By the name of the submission.
     pub(crate) hand_ins: BTreeMap<String, HandIn>,
+    /// Whether a test with mixed results gets more runs than [`Class::tests`] says.
+    pub(crate) is_auto: bool,
+    /// Whether the first submissions may run before the others are built. Programs expect all builds first.
+    pub(crate) grades_early: bool,
 }
 
 impl Setup {
@@ -85,6 +89,6 @@ impl Setup {
     pub(super) fn of_program(class: &Class) -> Setup {
         let mut policy = Policy::named(Preset::Strict);
         class.tests.iter().for_each(|(test, _)| policy.adopt(test, true, &class.conditions));
-        Setup { policy, hand_ins: BTreeMap::new() }
+        Setup { policy, hand_ins: BTreeMap::new(), is_auto: false, grades_early: false }
     }
 }

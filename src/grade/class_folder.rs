@@ -54,6 +54,9 @@ pub(crate) struct ClassFile {
     pub(crate) slice: Option<String>,
     /// The column in Canvas's gradebook.
     pub(crate) assignment: Option<String>,
+    /// Whether it is graded with `-n auto`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_auto: bool,
     pub(crate) roster: Vec<Student>,
 }
 

@@ -3,13 +3,15 @@
 
 use std::fs;
 use std::io;
+use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use rayon::prelude::*;
 
 use super::class::{Class, Setup};
-use super::compiling::building::{Book, build_all};
+use super::compiling::building::{Book, build_all, open_all};
 use super::explaining::{self, Artist};
 use super::listener::{GradeError, Listener};
 use super::processes::crew::{Crew, Part, Playing, Report};
@@ -17,11 +19,15 @@ use super::processes::job::Job;
 use super::processes::protocol::Hello;
 use super::processes::quota::{Quota, usual};
 use super::processes::task::Language;
+use super::scores::auto::MOST_RUNS;
 use super::scores::score::Grade;
 use super::shown::shown;
 use crate::lab::Test;
 use crate::runner::{Ending, Event, Order, Stop, Worker, Workers};
-use crate::sandbox::Confinement;
+use crate::sandbox::{Confinement, Gap};
+
+/// The most submissions for each worker that are built before they run. Workers wait for each other after each batch.
+const BATCH: usize = 8;
 
 /// Grades a class. Returns all grades, in the order of the submissions, and why grading ended.
 ///
@@ -44,19 +50,39 @@ pub(crate) fn grade_with(
     artist: Option<&dyn Artist>,
 ) -> Result<(Vec<Grade>, Ending), GradeError> {
     let stop = Stop::new(interrupted, class.deadline);
-    let (mut books, mut grades) = build_all(class, setup, &stop, listener)?;
-    // These submissions failed to build, or were completely graded earlier.
-    (0..grades.len()).filter(|place| grades[*place].is_final()).for_each(|place| listener.graded(&grades, place));
-    let crew = crew(class, setup, &books, &stop);
-    let left = crew.parts.iter().map(|part| books[part.submission].ledger.left(&grades[part.submission]));
-    listener.begins(left.fold(0, u64::saturating_add));
-    let schedule = crew.schedule(if class.deadline.is_some() { Order::InTurn } else { Order::OneByOne });
-    let play = move |next, playing: &mut Playing, worker: &Worker<'_, Report>| crew.play(next, playing, worker);
-    listen(Workers::start(class.jobs, schedule, &stop, play)?, &mut books, &mut grades, listener)?;
+    let (mut books, mut grades) = open_all(class, setup, quota(class, setup), listener)?;
+    let mut gaps = Vec::new();
+    for batch in batches(class, setup) {
+        build_all(class, setup, batch.clone(), &mut books, &mut grades, &stop, listener)?;
+        // These submissions failed to build, or were completely graded earlier.
+        for place in batch.clone().filter(|place| grades[*place].is_final()) {
+            listener.graded(&grades, place);
+        }
+        // With `-n auto`, the results of one round can ask for a second one.
+        let mut due: Vec<usize> = batch.collect();
+        loop {
+            let planned: Vec<Vec<u64>> = books.iter().map(|book| book.ledger.planned()).collect();
+            let crew = crew(class, setup, &books, &due, &stop);
+            let left = crew.parts.iter().map(|part| books[part.submission].ledger.left(&grades[part.submission]));
+            listener.begins(left.fold(0, u64::saturating_add));
+            listen(start(class, crew)?, &mut books, &mut grades, &mut gaps, listener)?;
+            due.retain(|place| books[*place].ledger.planned() != planned[*place]);
+            if due.is_empty() {
+                break;
+            }
+        }
+    }
     let is_complete = grades.iter().all(Grade::is_final);
     let ending = if is_complete { Ending::Complete } else { stop.reason().unwrap_or(Ending::Stuck) };
     for (book, grade) in books.iter_mut().zip(&mut grades) {
-        if ending == Ending::Stuck && !grade.is_final() && grade.not_graded().is_none() {
+        let lacks_runs = !grade.is_final() && grade.not_graded().is_none();
+        let mut ending = ending;
+        if lacks_runs && book.quota.is_spent() {
+            grade.remarks.push(book.quota.remark());
+            listener.trouble(&grade.name, &book.quota.remark());
+            // Its tests stay open. With a score by the runs so far, a submission could gain by wasting time.
+            ending = Ending::Interrupted;
+        } else if lacks_runs && ending == Ending::Stuck {
             grade.summary.obstacle = Some("a worker of raftlab has ended before its runs".to_owned());
         }
         if let Err(error) = book.ledger.close(grade, ending) {
@@ -64,7 +90,8 @@ pub(crate) fn grade_with(
         }
     }
     let longer = Stop::new(interrupted, class.deadline.map(|deadline| deadline + explaining::GRACE));
-    explain_all(class.jobs, &self::crew(class, setup, &books, &longer), &mut grades, artist)?;
+    let everybody: Vec<usize> = (0..books.len()).collect();
+    explain_all(class.jobs, &crew(class, setup, &books, &everybody, &longer), &mut grades, artist)?;
     for ((book, grade), submission) in books.iter().zip(&mut grades).zip(&class.submissions) {
         if submission.language == Language::Go {
             // A replay compiles the sources, and so does `--resume`.
@@ -75,6 +102,35 @@ pub(crate) fn grade_with(
         }
     }
     Ok((grades, longer.reason().filter(|reason| *reason == Ending::Interrupted).unwrap_or(ending)))
+}
+
+/// Splits the class into the groups that are built and run together. They grow, so that the first grade comes early.
+fn batches(class: &Class, setup: &Setup) -> Vec<Range<usize>> {
+    let total = class.submissions.len();
+    // Everybody gets the same share of a time budget.
+    let mut size = if setup.grades_early && class.deadline.is_none() { 1 } else { total };
+    let mut batches = Vec::new();
+    let mut first = 0;
+    while first + size < total {
+        batches.push(first..first + size);
+        first += size;
+        size = (2 * size).clamp(class.jobs, BATCH * class.jobs);
+    }
+    batches.push(first..total);
+    batches
+}
+
+/// Returns the processor time that the runs of one submission may use together.
+fn quota(class: &Class, setup: &Setup) -> Duration {
+    let runs = class.tests.iter().map(|(_, planned)| if setup.is_auto { MOST_RUNS } else { *planned });
+    class.submission_time.unwrap_or_else(|| usual(runs.fold(0, u64::saturating_add)))
+}
+
+fn start(class: &Class, crew: Crew) -> io::Result<Workers<Report>> {
+    let schedule = crew.schedule(if class.deadline.is_some() { Order::InTurn } else { Order::OneByOne });
+    let stop = crew.stop.clone();
+    let play = move |next, playing: &mut Playing, worker: &Worker<'_, Report>| crew.play(next, playing, worker);
+    Workers::start(class.jobs, schedule, &stop, play)
 }
 
 fn explain_all(jobs: usize, crew: &Crew, grades: &mut [Grade], artist: Option<&dyn Artist>) -> io::Result<()> {
@@ -98,11 +154,10 @@ fn explain_all(jobs: usize, crew: &Crew, grades: &mut [Grade], artist: Option<&d
     Ok(())
 }
 
-fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
+fn crew(class: &Class, setup: &Setup, books: &[Book], places: &[usize], stop: &Stop) -> Crew {
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
-    let planned: Vec<u64> = class.tests.iter().map(|(_, planned)| *planned).collect();
-    let limit = class.submission_time.unwrap_or_else(|| usual(planned.iter().copied().fold(0, u64::saturating_add)));
-    let part = |(submission, book): (usize, &Book)| {
+    let part = |&submission: &usize| {
+        let book = &books[submission];
         Some(Part {
             submission,
             language: book.language?,
@@ -110,14 +165,15 @@ fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
             done: (0..tests.len()).map(|test| book.ledger.done(test)).collect(),
             cuts: (0..tests.len()).map(|test| Arc::new(Mutex::new(book.ledger.cut(test)))).collect(),
             failed: tests.iter().map(|_| Mutex::default()).collect(),
-            quota: Quota::new(limit),
-            quota_to_explain: Quota::new(limit / 4),
+            planned: book.ledger.planned(),
+            quota: book.quota.clone(),
+            quota_to_explain: Quota::new(quota(class, setup) / 4),
             is_given_up: Arc::default(),
             not_started: Default::default(),
         })
     };
     Crew {
-        parts: books.iter().enumerate().filter_map(part).collect(),
+        parts: places.iter().filter_map(part).collect(),
         launcher: class.launcher.clone(),
         hello: hello(class),
         job: Job::new(&class.tests),
@@ -126,7 +182,6 @@ fn crew(class: &Class, setup: &Setup, books: &[Book], stop: &Stop) -> Crew {
         secret: class.secret,
         stop: stop.clone(),
         tests,
-        planned,
     }
 }
 
@@ -152,14 +207,14 @@ fn hello(class: &Class) -> Hello {
     }
 }
 
-/// Handles the reports of the workers until all workers have finished.
+/// Handles the reports of the workers until all workers have finished. `gaps` are those that `listener` knows.
 fn listen(
     workers: Workers<Report>,
     books: &mut [Book],
     grades: &mut [Grade],
+    gaps: &mut Vec<Gap>,
     listener: &mut dyn Listener,
 ) -> Result<(), GradeError> {
-    let mut gaps = Vec::new();
     for event in workers {
         match event {
             Event::Report(Report::Finished { submission, test, result, attached }) => {

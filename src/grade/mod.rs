@@ -29,6 +29,7 @@ mod shown;
 mod stored;
 mod student;
 
+pub(crate) use scores::auto;
 pub(crate) use scores::cost::Cost;
 pub use scores::score::{Grade, Mark, State};
 pub(crate) use scores::score::{NOT_STARTED, diagram_of};

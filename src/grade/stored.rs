@@ -49,6 +49,8 @@ struct GradeFile {
     marks: Vec<StoredMark>,
     #[serde(default)]
     policy: Option<Policy>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_auto: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -103,6 +105,7 @@ impl Grade {
             remarks: self.remarks.clone(),
             marks: self.marks.iter().map(stored).collect(),
             policy: self.policy().cloned(),
+            is_auto: self.is_auto(),
         };
         write_json(&folder.join(FILE), &file)
     }
@@ -134,7 +137,7 @@ impl Grade {
         }
         (grade.build_error, grade.remarks) = (file.build_error, file.remarks);
         let policy = file.policy.unwrap_or_else(|| grade.earlier_policy());
-        grade.read_runs(&stored, &policy)?;
+        grade.read_runs(&stored, &policy, file.is_auto)?;
         Ok((grade, file.details))
     }
 
@@ -154,8 +157,9 @@ impl Grade {
     }
 
     /// Summarises the stored runs, as a policy judges them.
-    fn read_runs(&mut self, stored: &StoredCampaign, policy: &Policy) -> Result<(), StoreError> {
-        let scoring = scoring(&self.manifest, policy, self.marks.iter().map(|mark| mark.grading));
+    fn read_runs(&mut self, stored: &StoredCampaign, policy: &Policy, is_auto: bool) -> Result<(), StoreError> {
+        let mut scoring = scoring(&self.manifest, policy, self.marks.iter().map(|mark| mark.grading));
+        scoring.is_auto = is_auto;
         let (mut summary, mut seen) =
             (empty(&self.manifest, Some(scoring)), vec![Iterations::default(); self.marks.len()]);
         stored.read(|result| {
@@ -212,7 +216,7 @@ impl Grade {
             }
         }
         if self.marks != before || self.policy() != Some(policy) {
-            self.read_runs(&StoredCampaign::open(folder)?, policy)?;
+            self.read_runs(&StoredCampaign::open(folder)?, policy, self.is_auto())?;
         }
         for (played, mark) in self.summary.tests.iter().zip(&mut self.marks) {
             mark.settle(played, mark.state);

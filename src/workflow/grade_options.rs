@@ -64,9 +64,10 @@ pub(crate) struct GradeArgs {
     #[arg(long)]
     pub(super) no_self_check: bool,
 
-    /// Number of runs per test. The default is the value in the lab file, or 100.
-    #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>)]
-    pub(crate) iterations: Option<u64>,
+    /// Number of runs per test. The default is the value in the lab file, or 100. `auto` is much faster: it runs each test a few
+    /// times, and more often only if some runs pass and some fail.
+    #[arg(short = 'n', long, value_name = "N|auto", value_parser = parse_iterations)]
+    pub(crate) iterations: Option<Iterations>,
 
     /// The seed for public runs: a number, or `random`. The default is 0x5eed, as in `raftlab test`.
     #[arg(long, value_name = "SEED", value_parser = parse_seed)]
@@ -138,12 +139,33 @@ pub(crate) struct GradeArgs {
     #[arg(short, long)]
     pub(crate) quiet: bool,
 
-    /// Show no progress bar.
+    /// Show no progress bar, and no lines about the progress without a terminal.
     #[arg(long)]
     pub(crate) no_progress: bool,
 
     #[command(flatten)]
     pub(crate) lab: LabArgs,
+}
+
+/// The value of --iterations.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Iterations {
+    Fixed(u64),
+    Auto,
+}
+
+#[cfg(all(unix, feature = "grade"))]
+impl GradeArgs {
+    pub(crate) fn is_auto(&self) -> bool {
+        self.iterations == Some(Iterations::Auto)
+    }
+}
+
+fn parse_iterations(text: &str) -> Result<Iterations, String> {
+    match text {
+        "auto" => Ok(Iterations::Auto),
+        text => parse_positive(text).map(Iterations::Fixed).map_err(|error| format!("{error}, or `auto`")),
+    }
 }
 
 #[cfg(all(unix, feature = "grade"))]

@@ -49,20 +49,6 @@ pub(crate) fn setting_up_go() -> indicatif::ProgressBar {
     progress
 }
 
-/// Returns a progress bar that counts `what`.
-#[cfg(all(unix, feature = "grade"))]
-pub(crate) fn progress_bar(is_shown: bool, length: u64, what: &'static str) -> indicatif::ProgressBar {
-    let target =
-        if is_shown { indicatif::ProgressDrawTarget::stderr() } else { indicatif::ProgressDrawTarget::hidden() };
-    let bar = indicatif::ProgressBar::with_draw_target(Some(length), target);
-    let template = "{elapsed_precise} {wide_bar} {human_pos}/{human_len} {msg}, {eta} left";
-    if let Ok(style) = indicatif::ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar.set_message(what);
-    bar
-}
-
 /// Writes a report. Returns an error message if that fails.
 pub(crate) fn write_one(path: &std::path::Path, text: Result<String, String>) -> Result<(), String> {
     let written = text.and_then(|text| write_whole(path, text.as_bytes()).map_err(|error| error.to_string()));

@@ -72,7 +72,7 @@ fn reference_in_go_gets_all_points_of_the_example() {
     let school = autograder(School::for_go());
     let example = include_str!("../../ci/gradescope/lab.toml");
     assert!(example.contains("iterations = 40"));
-    school.bench.write("source/lab.toml", &example.replace("iterations = 40", "iterations = 1"));
+    school.bench.write("source/lab.toml", &example.replace("# iterations = 40", "iterations = 1"));
     school.hand_in_go("repository", None);
     school.shell("tar -czf submission/lab3c-handin.tar.gz -C repository src").says(0, &[]);
     assert_eq!(scores(&results(&school)), [10.0, 20.0, 20.0, 10.0]);

@@ -204,13 +204,15 @@ fn runs_of_a_submission_share_a_time_quota() {
     let school = School::new();
     school.hand_in("alice");
     hand_in(&school, "dawdles");
-    let ended =
-        school.graded("dawdles alice --test 2A/initial-election -n 200 --submission-time 5s -j 1 --policy strict");
-    ended.says(0, &["alice  5 of 5", "dawdles  0 of 5"]);
+    let command = "dawdles alice --test 2A/initial-election -n 200 -j 1 --policy strict --submission-time";
+    school.graded(&format!("{command} 5s")).says(3, &["alice  5 of 5", "used up their 5s of processor time"]);
     let dawdles = school.submission("raftlab-grades", "dawdles");
-    assert!(dawdles["played"].as_u64().is_some_and(|played| (2..200).contains(&played)), "{dawdles:#}");
-    let page = school.text("raftlab-grades/dawdles/grade.md");
-    assert!(page.contains("all runs of this submission together have used 5s of processor time"), "{page}");
+    assert_eq!(dawdles["state"], "partial");
+    assert!(!school.text("raftlab-grades/canvas.csv").contains("dawdles"));
+    let runs = school.played("raftlab-grades", "dawdles");
+    assert!((1..200).contains(&runs), "{dawdles:#}");
+    school.graded(&format!("{command} 100ms --resume")).says(3, &["the grade is partial"]);
+    assert!(school.played("raftlab-grades", "dawdles") > runs);
 }
 
 /// Rules compare and show configurations, which took minutes.

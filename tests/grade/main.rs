@@ -7,6 +7,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 
+mod auto;
 mod autograder;
 mod bad_input;
 mod class;

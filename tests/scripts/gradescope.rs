@@ -13,7 +13,8 @@ use crate::common::{Bench, Ended, installed};
 /// A fake raftlab. It writes its arguments to `told`, copies the results file that already exists to `early`, and
 /// runs the commands in `$CODE`. They can write to `$file`.
 const RAFTLAB: &str = r#"#!/bin/sh
-echo "$@" >told
+echo "$@" >>told
+case "$*" in *--download-libraries*) exit 3 ;; esac
 while [ $# -gt 0 ]; do
     [ "$1" = --gradescope ] && file=$2
     shift
@@ -153,6 +154,8 @@ mod run_autograder {
             "--secret BOX/source/secret ",
             "--time-budget 9m ",
             "--jobs 1 ",
+            "-n auto ",
+            "--download-libraries",
             "--raftlab BOX/source/raftlab ",
             "--cache BOX/cache ",
             "--gradescope BOX/results/results.json",

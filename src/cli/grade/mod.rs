@@ -51,9 +51,10 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     }
     files.begin(&intake)?;
     let (class, interrupted) = (Arc::new(class), stop_on_ctrl_c()?);
-    let diagrams = diagrams::Diagrams::new(&files, show::has_progress(args));
+    let diagrams = diagrams::Diagrams::new(&files, Progress::wanted_by(args));
     let mut show = Show::new(args, &class, &labs, files);
-    let graded = grade_with(&class, &intake.setup(&labs.policy), &interrupted, &mut show, Some(&diagrams));
+    let graded =
+        grade_with(&class, &intake.setup(&labs.policy, args.is_auto()), &interrupted, &mut show, Some(&diagrams));
     drop(diagrams);
     let (grades, ending) = graded.map_err(|error| failed(&error, &class.out))?;
     show.end(&grades, ending);

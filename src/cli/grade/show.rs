@@ -1,11 +1,10 @@
 //! Shows the progress of grading, and writes the files as it advances.
 
 use std::collections::BTreeSet;
-use std::io::IsTerminal as _;
 
 use colored::Colorize as _;
-use indicatif::ProgressBar;
 
+use crate::grade::auto::{FIRST_RUNS, MOST_RUNS};
 use crate::grade::{Class, Grade, Listener, Mark, State};
 use crate::lab::{Points, Visibility};
 use crate::report::{Verdicts, count};
@@ -14,6 +13,8 @@ use crate::sandbox::Gap;
 use crate::workflow::grade_options::GradeArgs;
 use crate::workflow::grading::files::Files;
 use crate::workflow::grading::labs::Labs;
+use crate::workflow::grading::plan::cost_note;
+use crate::workflow::grading::progress::Progress;
 use crate::workflow::output;
 
 /// Maximum number of lines of compiler output that are shown. `build.log` has all of them.
@@ -25,8 +26,9 @@ const LOST: usize = 3;
 /// Shows progress and writes files.
 pub(super) struct Show {
     files: Files,
-    bar: ProgressBar,
-    shown: bool,
+    /// Counts tests, because the number of runs can depend on their results.
+    progress: Progress,
+    runs: u64,
     quiet: bool,
     lost_something: bool,
     /// Errors that have been shown. Each is shown once.
@@ -37,16 +39,13 @@ pub(super) struct Show {
     tells_all: bool,
 }
 
-pub(super) fn has_progress(args: &GradeArgs) -> bool {
-    !args.no_progress && !args.quiet && std::io::stderr().is_terminal()
-}
-
 impl Show {
     pub(super) fn new(args: &GradeArgs, class: &Class, labs: &Labs, files: Files) -> Show {
+        let all_tests = (class.submissions.len() * class.tests.len()) as u64;
         let show = Show {
             files,
-            bar: ProgressBar::hidden(),
-            shown: has_progress(args),
+            progress: Progress::new(Progress::wanted_by(args), all_tests, "tests graded"),
+            runs: 0,
             quiet: args.quiet,
             lost_something: false,
             told: BTreeSet::new(),
@@ -61,12 +60,18 @@ impl Show {
             show.say(&format!("policy: {}", labs.policy));
         }
         show.say(&format!("{submissions}, {} and {} each", count(tests, "test"), count(runs, "run")));
-        Show { bar: output::progress_bar(show.shown, class.submissions.len() as u64, "submissions built"), ..show }
+        if args.is_auto() {
+            show.say(&format!("a test gets {MOST_RUNS} runs if some of its first {FIRST_RUNS} pass and some fail"));
+        }
+        if let Some(note) = cost_note(args, class) {
+            show.say(&note);
+        }
+        show
     }
 
     fn say(&self, text: &str) {
         if !self.quiet {
-            self.bar.suspend(|| output::say(text));
+            self.progress.bar.suspend(|| output::say(text));
         }
     }
 
@@ -76,7 +81,7 @@ impl Show {
             // Only compare the first part. The reason can vary, for instance if it contains a random file name.
             let what = error.split(": ").next().unwrap_or_default().to_owned();
             if self.told.insert(what) {
-                self.bar.suspend(|| output::error(&error));
+                self.progress.bar.suspend(|| output::error(&error));
             }
         }
     }
@@ -88,7 +93,7 @@ impl Show {
 
     /// Ends the display: writes all files, and says where they are.
     pub(super) fn end(&mut self, grades: &[Grade], ending: Ending) {
-        self.bar.finish_and_clear();
+        self.progress.bar.finish_and_clear();
         let errors = self.files.end(grades, &mut |text| output::warning(&text));
         self.tell(errors);
         for grade in grades.iter().filter(|grade| !self.shown_names.contains(&grade.name)) {
@@ -139,35 +144,35 @@ impl Show {
 
 impl Listener for Show {
     fn built(&mut self, name: &str, error: Option<&str>) {
-        self.bar.inc(1);
         let Some(error) = error else { return };
         let lines: Vec<&str> = error.lines().filter(|line| !line.trim().is_empty()).take(SAID).collect();
         self.say(&format!("{name} {}\n    {}", "is not built".red(), lines.join("\n    ")));
     }
 
-    fn begins(&mut self, runs: u64) {
-        self.bar.finish_and_clear();
-        self.bar = output::progress_bar(self.shown, runs, "runs");
-    }
+    fn begins(&mut self, _runs: u64) {}
 
     fn run_finished(&mut self, _name: &str, _result: &RunResult) {
-        self.bar.inc(1);
+        self.runs += 1;
+        self.progress.bar.set_message(format!("tests graded, {}", count(self.runs, "run")));
+        self.progress.tick();
     }
 
     fn graded(&mut self, grades: &[Grade], place: usize) {
         let grade = &grades[place];
+        let graded = grades.iter().flat_map(|grade| &grade.marks).filter(|mark| mark.is_final()).count();
+        self.progress.bar.set_position(graded as u64);
         let mut errors = self.files.submission(grade);
         errors.extend(self.files.class_now_and_then(grades));
         self.tell(errors);
         if grade.is_final() {
             let line = self.line(grade);
-            self.bar.suspend(|| output::say(&line));
+            self.progress.bar.suspend(|| output::say(&line));
             self.shown_names.insert(grade.name.clone());
         }
     }
 
     fn not_enforced(&mut self, gap: &Gap) {
-        self.bar.suspend(|| output::warning(&gap.to_string()));
+        self.progress.bar.suspend(|| output::warning(&gap.to_string()));
     }
 
     fn trouble(&mut self, name: &str, text: &str) {
@@ -176,6 +181,6 @@ impl Listener for Show {
     }
 
     fn tick(&mut self) {
-        self.bar.tick();
+        self.progress.tick();
     }
 }

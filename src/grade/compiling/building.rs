@@ -4,8 +4,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::compiler::{Compiled, Terms};
 use super::failure::Failure;
@@ -16,6 +18,7 @@ use crate::grade::hand_in::{Completeness, Content, HandIn};
 use crate::grade::listener::{GradeError, Listener};
 use crate::grade::processes::job::Job;
 use crate::grade::processes::player::RULES;
+use crate::grade::processes::quota::Quota;
 use crate::grade::processes::task::Language;
 use crate::grade::scores::ledger::Ledger;
 use crate::grade::scores::score::Grade;
@@ -31,34 +34,30 @@ pub(in crate::grade) struct Book {
     pub(in crate::grade) ledger: Ledger,
     /// None if there is nothing to play: the build failed, all tests are graded already, or grading has ended.
     pub(in crate::grade) language: Option<Language>,
+    pub(in crate::grade) quota: Arc<Quota>,
+    /// The digest of its sources, if they have to be built.
+    unbuilt: Option<Digest>,
 }
 
 const NO_SOURCES: &str = "there are no sources: hand in the course's repository with its package `raft` in Go, or the crate's \
                           folder in Rust";
 
-/// Builds all submissions in parallel. When grading has ended, it does not compile the remaining ones.
-pub(in crate::grade) fn build_all(
+const CHANGED: &str = "its files have changed during the grading; --resume grades the new ones";
+
+/// Reads all submissions and opens their results, so that the reports list everybody from the start.
+pub(in crate::grade) fn open_all(
     class: &Arc<Class>,
     setup: &Setup,
-    stop: &Stop,
+    quota: Duration,
     listener: &mut dyn Listener,
 ) -> Result<(Vec<Book>, Vec<Grade>), GradeError> {
-    let (submissions, shared, setup, stop) =
-        (class.submissions.len() as u64, class.clone(), setup.clone(), stop.clone());
-    let build = move |next: Next, (): &mut (), worker: &Worker<'_, _>| {
-        worker.report((next.item, build(&shared, &setup, &shared.submissions[next.item as usize], &stop)))
-    };
-    // Every submission needs a grade, so nothing ends this early.
-    let workers = Workers::start(class.jobs, Schedule::in_order(0..submissions), &Stop::default(), build)?;
+    let shared = class.clone();
+    let setup = setup.clone();
+    let open = move |place: usize| open(&shared, &setup, &shared.submissions[place], quota);
     let mut all = BTreeMap::new();
-    for event in workers {
-        if let Event::Report((place, built)) = event {
-            let (book, grade) = built?;
-            listener.built(&grade.name, grade.build_error.as_deref());
-            if let Some(reason) = grade.not_graded() {
-                listener.trouble(&grade.name, reason);
-            }
-            all.insert(place, (book, grade));
+    for event in in_parallel(class, 0..class.submissions.len(), open)? {
+        if let Event::Report((place, opened)) = event {
+            all.insert(place, opened?);
         } else {
             listener.tick();
         }
@@ -66,14 +65,63 @@ pub(in crate::grade) fn build_all(
     Ok(all.into_values().unzip())
 }
 
-fn build(
+/// Builds some submissions in parallel. When grading has ended, it does not compile the remaining ones.
+pub(in crate::grade) fn build_all(
+    class: &Arc<Class>,
+    setup: &Setup,
+    places: Range<usize>,
+    books: &mut [Book],
+    grades: &mut [Grade],
+    stop: &Stop,
+    listener: &mut dyn Listener,
+) -> Result<(), GradeError> {
+    let shared = class.clone();
+    let setup = setup.clone();
+    let stop = stop.clone();
+    let digests: Vec<Option<Digest>> = books.iter().map(|book| book.unbuilt).collect();
+    let build = move |place: usize| {
+        let digest = digests[place].filter(|_| stop.reason().is_none())?;
+        Some(build(&shared, &setup, &shared.submissions[place], digest))
+    };
+    for event in in_parallel(class, places, build)? {
+        let Event::Report((place, built)) = event else {
+            listener.tick();
+            continue;
+        };
+        let grade = &mut grades[place];
+        match built.transpose()? {
+            Some(Ok(language)) => books[place].language = Some(language),
+            Some(Err(failure)) => note_failure(grade, failure),
+            None => {}
+        }
+        listener.built(&grade.name, grade.build_error.as_deref());
+        if let Some(reason) = grade.not_graded() {
+            listener.trouble(&grade.name, reason);
+        }
+    }
+    Ok(())
+}
+
+/// Starts `work` for each of these submissions. Every one needs a grade, so nothing ends this early.
+fn in_parallel<T: Send + 'static>(
+    class: &Class,
+    places: Range<usize>,
+    work: impl Fn(usize) -> T + Send + Sync + 'static,
+) -> io::Result<Workers<(usize, T)>> {
+    let schedule = Schedule::in_order(places.start as u64..places.end as u64);
+    Workers::start(class.jobs, schedule, &Stop::default(), move |next: Next, (): &mut (), worker: &Worker<'_, _>| {
+        let place = next.item as usize;
+        worker.report((place, work(place)))
+    })
+}
+
+fn open(
     class: &Class,
     setup: &Setup,
     submission: &SubmissionFolder,
-    stop: &Stop,
+    quota: Duration,
 ) -> Result<(Book, Grade), GradeError> {
     let (out, hand_in) = (class.out.join(&submission.name), setup.hand_ins.get(&submission.name));
-    let content = hand_in.map(|hand_in| &hand_in.content);
     let read = read(class, submission, hand_in);
     let mut remarks: Vec<String> =
         hand_in.iter().flat_map(|hand_in| &hand_in.remarks).map(|remark| shown(remark)).collect();
@@ -97,21 +145,43 @@ fn build(
         manifest.options.extend(go.options());
     }
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
-    let (ledger, mut grade) = Ledger::open(&out, &manifest, &tests, &setup.policy, remarks, class.resumes)?;
-    let built = match read {
-        Ok(_) if ledger.is_complete() && !is_due(&grade, &out) || stop.reason().is_some() => Ok(None),
-        Ok(sources) => compile(class, &sources, content, &out)?.map(|()| Some(sources.language())),
-        Err(Failure::Own(refusal)) => write_log(&out, &shown(&refusal)).map(|()| Err(Failure::Own(refusal)))?,
-        Err(obstacle) => Err(obstacle),
-    };
-    let language = built.unwrap_or_else(|failure| {
-        match failure {
-            Failure::Own(error) => grade.set_build_error(shown(&error)),
-            Failure::Obstacle(reason) => grade.summary.obstacle = Some(shown(&reason)),
+    let (ledger, mut grade) = Ledger::open(&out, manifest, &tests, setup, remarks, class.resumes)?;
+    let mut unbuilt = None;
+    match read {
+        Ok(_) if ledger.is_complete() && !is_due(&grade, &out) => {}
+        Ok(sources) => unbuilt = Some(sources.digest()),
+        Err(failure) => {
+            if let Failure::Own(refusal) = &failure {
+                write_log(&out, &shown(refusal))?;
+            }
+            note_failure(&mut grade, failure);
         }
-        None
-    });
-    Ok((Book { ledger, language }, grade))
+    }
+    Ok((Book { ledger, language: None, quota: Arc::new(Quota::new(quota)), unbuilt }, grade))
+}
+
+/// Compiles the sources with this digest. It reads them again, because those of a whole class need not fit into memory.
+fn build(
+    class: &Class,
+    setup: &Setup,
+    submission: &SubmissionFolder,
+    digest: Digest,
+) -> Result<Result<Language, Failure>, GradeError> {
+    let hand_in = setup.hand_ins.get(&submission.name);
+    let sources = match read(class, submission, hand_in) {
+        Ok(sources) if sources.digest() == digest => sources,
+        Err(obstacle @ Failure::Obstacle(_)) => return Ok(Err(obstacle)),
+        _ => return Ok(Err(Failure::Obstacle(CHANGED.to_owned()))),
+    };
+    let content = hand_in.map(|hand_in| &hand_in.content);
+    Ok(compile(class, &sources, content, &class.out.join(&submission.name))?.map(|()| sources.language()))
+}
+
+fn note_failure(grade: &mut Grade, failure: Failure) {
+    match failure {
+        Failure::Own(error) => grade.set_build_error(shown(&error)),
+        Failure::Obstacle(reason) => grade.summary.obstacle = Some(shown(&reason)),
+    }
 }
 
 fn read<'a>(class: &'a Class, submission: &SubmissionFolder, hand_in: Option<&HandIn>) -> Result<Sources<'a>, Failure> {

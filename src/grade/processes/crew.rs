@@ -39,7 +39,9 @@ pub(in crate::grade) struct Part {
     pub(in crate::grade) cuts: Vec<Arc<Mutex<Cut>>>,
     /// The first iterations that have failed, by test.
     pub(in crate::grade) failed: Vec<Mutex<BTreeSet<u64>>>,
-    pub(in crate::grade) quota: Quota,
+    /// The number of iterations of each test.
+    pub(in crate::grade) planned: Vec<u64>,
+    pub(in crate::grade) quota: Arc<Quota>,
     /// Explanations have their own quota, so that they cost no points.
     pub(in crate::grade) quota_to_explain: Quota,
     /// Whether its process cannot be started, for a reason that is not its fault.
@@ -94,8 +96,6 @@ pub(in crate::grade) enum Report {
 pub(in crate::grade) struct Crew {
     pub(in crate::grade) parts: Vec<Part>,
     pub(in crate::grade) tests: Vec<Arc<Test>>,
-    /// The number of iterations of each test.
-    pub(in crate::grade) planned: Vec<u64>,
     pub(in crate::grade) job: Job,
     pub(in crate::grade) hello: Hello,
     pub(in crate::grade) policy: Policy,
@@ -115,13 +115,14 @@ impl Crew {
     /// Splits the runs into units. Their order is `InTurn` if time may run out, so that every test has some results.
     pub(in crate::grade) fn schedule(&self, order: Order) -> Schedule {
         let units = |part: &Part, test: usize| {
-            let (done, cut, planned) = (part.done[test].clone(), part.cuts[test].clone(), self.planned[test]);
+            let (done, cut, planned) = (part.done[test].clone(), part.cuts[test].clone(), part.planned[test]);
             let (is_given_up, counts) = (part.is_given_up.clone(), move |first| {
                 cut.lock().unwrap_or_else(PoisonError::into_inner).counts(first)
             });
+            let quota = part.quota.clone();
             let is_needed = move |unit: &u64| {
                 let all = iterations(*unit, planned);
-                !all.is_empty() && counts(*all.start()) && !is_given_up.load(Ordering::Relaxed)
+                !all.is_empty() && counts(*all.start()) && !is_given_up.load(Ordering::Relaxed) && !quota.is_spent()
             };
             let is_open = move |unit: &u64| !iterations(*unit, planned).all(|iteration| done.contains(iteration));
             Box::new((0..).take_while(is_needed).filter(is_open)) as Todo
@@ -140,9 +141,9 @@ impl Crew {
         }
         let test = next.list % self.tests.len();
         for iteration in
-            iterations(next.item, self.planned[test]).filter(|iteration| !part.done[test].contains(*iteration))
+            iterations(next.item, part.planned[test]).filter(|iteration| !part.done[test].contains(*iteration))
         {
-            if self.stop.reason().is_some() || !part.cut(test).counts(iteration) {
+            if self.stop.reason().is_some() || part.quota.is_spent() || !part.cut(test).counts(iteration) {
                 break;
             }
             let turn = Turn { crew: self, part, test, iteration };
@@ -186,9 +187,6 @@ impl Turn<'_> {
     /// Plays the run in `process`, or in a new process if there is none. Returns none if grading is over, or if the
     /// submission cannot be played. The latter has then been reported.
     fn play(&self, process: &mut Option<Process>, worker: &Worker<'_, Report>) -> Option<RunResult> {
-        if let Some(death) = self.part.quota.spent() {
-            return Some(self.result(death.run()));
-        }
         let mut running = match process.take() {
             Some(running) => running,
             None => match self.start() {
@@ -237,7 +235,7 @@ impl Turn<'_> {
         attachment: Attachment,
     ) -> Option<(Found, Option<Vec<u8>>)> {
         // A run that was aborted would be aborted again.
-        if result.run.events == 0 || self.part.quota_to_explain.spent().is_some() {
+        if result.run.events == 0 || self.part.quota_to_explain.is_spent() {
             return None;
         }
         let mut running = process.take().or_else(|| self.start().ok())?;

@@ -11,12 +11,6 @@ use crate::grade::compiling::compiler::TROUBLE;
 use crate::grade::scores::score::NOT_STARTED;
 use crate::runner::{Finding, Outcome, Run};
 
-/// The rule for runs that were not played, because the submission had used up its processor time.
-pub(super) const SPENT: &str = "limit submission_time";
-
-/// The rules for runs after which no other run of the test can be played.
-pub(in crate::grade) const FINAL: [&str; 2] = [NOT_STARTED, SPENT];
-
 /// The rules for runs that only ended at a limit. A test takes too long if many of its runs do.
 pub(in crate::grade) const COSTLY: [&str; 4] =
     ["never yields", "limit memory", "limit processor_time", "limit real_time"];

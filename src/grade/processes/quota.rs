@@ -6,9 +6,6 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use super::death::{Death, SPENT};
-use crate::fact::Fact;
-
 /// Average processor time of a run that every submission may use. Correct solutions in Go need a quarter of it for the
 /// runs of lab 3C, which are the slowest.
 const PER_RUN: Duration = Duration::from_secs(5);
@@ -37,11 +34,17 @@ impl Quota {
         self.used_us.fetch_add(time.as_micros().try_into().unwrap_or(u64::MAX), Ordering::Relaxed);
     }
 
-    /// Returns why the submission cannot play another run, if it has used up its quota.
-    pub(super) fn spent(&self) -> Option<Death> {
-        let spent = || Fact::ProcessorTimeSpent { limit: humantime::format_duration(self.limit).to_string() };
-        let used = Duration::from_micros(self.used_us.load(Ordering::Relaxed));
-        (used >= self.limit).then(|| Death::over(SPENT, spent()))
+    pub(in crate::grade) fn is_spent(&self) -> bool {
+        Duration::from_micros(self.used_us.load(Ordering::Relaxed)) >= self.limit
+    }
+
+    /// Says what a spent quota means for the grade.
+    pub(in crate::grade) fn remark(&self) -> String {
+        format!(
+            "its runs have used up their {} of processor time, so the grade is partial; --resume continues it, and \
+             --submission-time sets another quota",
+            humantime::format_duration(self.limit)
+        )
     }
 }
 
@@ -53,10 +56,9 @@ mod tests {
     fn quota_counts_the_time_of_all_runs() {
         let quota = Quota::new(Duration::from_secs(3));
         quota.add(Duration::from_millis(1_500));
-        assert_eq!(quota.spent(), None);
+        assert!(!quota.is_spent());
         quota.add(Duration::from_millis(1_500));
-        let finding = quota.spent().expect("it is used up").run().outcome.finding().expect("it failed").clone();
-        assert!(finding.rule == SPENT && finding.evidence[0].to_string().contains("3s"), "{finding:?}");
+        assert!(quota.is_spent() && quota.remark().contains("3s"));
     }
 
     #[test]

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::grade::processes::death::{COSTLY, FINAL};
+use super::score::NOT_STARTED;
+use crate::grade::processes::death::COSTLY;
 use crate::runner::RunResult;
 
 /// Number of runs of a test that may end only at a limit. After that, the test is not played any further.
@@ -25,7 +26,7 @@ impl Cut {
         let (rule, iteration) = (&*finding.rule, result.iteration);
         if COSTLY.contains(&rule) {
             self.costly.insert(iteration);
-        } else if FINAL.contains(&rule) {
+        } else if rule == NOT_STARTED {
             self.not_played.insert(iteration);
         }
     }

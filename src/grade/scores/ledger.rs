@@ -8,9 +8,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::auto::MOST_RUNS;
 use super::cut::Cut;
 use super::iterations::Iterations;
+use super::resume;
 use super::score::{Grade, Mark, State};
+use crate::grade::class::Setup;
 use crate::grade::shown::shown;
 use crate::lab::{Grading, Points, Policy, Preset, Test};
 use crate::runner::{
@@ -73,36 +76,28 @@ impl Ledger {
     /// the existing results, unless they are those of another program.
     pub(in crate::grade) fn open(
         folder: &Path,
-        manifest: &Manifest,
+        mut manifest: Manifest,
         tests: &[Arc<Test>],
-        policy: &Policy,
+        setup: &Setup,
         remarks: Vec<String>,
         goes_on: bool,
     ) -> Result<(Ledger, Grade), StoreError> {
-        let is_another = goes_on && !is_the_same(folder, manifest)?;
-        if is_another {
-            begin_anew(folder, tests)?;
-        }
-        let goes_on = goes_on && !is_another;
-        if let Ok(mut stored) = StoredCampaign::open(folder)
-            && goes_on
-            && manifest.is_of_same_release(&stored.manifest)
-        {
-            stored.set_points(&manifest.tests)?;
-        }
+        let store = if goes_on {
+            resume::open(folder, &mut manifest, tests, setup.is_auto)?
+        } else {
+            Store::create(folder, &manifest)?
+        };
         let page = |plan: &TestPlan| Page { planned: plan.iterations.unwrap_or(0), ..Page::default() };
         let mut pages: Vec<Page> = manifest.tests.iter().map(page).collect();
-        let mut summary = empty(manifest, Some(scoring(manifest, policy, tests.iter().map(|test| test.grading))));
-        let store = if goes_on {
-            Store::resume(folder, manifest, |result| {
-                let place = summary.place_of(&result);
-                if pages[place].add(&result) {
-                    summary.add_graded(&timeless(result));
-                }
-            })
-        } else {
-            Store::create(folder, manifest)
-        }?;
+        let mut scoring = scoring(&manifest, &setup.policy, tests.iter().map(|test| test.grading));
+        scoring.is_auto = setup.is_auto;
+        let mut summary = empty(&manifest, Some(scoring));
+        StoredCampaign::open(folder)?.read(|result| {
+            let place = summary.place_of(&result);
+            if pages[place].add(&result) {
+                summary.add_graded(&timeless(result));
+            }
+        })?;
         summary.locations = store.locations();
         let name = manifest.implementation.clone();
         let mark = |test: &Arc<Test>| Mark {
@@ -112,7 +107,6 @@ impl Ledger {
             max: test.points(),
         };
         let marks = tests.iter().map(mark).collect();
-        let manifest = manifest.clone();
         let mut grade = Grade { name, build_error: None, manifest, summary, marks, remarks };
         let mut ledger = Ledger { folder: folder.to_owned(), pages, store };
         for place in 0..ledger.pages.len() {
@@ -129,6 +123,11 @@ impl Ledger {
     /// Returns the iterations of a test that have been played.
     pub(in crate::grade) fn done(&self, place: usize) -> Iterations {
         self.pages[place].done.clone()
+    }
+
+    /// Returns the number of runs that each test should have.
+    pub(in crate::grade) fn planned(&self) -> Vec<u64> {
+        self.pages.iter().map(|page| page.planned).collect()
     }
 
     /// Returns the number of runs that may still have to be played.
@@ -176,11 +175,25 @@ impl Ledger {
             grade.summary = self.without_surplus(grade)?;
             (grade.summary.obstacle, grade.summary.locations) = (obstacle, locations);
         }
-        grade.marks[place].settle(&grade.summary.tests[place], state);
+        // All planned runs have ended, so their order cannot influence this decision.
+        let test = &grade.summary.tests[place];
+        let is_mixed = 0 < test.passed && test.passed < test.played;
+        if grade.is_auto() && is_mixed && self.pages[place].planned < MOST_RUNS {
+            self.plan(grade, place, MOST_RUNS)?;
+            return self.settle(grade, place);
+        }
+        grade.marks[place].settle(test, state);
         self.tidy_traces(grade, place);
         self.tidy_locations(grade)?;
         grade.summary.forget_histograms();
         Ok(true)
+    }
+
+    fn plan(&mut self, grade: &mut Grade, place: usize, runs: u64) -> Result<(), StoreError> {
+        self.pages[place].planned = runs;
+        grade.summary.tests[place].planned = Some(runs);
+        grade.manifest.set_iterations(&grade.summary);
+        self.store.set_iterations(&grade.summary)
     }
 
     /// Removes the runs that do not count, and summarises the others.
@@ -309,36 +322,13 @@ pub(in crate::grade) fn scoring(manifest: &Manifest, policy: &Policy, tests: imp
     Scoring::new(policy.clone(), is_judged, tests)
 }
 
-/// Returns whether the results in a folder belong to the same program, and were played in the same way. Also true if there are no results.
-fn is_the_same(folder: &Path, manifest: &Manifest) -> Result<bool, StoreError> {
-    match StoredCampaign::open(folder) {
-        // The results of another release must stay. `Store::resume` explains why it cannot continue them.
-        Ok(stored) if !manifest.is_of_same_release(&stored.manifest) => Ok(true),
-        Ok(stored) => Ok((&stored.manifest.program, &stored.manifest.rules) == (&manifest.program, &manifest.rules)),
-        Err(StoreError::Missing { .. }) => Ok(true),
-        Err(error) => Err(error),
-    }
-}
-
-/// Removes the results of another program.
-fn begin_anew(folder: &Path, tests: &[Arc<Test>]) -> Result<(), StoreError> {
-    let io = |error| StoreError::Io { path: folder.to_owned(), error };
-    let is_gone = |removed: io::Result<()>| match removed {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(io(error)),
-        _ => Ok(()),
-    };
-    is_gone(fs::remove_file(folder.join(crate::grade::stored::FILE)))?;
-    is_gone(fs::remove_file(folder.join("campaign.json")))?;
-    tests.iter().try_for_each(|test| is_gone(fs::remove_dir_all(folder.join(&test.info.name))))
-}
-
 #[cfg(test)]
 mod tests {
     use std::ops::RangeInclusive;
 
     use super::*;
     use crate::base::Seed;
-    use crate::grade::processes::death::FINAL;
+    use crate::grade::scores::score::NOT_STARTED;
     use crate::lab::{Edition, Lab};
     use crate::runner::{Finding, Outcome, Run};
 
@@ -399,9 +389,7 @@ mod tests {
     }
 
     #[test]
-    fn final_failures_end_a_test_early() {
-        for rule in FINAL {
-            assert_eq!(page(&[(1, Some(rule))]).end(), Some(State::GivenUp));
-        }
+    fn program_that_does_not_start_ends_a_test() {
+        assert_eq!(page(&[(1, Some(NOT_STARTED))]).end(), Some(State::GivenUp));
     }
 }

@@ -6,10 +6,14 @@
 //! | `cost` | What each of its mistakes costs |
 //! | `ledger` | The results of one submission, on disk and as a summary |
 //! | `iterations` | The runs that were played |
+//! | `auto` | How many runs `-n auto` gives a test |
+//! | `resume` | Which stored runs `--resume` keeps |
 //! | `cut` | When a test ends early |
 
+pub(crate) mod auto;
 pub(super) mod cost;
 pub(super) mod cut;
 pub(super) mod iterations;
 pub(super) mod ledger;
+mod resume;
 pub(super) mod score;

@@ -47,8 +47,8 @@ pub enum State {
     Open,
     /// The time budget ended before all runs were played. Only the runs that were played count.
     Cut,
-    /// The program did not start, too many runs only ended at a limit, or all runs together took too long. The
-    /// remaining runs were not played, and count as failed.
+    /// The program did not start, or too many runs only ended at a limit. The remaining runs were not played, and count as
+    /// failed.
     GivenUp,
     /// The test has lost its points, and several runs have failed. The remaining runs were not played. Only grades of earlier
     /// releases have this state.
@@ -125,6 +125,11 @@ impl Grade {
     /// Returns what costs points. A grade that a program has put together itself has no policy.
     pub(crate) fn policy(&self) -> Option<&Policy> {
         self.summary.scoring.as_ref().map(|scoring| &scoring.policy)
+    }
+
+    /// Returns whether `-n auto` has chosen its numbers of runs.
+    pub(crate) fn is_auto(&self) -> bool {
+        self.summary.scoring.as_ref().is_some_and(|scoring| scoring.is_auto)
     }
 
     pub(crate) fn charge(&self) -> Charge {

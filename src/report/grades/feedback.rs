@@ -11,12 +11,14 @@ use super::advice::advice;
 use super::mistakes::Mistakes;
 use super::verdicts::Verdicts;
 use super::{arithmetic, mark};
+use crate::grade::auto::{FIRST_RUNS, MOST_RUNS};
 use crate::grade::{Cost, Grade, Mark, State};
 use crate::lab::{Edition, Points, Seeds};
 use crate::report::ReplayCommand;
 use crate::report::account::BLOCK_MAX;
 use crate::report::description::{Description, usual_mistakes};
 use crate::report::plain::{clipped, plain, rule_name};
+use crate::report::units::count;
 use crate::runner::{Cause, RunResult, Summary, TestSummary};
 
 /// Maximum number of causes per test, and of other errors.
@@ -131,8 +133,20 @@ pub(super) fn other_errors(grade: &Grade, replay: &ReplayCommand) -> Vec<String>
     others.take(SHOWN).map(|advice| format!("{}:\n{}", advice.cost.text(), advice.block)).collect()
 }
 
-/// Says whether the submission builds, and how far it has been graded.
-pub(super) fn progress(grade: &Grade) -> &'static str {
+/// Says whether the submission builds, how far it has been graded, and how `-n auto` has chosen its runs.
+pub(super) fn progress(grade: &Grade) -> String {
+    let runs: u64 = grade.tests().filter(|(_, mark)| mark::is_shown(mark)).map(|(test, _)| test.played).sum();
+    if !grade.is_auto() || runs == 0 || grade.final_score().is_none() {
+        return state(grade).to_owned();
+    }
+    format!(
+        "{} {} decided these points: a test gets {FIRST_RUNS} runs, or {MOST_RUNS} if some of those pass and some fail.",
+        state(grade),
+        count(runs, "run")
+    )
+}
+
+fn state(grade: &Grade) -> &'static str {
     let is_any = |state| grade.marks.iter().any(|mark| mark.state == state);
     if grade.not_graded().is_some() {
         "The submission is not graded, and has no score yet. Please tell your instructor."

@@ -53,8 +53,8 @@ pub(crate) fn feedback_html(
     let total =
         mark::score_of(grade).map_or("Not graded".to_owned(), |score| format!("{score} of {} points", grade.max()));
     let mut notes = Vec::new();
-    if error.is_some() || !grade.is_final() {
-        notes.push(feedback::progress(grade).to_owned());
+    if error.is_some() || !grade.is_final() || grade.is_auto() {
+        notes.push(feedback::progress(grade));
     }
     if !is_all_shown {
         notes.push("There are other tests, which are not shown here. So there is no total.".to_owned());

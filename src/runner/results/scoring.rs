@@ -16,6 +16,8 @@ pub(crate) struct Scoring {
     pub(crate) policy: Policy,
     /// Whether the runs were already judged by this policy when they were played, as earlier releases did.
     is_judged: bool,
+    /// Whether tests with mixed results get more runs than the others.
+    pub(crate) is_auto: bool,
     tests: Vec<Tally>,
 }
 
@@ -36,7 +38,7 @@ impl Scoring {
             passed: Default::default(),
             broken: RuleSet::NONE,
         };
-        Scoring { policy, is_judged, tests: tests.map(tally).collect() }
+        Scoring { policy, is_judged, is_auto: false, tests: tests.map(tally).collect() }
     }
 
     /// Returns the same policy without runs.

@@ -5,10 +5,9 @@ use std::fs;
 use std::path::Path;
 use std::sync::OnceLock;
 
-use indicatif::ProgressBar;
-
 use super::super::output;
 use super::files::{Files, at_home};
+use super::progress::Progress;
 use crate::fact::about_go;
 use crate::grade::{Artist, Details, Grade};
 use crate::report::Diagram;
@@ -18,18 +17,18 @@ pub(crate) struct Diagrams {
     /// By the name of the submission.
     details: BTreeMap<String, Details>,
     has_progress: bool,
-    bar: OnceLock<ProgressBar>,
+    progress: OnceLock<Progress>,
 }
 
 impl Diagrams {
     pub(crate) fn new(files: &Files, has_progress: bool) -> Diagrams {
-        Diagrams { details: files.details.clone(), has_progress, bar: OnceLock::new() }
+        Diagrams { details: files.details.clone(), has_progress, progress: OnceLock::new() }
     }
 }
 
 impl Artist for Diagrams {
     fn begins(&self, submissions: usize) {
-        self.bar.get_or_init(|| output::progress_bar(self.has_progress, submissions as u64, "submissions explained"));
+        self.progress.get_or_init(|| Progress::new(self.has_progress, submissions as u64, "submissions explained"));
     }
 
     fn draw(&self, grade: &Grade, failure: &RunResult, drawing: &[u8], file: &Path) {
@@ -49,12 +48,15 @@ impl Artist for Diagrams {
     }
 
     fn advances(&self) {
-        self.bar.get().inspect(|bar| bar.inc(1));
+        if let Some(progress) = self.progress.get() {
+            progress.bar.inc(1);
+            progress.tick();
+        }
     }
 }
 
 impl Drop for Diagrams {
     fn drop(&mut self) {
-        self.bar.get().inspect(|bar| bar.finish_and_clear());
+        self.progress.get().inspect(|progress| progress.bar.finish_and_clear());
     }
 }

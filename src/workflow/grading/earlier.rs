@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::super::error::wrong;
 use super::super::error::{Exit, Failed};
-use super::super::grade_options::GradeArgs;
+use super::super::grade_options::{GradeArgs, Iterations};
 use super::super::options::SeedChoice;
 use super::super::output;
 use super::files::Files;
@@ -49,6 +49,13 @@ impl Earlier {
         if let Some(name) = again.first().filter(|_| !args.resume) {
             return Err(super::folder::taken(&folder.path.join(name)));
         }
+        if folder.class.is_auto != args.is_auto() && !folder.graded().is_empty() {
+            return Err(Failed::usage(format!(
+                "{} has been graded {} `-n auto`. Use the same options as then, or another --out",
+                folder.path.display(),
+                if folder.class.is_auto { "with" } else { "without" }
+            )));
+        }
         let mut earlier = Earlier::named(folder, &others)?;
         if others.is_empty() {
             // Damaged grades are reported when they are continued.
@@ -58,18 +65,22 @@ impl Earlier {
         Ok(earlier)
     }
 
-    /// Checks that the class is graded like the earlier submissions. If `may_rescore` is set, these get its points and its policy.
-    pub(crate) fn join(&mut self, class: &Class, labs: &Labs, may_rescore: bool) -> Result<(), Failed> {
+    /// Checks that the class is graded like the earlier submissions. With `--resume`, these get its points and its policy.
+    pub(crate) fn join(&mut self, class: &Class, labs: &Labs, args: &GradeArgs) -> Result<(), Failed> {
         let tests: Vec<Arc<Test>> = labs.lab.tests().cloned().collect();
         let own = Terms {
             seed: class.seed.to_string(),
-            tests: class.tests.iter().map(|(test, iterations)| (test.path(), Some(*iterations))).collect(),
+            tests: class
+                .tests
+                .iter()
+                .map(|(test, iterations)| (test.path(), (!args.is_auto()).then_some(*iterations)))
+                .collect(),
         };
         for (grade, _) in &mut self.grades {
             let rescored = rescore(grade, &class.out, &tests, &labs.policy)?;
-            let points = (rescored && !may_rescore)
+            let points = (rescored && !args.resume)
                 .then(|| "the points or the policy differ, which --resume would change for everybody".to_owned());
-            if let Some(difference) = own.difference(&Terms::of(&grade.manifest)).or(points) {
+            if let Some(difference) = own.difference(&Terms::of(&grade.manifest, args.is_auto())).or(points) {
                 return Err(Failed::usage(format!(
                     "{} has been graded in another way: {difference}. Use the same options as then, or another --out",
                     class.out.join(&grade.name).display()
@@ -104,12 +115,14 @@ fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy: &Policy) 
 /// What has to be equal for all submissions of a class.
 pub(super) struct Terms {
     seed: String,
+    /// The number of runs is none with `-n auto`.
     tests: Vec<(String, Option<u64>)>,
 }
 
 impl Terms {
-    pub(crate) fn of(manifest: &Manifest) -> Terms {
-        let tests = manifest.tests.iter().map(|test| (test.info.path(), test.iterations)).collect();
+    pub(crate) fn of(manifest: &Manifest, is_auto: bool) -> Terms {
+        let tests =
+            manifest.tests.iter().map(|test| (test.info.path(), test.iterations.filter(|_| !is_auto))).collect();
         Terms { seed: manifest.seed.clone(), tests }
     }
 
@@ -118,7 +131,8 @@ impl Terms {
             (own != theirs).then(|| format!("{what} is {own} here and {theirs} there"))
         };
         let test = |terms: &Terms, place: usize| match terms.tests.get(place) {
-            Some((path, iterations)) => format!("{path} with {}", count(iterations.unwrap_or(0), "run")),
+            Some((path, Some(iterations))) => format!("{path} with {}", count(*iterations, "run")),
+            Some((path, None)) => format!("{path} with `-n auto`"),
             None => "missing".to_owned(),
         };
         let tests = || {
@@ -156,7 +170,7 @@ pub(crate) fn recompute(args: &GradeArgs) -> Result<Exit, Failed> {
         None => policy::stated(args, &earlier.precedent.policy, None)?,
     };
     let tests: Vec<Arc<Test>> = labs.iter().flat_map(|labs| labs.lab.tests().cloned()).collect();
-    if let Some(wanted) = earlier.grades.first().and_then(|(grade, _)| other_runs(args, &tests, &grade.manifest)) {
+    if let Some(wanted) = earlier.grades.first().and_then(|(grade, _)| other_runs(args, &tests, grade)) {
         output::warning(&format!("{wanted}. The stored runs count; for others, grade the hand-ins into another --out"));
     }
     for (grade, _) in &mut earlier.grades {
@@ -176,14 +190,21 @@ pub(crate) fn recompute(args: &GradeArgs) -> Result<Exit, Failed> {
 }
 
 /// Says which other runs than the stored ones the arguments or the lab files ask for.
-fn other_runs(args: &GradeArgs, tests: &[Arc<Test>], played: &Manifest) -> Option<String> {
+fn other_runs(args: &GradeArgs, tests: &[Arc<Test>], grade: &Grade) -> Option<String> {
+    let played = &grade.manifest;
     if args.seed.is_some_and(|seed| !matches!(seed, SeedChoice::Given(seed) if seed == played.seed())) {
         return Some(format!("the runs have the seed {}, and not that of --seed", played.seed));
     }
+    let typed = match args.iterations {
+        Some(Iterations::Auto) if !grade.is_auto() => return Some("the runs are not those of `-n auto`".to_owned()),
+        Some(Iterations::Auto) => return None,
+        Some(Iterations::Fixed(runs)) => Some(runs),
+        None => None,
+    };
     played.tests.iter().find_map(|plan| {
         let stated =
             tests.iter().find(|test| test.info.name == plan.info.name).and_then(|test| test.grading.iterations);
-        let (wanted, stored) = (args.iterations.or(stated)?, plan.iterations?);
+        let (wanted, stored) = (typed.or(stated)?, plan.iterations?);
         (wanted != stored).then(|| format!("{} has {}, and not {wanted}", plan.info.path(), count(stored, "iteration")))
     })
 }

@@ -9,6 +9,7 @@ use super::super::grade_options::GradeArgs;
 use super::super::options::Partition;
 use super::super::{output, partition};
 use super::place;
+use super::progress::Progress;
 use crate::grade::{Content, HandIn, IntakeError, Setup, Unpacker, Upload, uploads};
 use crate::lab::{Policy, Services};
 use crate::runner::Slice;
@@ -79,13 +80,14 @@ impl Intake {
             return Err(Failed::nothing("name at least one folder with a submission"));
         }
         let names = all.iter().map(|upload| upload.name.clone()).collect();
-        let bar = output::progress_bar(!args.no_progress && !args.quiet, all.len() as u64, "hand-ins unpacked");
+        let progress = Progress::new(Progress::wanted_by(args), all.len() as u64, "hand-ins unpacked");
         let (mut hand_ins, mut editions) = (Vec::new(), Vec::new());
         // All slices must number the labs alike.
         let needed = (1..)
-            .zip(bar.wrap_iter(all.into_iter()))
+            .zip(progress.bar.wrap_iter(all.into_iter()))
             .filter(|(number, _)| slice.has(*number) || args.lab.edition.is_none());
         for (number, upload) in needed {
+            progress.tick();
             let hand_in = unpacker.hand_in(&upload)?;
             editions.extend(match hand_in.content {
                 Content::Rust => Some(Services::Of2023),
@@ -94,13 +96,13 @@ impl Intake {
             });
             hand_ins.extend(slice.has(number).then_some((upload, hand_in)));
         }
-        bar.finish_and_clear();
+        progress.bar.finish_and_clear();
         Ok(Intake { names, slice, hand_ins, editions, _work: work })
     }
 
-    pub(crate) fn setup(&self, policy: &Policy) -> Setup {
+    pub(crate) fn setup(&self, policy: &Policy, is_auto: bool) -> Setup {
         let hand_ins: BTreeMap<String, HandIn> =
             self.hand_ins.iter().map(|(upload, hand_in)| (upload.name.clone(), hand_in.clone())).collect();
-        Setup { policy: policy.clone(), hand_ins }
+        Setup { policy: policy.clone(), hand_ins, is_auto, grades_early: true }
     }
 }

@@ -68,12 +68,17 @@ fn joined(parts: &[ClassFolder]) -> Result<ClassFile, Failed> {
             class.roster.clone_from(&part.class.roster);
         }
         for (grade, _) in Earlier::all(part)?.grades {
+            class.is_auto = part.class.is_auto;
             let twice = seen
                 .iter()
                 .find(|(_, other)| other.name == grade.name)
                 .map(|(other, _)| (*other, format!("both have {}", grade.name)));
-            let differs =
-                || seen.iter().rev().take(1).find_map(|(other, first)| Some((*other, difference(&grade, first)?)));
+            let differs = || {
+                seen.iter()
+                    .rev()
+                    .take(1)
+                    .find_map(|(other, first)| Some((*other, difference(&grade, first, [part, other])?)))
+            };
             let secret = || {
                 let mut others = seen.iter().filter_map(|(other, first)| Some((*other, secret(first)?)));
                 others
@@ -93,15 +98,15 @@ fn joined(parts: &[ClassFolder]) -> Result<ClassFile, Failed> {
     Ok(class)
 }
 
-fn difference(grade: &Grade, other: &Grade) -> Option<String> {
+fn difference(grade: &Grade, other: &Grade, folders: [&ClassFolder; 2]) -> Option<String> {
     // A killed grader may not have written any marks.
     let is_marked = |grade: &Grade| grade.final_score().is_some();
     let terms = |grade: &Grade| grade.marks.iter().map(|mark| (mark.max, mark.grading.credit)).collect::<Vec<_>>();
     let points = is_marked(grade) && is_marked(other) && terms(grade) != terms(other);
     let policies = grade.policy().zip(other.policy()).filter(|_| is_marked(grade) && is_marked(other));
     let policies = policies.filter(|(own, theirs)| !own.charges_like(theirs));
-    Terms::of(&grade.manifest)
-        .difference(&Terms::of(&other.manifest))
+    Terms::of(&grade.manifest, folders[0].class.is_auto)
+        .difference(&Terms::of(&other.manifest, folders[1].class.is_auto))
         .or(policies.map(|(own, theirs)| format!("the policy is `{own}` here and `{theirs}` there")))
         .or(points.then(|| "their points differ".to_owned()))
 }

@@ -7,6 +7,7 @@
 //! | `policy` | what costs points |
 //! | `libraries` | `--download-libraries` |
 //! | `plan` | from the arguments to a class |
+//! | `progress` | a bar, or lines for a log |
 //! | `tools`, `place`, `self_check` | the compilers, and whether they work |
 //! | `secret` | the seed of secret runs |
 //! | `earlier` | grades that are already in the folder |
@@ -26,6 +27,7 @@ pub(crate) mod merge;
 pub(crate) mod place;
 pub(crate) mod plan;
 pub(crate) mod policy;
+pub(crate) mod progress;
 pub(crate) mod secret;
 pub(crate) mod self_check;
 pub(crate) mod starter;

@@ -4,14 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::super::error::Failed;
-use super::super::grade_options::GradeArgs;
+use super::super::grade_options::{GradeArgs, Iterations};
 use super::super::options::SeedChoice;
 use super::intake::Intake;
 use super::labs::Labs;
 use super::secret;
 use crate::base::Seed;
+use crate::grade::auto::FIRST_RUNS;
 use crate::grade::{Class, HandIn, Language, SubmissionFolder, Upload};
 use crate::lab::{Seeds, Test};
+use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::plan::{SEED, cores, fresh_seed};
 
 /// Default number of iterations of each test.
@@ -47,7 +49,14 @@ pub(crate) fn empty(args: &GradeArgs, labs: &Labs, out: &Path) -> Result<Class, 
         Some(SeedChoice::Given(seed)) => seed,
         Some(SeedChoice::Random) => fresh_seed(),
     };
-    let planned = |test: &Arc<Test>| (test.clone(), args.iterations.or(test.grading.iterations).unwrap_or(ITERATIONS));
+    let planned = |test: &Arc<Test>| {
+        let runs = match args.iterations {
+            Some(Iterations::Fixed(runs)) => runs,
+            Some(Iterations::Auto) => FIRST_RUNS,
+            None => test.grading.iterations.unwrap_or(ITERATIONS),
+        };
+        (test.clone(), runs)
+    };
     let launcher = std::env::current_exe()
         .map_err(|error| Failed::trouble(format!("cannot find this program's own file: {error}")))?;
     Ok(Class {
@@ -70,4 +79,19 @@ pub(crate) fn empty(args: &GradeArgs, labs: &Labs, out: &Path) -> Result<Class, 
         options: vec![],
         launcher,
     })
+}
+
+/// Says what the runs of a class cost, unless the user has chosen their number.
+pub(crate) fn cost_note(args: &GradeArgs, class: &Class) -> Option<String> {
+    if args.iterations.is_some() || class.tests.iter().all(|(test, _)| test.grading.iterations.is_some()) {
+        return None;
+    }
+    let events: f64 = class.tests.iter().map(|(test, runs)| test.prospect().events as f64 * *runs as f64).sum();
+    let each =
+        class.submissions.iter().map(|submission| estimate::seconds(events, submission.language == Language::Go));
+    Some(format!(
+        "the default of {ITERATIONS} runs per test takes about {} of CPU time at the pace of raftlab's own solution. With \
+         `-n auto`, most tests need {FIRST_RUNS} runs",
+        estimate::rounded(each.sum())
+    ))
 }

@@ -7,7 +7,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use super::super::error::{Exit, Failed};
-use super::super::grade_options::GradeArgs;
+use super::super::grade_options::{GradeArgs, Iterations};
 use super::super::output;
 use super::labs::{self, Labs};
 use super::plan::ITERATIONS;
@@ -20,12 +20,19 @@ pub(crate) fn write(args: &GradeArgs, file: &Path) -> Result<Exit, Failed> {
         io::ErrorKind::AlreadyExists => Failed::usage(format!("{name} already exists; name a new file")),
         _ => Failed::trouble(format!("cannot write {name}: {error}")),
     })?;
-    output::say(&format!("wrote {name} with {}. Change its points, and then grade with --lab {name}", labs.titles()));
+    let auto = if args.is_auto() { " -n auto" } else { "" };
+    output::say(&format!(
+        "wrote {name} with {}. Change its points, and then grade with --lab {name}{auto}",
+        labs.titles()
+    ));
     Ok(Exit::Passed)
 }
 
 fn text(labs: &Labs, args: &GradeArgs) -> String {
-    let iterations = args.iterations.unwrap_or(ITERATIONS);
+    let iterations = match args.iterations {
+        Some(Iterations::Fixed(runs)) => format!("iterations = {runs}"),
+        _ => format!("# iterations = {ITERATIONS}"),
+    };
     let rules =
         args.rules.map(|rules| format!("# The rules that fail a run.\nrules = \"{rules}\"\n")).unwrap_or_default();
     let stated: BTreeMap<&str, f64> =
@@ -40,7 +47,7 @@ fn text(labs: &Labs, args: &GradeArgs) -> String {
         .max_deduction
         .map_or("# max_deduction = 20".to_owned(), |most| format!("max_deduction = {}", most.number()));
     let mut text = format!(
-        r#"# The built-in tests that `raftlab grade --lab FILE` plays. Remove a test to leave it out. Points can have two decimals.
+        r#"# The built-in tests that `raftlab grade --lab FILE` runs. Remove a test to leave it out. Points can have two decimals.
 
 [grading]
 # "standard": points in proportion to the runs that pass the course's checks, less 5 % for each of the handout's two limits.
@@ -49,7 +56,8 @@ policy = "{}"
 # Percentages that are deducted once if a rule is broken, or one of a group, and the limit of their sum.
 {deductions}
 {cap}
-{rules}iterations = {iterations}
+{rules}# The number of runs per test. `raftlab grade -n auto` needs far fewer.
+{iterations}
 "#,
         labs.policy.preset().name()
     );
