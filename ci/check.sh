@@ -37,11 +37,17 @@ like_tests() {
     env "$unstable" CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_LTO=off "$@"
 }
 
-build() { cargo test --locked --features grade --no-run --quiet; }
+build() { cargo test --locked --features grade --no-run --quiet "$@"; }
+
+# `cargo test` would build the named examples as tests, and not as the programs that the tests start.
+build_quick() {
+    build --lib --test suite --test golang --test grade
+    cargo build --locked --features grade --quiet --example impostors --example variants
+}
 
 quick() {
     step "Go, and the programs of the tests"
-    build &
+    build_quick &
     command -v go >/dev/null || PATH=$(ci/go.sh 1.27 "${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools")/bin:$PATH
     wait $!
 
@@ -108,7 +114,8 @@ full() {
     # The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
     # raftlab test all --iterations 20 --save-baseline ci/baseline.json
     step "the reference is not worse than its baseline"
-    "$raftlab" compare ci/baseline.json "$work/all"
+    "$raftlab" compare ci/baseline.json "$work/all" 2>&1 | tee "$work/comparison"
+    grep -q 'run by run' "$work/comparison" || { echo "seeds give other runs: save a new ci/baseline.json" >&2; exit 1; }
 
     # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
     # for the service. They use the libraries that tests/suite/student.rs has already compiled.
@@ -124,6 +131,9 @@ full() {
 
     step "the digests that releases compare are up to date"
     XDG_CACHE_HOME=$(realpath "$target")/tmp/go ci/smoke.sh --any-go "$raftlab"
+
+    step "other runs than those of the last release have another version"
+    ci/version.sh
 }
 
 case "$*" in

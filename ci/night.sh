@@ -32,14 +32,14 @@ case "$*" in
     libraries)
         play=(test all -n 50 --check-determinism --traces none)
         cargo run --release --manifest-path labs/libraries/raft-rs/Cargo.toml -- "${play[@]}"
-        # openraft is known to break this rule; see docs/libraries.md.
+        # openraft is known to break this rule; see its README.md.
         cargo run --release --manifest-path labs/libraries/openraft/Cargo.toml -- "${play[@]}" --rules all,-durable-acknowledgements
         exit 0
         ;;
     semver)
         command -v cargo-semver-checks >/dev/null || cargo install --locked cargo-semver-checks
         # Otherwise, the numbers of the versions would decide which changes are allowed.
-        exec cargo semver-checks --baseline-rev 8c66c73 --all-features --release-type minor
+        exec cargo semver-checks --baseline-rev 0350a22 --all-features --release-type minor
         ;;
 esac
 

@@ -322,7 +322,7 @@ mod github_actions {
             let slice = slice
                 .replace("${{ matrix.slice }}", &number.to_string())
                 .replace("${{ strategy.job-total }}", &numbers.len().to_string());
-            shell(&bench, &slice).says(0, &["runs passed"]);
+            shell(&bench, &format!("unset RUNNER_TEMP GITHUB_RUN_NUMBER\n{slice}")).says(0, &["runs passed"]);
         }
         let merge = format!("export GITHUB_STEP_SUMMARY=page\n{}", command(&jobs["merge"], "merge"));
         shell(&bench, &merge).says(0, &[]);
@@ -384,6 +384,25 @@ exit "${CODE:-0}"
     }
 
     #[test]
+    fn gate_only_fails_after_a_regression() {
+        let step = command(&yaml("engines/github-gate.yml")[0]["jobs"]["gate"], "--baseline");
+        let mut bench = Bench::impostor("forgets-votes");
+        bench.write(
+            "step",
+            &step.replace("~/raftlab/bin/raftlab", "$PROGRAM").replace("cargo run --release --", "$PROGRAM"),
+        );
+        bench.shell("$PROGRAM test initial-election -n 2 --save-baseline raft-baseline.json").says(1, &[]);
+        for (implementation, language, code) in [("forgets-votes", "go", 0), ("silent", "rust", 1)] {
+            bench.becomes(implementation);
+            let settings =
+                format!("WRITTEN_IN={language} RUNNER_TEMP={language} FOLDER=. PARTS=initial-election ITERATIONS=2");
+            bench
+                .shell(&format!("{settings} GITHUB_STEP_SUMMARY=page bash -e step"))
+                .says(code, &["raft-baseline.json"]);
+        }
+    }
+
+    #[test]
     fn classroom_plays_each_part() {
         let jobs = &yaml("engines/classroom.yml")[0]["jobs"];
         // The student's program has the same command line as raftlab.
@@ -442,6 +461,25 @@ exit "${CODE:-0}"
 
 mod releases {
     use super::*;
+
+    #[test]
+    fn other_digests_need_another_version() {
+        if !installed("jq", "jq") {
+            return;
+        }
+        for edit in [
+            "echo 'rust 0' >ci/digests.txt",
+            "jq '.tests[9].runs[9][1] = 0' ci/baseline.json >new; mv new ci/baseline.json",
+        ] {
+            let bench = Bench::new();
+            crate::common::copy_all(&ci(""), &bench.path("ci"));
+            bench.write("Cargo.toml", "version = \"9.0.0\"");
+            bench.shell("ci/version.sh --release && ci/version.sh").says(0, &[]);
+            bench.shell(&format!("{edit}; ci/version.sh --release")).says(1, &["raise the version"]);
+            bench.write("Cargo.toml", "version = \"9.0.1\"");
+            bench.shell("ci/version.sh").says(0, &[]);
+        }
+    }
 
     #[test]
     fn can_be_installed_from_the_archive_and_with_pip() {
