@@ -13,6 +13,9 @@ target=${CARGO_TARGET_DIR:-target}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
+# Tests share native code, which a full cache would drop.
+export RAFTLAB_CACHE_LIMIT=16GiB
+
 # The tests in tests/golang and tests/grade that belong to the first command.
 first=(
     go_reference_passes

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::baseline::{Baseline, Detailed, Played};
 use super::figure::Figure;
-use super::pairing::{Failures, Incomparable, Paired, pair, seeds_agree};
+use super::pairing::{Failures, Incomparable, Paired, bytes_agree, pair, seeds_agree};
 use super::problems::{Occurrences, occurrences};
 use super::stats::{holm, sign_test, signed_rank_test};
 use super::thresholds::Thresholds;
@@ -168,11 +168,23 @@ pub(crate) fn compare_detailed(
     if !seeds_agree(&baseline.manifest, &campaign.manifest) && comparison.identical() < comparison.pairs() {
         without_pairs(&mut comparison, &paired);
     }
+    if !bytes_agree(&baseline.manifest, &campaign.manifest) {
+        without_bytes(&mut comparison);
+    }
     if allows_known {
         add_problems(&mut comparison, occurrences(sides, &paired));
     }
     judge(&mut comparison, thresholds);
     Ok(comparison)
+}
+
+fn without_bytes(comparison: &mut Comparison) {
+    comparison
+        .remarks
+        .push("bytes are not compared, because raftlab 0.1.0 encoded messages in Go differently".to_owned());
+    for rows in comparison.tests.iter_mut().map(|test| &mut test.rows).chain([&mut comparison.overall]) {
+        rows.retain(|row| row.figure != Figure::Bytes);
+    }
 }
 
 /// Adds a row for each problem, and leaves the proofs to these rows.

@@ -112,6 +112,12 @@ pub(super) fn seeds_agree(baseline: &Manifest, campaign: &Manifest) -> bool {
         && changed_tests(baseline, campaign).is_empty()
 }
 
+/// Returns whether a message has the same size in both campaigns. Release 0.1.0 did not have gob's sizes.
+pub(super) fn bytes_agree(baseline: &Manifest, campaign: &Manifest) -> bool {
+    let differ = |old: &Manifest, new: &Manifest| old.raftlab == "0.1.0" && new.go_version().is_some();
+    !differ(baseline, campaign) && !differ(campaign, baseline)
+}
+
 /// Returns what the user can do if the campaigns have no test in common.
 fn remedy(baseline: &Manifest, campaign: &Manifest) -> &'static str {
     let is_there = |test: &TestPlan| baseline.tests.iter().any(|other| other.info.name == test.info.name);

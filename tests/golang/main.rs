@@ -140,7 +140,14 @@ fn go_reference_passes() {
         "5X",
     ];
     let options = ["-n", "1", "--traces", "none", "--verdict-only", "--go", folder];
-    let ended = run(&Bench::new(), &[&["test"], &parts[..], &options].concat());
+    let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/go-baselines/0.1.2.json.zst");
+    let ended = run(&Bench::new(), &[&["test", "--baseline", released], &parts[..], &options].concat());
+    // Runs only have no pairs if raftlab or Go has another version.
+    assert!(
+        ended.stderr.contains("run by run") || ended.stderr.contains("without pairs"),
+        "seeds give other runs than in the last release, so raise the version:\n{}",
+        ended.stderr
+    );
     ended.says(
         0,
         &[
@@ -151,6 +158,20 @@ fn go_reference_passes() {
             " runs passed, 0 failed",
         ],
     );
+}
+
+#[test]
+fn renamed_fields_pass_the_gate() {
+    let test = ["test", "3B/basic-agree", "-n", "20", "--traces", "failed"];
+    let solution = Solution::new();
+    solution.run(&[&test[..], &["--out", "src/raftlab-runs/before"]].concat()).says(0, &[]);
+    let solution = solution.renamed("PrevLog", "TheEntryBeforeTheNewOnesInTheLog");
+    let gate = ["--baseline", "raftlab-runs/before", "--message-format", "json"];
+    let ended = solution.run_in("src", &[&test[..], &gate].concat());
+    ended.says(0, &["src/raftlab-runs contains results"]);
+    let bytes =
+        ended.json_of("figure").into_iter().find(|row| row["figure"] == "bytes_per_op").expect("it is compared");
+    assert!(bytes["change"].as_f64().is_some_and(|change| change.abs() < 0.02), "{bytes}");
 }
 
 #[test]

@@ -99,3 +99,14 @@ fn later_formats_are_named() {
     bench.write("later.toml", "format = 2\nadded = true\n");
     bench.run(&["list", "later.toml"]).says(2, &["later.toml:1", "install a later one"]);
 }
+
+#[test]
+fn baselines_in_go_of_all_releases_compare() {
+    let bench = stored("go-baselines");
+    for [earlier, later] in [["7ea1ab2", "0.1.2"], ["8c66c73", "0.1.2"], ["8c66c73", "0350a22"]] {
+        bench
+            .shell(&format!("$PROGRAM compare {earlier}.json.zst {later}.json.zst"))
+            .says(0, &["without pairs", "3B/count"]);
+    }
+    bench.run(&["compare", "0350a22.json.zst", "0.1.2.json.zst"]).says(0, &["run by run", "bytes include the names"]);
+}
