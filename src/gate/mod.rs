@@ -20,8 +20,9 @@
 //! as soon as one run fails. If the baseline failed, too, McNemar's exact test compares how many runs changed from
 //! pass to fail and from fail to pass.
 //!
-//! *Known problems.* With `--allow-known`, only a problem that the baseline lacks is a proof. McNemar's test compares
-//! each of the others separately, so that a frequent one hides none.
+//! *Known problems.* With `--allow-known`, a problem is worse without statistics if the baseline lacks it, or if it
+//! is in every run of a test that never had it. McNemar's test compares each of the others separately, so that a
+//! frequent one hides none.
 //!
 //! *Measured figures.* Wilcoxon's signed-rank test examines the relative differences of pairs in which both runs
 //! passed. It only assumes that the differences are symmetric around 0 if a change has no effect. This is true here,
