@@ -33,6 +33,9 @@ pub mod trace;
 #[cfg(target_family = "wasm")]
 pub use guest::cli;
 #[cfg(target_family = "wasm")]
+#[path = "compat/wasm.rs"]
+mod compat;
+#[cfg(target_family = "wasm")]
 #[path = "guest/disk.rs"]
 mod disk;
 #[cfg(target_family = "wasm")]

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use log::{LevelFilter, Log, Metadata, Record};
 
 use crate::base::Incarnation;
-use crate::trace::{Event, Trace};
+use crate::trace::internal::{Event, Trace};
 
 thread_local! {
     static SCOPES: RefCell<Vec<(Rc<Trace>, Incarnation)>> = const { RefCell::new(Vec::new()) };
@@ -28,7 +28,7 @@ impl Log for TraceLogger {
     fn log(&self, record: &Record<'_>) {
         if let Some((trace, server)) = current().filter(|_| self.enabled(record.metadata())) {
             let (target, level, text) = (record.target(), record.level(), *record.args());
-            trace.show(&Event::Log { server: Some(server), target, level, text });
+            trace.annotate(&Event::Log { server: Some(server), target, level, text });
         }
     }
 
@@ -50,7 +50,15 @@ pub(crate) fn is_logging() -> bool {
 #[cfg(feature = "grade")]
 pub(crate) fn log_line(target: &str, level: log::Level, text: &str) {
     if let Some((trace, server)) = current() {
-        trace.show(&Event::Log { server: Some(server), target, level, text: format_args!("{text}") });
+        trace.annotate(&Event::Log { server: Some(server), target, level, text: format_args!("{text}") });
+    }
+}
+
+/// Tells the trace which request has become an entry, if it wants log lines.
+#[cfg(feature = "go")]
+pub(crate) fn show_origin(origin: crate::trace::EntryOrigin) {
+    if let Some((trace, server)) = current() {
+        trace.annotate(&Event::RequestSubmitted { server, origin });
     }
 }
 

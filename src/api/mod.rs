@@ -152,11 +152,11 @@ pub use life::Life;
 pub use logger::{LogScope, install_logger};
 #[cfg(feature = "grade")]
 pub(crate) use logger::{is_logging, log_line};
-#[cfg(feature = "go")]
-pub(crate) use peers::RequestSender;
 pub use peers::{Peer, Peers};
 pub use raft::{MakeRaft, Raft, ServerState, SnapshotFormat, Started, Submitted};
 pub use rng::Rng;
 pub use rpc::Rpc;
 pub use shards::{Directory, MakeShardClerk, MakeShardServer, ShardBoot, ShardClerkBoot};
 pub use submission::{MakeController, MakeKv, MakeShardKv, ServiceKind, Submission};
+#[cfg(feature = "go")]
+pub(crate) use {logger::show_origin, peers::RequestSender};

@@ -34,8 +34,11 @@ impl World {
     fn new(wants_log_lines: bool) -> World {
         let clock = Rc::new(Clock::default());
         let text = Rc::new(RefCell::new(TextSink::new(Vec::new())));
-        let trace =
-            Trace::new(clock.clone(), vec![text.clone()], Wants { log_lines: wants_log_lines, inspections: false });
+        let trace = Trace::with_sinks(
+            clock.clone(),
+            vec![text.clone()],
+            Wants { log_lines: wants_log_lines, inspections: false },
+        );
         let simulation = Simulation::new(clock, Random::new(1), Limits::default(), None);
         let sim = simulation.handle();
         let network = Network::new(sim.clone(), trace.clone(), Dice::new(&Seed(1).into()), 2);

@@ -14,7 +14,7 @@ use crate::api::install_logger;
 use crate::base::Instant;
 use crate::report::{Diagram, Recording, failure_line};
 use crate::runner::{Run, lines_of, write_whole};
-use crate::trace::{Event, Sink};
+use crate::trace::internal::{Event, Sink};
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;

@@ -13,7 +13,7 @@ use crate::base::Instant;
 use crate::cluster::Figures;
 use crate::report::{Fields, ReplayCommand, View, run_text};
 use crate::runner::{Explanation, RunResult, Summary};
-use crate::trace::{Destination, Event, Scene, Sink, TextSink, WithStates};
+use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
@@ -52,7 +52,8 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         (run, Destination::write(&mut output, text.as_bytes()).and_then(|()| output.close()))
     } else {
         // Write line by line. If a run never ends, its last lines matter most.
-        let sink = Rc::new(RefCell::new(WithStates::new(TextSink::line_by_line(output), args.states)));
+        let scene = args.states.then(Scene::default);
+        let sink = Rc::new(RefCell::new(WithStates { sink: TextSink::line_by_line(output), scene }));
         let run = play(sink.clone());
         let finished = sink.borrow_mut().sink.finish();
         (run, finished.and_then(|output| output.map_or(Ok(()), Output::close)))

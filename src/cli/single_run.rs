@@ -15,7 +15,7 @@ use crate::runner::{
     play_watched,
 };
 use crate::sources::Listing;
-use crate::trace::Sink;
+use crate::trace::internal::Sink;
 use crate::workflow::campaign::locate::{lines_of, summary_of};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;

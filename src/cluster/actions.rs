@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use super::{Retry, Stall, Stalling};
-use crate::base::{ClientId, Command, ControllerRequest, Instant, ServerId};
+use crate::base::{ClientId, Command, ControllerRequest, ServerId};
 use crate::disk::Moment;
-use crate::net::{Fault, Messages};
+use crate::net::internal::{Fault, Messages};
+use crate::trace::{Invocation, Slow};
 
 /// An action of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Action {
+pub(crate) enum Action {
     /// Starts a server, and crashes it first if it is up. It is disconnected afterwards.
     Start(ServerId),
     /// Crashes and disconnects a server.
@@ -73,7 +74,12 @@ pub enum Action {
     Stall(Stall),
     /// A goroutine has stalled at random. This causes it again if it begins together with the recording.
     DrawnStall(Stall),
+    /// Begins a call in a lab that only exists in Go.
+    Invoke(ClientId, Invocation),
+    /// Lets a client reach no server.
+    Isolate(ClientId),
+    /// Begins a slowdown as the fault with this number.
+    SlowDown(u64, ServerId, Slow, Duration),
+    /// Asks a library to transfer the leadership to this server.
+    Transfer(ServerId),
 }
-
-/// Actions, and when they were performed.
-pub type Actions = Vec<(Instant, Action)>;

@@ -35,7 +35,7 @@ impl Cluster {
         };
         let Started { index, term } = started;
         self.record(|| Action::Submit(server, command.clone()));
-        self.trace.emit(&crate::trace::Event::CommandAccepted {
+        self.trace.record(&crate::trace::internal::Event::CommandAccepted {
             server: running.life.incarnation,
             index,
             term,

@@ -19,7 +19,7 @@ use crate::disk::Disk;
 use crate::fact::Fact;
 use crate::net::{Dice, Network, RuleGuard, rules};
 use crate::sim::{self, GroupId, JoinHandle, Place, Sim, Sleep};
-use crate::trace::{Event, Listening, Trace, server_in_run};
+use crate::trace::internal::{Event, Listening, Trace, server_in_run};
 
 /// What a run has used, counted like in the course's tester.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -67,8 +67,10 @@ pub struct Cluster {
     pub(super) _always: [RuleGuard; 4],
     pub(super) unreliable: RefCell<Option<RuleGuard>>,
     pub(super) reordering: RefCell<Option<RuleGuard>>,
-    /// Number of active faults that the course's network does not have.
+    /// Number of active faults that the course's tester does not have.
     pub(super) faults: Cell<usize>,
+    /// How many of them are faults of the network.
+    pub(super) network_faults: Cell<usize>,
     /// Number of such faults that have begun.
     pub(super) faults_begun: Cell<u64>,
     /// What the scenario has done, if this is recorded.
@@ -104,10 +106,10 @@ impl Cluster {
         // The labs above Raft have no long delays (`lab-spec/kv.md` §2).
         let unreachable = if has_service { rules::Unreachable::SHORT } else { rules::Unreachable::LONG };
         let always = [
-            network.install(ends.clone()),
-            network.install(cut.clone()),
-            network.install(rules::Latency(settings.latency.clone())),
-            network.install(unreachable),
+            network.add_rule(ends.clone()),
+            network.add_rule(cut.clone()),
+            network.add_rule(rules::Latency(settings.latency.clone())),
+            network.add_rule(unreachable),
         ];
         let began = Cell::new(sim.now());
         Rc::new(Cluster {
@@ -120,6 +122,7 @@ impl Cluster {
             unreliable: RefCell::new(None),
             reordering: RefCell::new(None),
             faults: Cell::new(0),
+            network_faults: Cell::new(0),
             faults_begun: Cell::new(0),
             recording: RefCell::new(None),
             recorder: OnceCell::new(),
@@ -303,18 +306,18 @@ impl Cluster {
 
     /// Writes to the trace what the scenario does, for actions that no other event reports.
     pub fn note(&self, text: std::fmt::Arguments<'_>) {
-        self.trace.emit(&Event::Step { text });
+        self.trace.record(&Event::Step { text });
     }
 
     /// Writes to the trace what a step has found. Unlike [`Cluster::note`], this is not part of the run, so
     /// that the same actions give the same digest.
     pub fn announce(&self, text: std::fmt::Arguments<'_>) {
-        self.trace.show(&Event::Step { text });
+        self.trace.annotate(&Event::Step { text });
     }
 
     /// Writes to the trace that the step in this line of the test's file begins. This is not part of the run either.
     pub fn announce_step(&self, line: usize, text: std::fmt::Arguments<'_>) {
-        self.trace.show(&Event::StepBegan { line, text });
+        self.trace.annotate(&Event::StepBegan { line, text });
     }
 }
 

@@ -3,11 +3,11 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
+use super::internal::{Action, Cluster};
 use super::stalls::{Stall, StallPlan, Stalling};
-use super::{Action, Cluster};
 use crate::base::{ClientId, Incarnation, Instant, ServerId};
 use crate::fact::{Fact, race_in, sentences};
-use crate::trace::{Event, Stack};
+use crate::trace::internal::{Event, Stack};
 
 /// A rule about goroutines is broken.
 #[derive(Clone)]
@@ -120,10 +120,10 @@ impl Concurrency {
             self.clusters.borrow().iter().filter_map(Weak::upgrade).rfind(|cluster| cluster.settings.first <= number);
         if let Some(cluster) = cluster {
             let event = event(Incarnation { server: ServerId::new(number - cluster.settings.first), ..server });
-            if let Event::Stalled { time, .. } = event {
-                cluster.stall_begins(time);
+            if let Event::Stalled { server, time, .. } = event {
+                cluster.stall_begins(server.server, time);
             }
-            cluster.trace.show(&event);
+            cluster.trace.annotate(&event);
         }
     }
 }

@@ -11,9 +11,9 @@ use super::cluster::Cluster;
 use super::lab_kind::{LabKind, Layout};
 use super::recording::Recording;
 use super::services::instances::Instances;
-use crate::base::Gid;
+use crate::base::{Gid, ServerId};
+use crate::trace::internal::{Deployed, Event, Trace};
 use crate::trace::pairs::Pairs;
-use crate::trace::{Event, Trace};
 
 /// Makes the cluster of a group, from the number of earlier groups and from what its servers are.
 pub(crate) type MakeGroup = Box<dyn Fn(usize, LabKind) -> Rc<Cluster>>;
@@ -71,30 +71,23 @@ impl Deployment {
     pub(crate) fn construct(&self) -> Step {
         let Some(trace) = &self.shared_trace else { return self.first().construct() };
         let groups = self.groups();
-        trace.emit(&Event::Began { servers: groups.iter().map(|group| group.settings.servers).sum() });
+        trace.record(&Event::Began { servers: groups.iter().map(|group| group.settings.servers).sum() });
         for group in groups {
-            let (first, last) = (group.settings.first, group.settings.first + group.settings.servers - 1);
-            match (self.lab.layout(), group.settings.lab) {
-                (Layout::OneGroup, _) => {}
-                (Layout::OneServer | Layout::AddedGroups, _) => {
-                    trace.show(&Event::Step { text: format_args!("no Raft on S0") })
-                }
-                (_, LabKind::Controller) => {
-                    trace.show(&Event::Step { text: format_args!("controller is S{first} to S{last}") })
-                }
-                _ => trace.show(&Event::Step { text: format_args!("group {} is S{first} to S{last}", group.gid()) }),
+            match self.lab.layout() {
+                Layout::OneGroup => {}
+                Layout::OneServer | Layout::AddedGroups => trace.annotate(&Event::Deployed(Deployed::SingleServer)),
+                Layout::FixedGroups => trace.annotate(&Event::Deployed(deployed(&group))),
             }
             group.construct()?;
         }
-        trace.emit(&Event::Constructed);
+        trace.record(&Event::Constructed);
         Ok(())
     }
 
     /// Starts a new group that has saved nothing.
     pub(crate) fn add(self: &Rc<Deployment>, gid: Gid) -> Step {
         let cluster = self.create(gid, self.lab);
-        let first = cluster.settings.first;
-        cluster.note(format_args!("group {gid} is S{first} to S{}", first + self.servers - 1));
+        cluster.trace.record(&Event::Deployed(deployed(&cluster)));
         cluster.construct()?;
         if let Some(recording) = self.first().recording.borrow().clone() {
             cluster.record_into(recording);
@@ -167,5 +160,14 @@ impl Deployment {
             group.connect(server);
         }
         Ok(())
+    }
+}
+
+fn deployed(group: &Cluster) -> Deployed {
+    let first = ServerId::new(group.settings.first);
+    let last = ServerId::new(group.settings.first + group.settings.servers - 1);
+    match group.settings.lab {
+        LabKind::Controller => Deployed::Controller { first, last },
+        _ => Deployed::Group { gid: group.gid(), first, last },
     }
 }

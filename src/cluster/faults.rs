@@ -7,14 +7,14 @@ use super::actions::Action;
 use super::cluster::{Cluster, Running};
 use crate::base::{Incarnation, ServerId};
 use crate::disk::{Fuse, Moment};
-use crate::net::{Message, Messages, Mishap, NetworkRule, RuleGuard, Shelf, rules};
+use crate::net::internal::{Message, Messages, Mishap, NetworkRule, RuleGuard, Shelf, rules};
 use crate::sim::GroupId;
-use crate::trace::{Event, server_in_run};
+use crate::trace::internal::{Event, ServerFault, server_in_run};
 
 impl Cluster {
     /// Adds a fault that the course's network does not have, until the guard is dropped. Meanwhile, the network
     /// counts as unreliable.
-    pub fn inject(self: &Rc<Cluster>, rule: impl NetworkRule + std::fmt::Debug + 'static) -> FaultGuard {
+    pub(crate) fn add_fault(self: &Rc<Cluster>, rule: impl NetworkRule + std::fmt::Debug + 'static) -> FaultGuard {
         self.note(format_args!("fault {rule:?}"));
         self.begin(rule)
     }
@@ -22,7 +22,8 @@ impl Cluster {
     /// Adds a fault that the trace already mentions.
     fn begin(self: &Rc<Cluster>, rule: impl NetworkRule + 'static) -> FaultGuard {
         let caused = rule.fault();
-        let (rule, fault) = (self.network.install(rule), Fault::begin(self));
+        let rule = self.network.add_rule(rule);
+        let fault = Fault::begin(self, None);
         if let Some(caused) = caused {
             self.record(|| Action::Begin(fault.number, caused));
         }
@@ -35,7 +36,7 @@ impl Cluster {
         let (sim, ending) = (self.sim.clone(), Rc::downgrade(&slot));
         let end = move || drop(ending.upgrade().and_then(|slot| slot.take()));
         let wire = rules::Tripwire::new(messages, count, move || sim.after_step(end));
-        slot.replace(Some((fault, Some(self.network.install(wire)))));
+        slot.replace(Some((fault, Some(self.network.add_rule(wire)))));
         Temporary { _slot: slot }
     }
 
@@ -48,14 +49,14 @@ impl Cluster {
             let ending = ending.clone();
             sim.schedule(sim.now() + time, move || drop(ending.upgrade().and_then(|slot| slot.take())));
         };
-        slot.replace(Some((self.inject(rules::SingleCall::new(requests, number, mishap, end_after)), None)));
+        slot.replace(Some((self.add_fault(rules::SingleCall::new(requests, number, mishap, end_after)), None)));
         Temporary { _slot: slot }
     }
 
     /// Counts these messages from now on. This is not a fault.
     pub fn tally(&self, messages: Messages) -> Tallied {
         let tally = rules::Tally::new(messages);
-        Tallied { tally: tally.clone(), _rule: self.network.install(tally) }
+        Tallied { tally: tally.clone(), _rule: self.network.add_rule(tally) }
     }
 
     /// Holds these messages back from now on, until they are released.
@@ -98,7 +99,7 @@ impl Cluster {
     ///
     /// After a request, nothing that the server does in the same step has an effect. A reply is the last action of
     /// its step, so the whole step takes effect. The tester then also samples the server's state, because the reply
-    /// reflects it. The network counts as unreliable until the guard is dropped.
+    /// reflects it. The limits on progress do not apply until the guard is dropped.
     pub fn crash_after_send(self: &Rc<Cluster>, server: ServerId, messages: Messages, count: u64) -> FaultGuard {
         let messages = messages.from(server);
         let then: Box<dyn FnOnce()> = match self.running(server) {
@@ -113,9 +114,12 @@ impl Cluster {
             }
             None => Box::new(|| ()),
         };
-        let crash = self.inject(rules::Tripwire::new(messages, count, then));
-        self.record(|| Action::CrashAfterSend(crash.fault.number, server, messages, count));
-        crash
+        let wire = rules::Tripwire::new(messages, count, then);
+        self.note(format_args!("fault {wire:?}"));
+        let rule = self.network.add_rule(wire);
+        let fault = Fault::begin(self, Some((server, ServerFault::CrashAfterSend)));
+        self.record(|| Action::CrashAfterSend(fault.number, server, messages, count));
+        FaultGuard { rule, fault }
     }
 
     /// Returns a function that crashes this life at the end of the current step.
@@ -140,62 +144,84 @@ impl Cluster {
 
     /// Pauses a server's process until the guard is dropped, like a long garbage collection. The server's timers and
     /// messages wait, and are all handled at once afterwards. The scenario gets no answers from it either. Meanwhile,
-    /// the network counts as unreliable.
+    /// the limits on progress do not apply.
     pub fn pause(self: &Rc<Cluster>, server: ServerId) -> Paused {
         let life = self.running(server).map(|running| (running.life.incarnation, running.life.group));
         if let Some((server, group)) = life {
             self.record(|| Action::Pause(server.server));
-            self.trace.emit(&Event::Paused { server });
+            self.trace.record(&Event::Paused { server });
             self.sim.pause(group);
         }
-        Paused { fault: Fault::begin(self), life }
+        Paused { fault: Fault::begin(self, Some((server, ServerFault::Pause))), life }
     }
 
     pub(super) fn network_changed(&self) {
-        let reliable = self.is_reliable();
+        let reliable = !self.is_unreliable() && self.network_faults.get() == 0;
+        self.trace.annotate(&Event::NetworkChanged { reliable, reordering: self.reordering.borrow().is_some() });
+    }
+
+    pub(super) fn calm_changed(&self) {
         let reordering = self.reordering.borrow().is_some();
         if self.is_disturbed() {
             self.was_disturbed.set(true);
         }
-        self.trace.emit(&Event::NetworkChanged { reliable, reordering });
+        self.trace.record(&Event::CalmChanged { faultless: self.is_faultless(), reordering });
     }
 
-    fn is_reliable(&self) -> bool {
+    fn is_faultless(&self) -> bool {
         self.unreliable.borrow().is_none() && self.faults.get() == 0
     }
 
-    /// Returns whether the network is unreliable in any way.
+    /// Returns whether there is any fault, or the network reorders replies.
     pub(super) fn is_disturbed(&self) -> bool {
-        !self.is_reliable() || self.reordering.borrow().is_some()
+        !self.is_faultless() || self.reordering.borrow().is_some()
     }
 }
 
-/// An active fault that the course's network does not have.
+/// An active fault that the course's tester does not have.
 pub(super) struct Fault {
     pub(super) cluster: Rc<Cluster>,
     /// Different for every fault of the run.
     pub(super) number: u64,
+    /// None for a fault of the network.
+    target: Option<(ServerId, ServerFault)>,
 }
 
 impl Fault {
-    pub(super) fn begin(cluster: &Rc<Cluster>) -> Fault {
+    pub(super) fn begin(cluster: &Rc<Cluster>, target: Option<(ServerId, ServerFault)>) -> Fault {
         cluster.faults.set(cluster.faults.get() + 1);
         if cluster.faults.get() == 1 {
-            cluster.network_changed();
+            cluster.calm_changed();
         }
         let number = cluster.faults_begun.get();
         cluster.faults_begun.set(number + 1);
-        Fault { cluster: cluster.clone(), number }
+        let fault = Fault { cluster: cluster.clone(), number, target };
+        fault.announce(false);
+        fault
+    }
+
+    fn announce(&self, is_over: bool) {
+        let cluster = &self.cluster;
+        if let Some((server, kind)) = self.target {
+            return cluster.trace.annotate(&Event::Fault { server, kind, is_over });
+        }
+        let before = cluster.network_faults.get();
+        let now = if is_over { before - 1 } else { before + 1 };
+        cluster.network_faults.set(now);
+        if before == 0 || now == 0 {
+            cluster.network_changed();
+        }
     }
 }
 
 impl Drop for Fault {
     fn drop(&mut self) {
-        let Fault { cluster, number } = self;
+        self.announce(true);
+        let Fault { cluster, number, .. } = self;
         cluster.record(|| Action::End(*number));
         cluster.faults.set(cluster.faults.get() - 1);
         if cluster.faults.get() == 0 {
-            cluster.network_changed();
+            cluster.calm_changed();
         }
     }
 }
@@ -257,7 +283,7 @@ impl Held {
 
     /// Releases the messages for which `wanted` returns true.
     pub fn release(&self, mut wanted: impl FnMut(&Message) -> bool) {
-        let Fault { cluster, number } = &self.fault;
+        let Fault { cluster, number, .. } = &self.fault;
         // The place of each released message, after the ones before it have left.
         let (mut places, mut left) = (Vec::new(), 0);
         cluster.network.release(&self.shelf, |message| {
@@ -317,7 +343,7 @@ impl Drop for Paused {
         let cluster = &self.fault.cluster;
         if let Some((server, group)) = self.life.filter(|(_, group)| cluster.sim.is_paused(*group)) {
             cluster.record(|| Action::Resume(server.server));
-            cluster.trace.emit(&Event::Resumed { server });
+            cluster.trace.record(&Event::Resumed { server });
             cluster.sim.resume(group);
         }
     }

@@ -12,7 +12,7 @@
 use crate::api::Inspect;
 use crate::base::{Incarnation, Index, ServerId, Term};
 use crate::disk::Disk;
-use crate::trace::{Event, Inspection, LogChange, Progress, Role, Trace, Variables};
+use crate::trace::internal::{Event, Inspection, LogChange, Progress, Role, Trace, Variables};
 
 /// Number of entries that each save adds to the budget for comparing.
 const COMPARED_PER_SAVE: usize = 8;
@@ -105,7 +105,7 @@ impl GlassBox {
     pub(super) fn look(&mut self, shown: &dyn Inspect, viewer: &Viewer<'_>) {
         let variables = shown.unknown();
         if std::mem::replace(&mut self.unknown, variables) != variables {
-            viewer.trace.show(&Event::Unread { server: viewer.server, variables });
+            viewer.trace.annotate(&Event::Unread { server: viewer.server, variables });
         }
         let mut inspection = shown.inspection();
         if !viewer.has_true_time {
@@ -176,7 +176,7 @@ impl GlassBox {
         let known = (kept.max(*base_index) - base_index) as usize;
         let log = LogChange { base_term: *base_term, kept, terms: &terms[known.min(terms.len())..] };
         let Viewer { server, trace, .. } = *viewer;
-        trace.show(&Event::Inspected { server, inspection: &self.inspection, log, progress: &self.progress });
+        trace.annotate(&Event::Inspected { server, inspection: &self.inspection, log, progress: &self.progress });
     }
 
     /// Reads the saved state, if the budget allows it or if the term, the vote or the base has changed.
@@ -192,7 +192,12 @@ impl GlassBox {
         let state = disk.state();
         if let Some(saved) = &shown.saved(&state) {
             let terms = if with_log { shown.saved_terms(&state) } else { None };
-            trace.show(&Event::SavedInspected { server, saved, terms: terms.as_deref(), snapshot: &disk.snapshot() });
+            trace.annotate(&Event::SavedInspected {
+                server,
+                saved,
+                terms: terms.as_deref(),
+                snapshot: &disk.snapshot(),
+            });
         }
     }
 }
@@ -240,7 +245,7 @@ mod tests {
 
     use super::*;
     use crate::base::{Alive, Clock, Instant};
-    use crate::trace::{SavedState, Sink, Wants};
+    use crate::trace::internal::{SavedState, Sink, Wants};
 
     const S0: Incarnation = Incarnation { server: ServerId::new_const(0), life: 1 };
 
@@ -322,7 +327,7 @@ mod tests {
     impl Fixture {
         fn new() -> Fixture {
             let listener = Rc::new(RefCell::new(Listener::default()));
-            let trace = Trace::new(
+            let trace = Trace::with_sinks(
                 Rc::new(Clock::default()),
                 vec![listener.clone()],
                 Wants { inspections: true, ..Wants::default() },

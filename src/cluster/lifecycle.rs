@@ -14,7 +14,7 @@ use crate::disk::Disk;
 use crate::fact::Fact;
 use crate::net::rules;
 use crate::sim;
-use crate::trace::{Event, server_in_run};
+use crate::trace::internal::{Event, server_in_run};
 
 impl Cluster {
     /// Starts all servers, then connects all of them, like the course's `make_config`.
@@ -22,16 +22,16 @@ impl Cluster {
     /// # Errors
     /// Never in practice, because no server has a snapshot to restore yet.
     pub fn construct(self: &Rc<Cluster>) -> Step {
-        self.trace.emit(&Event::Began { servers: self.settings.servers });
+        self.trace.record(&Event::Began { servers: self.settings.servers });
         if self.kv.is_some() {
-            self.trace.emit(&Event::OwnService { max_raft_state: self.settings.max_raft_state });
+            self.trace.record(&Event::OwnService { max_raft_state: self.settings.max_raft_state });
         }
         self.set_reliable(!self.settings.unreliable);
         for server in self.servers() {
             self.start(server)?;
         }
         self.servers().for_each(|server| self.connect(server));
-        self.trace.emit(&Event::Constructed);
+        self.trace.record(&Event::Constructed);
         Ok(())
     }
 
@@ -48,7 +48,7 @@ impl Cluster {
         self.record(|| Action::Start(server));
         self.take_down(server);
         let incarnation = self.next_life(server);
-        self.trace.emit(&Event::Started { server: incarnation });
+        self.trace.record(&Event::Started { server: incarnation });
         if self.kv.is_some() {
             let restored = self.restore_kv(incarnation)?;
             self.boot_kv(incarnation, restored);
@@ -80,14 +80,14 @@ impl Cluster {
             // This service does not read it. But the rules have to know where the server continues.
             let index = self.record.borrow().guess_saved(server, &snapshot);
             if index > 0 {
-                self.trace.emit(&Event::SnapshotRestored { server: incarnation, index, snapshot: &[] });
+                self.trace.record(&Event::SnapshotRestored { server: incarnation, index, snapshot: &[] });
             }
             return Ok(());
         }
         let ingested = self.record.borrow_mut().ingest(server, &snapshot, None);
         match ingested {
             Ok(index) => {
-                self.trace.emit(&Event::SnapshotRestored { server: incarnation, index, snapshot: &snapshot });
+                self.trace.record(&Event::SnapshotRestored { server: incarnation, index, snapshot: &snapshot });
                 Ok(())
             }
             Err((evidence, servers)) => self.fail("restore snapshot", servers, evidence),
@@ -154,7 +154,7 @@ impl Cluster {
         let Some(running) = self.servers.borrow_mut()[server.number()].running.take() else { return };
         self.network.set_service(server, None);
         self.spare(server);
-        self.trace.emit(&Event::Crashed { server: running.life.incarnation });
+        self.trace.record(&Event::Crashed { server: running.life.incarnation });
         // End the life first, so that nothing that `kill` does has an effect.
         running.life.alive.end();
         if let Some(kv) = &running.kv {
@@ -172,7 +172,7 @@ impl Cluster {
         if !self.cut.is_connected(server) {
             self.record(|| Action::Connect(server));
             self.cut.set_connected(server, true);
-            self.trace.emit(&Event::Connected { server });
+            self.trace.record(&Event::Connected { server });
         }
     }
 
@@ -186,7 +186,7 @@ impl Cluster {
         if self.cut.is_connected(server) {
             self.cut.set_connected(server, false);
             self.was_disturbed.set(true);
-            self.trace.emit(&Event::Disconnected { server });
+            self.trace.record(&Event::Disconnected { server });
         }
     }
 
@@ -236,19 +236,21 @@ impl Cluster {
 
     /// Makes the network reliable, or unreliable like the lab's.
     pub fn set_reliable(&self, reliable: bool) {
-        let rule = (!reliable).then(|| self.network.install(rules::Unreliable));
+        let rule = (!reliable).then(|| self.network.add_rule(rules::Unreliable));
         let earlier = self.unreliable.replace(rule);
         drop(earlier);
         self.record_network();
+        self.calm_changed();
         self.network_changed();
     }
 
     /// Starts or stops delaying two thirds of the replies.
     pub fn set_long_reordering(&self, reordering: bool) {
-        let rule = reordering.then(|| self.network.install(rules::LongReordering));
+        let rule = reordering.then(|| self.network.add_rule(rules::LongReordering));
         let earlier = self.reordering.replace(rule);
         drop(earlier);
         self.record_network();
+        self.calm_changed();
         self.network_changed();
     }
 

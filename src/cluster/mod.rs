@@ -60,7 +60,6 @@ mod stalls;
 #[cfg(test)]
 mod tests;
 
-pub use actions::{Action, Actions};
 pub use agreement::Retry;
 pub use circumstances::{Circumstances, Phase};
 pub use cluster::{Cluster, Figures};
@@ -74,12 +73,12 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
-pub(crate) use recording::{Activity, Recorded};
+pub(crate) use recording::Recorded;
 pub use services::client::Client;
 pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;
 pub(crate) use settings::Settings;
-pub(crate) use slowdown::{SHORT_STALL, Slow, Slowdown};
+pub(crate) use slowdown::{SHORT_STALL, Slowdown};
 pub use stalls::{Stall, Stalling};
 #[cfg(feature = "go")]
 pub(crate) use {
@@ -90,3 +89,11 @@ pub(crate) use {
 };
 
 pub use crate::compat::{GoLab, KvSetup, MakeAnyClerk, MakeAnyServer, Setup};
+
+pub use crate::compat::actions::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::actions::Action;
+    pub(crate) use super::*;
+}

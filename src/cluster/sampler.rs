@@ -10,7 +10,7 @@ use crate::api::{Inspect, KvServer, Life, LogScope, Raft, ServerState};
 use crate::base::{Alive, Gid, Incarnation, Index, SHARDS, ShardState, ShownShards};
 use crate::disk::Disk;
 use crate::sim::{GroupId, Observer, Sim};
-use crate::trace::{Event, Role, Trace};
+use crate::trace::internal::{Event, Role, Trace};
 
 /// What a server of a group shows of its shards.
 struct ShardWatch {
@@ -118,7 +118,7 @@ impl Sampler {
             && watch.last.replace(Some(states)) != Some(states)
         {
             let (server, gid, index) = (self.incarnation, watch.gid, index.max(watch.restored));
-            self.trace.show(&Event::ShardsShown { server, gid, index, shards: &states });
+            self.trace.annotate(&Event::ShardsShown { server, gid, index, shards: &states });
         }
     }
 
@@ -131,7 +131,7 @@ impl Sampler {
         if self.last.replace(Some(state)) != Some(state) {
             let ServerState { term, is_leader } = state;
             self.has_led.set(self.has_led.get() || is_leader);
-            self.trace.emit(&Event::StateChanged { server: self.incarnation, term, is_leader });
+            self.trace.record(&Event::StateChanged { server: self.incarnation, term, is_leader });
         }
         if self.trace.wants_inspections() {
             self.inspect();
@@ -173,7 +173,7 @@ impl Sampler {
     fn inspect(&self) {
         let Some(shown) = self.raft.inspect() else {
             if self.glass_box.borrow_mut().close() {
-                self.trace.show(&Event::Obscured { server: self.incarnation });
+                self.trace.annotate(&Event::Obscured { server: self.incarnation });
             }
             return;
         };
@@ -212,7 +212,7 @@ impl Observer for Sampler {
     fn set_busy(&self, busy: bool) {
         if self.alive.get() {
             let server = self.incarnation;
-            self.trace.emit(&if busy { Event::Paused { server } } else { Event::Resumed { server } });
+            self.trace.record(&if busy { Event::Paused { server } } else { Event::Resumed { server } });
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::api::ApplyMsg;
 use crate::base::{Command, Incarnation, Index, ServerId};
 use crate::fact::Fact;
 use crate::sim::Taker;
-use crate::trace::{Effect, Event, Stack};
+use crate::trace::internal::{Effect, Event, Stack};
 
 /// A service takes a snapshot after every tenth command (`SnapShotInterval`, `lab-spec` §2.9).
 pub(super) const SNAPSHOT_INTERVAL: Index = 10;
@@ -94,7 +94,7 @@ impl Service {
             ApplyMsg::Command { index, command } => self.apply(cluster, index, &command),
             ApplyMsg::Snapshot { index, term, snapshot } => {
                 let server = self.incarnation;
-                cluster.trace.emit(&Event::SnapshotApplied { server, index, term, snapshot: &snapshot });
+                cluster.trace.record(&Event::SnapshotApplied { server, index, term, snapshot: &snapshot });
                 cluster.record.borrow_mut().ingest(server.server, &snapshot, Some(index)).map(|_| ())
             }
         }
@@ -104,7 +104,7 @@ impl Service {
     fn warn_of_snapshots(&self, cluster: &Cluster) {
         let text = format_args!("the service has ignored {IGNORED} snapshots, because this test does not use them");
         let (server, level) = (Some(self.incarnation), log::Level::Warn);
-        cluster.trace.show(&Event::Log { server, target: "raftlab", level, text });
+        cluster.trace.annotate(&Event::Log { server, target: "raftlab", level, text });
     }
 
     fn apply(&self, cluster: &Cluster, index: Index, command: &Command) -> Result<(), ApplyError> {
@@ -112,7 +112,7 @@ impl Service {
         if cluster.settings.snapshots && cluster.record.borrow().ignores(server.server, index) {
             return Ok(());
         }
-        cluster.trace.emit(&Event::Applied { server, index, command });
+        cluster.trace.record(&Event::Applied { server, index, command });
         let mut record = cluster.record.borrow_mut();
         if index > MAX_INDEX {
             return Err((vec![Fact::AppliedImpossibleIndex { server: server.server, index }], vec![server.server]));
@@ -125,7 +125,7 @@ impl Service {
         if is_due && !cluster.keeps_log.borrow().contains(&server.server) {
             let snapshot = record.snapshot(server.server, index);
             drop(record);
-            cluster.trace.emit(&Event::SnapshotTaken { server, index, snapshot: &snapshot });
+            cluster.trace.record(&Event::SnapshotTaken { server, index, snapshot: &snapshot });
             self.raft.call(|raft| raft.snapshot(index, snapshot));
         }
         Ok(())

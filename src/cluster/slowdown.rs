@@ -6,21 +6,13 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::faults::Fault;
-use super::{Activity, Cluster, Stall};
+use super::internal::{Action, Cluster, Stall};
 use crate::base::{Incarnation, ServerId};
 use crate::sim::{GroupId, Place, TaskStall};
-use crate::trace::{Event, Listening};
+use crate::trace::internal::{Event, Listening, ServerFault, Slow};
 
 /// A longer stall can cause an election, so it counts as a fault.
 pub(crate) const SHORT_STALL: Duration = Duration::from_millis(50);
-
-/// What is slow.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Slow {
-    Saves,
-    Service,
-    Clock,
-}
 
 /// Ends a slowdown when it is dropped. A crash ends it, too.
 pub(crate) struct Slowdown {
@@ -46,8 +38,8 @@ impl Cluster {
             Slow::Clock => "second of its clock",
         };
         self.note(format_args!("{} loses {time:?} in each {occasion}", self.number_in_run(server)));
-        let fault = Fault::begin(self);
-        self.record_activity(|| Activity::SlowDown(fault.number, server, what, time));
+        let fault = Fault::begin(self, Some((server, ServerFault::Slow(what))));
+        self.record(|| Action::SlowDown(fault.number, server, what, time));
         self.set_slowness(life.group, what, time);
         let follows_saves = what == Slow::Saves && !self.has_goroutines();
         let _saves = follows_saves.then(|| self.wait_after_saves(life.incarnation, life.group, time));
@@ -91,16 +83,16 @@ impl Cluster {
     }
 
     fn show_stall(self: &Rc<Cluster>, server: Incarnation, place: &str, time: Duration) {
-        self.stall_begins(time);
-        self.trace.show(&Event::Stalled { server, time, awaits_message: false, after: None, place });
+        self.stall_begins(server.server, time);
+        self.trace.annotate(&Event::Stalled { server, time, awaits_message: false, after: None, place });
         let trace = self.trace.clone();
-        self.sim.schedule(self.now() + time, move || trace.show(&Event::StallEnded { server }));
+        self.sim.schedule(self.now() + time, move || trace.annotate(&Event::StallEnded { server }));
     }
 
-    /// Lets the network count as unreliable during a long stall.
-    pub(super) fn stall_begins(self: &Rc<Cluster>, time: Duration) {
+    /// Counts a long stall as a fault until it ends.
+    pub(super) fn stall_begins(self: &Rc<Cluster>, server: ServerId, time: Duration) {
         if time > SHORT_STALL {
-            let fault = Fault::begin(self);
+            let fault = Fault::begin(self, Some((server, ServerFault::LongStall)));
             self.sim.schedule(self.now() + time, move || drop(fault));
         }
     }

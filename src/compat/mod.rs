@@ -3,16 +3,21 @@
 //! Each is an adapter to the current design, so this module is above all layers. The module that had an item exports it again
 //! under its old path. Nothing else in raftlab uses these items, except the public field `Solution::edition`.
 
+pub(crate) mod actions;
 mod edition;
 #[cfg(feature = "go")]
 mod go_check;
 #[cfg(feature = "go")]
 mod go_programs;
 mod labs;
+pub(crate) mod mishaps;
+pub(crate) mod net;
 mod player;
 mod rule_lists;
 mod setup;
 pub(crate) mod steps;
+pub(crate) mod trace;
+mod variants;
 
 pub use edition::Edition;
 #[cfg(feature = "go")]

@@ -32,7 +32,7 @@ impl Check {
 }
 
 fn recording(actions: &[(Instant, Action)]) -> Vec<Recorded> {
-    actions.iter().map(|(at, action)| Recorded::of(*at, 0, action.clone())).collect()
+    actions.iter().map(|(at, action)| Recorded { at: *at, gid: 0, action: action.clone().own() }).collect()
 }
 
 impl Steps {

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::{Fuse, Moment, Parts};
 use crate::base::{Alive, Incarnation};
 use crate::sim::Place;
-use crate::trace::{Effect, Event, Trace};
+use crate::trace::internal::{Effect, Event, Trace};
 
 #[derive(Default)]
 struct Saved {
@@ -109,7 +109,7 @@ impl Persister {
             self.trace.act(self.incarnation, || Effect::Saves, || place?.of_submission());
             let (state_len, snapshot_len) = write();
             self.disk.saved.borrow_mut().saves += 1;
-            self.trace.emit(&Event::Saved { server: self.incarnation, state_len, snapshot_len });
+            self.trace.record(&Event::Saved { server: self.incarnation, state_len, snapshot_len });
         }
         if let Some(fuse) = fuse {
             self.alive.end();
@@ -141,7 +141,7 @@ mod tests {
 
     fn life(disk: &Disk, life: u32) -> (Persister, Alive) {
         let alive = Alive::new();
-        let trace = Trace::new(Rc::new(Clock::default()), Vec::new(), Wants::default());
+        let trace = Trace::with_sinks(Rc::new(Clock::default()), Vec::new(), Wants::default());
         let incarnation = Incarnation { server: ServerId::new(0), life };
         (disk.persister(incarnation, alive.clone(), trace), alive)
     }

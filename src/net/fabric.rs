@@ -19,12 +19,12 @@ use super::answer::{Answer, Calls, Pending};
 use super::caller::Caller;
 use super::encoded::TypeMeter;
 use super::encoded::{Outgoing, OutgoingReply, Request};
+use super::internal::{Course, Dice, Fate, Link, Message, NetworkRule, Shelf, rules};
 use super::service::Service;
 use super::wire::{CallEvent, Wire};
-use super::{Course, Dice, Fate, Link, Message, NetworkRule, Shelf, rules};
 use crate::base::{Alive, Instant, ServerId};
 use crate::sim::{GroupId, Limit, Place, Sim};
-use crate::trace::{Description, Effect, Event, Loss, ReplyDescription, Trace};
+use crate::trace::internal::{Description, Effect, Event, Loss, ReplyDescription, Trace};
 
 /// How often a waiting call checks whether its target can still reply (step 5.4).
 const PATIENCE: Duration = Duration::from_millis(100);
@@ -69,7 +69,7 @@ impl Network {
     }
 
     /// Adds a rule after all others. Dropping the guard removes it.
-    pub fn install(&self, rule: impl NetworkRule + 'static) -> RuleGuard {
+    pub(crate) fn add_rule(&self, rule: impl NetworkRule + 'static) -> RuleGuard {
         let id = self.0.rules_installed.get() + 1;
         self.0.rules_installed.set(id);
         self.0.rules.borrow_mut().push((id, Rc::new(rule)));
@@ -377,7 +377,7 @@ impl Fabric {
     }
 
     fn say(&self, text: fmt::Arguments<'_>) {
-        self.trace.emit(&Event::Step { text });
+        self.trace.record(&Event::Step { text });
     }
 
     /// Step 5.3: runs the handler in a task of the target. Cuts are not checked again.

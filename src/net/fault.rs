@@ -8,7 +8,7 @@ use crate::base::ServerId;
 
 /// What a rule does to messages, if the course's network has no such fault. Recorded runs can cause it again.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Fault {
+pub(crate) enum Fault {
     /// Cuts servers on different sides off from each other.
     Partition(Vec<Vec<ServerId>>),
     /// Cuts requests in one direction.

@@ -38,8 +38,17 @@ pub use caller::Caller;
 pub(crate) use encoded::TypeMeter;
 pub use encoded::{Handler, Outgoing, OutgoingReply, Request};
 pub use fabric::{Network, Responder, RuleGuard};
-pub use fault::{Fault, Mishap};
+pub use fault::Mishap;
 pub use message::{Message, Messages};
-pub use rule::{Course, Dice, Fate, Link, NetworkRule};
+pub use rule::{Course, Dice, Fate, Link};
 pub use service::Service;
 pub use shelf::Shelf;
+
+pub use crate::compat::net::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::fault::Fault;
+    pub(crate) use super::rule::NetworkRule;
+    pub(crate) use super::*;
+}

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Fault, Message, Mishap, Shelf};
+use super::internal::{Fault, Message, Mishap, Shelf};
 use crate::base::{Party, Random, ServerId, Streams};
 
 /// One direction of a connection: from a server to a server, which may be itself, or from a client to a server.
@@ -124,7 +124,7 @@ impl Dice {
 }
 
 /// A rule for messages. The network asks all rules in the order in which they were installed.
-pub trait NetworkRule {
+pub(crate) trait NetworkRule {
     /// Returns whether the link is cut at present.
     fn cuts(&self, link: Link) -> bool {
         let _ = link;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::base::{Incarnation, Instant, Party, ServerId};
-use crate::trace::{
+use crate::trace::internal::{
     Call, ClientCall, ClientMessage, Computed, Description, Event, Loss, ReplyDescription, Trace, server_in_run,
 };
 
@@ -69,8 +69,8 @@ impl Wire {
     /// Emits the event of this call.
     pub(super) fn tell(self, trace: &Trace, step: CallEvent<'_>) {
         match self {
-            Wire::Server(call) => trace.emit(&of_server(call, step)),
-            Wire::Client(call) => trace.emit(&Event::Client { call, message: of_client(step) }),
+            Wire::Server(call) => trace.record(&of_server(call, step)),
+            Wire::Client(call) => trace.record(&Event::Client { call, message: of_client(step) }),
         }
     }
 }

@@ -5,7 +5,7 @@ use super::rules::traffic::heartbeats;
 use super::{Oracle, RuleSet, Severity, Stage, Violation, World, properties};
 use crate::base::Instant;
 use crate::fact::Fact;
-use crate::trace::{Event, RpcKind, Variables};
+use crate::trace::internal::{Event, RpcKind, Variables};
 
 /// The first violation of every broken rule, and the severity of the rule.
 #[derive(Debug)]

@@ -1,7 +1,7 @@
 //! Sets of events, by which each rule says what it needs to see.
 
 use super::World;
-use crate::trace::{ClientMessage, Event, RpcKind};
+use crate::trace::internal::{ClientMessage, Event, RpcKind};
 
 /// A set of kinds of events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -93,10 +93,9 @@ impl Heard {
     pub(super) fn of(event: &Event<'_>, world: &World) -> Heard {
         match *event {
             Event::Began { .. } | Event::Started { .. } | Event::Crashed { .. } => Heard::CLUSTER.and(Heard::LIFE),
-            Event::Constructed
-            | Event::NetworkChanged { .. }
-            | Event::Connected { .. }
-            | Event::Disconnected { .. } => Heard::CLUSTER,
+            Event::Constructed | Event::CalmChanged { .. } | Event::Connected { .. } | Event::Disconnected { .. } => {
+                Heard::CLUSTER
+            }
             Event::StateChanged { .. } => Heard::STATE,
             Event::RequestSent { call, .. } => Heard::SENT.and(Heard::votes(call.kind)),
             Event::RequestDelivered { call, .. } => Heard::DELIVERED.and(Heard::votes(call.kind)),
@@ -131,13 +130,7 @@ impl Heard {
             }
             Event::Client { message: ClientMessage::Sent { .. } | ClientMessage::ReplyDelivered, .. } => Heard::CLIENT,
             Event::Client { .. } => Heard::HANDLED,
-            Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {
-                Heard::NOTHING
-            }
-            Event::Obscured { .. } | Event::Log { .. } => Heard::NOTHING,
-            Event::Step { .. } | Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::RunFailed { .. } => {
-                Heard::NOTHING
-            }
+            _ => Heard::NOTHING,
         }
     }
 

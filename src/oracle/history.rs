@@ -14,7 +14,7 @@ use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Gid, Incarnation, Index, Instant, SHARDS, ServerId,
     ShardState, Term,
 };
-use crate::trace::{
+use crate::trace::internal::{
     Answer, Call, ClientCall, ClientMessage, Computed, Description, Event, Invocation, Loss, Operation,
     ReplyDescription,
 };
@@ -137,7 +137,7 @@ impl<O: Oracle> History<O> {
     }
 
     pub(super) fn network(&mut self, reliable: bool, reordering: bool) -> &mut Self {
-        self.event(&Event::NetworkChanged { reliable, reordering })
+        self.event(&Event::CalmChanged { faultless: reliable, reordering })
     }
 
     pub(super) fn state(&mut self, number: usize, term: Term, is_leader: bool) -> &mut Self {

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::rules::go::goroutines::LOOP_AFTER_KILL;
 use super::{Needs, Rule};
+use crate::trace::internal::{Description, Event, ReplyDescription, Variables};
 use crate::trace::pairs::Pairs;
-use crate::trace::{Description, Event, ReplyDescription, Variables};
 
 /// What an implementation has shown, in one run or in many runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]

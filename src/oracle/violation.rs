@@ -3,7 +3,7 @@
 use super::{Heard, Rule, World};
 use crate::base::{Instant, ServerId};
 use crate::fact::Fact;
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 /// A broken rule, with the evidence.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -10,7 +10,7 @@ use super::rules::Rules;
 use super::{RuleSet, Severity, Shown, Stage, Violation, World};
 use crate::base::Instant;
 use crate::fact::Fact;
-use crate::trace::{Event, Sink};
+use crate::trace::internal::{Event, Sink};
 
 /// Checks a run, and keeps the first violation of every rule.
 #[derive(Debug)]
@@ -94,7 +94,11 @@ impl Sink for Watch {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         // Log lines and acts only exist if a sink wants them. This must not change the result of a run, not even the instant
         // at which a rule checks its clock.
-        if matches!(event, Event::Log { .. } | Event::Executed { .. }) {
+        if matches!(event, Event::Log { .. } | Event::Executed { .. } | Event::RequestSubmitted { .. }) {
+            return;
+        }
+        // These only give the reason for `CalmChanged`.
+        if matches!(event, Event::NetworkChanged { .. } | Event::Fault { .. }) {
             return;
         }
         self.shown.observe(event);

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
     use crate::base::{Incarnation, Instant, ServerId};
     use crate::runner::Outcome;
-    use crate::trace::{Event, Scene, Sink as _};
+    use crate::trace::internal::{Event, Scene, Sink as _};
 
     #[test]
     fn cited_lines_are_not_repeated() {

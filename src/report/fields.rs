@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use crate::base::{Incarnation, Index, Instant, ServerId};
-use crate::trace::{Act, Effect, Event, FieldChange, Lines, Sink, Topic, Writer};
+use crate::trace::internal::{Act, Effect, Event, FieldChange, Lines, Sink, Writer};
 
 /// Maximum number of a server's values that are shown, unless the user has chosen fields.
 const SHOWN: usize = 200;
@@ -94,17 +94,14 @@ impl Fields {
             return;
         }
         let change = field.value.as_ref().map_or_else(|| "is removed".to_owned(), |value| format!("= {value}"));
-        let text = format_args!("{} {change}{origin}", field.path);
-        let event = Event::Log { server: Some(server), target: Topic::Info.name(), level: log::Level::Info, text };
-        if let Some(line) = self.lines.line(at, &event) {
-            let _ = writeln!(self.changes, "{line}");
-        }
+        let line = self.lines.about(at, server, &format!("{} {change}{origin}", field.path));
+        let _ = writeln!(self.changes, "{line}");
     }
 }
 
 impl Sink for Fields {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
-        self.lines.learn(event);
+        self.lines.skip(event);
         match *event {
             _ if self.until.is_some_and(|until| at > until) => {}
             Event::Applied { server, index, .. } | Event::SnapshotApplied { server, index, .. } => {

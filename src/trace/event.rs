@@ -149,14 +149,55 @@ pub struct Computed {
     pub after: Duration,
 }
 
+/// A fault that leaves the network as it is.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum ServerFault {
+    Slow(Slow),
+    LongStall,
+    Pause,
+    CrashAfterSend,
+    /// The leader of a library is asked to hand over to this server.
+    Transfer,
+}
+
+/// What is slow.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Slow {
+    Saves,
+    Service,
+    Clock,
+}
+
+/// What some servers are. They have their numbers in the run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Deployed {
+    /// S0 is a single server without Raft.
+    SingleServer,
+    Controller {
+        first: ServerId,
+        last: ServerId,
+    },
+    Group {
+        gid: Gid,
+        first: ServerId,
+        last: ServerId,
+    },
+}
+
+/// The call of a client that has become the entry at `index`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct EntryOrigin {
+    pub(crate) client: ClientId,
+    pub(crate) name: &'static str,
+    pub(crate) number: u64,
+    pub(crate) index: Index,
+}
+
 /// Something that happened in a run. Payloads are borrowed, so sinks must copy what they keep.
 #[derive(Clone, Copy, Debug)]
-pub enum Event<'a> {
+pub(crate) enum Event<'a> {
     /// The cluster is set up with servers `S0` to `servers - 1`. None of them has been started yet.
-    Began {
-        /// Number of servers in the cluster.
-        servers: usize,
-    },
+    Began { servers: usize },
     /// The service above Raft is part of the implementation, not of the tester.
     OwnService {
         /// Size of Raft's saved state, in bytes, at which the service creates a snapshot. None if there are no
@@ -166,63 +207,41 @@ pub enum Event<'a> {
     /// All servers have been started and connected. The scenario begins.
     Constructed,
     /// A server started a new life. It is not connected yet.
-    Started {
-        /// The new life.
-        server: Incarnation,
-    },
+    Started { server: Incarnation },
     /// A server crashed.
-    Crashed {
-        /// The life that ended.
-        server: Incarnation,
-    },
+    Crashed { server: Incarnation },
     /// A server was paused. None of its code runs. Or it is a server in Go that has computed for 50 ms. What it does
     /// takes effect when it has finished.
-    Paused {
-        /// The current life of the server.
-        server: Incarnation,
-    },
+    Paused { server: Incarnation },
     /// A paused server resumes. All messages and timers that waited take effect at this instant.
-    Resumed {
-        /// The current life of the server.
-        server: Incarnation,
-    },
+    Resumed { server: Incarnation },
     /// A server was connected to all other connected servers.
-    Connected {
-        /// The server.
-        server: ServerId,
-    },
+    Connected { server: ServerId },
     /// A server was disconnected from all servers, including itself.
-    Disconnected {
-        /// The server.
-        server: ServerId,
-    },
-    /// The network's settings changed.
-    NetworkChanged {
-        /// Whether the network is reliable. If not, it delays and loses messages, or has another fault.
-        reliable: bool,
-        /// Whether the network delays two thirds of the replies.
-        reordering: bool,
-    },
+    Disconnected { server: ServerId },
+    /// The first fault of any kind began, the last one ended, or the scenario chose a kind of network. Limits on progress
+    /// only apply while the cluster is calm. Traces do not print this, but its reason: one of the next two events.
+    CalmChanged { faultless: bool, reordering: bool },
+    /// The network began or ceased to lose and delay messages, or to hold most replies back. Not part of the digest.
+    NetworkChanged { reliable: bool, reordering: bool },
+    /// A fault of one server began or ended. Not part of the digest.
+    Fault { server: ServerId, kind: ServerFault, is_over: bool },
+    /// A group of servers is about to start, in a run that is not just one Raft.
+    Deployed(Deployed),
+    /// A service gave a client's request to Raft. Only exists if log lines do, so it is not part of the digest.
+    #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go reveal it"))]
+    RequestSubmitted { server: Incarnation, origin: EntryOrigin },
     /// The scenario describes its next step.
-    Step {
-        /// The description.
-        text: fmt::Arguments<'a>,
-    },
+    Step { text: fmt::Arguments<'a> },
     /// A step of a test that is written as text begins. Not part of the digest.
     StepBegan {
         /// Its line, counted from 1.
         line: usize,
-        /// The step.
         text: fmt::Arguments<'a>,
     },
     /// A rule was broken, but the run continues. Not part of the digest, because the digest must not depend on the
     /// rules that watch.
-    RuleBroken {
-        /// The severity of the rule.
-        severity: &'a str,
-        /// The explanation.
-        text: &'a str,
-    },
+    RuleBroken { severity: &'a str, text: &'a str },
     /// The run has failed. This is its last event.
     RunFailed {
         /// The explanation. Not part of the digest, so that it can be reworded.
@@ -231,66 +250,32 @@ pub enum Event<'a> {
         finding: &'a str,
     },
     /// A server's reported state changed, or the server reported its state for the first time.
-    StateChanged {
-        /// The server.
-        server: Incarnation,
-        /// The reported term.
-        term: Term,
-        /// Whether the server reports that it is the leader.
-        is_leader: bool,
-    },
+    StateChanged { server: Incarnation, term: Term, is_leader: bool },
     /// A server accepted a command as the leader.
     CommandAccepted {
-        /// The server.
         server: Incarnation,
         /// The index at which the server expects the command to be committed.
         index: Index,
-        /// The reported term.
         term: Term,
-        /// The command.
         command: &'a Command,
     },
     /// A server applied a command to its service.
-    Applied {
-        /// The server.
-        server: Incarnation,
-        /// The command's index.
-        index: Index,
-        /// The command.
-        command: &'a Command,
-    },
+    Applied { server: Incarnation, index: Index, command: &'a Command },
     /// The service of a server gave Raft a snapshot that contains all entries up to `index`.
-    SnapshotTaken {
-        /// The server.
-        server: Incarnation,
-        /// The index of the last entry that the snapshot contains.
-        index: Index,
-        /// The snapshot.
-        snapshot: &'a [u8],
-    },
+    SnapshotTaken { server: Incarnation, index: Index, snapshot: &'a [u8] },
     /// Raft gave its service a snapshot instead of commands.
     SnapshotApplied {
-        /// The server.
         server: Incarnation,
         /// The index of the last entry that the snapshot contains, according to Raft.
         index: Index,
         /// The term of this entry, according to Raft.
         term: Term,
-        /// The snapshot.
         snapshot: &'a [u8],
     },
     /// The service of a server was restored from the saved snapshot, before Raft was started.
-    SnapshotRestored {
-        /// The server.
-        server: Incarnation,
-        /// The index of the last entry that the snapshot contains.
-        index: Index,
-        /// The snapshot.
-        snapshot: &'a [u8],
-    },
+    SnapshotRestored { server: Incarnation, index: Index, snapshot: &'a [u8] },
     /// A server saved its Raft state.
     Saved {
-        /// The server.
         server: Incarnation,
         /// Size of the saved state in bytes.
         state_len: usize,
@@ -299,163 +284,88 @@ pub enum Event<'a> {
     },
     /// A request was handed to the network.
     RequestSent {
-        /// The call.
         call: Call,
         /// The time that the caller has computed. Not part of the digest.
         computed: Computed,
-        /// The description of the request.
         description: &'a Description,
-        /// The arguments.
         args: &'a dyn fmt::Debug,
-        /// The encoded arguments.
         bytes: &'a [u8],
     },
     /// A request reached a handler.
-    RequestDelivered {
-        /// The call.
-        call: Call,
-        /// The life of the server that handles the request.
-        server: Incarnation,
-        /// The description of the request.
-        description: &'a Description,
-    },
+    RequestDelivered { call: Call, server: Incarnation, description: &'a Description },
     /// A handler returned a reply.
     ReplySent {
-        /// The call.
         call: Call,
-        /// The life of the server that handled the request.
         server: Incarnation,
-        /// The description of the reply.
         description: &'a ReplyDescription,
-        /// The reply.
         reply: &'a dyn fmt::Debug,
-        /// The encoded reply.
         bytes: &'a [u8],
     },
     /// The network delays a reply.
-    ReplyHeld {
-        /// The call.
-        call: Call,
-        /// The instant of delivery.
-        until: Instant,
-    },
+    ReplyHeld { call: Call, until: Instant },
     /// A reply reached its caller.
-    ReplyDelivered {
-        /// The call.
-        call: Call,
-        /// The description of the reply.
-        description: &'a ReplyDescription,
-    },
+    ReplyDelivered { call: Call, description: &'a ReplyDescription },
     /// A message was lost, or the target is unreachable. The call fails now, or later in the case of
     /// [`Loss::Unreachable`].
-    Lost {
-        /// The call.
-        call: Call,
-        /// The reason.
-        loss: Loss,
-    },
+    Lost { call: Call, loss: Loss },
     /// A call to an unreachable server failed, at the instant announced by [`Loss::Unreachable`].
-    CallFailed {
-        /// The call.
-        call: Call,
-    },
+    CallFailed { call: Call },
     /// A server's internal state changed, as shown by `api::Inspect`. Not part of the digest, because inspecting a
     /// server must not change the digest.
     Inspected {
-        /// The server.
         server: Incarnation,
-        /// Its state.
         inspection: &'a Inspection,
-        /// The changes of its log.
         log: LogChange<'a>,
         /// The leader's `nextIndex` and `matchIndex` of each server, by server number. The leader's own element has
         /// no meaning. Empty if the server does not lead.
         progress: &'a [Progress],
     },
     /// A server no longer shows its internal state, but did so before. Not part of the digest.
-    Obscured {
-        /// The server.
-        server: Incarnation,
-    },
+    Obscured { server: Incarnation },
     /// A server's saved state was decoded. Not part of the digest.
     SavedInspected {
-        /// The server.
         server: Incarnation,
         /// The saved state, without the log entries.
         saved: &'a SavedState,
         /// The terms of the saved entries, or none if they were not decoded.
         terms: Option<&'a [Term]>,
-        /// The saved snapshot.
         snapshot: &'a [u8],
     },
     /// An event in the life of a client's RPC.
-    Client {
-        /// The RPC.
-        call: ClientCall,
-        /// The event.
-        message: ClientMessage<'a>,
-    },
+    Client { call: ClientCall, message: ClientMessage<'a> },
     /// A client began an operation. A client has only one operation at a time.
-    OperationBegan {
-        /// The client.
-        client: ClientId,
-        /// The operation.
-        operation: Operation<'a>,
-    },
+    OperationBegan { client: ClientId, operation: Operation<'a> },
     /// A client's operation ended.
     OperationEnded {
-        /// The client.
         client: ClientId,
-        /// The operation.
         operation: Operation<'a>,
         /// The value that was read, or none for a write.
         value: Option<&'a str>,
     },
     /// A client sent a request to the shard controller. It waits for the result before it sends the next one.
-    ControllerCalled {
-        /// The client.
-        client: ClientId,
-        /// The request.
-        request: &'a ControllerRequest,
-    },
+    ControllerCalled { client: ClientId, request: &'a ControllerRequest },
     /// A client's request to the shard controller returned.
     ControllerReturned {
-        /// The client.
         client: ClientId,
-        /// The request.
         request: &'a ControllerRequest,
         /// The result of a Query. None for other requests.
         configuration: Option<&'a Configuration>,
     },
     /// A server showed what its group does with the shards. Not part of the digest.
     ShardsShown {
-        /// The server.
         server: Incarnation,
-        /// Its group.
         gid: Gid,
         /// The index through which the server has executed the log. Servers of a group that have executed the log through
         /// the same index show the same.
         index: Index,
-        /// The state of each shard.
         shards: &'a [ShardState; SHARDS],
     },
     /// A log line of the implementation. Not part of the digest, because log lines are only created if a sink needs
     /// them.
-    Log {
-        /// The server that wrote the line, if it is known.
-        server: Option<Incarnation>,
-        /// The target of the log line.
-        target: &'a str,
-        /// The level of the log line.
-        level: log::Level,
-        /// The text of the log line.
-        text: fmt::Arguments<'a>,
-    },
+    Log { server: Option<Incarnation>, target: &'a str, level: log::Level, text: fmt::Arguments<'a> },
     /// A goroutine loses the processor.
     Stalled {
-        /// Its server.
         server: Incarnation,
-        /// For how long.
         time: Duration,
         /// Whether the next message ends the stall earlier.
         awaits_message: bool,
@@ -465,37 +375,21 @@ pub enum Event<'a> {
         place: &'a str,
     },
     /// A goroutine that has stalled goes on.
-    StallEnded {
-        /// Its server.
-        server: Incarnation,
-    },
+    StallEnded { server: Incarnation },
     /// From now on, the inspections of a server do not contain these variables. Not part of the digest.
-    Unread {
-        /// The server.
-        server: Incarnation,
-        /// The variables.
-        variables: Variables,
-    },
-    /// A statement of the implementation has had an effect. Only for sinks that [want](super::Sink::wants_acts) this, and not
+    Unread { server: Incarnation, variables: Variables },
+    /// A statement of the implementation has had an effect. Only for sinks that [want](super::stream::Sink::wants_acts) this, and not
     /// part of the digest.
-    Executed {
-        /// Its server.
-        server: Incarnation,
-        /// The statement, and what it does.
-        act: &'a Act,
-    },
+    Executed { server: Incarnation, act: &'a Act },
     /// A client calls a function of a service that only exists in Go, or this call returns.
     Invoked {
-        /// The client.
         client: ClientId,
-        /// The call.
         invocation: &'a Invocation,
         /// What it returns. None when it begins.
         answer: Option<&'a Answer>,
     },
     /// A controller sends a request to a group, or gets the leader's reply.
     Transferred {
-        /// The controller.
         client: ClientId,
         /// The request. None if it is not one of the course's.
         transfer: Option<Transfer>,
@@ -515,10 +409,10 @@ impl Event<'_> {
             Event::Crashed { server } => fold(digest, 4, &[life(server)]),
             Event::Connected { server } => fold(digest, 5, &[server.number() as u64]),
             Event::Disconnected { server } => fold(digest, 6, &[server.number() as u64]),
-            Event::NetworkChanged { reliable, reordering } => {
-                fold(digest, 7, &[u64::from(reliable), u64::from(reordering)]);
+            Event::CalmChanged { faultless, reordering } => {
+                fold(digest, 7, &[u64::from(faultless), u64::from(reordering)]);
             }
-            Event::Step { .. } => digest.word(8),
+            Event::Step { .. } | Event::Deployed(_) => digest.word(8),
             Event::RunFailed { finding, .. } => {
                 digest.word(9);
                 digest.bytes(finding.as_bytes());
@@ -597,6 +491,7 @@ impl Event<'_> {
                 fold(digest, 33, &[u64::from(client.number()), u64::from(is_answered)]);
             }
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
+            Event::NetworkChanged { .. } | Event::Fault { .. } | Event::RequestSubmitted { .. } => {}
             Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
             Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {}
         }

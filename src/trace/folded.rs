@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Event, Sink};
+use super::internal::{Event, Sink};
 use crate::base::Instant;
 
 /// Time without news after which events are omitted.
@@ -37,7 +37,10 @@ impl<S: Sink> Folded<S> {
             | Event::Resumed { .. }
             | Event::Connected { .. }
             | Event::Disconnected { .. }
+            | Event::CalmChanged { .. }
             | Event::NetworkChanged { .. }
+            | Event::Fault { .. }
+            | Event::Deployed(_)
             | Event::Step { .. }
             | Event::StepBegan { .. }
             | Event::RuleBroken { .. }

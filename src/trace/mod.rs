@@ -43,18 +43,29 @@ mod variables;
 pub use act::{Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
-pub use event::{Call, ClientCall, ClientMessage, Computed, Event, Loss, Operation};
+pub use event::{Call, ClientCall, ClientMessage, Computed, Loss, Operation};
+pub(crate) use event::{Deployed, EntryOrigin, ServerFault, Slow};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use folded::Folded;
 pub use forward::{Disturbed, Forward, server_in_run};
 pub use inspection::{Inspection, LogChange, Progress, Role, SavedState};
 pub use invocation::{Answer, Assignment, Invocation, Stage, Submitted, Transfer};
 pub use scene::{Condition, Scene, ServerState, ShownState};
-pub use states::WithStates;
+pub(crate) use states::state_line;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use stream::Listening;
-pub use stream::{Sink, Trace, Wants};
+pub use stream::{Trace, Wants};
 pub use subject::Subject;
 pub use text::{Destination, FINDING, Lines, TextSink};
 pub use topic::Topic;
 pub use variables::{Variable, Variables};
+
+pub use crate::compat::trace::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::event::Event;
+    pub(crate) use super::states::WithStates;
+    pub(crate) use super::stream::Sink;
+    pub(crate) use super::*;
+}

@@ -2,48 +2,40 @@
 //!
 //! Traces usually omit it, because it changes with nearly every message.
 
-use std::fmt;
-
-use super::{Event, SavedState, Scene, Sink, Topic};
+use super::internal::{Destination, Event, SavedState, Scene, Sink, TextSink, Topic};
 use crate::base::{Incarnation, Instant};
 
-/// Passes all events to another sink. Adds a log line whenever the state of a server changes, in memory or on disk.
-pub struct WithStates<S> {
-    /// The sink that receives the events.
-    pub sink: S,
-    /// None if no lines are wanted.
-    scene: Option<Scene>,
+/// Writes a trace with a line for each change of a server's state, in memory or on disk.
+pub(crate) struct WithStates<D> {
+    pub(crate) sink: TextSink<D>,
+    /// None if no such lines are wanted.
+    pub(crate) scene: Option<Scene>,
 }
 
-impl<S: Sink> WithStates<S> {
-    /// Wraps a sink. Unless the lines are `wanted`, it only passes the events on.
-    pub fn new(sink: S, wanted: bool) -> WithStates<S> {
-        WithStates { sink, scene: wanted.then(Scene::default) }
-    }
-}
-
-impl<S: Sink> Sink for WithStates<S> {
+impl<D: Destination> Sink for WithStates<D> {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         self.sink.event(at, event);
         let Some(scene) = &mut self.scene else { return };
         scene.event(at, event);
-        let mut add = |server: Incarnation, topic: Topic, text: fmt::Arguments<'_>| {
-            let (server, target, level) = (Some(server), topic.name(), log::Level::Info);
-            self.sink.event(at, &Event::Log { server, target, level, text });
-        };
-        match *event {
-            Event::Inspected { server, .. } => {
-                if let Some(state) = scene.servers().get(server.server.number()) {
-                    add(server, Topic::Info, format_args!("state of {state}"));
-                }
-            }
-            Event::SavedInspected { server, saved, .. } => {
-                let SavedState { current_term, voted_for, base_index, base_term } = saved;
-                let vote = voted_for.map_or_else(|| "none".to_owned(), |candidate| candidate.to_string());
-                let text = format!("on disk: term={current_term} vote={vote} snapshot={base_index}/{base_term}");
-                add(server, Topic::Pers, format_args!("{text}"));
-            }
-            _ => {}
+        if let Some((server, topic, text)) = state_line(scene, event) {
+            self.sink.add_line(at, server, topic, &text);
         }
+    }
+}
+
+/// Describes the state that an event has changed. `scene` must already contain the event.
+pub(crate) fn state_line(scene: &Scene, event: &Event<'_>) -> Option<(Incarnation, Topic, String)> {
+    match *event {
+        Event::Inspected { server, .. } => {
+            let state = scene.servers().get(server.server.number())?;
+            Some((server, Topic::Info, format!("state of {state}")))
+        }
+        Event::SavedInspected { server, saved, .. } => {
+            let SavedState { current_term, voted_for, base_index, base_term } = saved;
+            let vote = voted_for.map_or_else(|| "none".to_owned(), |candidate| candidate.to_string());
+            let text = format!("on disk: term={current_term} vote={vote} snapshot={base_index}/{base_term}");
+            Some((server, Topic::Pers, text))
+        }
+        _ => None,
     }
 }

@@ -3,11 +3,11 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use super::{Act, Digest, Effect, Event};
+use super::internal::{Act, Digest, Effect, Event};
 use crate::base::{Clock, Incarnation, Instant};
 
 /// A receiver of a run's events.
-pub trait Sink {
+pub(crate) trait Sink {
     /// Receives one event. Events arrive in order. This method must not emit events on the same stream.
     fn event(&mut self, at: Instant, event: &Event<'_>);
 
@@ -38,7 +38,7 @@ pub struct Wants {
 
 impl Trace {
     /// Creates a stream that takes the time from `clock` and passes events to `sinks` in this order.
-    pub fn new(clock: Rc<Clock>, sinks: Vec<Rc<RefCell<dyn Sink>>>, wants: Wants) -> Rc<Trace> {
+    pub(crate) fn with_sinks(clock: Rc<Clock>, sinks: Vec<Rc<RefCell<dyn Sink>>>, wants: Wants) -> Rc<Trace> {
         let digest = Cell::new(Digest::EMPTY);
         let wants_acts = sinks.iter().any(|sink| sink.borrow().wants_acts());
         Rc::new(Trace { clock, digest, events: Cell::new(0), sinks: RefCell::new(sinks), wants, wants_acts })
@@ -51,8 +51,8 @@ impl Trace {
         Listening { trace: self.clone(), sink }
     }
 
-    /// Emits an event at the current instant.
-    pub fn emit(&self, event: &Event<'_>) {
+    /// Adds an event to the run and its digest, at the current instant.
+    pub(crate) fn record(&self, event: &Event<'_>) {
         let at = self.clock.now();
         let mut digest = self.digest.get();
         digest.word(at.as_micros());
@@ -64,7 +64,7 @@ impl Trace {
 
     /// Passes an event to the sinks that is not part of the run, such as a log line or the internal state of a
     /// server. It is not counted and does not change the digest.
-    pub fn show(&self, event: &Event<'_>) {
+    pub(crate) fn annotate(&self, event: &Event<'_>) {
         self.tell(self.clock.now(), event);
     }
 
@@ -92,7 +92,7 @@ impl Trace {
         place: impl FnOnce() -> Option<P>,
     ) {
         if let Some(place) = self.wants_acts.then(place).flatten() {
-            self.show(&Event::Executed { server, act: &Act::at(effect(), place) });
+            self.annotate(&Event::Executed { server, act: &Act::at(effect(), place) });
         }
     }
 

@@ -1,6 +1,6 @@
 //! Whom an event is about, and which RPC. Explanations select events by this.
 
-use super::{ClientMessage, Event};
+use super::internal::{Call, ClientMessage, Event};
 use crate::base::ServerId;
 
 /// Whom an event is about. The line of the event in the trace names the same one.
@@ -16,8 +16,29 @@ pub enum Subject {
 
 impl Event<'_> {
     /// Returns whom the event is about. Messages are about the server at whose end something happened.
-    pub fn subject(&self) -> Subject {
-        match *self {
+    pub(crate) fn subject(mut self) -> Subject {
+        if let Some((server, true)) = self.server_mut() {
+            return Subject::Server(*server);
+        }
+        if let Some(call) = self.call_mut() {
+            return Subject::Server(call.from.server);
+        }
+        if matches!(self, Event::Log { .. }) { Subject::Unknown } else { Subject::Tester }
+    }
+
+    /// Returns the number of the RPC that the event is about.
+    pub(crate) fn call(mut self) -> Option<u64> {
+        match self {
+            Event::Client { call, .. } => Some(call.number),
+            _ => self.call_mut().map(|call| call.number),
+        }
+    }
+
+    /// Returns the server that the event names outside of its call, and whether this server acts, and not the tester.
+    ///
+    /// This lists all events, so that no new one keeps a number of its group in the trace of the run.
+    pub(super) fn server_mut(&mut self) -> Option<(&mut ServerId, bool)> {
+        match self {
             Event::StateChanged { server, .. }
             | Event::CommandAccepted { server, .. }
             | Event::Applied { server, .. }
@@ -28,6 +49,7 @@ impl Event<'_> {
             | Event::RequestDelivered { server, .. }
             | Event::ReplySent { server, .. }
             | Event::Inspected { server, .. }
+            | Event::RequestSubmitted { server, .. }
             | Event::Obscured { server }
             | Event::Stalled { server, .. }
             | Event::StallEnded { server }
@@ -39,22 +61,23 @@ impl Event<'_> {
             | Event::Client {
                 message: ClientMessage::Delivered(server) | ClientMessage::Answered { server, .. },
                 ..
-            } => Subject::Server(server.server),
-            Event::RequestSent { call, .. }
-            | Event::ReplyHeld { call, .. }
-            | Event::ReplyDelivered { call, .. }
-            | Event::Lost { call, .. }
-            | Event::CallFailed { call } => Subject::Server(call.from.server),
-            Event::Log { server: None, .. } => Subject::Unknown,
-            Event::Began { .. }
+            } => Some((&mut server.server, true)),
+            Event::Started { server }
+            | Event::Crashed { server }
+            | Event::Paused { server }
+            | Event::Resumed { server } => Some((&mut server.server, false)),
+            Event::Connected { server } | Event::Disconnected { server } | Event::Fault { server, .. } => {
+                Some((server, false))
+            }
+            Event::RequestSent { .. }
+            | Event::ReplyHeld { .. }
+            | Event::ReplyDelivered { .. }
+            | Event::Lost { .. }
+            | Event::CallFailed { .. }
+            | Event::Log { .. }
+            | Event::Began { .. }
             | Event::OwnService { .. }
-            | Event::Constructed
-            | Event::Started { .. }
-            | Event::Crashed { .. }
-            | Event::Paused { .. }
-            | Event::Resumed { .. }
-            | Event::Connected { .. }
-            | Event::Disconnected { .. }
+            | Event::CalmChanged { .. }
             | Event::NetworkChanged { .. }
             | Event::Step { .. }
             | Event::StepBegan { .. }
@@ -66,21 +89,22 @@ impl Event<'_> {
             | Event::OperationEnded { .. }
             | Event::ControllerCalled { .. }
             | Event::ControllerReturned { .. }
-            | Event::Client { .. } => Subject::Tester,
+            | Event::Client { .. }
+            | Event::Constructed
+            | Event::Deployed(_) => None,
         }
     }
 
-    /// Returns the number of the RPC that the event is about.
-    pub fn call(&self) -> Option<u64> {
-        match *self {
+    /// Returns the event's RPC between servers.
+    pub(super) fn call_mut(&mut self) -> Option<&mut Call> {
+        match self {
             Event::RequestSent { call, .. }
             | Event::RequestDelivered { call, .. }
             | Event::ReplySent { call, .. }
             | Event::ReplyHeld { call, .. }
             | Event::ReplyDelivered { call, .. }
             | Event::Lost { call, .. }
-            | Event::CallFailed { call } => Some(call.number),
-            Event::Client { call, .. } => Some(call.number),
+            | Event::CallFailed { call } => Some(call),
             _ => None,
         }
     }

@@ -6,8 +6,8 @@
 use std::fmt::{self, Write as _};
 use std::io;
 
-use super::event::{Call, ClientCall, ClientMessage, Event, Loss, Operation};
-use super::{Answer, Description, Invocation, ReplyDescription, Sink, Topic, Transfer};
+use super::event::{Call, ClientCall, ClientMessage, Deployed, EntryOrigin, Event, Loss, Operation, ServerFault, Slow};
+use super::internal::{Answer, Description, Invocation, ReplyDescription, Sink, Topic, Transfer};
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Incarnation, Instant, PerServer, ServerId, Term,
 };
@@ -78,6 +78,20 @@ impl<D: Destination> TextSink<D> {
         match self.error.take() {
             Some(error) => Err(error),
             None => Ok(self.destination.take()),
+        }
+    }
+
+    /// Writes a line about a server that stands for no event.
+    pub(super) fn add_line(&mut self, at: Instant, server: Incarnation, topic: Topic, text: &str) {
+        self.log(at, Some(server), topic, format_args!("{text}"));
+        self.end_line();
+    }
+
+    #[inline]
+    fn end_line(&mut self) {
+        self.line.end();
+        if self.line.buffer.len() >= self.chunk {
+            self.flush();
         }
     }
 
@@ -276,6 +290,11 @@ impl<D: Destination> TextSink<D> {
                 self.step(at, if reliable { "network reliable" } else { "network unreliable" }, "");
                 self.line.text(if reordering { ", long reordering" } else { "" });
             }
+            Event::Fault { server, kind, is_over } => {
+                let verb = if is_over { "ends" } else { "begins" };
+                self.step(at, "fault on ", format_args!("{server} {verb}: {kind}"));
+            }
+            Event::Deployed(group) => self.step(at, "", group),
             Event::Step { text } => self.step(at, "", text),
             Event::StepBegan { line, text } => self.step(at, "line ", format_args!("{line}: {text}")),
             Event::RuleBroken { severity, text } => {
@@ -357,16 +376,25 @@ impl Default for Lines {
 
 impl Lines {
     /// Returns the line of an event. Returns none if traces do not contain the event.
-    pub fn line(&mut self, at: Instant, event: &Event<'_>) -> Option<String> {
-        self.learn(event);
+    pub(crate) fn format(&mut self, at: Instant, event: &Event<'_>) -> Option<String> {
         self.0.event(at, event);
+        self.take()
+    }
+
+    /// Returns a line about a server that stands for no event.
+    pub(crate) fn about(&mut self, at: Instant, server: Incarnation, text: &str) -> String {
+        self.0.add_line(at, server, Topic::Info, text);
+        self.take().unwrap_or_default()
+    }
+
+    fn take(&mut self) -> Option<String> {
         let text = std::mem::take(&mut self.0.line.buffer);
         let text = String::from_utf8_lossy(&text);
         text.strip_suffix('\n').map(str::to_owned)
     }
 
     /// Call this for events whose line is not needed. Later lines contain the terms that servers have reported.
-    pub fn learn(&mut self, event: &Event<'_>) {
+    pub(crate) fn skip(&mut self, event: &Event<'_>) {
         if let Event::StateChanged { server, term, .. } = *event {
             self.0.set_term(server.server, term);
         }
@@ -378,6 +406,7 @@ impl<D: Destination> Sink for TextSink<D> {
         match *event {
             // Other lines show what follows from these events.
             Event::Inspected { .. }
+            | Event::CalmChanged { .. }
             | Event::Obscured { .. }
             | Event::StallEnded { .. }
             | Event::Unread { .. }
@@ -415,6 +444,9 @@ impl<D: Destination> Sink for TextSink<D> {
             | Event::SnapshotApplied { .. }
             | Event::SnapshotRestored { .. }
             | Event::Saved { .. } => self.service(at, event),
+            Event::RequestSubmitted { server, origin } => {
+                self.log(at, Some(server), Topic::Clnt, format_args!("{origin}"))
+            }
             Event::Client { call, message } => self.client_message(at, call, message),
             Event::Invoked { client, invocation, answer } => self.invocation(at, client, invocation, answer),
             Event::Transferred { transfer: None, .. } => return,
@@ -433,10 +465,37 @@ impl<D: Destination> Sink for TextSink<D> {
             }
             _ => self.harness(at, event),
         }
-        self.line.end();
-        if self.line.buffer.len() >= self.chunk {
-            self.flush();
+        self.end_line();
+    }
+}
+
+impl fmt::Display for ServerFault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            ServerFault::Slow(Slow::Saves) => "slow saves",
+            ServerFault::Slow(Slow::Service) => "slow service",
+            ServerFault::Slow(Slow::Clock) => "slow clock",
+            ServerFault::LongStall => "long stall",
+            ServerFault::Pause => "pause",
+            ServerFault::CrashAfterSend => "crash after a message",
+            ServerFault::Transfer => "transfer of leadership",
+        })
+    }
+}
+
+impl fmt::Display for Deployed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Deployed::SingleServer => f.write_str("no Raft on S0"),
+            Deployed::Controller { first, last } => write!(f, "controller is {first} to {last}"),
+            Deployed::Group { gid, first, last } => write!(f, "group {gid} is {first} to {last}"),
         }
+    }
+}
+
+impl fmt::Display for EntryOrigin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "submits {}#{} of {} at {}", self.name, self.number, self.client, self.index)
     }
 }
 

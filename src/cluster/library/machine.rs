@@ -11,7 +11,7 @@ use super::Env;
 use crate::base::{Command, Index};
 use crate::cluster::Cluster;
 use crate::fact::Fact;
-use crate::trace::{Effect, Event, Stack};
+use crate::trace::internal::{Effect, Event, Stack};
 
 /// What precedes the index in a snapshot, as in `guest/raftlab/library`.
 const PREFIX: &[u8] = b"commands through ";
@@ -36,7 +36,7 @@ impl Env {
         let Some(cluster) = self.cluster() else { return snapshot };
         if index == applied {
             cluster.record.borrow_mut().compact(server.server, index);
-            cluster.trace.emit(&Event::SnapshotTaken { server, index, snapshot: &snapshot });
+            cluster.trace.record(&Event::SnapshotTaken { server, index, snapshot: &snapshot });
         } else {
             let text = format!("{server} took a snapshot through index {index}, but has applied through {applied}");
             cluster.abort_apply(vec![Fact::sentence(text, &[])], vec![server.server]);
@@ -58,7 +58,7 @@ impl Env {
         let stored = self.0.store.snapshot();
         let term = if stored.index == index { stored.term } else { 0 };
         self.act(|| Effect::Applies(Stack::default()));
-        cluster.trace.emit(&Event::SnapshotApplied { server, index, term, snapshot });
+        cluster.trace.record(&Event::SnapshotApplied { server, index, term, snapshot });
     }
 
     /// Passes the entries that no service sees. It stops at a command, so that leaving one out remains a gap.
@@ -77,7 +77,7 @@ impl Env {
     fn record(&self, index: Index, command: Command) {
         let Some(cluster) = self.cluster() else { return };
         let server = self.0.life.incarnation;
-        cluster.trace.emit(&Event::Applied { server, index, command: &command });
+        cluster.trace.record(&Event::Applied { server, index, command: &command });
         let result = cluster.record.borrow_mut().apply_in_order(server.server, index, &command);
         match result {
             Ok(()) => self.0.applied.set(index),

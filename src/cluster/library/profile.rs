@@ -7,7 +7,8 @@ use std::time::Duration;
 use super::env::id_of;
 use crate::base::{Command, Index, ServerId};
 use crate::cluster::faults::Fault;
-use crate::cluster::{Activity, Cluster};
+use crate::cluster::internal::{Action, Cluster};
+use crate::trace::ServerFault;
 
 /// How long a library's election timeout takes for the tester. The library's clock runs faster or slower to fit this. So all
 /// limits, delays and faults of all tests and rules are multiples of its timeout.
@@ -45,8 +46,8 @@ impl Cluster {
 
     /// Asks a library's leaders to transfer their leadership. This causes an election, so it counts as a fault for a while.
     pub(crate) fn transfer_leadership(self: &Rc<Cluster>, to: ServerId) {
-        self.record_activity(|| Activity::Transfer(to));
-        let fault = Fault::begin(self);
+        self.record(|| Action::Transfer(to));
+        let fault = Fault::begin(self, Some((to, ServerFault::Transfer)));
         self.sim.schedule(self.now() + 2 * ELECTION_TIMEOUT, move || drop(fault));
         for server in self.servers().filter(|server| *server != to) {
             if self.state(server).is_some_and(|state| state.is_leader)

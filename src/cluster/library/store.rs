@@ -13,7 +13,7 @@ use super::{Contents, Entry, Id, Snapshot};
 use crate::base::{Incarnation, Index, Term};
 use crate::disk::Persister;
 use crate::sim::Place;
-use crate::trace::{Event, SavedState, Trace};
+use crate::trace::internal::{Event, SavedState, Trace};
 
 /// A log, a snapshot, a vote and other values. Reads see a write at once, but it only survives a crash after [`Store::sync`].
 pub struct Store {
@@ -176,6 +176,6 @@ impl Store {
         let (base_index, base_term) = (snapshot.index, snapshot.term);
         let saved = &SavedState { current_term, voted_for: server_of(vote), base_index, base_term };
         let terms: Vec<Term> = durable.log().iter().map(|entry| entry.term).collect();
-        trace.show(&Event::SavedInspected { server, saved, terms: Some(&terms), snapshot: &snapshot.data });
+        trace.annotate(&Event::SavedInspected { server, saved, terms: Some(&terms), snapshot: &snapshot.data });
     }
 }

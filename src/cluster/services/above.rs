@@ -18,7 +18,7 @@ use crate::cluster::{Failure, FaultGuard, Step};
 use crate::fact::Fact;
 use crate::net::rules;
 use crate::sim;
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 impl Cluster {
     /// Returns the state of the service.
@@ -32,7 +32,7 @@ impl Cluster {
     /// Cuts servers on different sides off from each other, until the guard is dropped. Clients still reach the same
     /// servers as before.
     pub fn partition(self: &Rc<Cluster>, sides: &[&[ServerId]]) -> FaultGuard {
-        self.inject(rules::Partition::new(sides))
+        self.add_fault(rules::Partition::new(sides))
     }
 
     /// Returns the size in bytes of the largest snapshot that any server has saved.
@@ -146,7 +146,7 @@ impl Cluster {
             let saved = Fact::SavedForeignSnapshot { server, bytes: snapshot.len() };
             return self.fail("restore snapshot", vec![server], vec![saved]);
         };
-        self.trace.emit(&Event::SnapshotRestored { server: incarnation, index, snapshot: &snapshot });
+        self.trace.record(&Event::SnapshotRestored { server: incarnation, index, snapshot: &snapshot });
         Ok(Some(Restored { snapshot, indices, index }))
     }
 }

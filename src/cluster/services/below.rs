@@ -11,7 +11,7 @@ use crate::base::{Command, Incarnation, Index};
 use crate::cluster::cluster::Cluster;
 use crate::cluster::sampler::Sampler;
 use crate::sim::Taker;
-use crate::trace::{Effect, Event, Stack, Trace};
+use crate::trace::internal::{Effect, Event, Stack, Trace};
 
 /// The snapshot that a server has restored.
 pub(in crate::cluster) struct Restored {
@@ -70,14 +70,14 @@ impl Above {
         if let Some(restored) = self.restored.take()
             && let Some(index) = restored.correction(message)
         {
-            self.trace.emit(&Event::SnapshotRestored { server, index, snapshot: &restored.snapshot });
+            self.trace.record(&Event::SnapshotRestored { server, index, snapshot: &restored.snapshot });
         }
         match message {
             ApplyMsg::Command { index, command } => {
-                self.trace.emit(&Event::Applied { server, index: *index, command });
+                self.trace.record(&Event::Applied { server, index: *index, command });
             }
             ApplyMsg::Snapshot { index, term, snapshot } => {
-                self.trace.emit(&Event::SnapshotApplied { server, index: *index, term: *term, snapshot });
+                self.trace.record(&Event::SnapshotApplied { server, index: *index, term: *term, snapshot });
             }
         }
     }
@@ -98,7 +98,7 @@ impl Raft for Below {
         let started = self.sampler.raft().start(command.clone());
         self.sampler.sample();
         if let Some(Started { index, term }) = started {
-            self.trace.emit(&Event::CommandAccepted { server: self.server, index, term, command: &command });
+            self.trace.record(&Event::CommandAccepted { server: self.server, index, term, command: &command });
         }
         started
     }
@@ -108,7 +108,7 @@ impl Raft for Below {
     }
 
     fn snapshot(&self, index: Index, snapshot: Bytes) {
-        self.trace.emit(&Event::SnapshotTaken { server: self.server, index, snapshot: &snapshot });
+        self.trace.record(&Event::SnapshotTaken { server: self.server, index, snapshot: &snapshot });
         if let Some(cluster) = self.cluster.upgrade() {
             cluster.kv().took(&snapshot, index);
         }

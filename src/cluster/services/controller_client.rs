@@ -7,7 +7,7 @@ use crate::api::ControllerClerk;
 use crate::base::{ClientId, Configuration, ControllerRequest, Gid, Groups, ServerId};
 use crate::cluster::actions::Action;
 use crate::cluster::cluster::Cluster;
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 /// A client of the shard controller.
 pub struct ControllerClient {
@@ -73,7 +73,7 @@ impl ControllerClient {
     pub(crate) async fn perform(&self, request: ControllerRequest) -> Option<Configuration> {
         let (cluster, client) = (&self.client.cluster, self.id());
         cluster.record(|| Action::Configure(client, request.clone()));
-        cluster.trace.emit(&Event::ControllerCalled { client, request: &request });
+        cluster.trace.record(&Event::ControllerCalled { client, request: &request });
         let (clerk, asked) = (self.clerk.clone(), request.clone());
         let done = self.client.run(request.name(), request.arguments(), async move {
             match asked {
@@ -87,7 +87,7 @@ impl ControllerClient {
         let configuration = done.await;
         cluster.kv().count_operation();
         let (request, configuration_read) = (&request, configuration.as_ref());
-        cluster.trace.emit(&Event::ControllerReturned { client, request, configuration: configuration_read });
+        cluster.trace.record(&Event::ControllerReturned { client, request, configuration: configuration_read });
         configuration
     }
 }

@@ -74,7 +74,7 @@ mod for_instances {
     use crate::base::Alive;
     use crate::net::Caller;
     use crate::sim::GroupId;
-    use crate::trace::{Event, Transfer};
+    use crate::trace::internal::{Event, Transfer};
 
     impl Deployment {
         /// Returns a new environment for the instance with the clerks, and the group of its tasks.
@@ -103,7 +103,7 @@ mod for_instances {
 
         /// Reports a request of a controller, or its reply.
         pub(crate) fn transferred(&self, client: ClientId, transfer: Option<Transfer>, is_answered: bool) {
-            self.trace().emit(&Event::Transferred { client, transfer, is_answered });
+            self.trace().record(&Event::Transferred { client, transfer, is_answered });
         }
     }
 }

@@ -7,9 +7,9 @@ use super::kv::Waiting;
 use crate::api::{Clerk, Pending};
 use crate::base::{Gid, ServerId};
 use crate::cluster::deployment::Deployment;
-use crate::cluster::{Activity, LabKind};
+use crate::cluster::internal::{Action, LabKind};
 use crate::fact::Completed;
-use crate::trace::{Answer, Event, Invocation};
+use crate::trace::internal::{Answer, Event, Invocation};
 
 impl Deployment {
     /// Makes a client without a clerk. It reaches no server.
@@ -66,7 +66,7 @@ impl Client {
     pub(crate) fn isolate(&self) {
         // Scenarios also isolate the clients that have finished, which changes nothing.
         if self.cluster.kv().waiting.borrow().contains_key(&self.id) {
-            self.cluster.record_activity(|| Activity::Isolate(self.id));
+            self.cluster.record(|| Action::Isolate(self.id));
         }
         for group in self.cluster.deployment().groups() {
             group.kv().ends.disconnect(self.id);
@@ -86,8 +86,8 @@ impl Client {
         let client = self.id;
         let first = &self.cluster;
         let called = first.now();
-        first.record_activity(|| Activity::Invoke(client, invocation.clone()));
-        deployment.trace().emit(&Event::Invoked { client, invocation: &invocation, answer: None });
+        first.record(|| Action::Invoke(client, invocation.clone()));
+        deployment.trace().record(&Event::Invoked { client, invocation: &invocation, answer: None });
         if !self.is_dismissed.get() {
             let waiting = Waiting { since: called, name: invocation.name(), key: invocation.key().to_owned() };
             first.kv().begin_operation(client, waiting);
@@ -102,7 +102,7 @@ impl Client {
         };
         first.kv().end_operation(client);
         first.kv().count_operation();
-        deployment.trace().emit(&Event::Invoked { client, invocation: &invocation, answer: Some(&answer) });
+        deployment.trace().record(&Event::Invoked { client, invocation: &invocation, answer: Some(&answer) });
         Completed { client, invocation, called, returned: first.now(), answer }
     }
 

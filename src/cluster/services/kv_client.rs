@@ -7,7 +7,7 @@ use super::invocations::PlainClerk;
 use crate::base::{ClientId, ServerId};
 use crate::cluster::actions::Action;
 use crate::cluster::cluster::Cluster;
-use crate::trace::{Event, Operation};
+use crate::trace::internal::{Event, Operation};
 
 impl Cluster {
     /// Makes a client whose clerk can reach these servers (`lab-spec/kv.md` §3.3).
@@ -46,7 +46,7 @@ impl Client {
         let is_traced = !self.cluster.settings.lab.is_go_only();
         if is_traced {
             self.cluster.record(|| action(client, operation));
-            self.cluster.trace.emit(&Event::OperationBegan { client, operation });
+            self.cluster.trace.record(&Event::OperationBegan { client, operation });
         }
         let clerk = self.clerk.clone().expect("only clients of a key/value service get its operations");
         let key = operation.key().to_owned();
@@ -67,7 +67,7 @@ impl Client {
         });
         let value = done.await;
         if is_traced {
-            self.cluster.trace.emit(&Event::OperationEnded { client, operation, value: value.as_deref() });
+            self.cluster.trace.record(&Event::OperationEnded { client, operation, value: value.as_deref() });
         }
         value.unwrap_or_default()
     }

@@ -187,11 +187,11 @@ fn copies_reach_restarted_but_not_crashed_servers() {
 fn fault_can_end_after_a_number_of_messages() {
     play(setup(), |t| async move {
         let requests = Messages::REQUESTS.from(S0);
-        let fault = t.inject(rules::Lose::new(requests, None));
+        let fault = t.add_fault(rules::Lose::new(requests, None));
         let _guard = t.until_sent(fault, requests, 3);
         assert!(heard_after(&t, || ping_all(&t, S0)).await.is_empty());
         assert_eq!(heard_after(&t, || ping_all(&t, S0)).await, [S0, S1, S2]);
-        let fault = t.inject(rules::Lose::new(requests, None));
+        let fault = t.add_fault(rules::Lose::new(requests, None));
         drop(t.until_sent(fault, requests, 3));
         assert_eq!(heard_after(&t, || ping_all(&t, S0)).await, [S0, S1, S2]);
     });

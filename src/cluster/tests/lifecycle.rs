@@ -135,7 +135,7 @@ fn messages_take_the_configured_latency() {
 #[test]
 fn fault_ends_when_its_guard_is_dropped() {
     play(setup(), |t| async move {
-        let fault = t.inject(rules::OneWay::Into(S1));
+        let fault = t.add_fault(rules::OneWay::Into(S1));
         assert_eq!(heard_by(&t, S0).await, [S0, S2]);
         assert_eq!(heard_by(&t, S1).await, [S0, S2], "it cannot even reach itself");
         drop(fault);

@@ -200,7 +200,7 @@ where
     fixture(|fixture| *fixture = Fixture::default());
     let clock = Rc::new(Clock::default());
     let text = Rc::new(RefCell::new(TextSink::new(Vec::new())));
-    let trace = Trace::new(clock.clone(), vec![text.clone()], Wants::default());
+    let trace = Trace::with_sinks(clock.clone(), vec![text.clone()], Wants::default());
     let simulation = Simulation::new(clock, setup.streams.stream("scheduler"), Limits::default(), None);
     let sim = simulation.handle();
     let group = sim.group("test");

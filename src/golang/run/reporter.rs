@@ -8,7 +8,7 @@ use crate::base::Incarnation;
 use crate::cluster::{Concurrency, Observation, Probe, Wait};
 use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
-use crate::trace::{Act, Event};
+use crate::trace::internal::{Act, Event};
 
 pub(super) struct Reporter {
     guest: Guest,

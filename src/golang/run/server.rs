@@ -18,13 +18,13 @@ use super::instance::{Instance, Living, ask, live, log};
 use super::messages::{Callee, encoded, send, send_to};
 use super::names::name;
 use super::remote::Calls;
-use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started};
+use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started, show_origin};
 use crate::base::{Index, Instant, Party, ServerId, Term};
 use crate::golang::inspect::CommandTypes;
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
-use crate::trace::{Inspection, Progress, Role, SavedState, Topic, Variables};
+use crate::trace::{EntryOrigin, Inspection, Progress, Role, SavedState, Variables};
 
 /// Maximum number of times that a server is asked for its term and role at one instant. This limits servers whose
 /// answers change every time.
@@ -472,7 +472,7 @@ impl Server {
         if let Some(responder) = self.requests.borrow().get(&request)
             && let (Party::Client(client), name) = responder.origin()
         {
-            log::info!(target: Topic::Clnt.name(), "submits {name}#{} of {client} at {index}", responder.number());
+            show_origin(EntryOrigin { client, name, number: responder.number(), index });
         }
     }
 

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::time::Duration;
 
-use super::super::{Fate, Fault, Message, Messages, Mishap, NetworkRule};
+use super::super::internal::{Fate, Fault, Message, Messages, Mishap, NetworkRule};
 
 /// Lets a mishap happen to one call: that of the n-th selected request from now on.
 pub struct SingleCall {
@@ -44,16 +44,23 @@ impl fmt::Debug for SingleCall {
 
 /// Reports each random mishap as the fault that causes it again. It does not see those of a [`SingleCall`] that is
 /// installed later.
-pub struct MishapRecorder<F> {
+pub(crate) struct MishapRecorder<F> {
     /// Number of requests so far, for each kind and link.
     counts: RefCell<Vec<(Messages, u64)>>,
-    report: F,
+    pub(crate) report: F,
 }
 
-impl<F: Fn(Fault)> MishapRecorder<F> {
+impl<F> MishapRecorder<F> {
     /// Creates a recorder that counts requests from now on.
-    pub fn new(report: F) -> MishapRecorder<F> {
+    pub(crate) fn new(report: F) -> MishapRecorder<F> {
         MishapRecorder { counts: RefCell::default(), report }
+    }
+
+    /// Counts a request, and returns the faults that give it this fate again.
+    pub(crate) fn faults(&self, request: &Message, fate: &Fate) -> impl Iterator<Item = Fault> {
+        let requests = Messages::like(request);
+        let number = self.count(requests);
+        fate.mishaps().map(move |mishap| Fault::SingleCall(requests, number, mishap))
     }
 
     /// Counts a request of this kind and link. Returns its number.
@@ -70,8 +77,8 @@ impl<F: Fn(Fault)> MishapRecorder<F> {
 
 impl<F: Fn(Fault)> NetworkRule for MishapRecorder<F> {
     fn revise(&self, request: &Message, fate: &mut Fate) {
-        let requests = Messages::like(request);
-        let number = self.count(requests);
-        fate.mishaps().for_each(|mishap| (self.report)(Fault::SingleCall(requests, number, mishap)));
+        for fault in self.faults(request, fate) {
+            (self.report)(fault);
+        }
     }
 }

@@ -92,7 +92,7 @@ fn concurrent_many() {
 #[test]
 fn unreliable() {
     play(31, |net| async move {
-        let _unreliable = net.network.install(rules::Unreliable);
+        let _unreliable = net.network.add_rule(rules::Unreliable);
         let mut successes = 0;
         let calls: Vec<_> = (0..300).map(|call| net.call(ServerId::new(1 + call % 30), S0, ECHO, b"x")).collect();
         for call in calls {
@@ -162,7 +162,7 @@ fn long_delay_race() {
         net.cut.set_connected(S1, false);
         let mut calls = Vec::new();
         for call in 0..100 {
-            let _long = (call % 2 == 0).then(|| net.network.install(rules::Unreachable::LONG));
+            let _long = (call % 2 == 0).then(|| net.network.add_rule(rules::Unreachable::LONG));
             calls.push((call, net.call(S0, S1, ECHO, b"x")));
         }
         let tasks: Vec<_> =

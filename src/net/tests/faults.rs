@@ -12,7 +12,7 @@ const AGAIN: u64 = 50;
 const CALLS: u64 = 10_000;
 
 fn twice(net: &Net) -> RuleGuard {
-    net.network.install(Fixed(Fate { request_again: Some(Duration::from_millis(AGAIN)), ..Fate::default() }))
+    net.network.add_rule(Fixed(Fate { request_again: Some(Duration::from_millis(AGAIN)), ..Fate::default() }))
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn duplicate_never_reaches_a_restarted_server() {
 #[test]
 fn duplicates_have_the_configured_frequency() {
     play(2, |net| async move {
-        let _rule = net.network.install(rules::Duplicate { per_thousand: 300 });
+        let _rule = net.network.add_rule(rules::Duplicate { per_thousand: 300 });
         for _ in 0..CALLS {
             drop(net.call(S0, S1, ECHO, b"x"));
         }
@@ -68,7 +68,7 @@ fn duplicates_have_the_configured_frequency() {
 #[test]
 fn slow_requests_have_the_configured_frequency_and_delay() {
     play(2, |net| async move {
-        let _rule = net.network.install(rules::SlowRequests { per_thousand: 300 });
+        let _rule = net.network.add_rule(rules::SlowRequests { per_thousand: 300 });
         let calls: Vec<_> = (0..CALLS).map(|call| net.ask_meanwhile(ECHO, call)).collect();
         let mut held = Vec::new();
         for call in calls {
@@ -93,7 +93,7 @@ fn one_way_cut_keeps_the_other_direction() {
         (rules::OneWay::OutOf(S1), S0, S1),
     ] {
         play(2, move |net| async move {
-            let guard = net.network.install(rule);
+            let guard = net.network.add_rule(rule);
             let other = |server| if server == S0 { S1 } else { S0 };
             assert!(net.call(caller, other(caller), ECHO, b"x").await.is_some(), "{rule:?}");
             assert!(net.call(cut_off, other(cut_off), ECHO, b"x").await.is_none(), "{rule:?}");
@@ -108,10 +108,10 @@ fn lose_rule_drops_the_next_or_all_messages() {
     for (messages, handled) in [(Messages::REQUESTS, 2), (Messages::REPLIES, 4)] {
         play(2, move |net| async move {
             let mut answered = Vec::new();
-            let next = net.network.install(rules::Lose::new(messages, Some(1)));
+            let next = net.network.add_rule(rules::Lose::new(messages, Some(1)));
             answered.push(net.ask(ECHO, b"x").await.0.is_some());
             answered.push(net.ask(ECHO, b"x").await.0.is_some());
-            let all = net.network.install(rules::Lose::new(messages, None));
+            let all = net.network.add_rule(rules::Lose::new(messages, None));
             answered.push(net.ask(ECHO, b"x").await.0.is_some());
             drop((next, all));
             answered.push(net.ask(ECHO, b"x").await.0.is_some());

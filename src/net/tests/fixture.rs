@@ -10,7 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::base::{Alive, Clock, Incarnation, Instant, Seed, ServerId};
-use crate::net::{
+use crate::net::internal::{
     Answer, Dice, Fate, Link, Network, NetworkRule, Outgoing, OutgoingReply, Request, Responder, RuleGuard, Service,
     rules,
 };
@@ -58,14 +58,14 @@ pub(super) fn play_within<F: Future<Output = ()> + 'static>(
     test: impl FnOnce(Net) -> F,
 ) -> End {
     let clock = Rc::new(Clock::default());
-    let trace = Trace::new(clock.clone(), Vec::new(), Wants::default());
+    let trace = Trace::with_sinks(clock.clone(), Vec::new(), Wants::default());
     let seed = Seed(0x5eed);
     let simulation = Simulation::new(clock, seed.stream("scheduler"), limits, None);
     let sim = simulation.handle();
     let network = Network::new(sim.clone(), trace, Dice::new(&seed.into()), servers);
     let cut = rules::Cut::all(servers);
     let lives = Rc::new(RefCell::new((0..servers).map(|_| Vec::new()).collect()));
-    let (group, guard) = (sim.group("test"), Rc::new(network.install(cut.clone())));
+    let (group, guard) = (sim.group("test"), Rc::new(network.add_rule(cut.clone())));
     let net = Net { sim, network, cut, group, lives, finished: Rc::default(), _cut: guard };
     for server in (0..servers).map(ServerId::new) {
         net.start(server);

@@ -92,7 +92,7 @@ fn reliable_calls_are_answered_immediately() {
 #[test]
 fn unreliable_calls_are_lost_at_the_specified_rates() {
     play(2, |net| async move {
-        let _unreliable = net.network.install(rules::Unreliable);
+        let _unreliable = net.network.add_rule(rules::Unreliable);
         let all = measure(net.clone()).await;
         let calls = all.len();
         assert_share("handler runs", count(&all, |seen| seen.handled.is_some()), calls, 0.90);
@@ -110,7 +110,7 @@ fn unreliable_calls_are_lost_at_the_specified_rates() {
 #[test]
 fn unreliable_request_delay_is_uniform() {
     play(2, |net| async move {
-        let _unreliable = net.network.install(rules::Unreliable);
+        let _unreliable = net.network.add_rule(rules::Unreliable);
         let all = measure(net).await;
         let delays: Vec<u64> = all.iter().map(|seen| seen.ended).collect();
         assert_uniform("request delay", &delays, 26);
@@ -126,8 +126,8 @@ fn unreliable_request_delay_is_uniform() {
 #[test]
 fn unreliable_and_reordering_rules_combine() {
     play(2, |net| async move {
-        let _unreliable = net.network.install(rules::Unreliable);
-        let _reordering = net.network.install(rules::LongReordering);
+        let _unreliable = net.network.add_rule(rules::Unreliable);
+        let _reordering = net.network.add_rule(rules::LongReordering);
         let all = measure(net).await;
         assert_share("handler runs", count(&all, |seen| seen.handled.is_some()), all.len(), 0.90);
         assert_share("request lost", count(&all, |seen| seen.handled.is_none()), all.len(), 0.10);
@@ -146,7 +146,7 @@ fn unreliable_and_reordering_rules_combine() {
 #[test]
 fn most_reordered_replies_have_short_delays() {
     play(2, |net| async move {
-        let _reordering = net.network.install(rules::LongReordering);
+        let _reordering = net.network.add_rule(rules::LongReordering);
         let all = measure(net).await;
         let holds: Vec<u64> = all.iter().map(Seen::hold).filter(|hold| *hold > 0).collect();
         assert_share("held back", holds.len(), all.len(), 2.0 / 3.0);
@@ -172,7 +172,7 @@ async fn unreachable_waits(net: &Net) -> Vec<u64> {
 #[test]
 fn long_delays_make_callers_wait_up_to_seven_seconds() {
     play(2, |net| async move {
-        let _long = net.network.install(rules::Unreachable::LONG);
+        let _long = net.network.add_rule(rules::Unreachable::LONG);
         assert_uniform("unreachable", &unreachable_waits(&net).await, 6_999);
         assert_eq!(net.network.received_by(S1), 0);
     });

@@ -9,7 +9,7 @@ use super::properties::{Properties, Rank, Scope, Stage, about};
 use super::rule::Rule;
 use super::{Heard, Oracle, Severity, World};
 use crate::base::Instant;
-use crate::trace::{Event, Variables};
+use crate::trace::internal::{Event, Variables};
 
 /// Terms, votes and roles.
 pub(super) mod elections {

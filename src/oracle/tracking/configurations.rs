@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::base::{ClientId, Configuration, Instant};
 use crate::fact::Fact;
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 /// A configuration, and who saw it first.
 #[derive(Debug)]

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use super::members::{Change, Members};
 use super::window::SECOND;
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
-use crate::trace::{Call, Description, Event};
+use crate::trace::internal::{Call, Description, Event};
 
 /// Tracks the events that idleness depends on.
 #[derive(Debug, Default)]
@@ -78,7 +78,7 @@ impl Idle {
             | Event::Crashed { .. }
             | Event::Connected { .. }
             | Event::Disconnected { .. }
-            | Event::NetworkChanged { .. } => self.harness_acted(members, at, event),
+            | Event::CalmChanged { .. } => self.harness_acted(members, at, event),
             _ => {}
         }
     }

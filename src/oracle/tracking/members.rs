@@ -4,7 +4,7 @@
 //! it runs and is connected. Any two live servers can communicate. This file contains no rule.
 
 use crate::base::{Incarnation, PerServer, ServerId, Term};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 /// The state of the cluster according to the events so far.
 #[derive(Debug, Default)]
@@ -103,7 +103,7 @@ impl Members {
             Event::Crashed { server } => return self.crash(server),
             Event::Connected { server } => return self.update(server, |member| member.connected = true),
             Event::Disconnected { server } => return self.update(server, |member| member.connected = false),
-            Event::NetworkChanged { reliable, reordering } => return self.network(!reliable, reordering),
+            Event::CalmChanged { faultless, reordering } => return self.network(!faultless, reordering),
             Event::StateChanged { server, term, is_leader } => return self.report(server, term, is_leader),
             _ => {}
         }

@@ -31,7 +31,7 @@ use super::ReplayCommand;
 use crate::base::Instant;
 use crate::runner::{Explanation, Location, RunResult, is_finding_line};
 use crate::sources::Listing;
-use crate::trace::{Event, Sink, TextSink};
+use crate::trace::internal::{Event, Sink, TextSink};
 
 const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");

@@ -19,7 +19,7 @@ use crate::runner::run::play::play;
 use crate::runner::run::referee::Rules;
 use crate::runner::run::run_result::Run;
 use crate::runner::shrink::fails_alike;
-use crate::trace::{Description, Event, Lines, Loss, ReplyDescription, Scene, Sink, Subject};
+use crate::trace::internal::{Description, Event, Lines, Loss, ReplyDescription, Scene, Sink, Subject};
 
 /// Number of last lines that are kept for each server and for the tester.
 const LAST: usize = 6;
@@ -199,7 +199,7 @@ impl Sink for Witness {
             }
             return;
         }
-        let Some(line) = self.lines.line(at, event) else { return };
+        let Some(line) = self.lines.format(at, event) else { return };
         if is_cited {
             self.cited.push(line.clone());
         }

@@ -24,7 +24,7 @@ use crate::runner::run::config::RunConfig;
 use crate::runner::run::play::{play, play_measured};
 use crate::runner::run::run_result::Run;
 use crate::runner::storage::files::write_whole;
-use crate::trace::{Event, Lines, Sink, Subject, Topic};
+use crate::trace::internal::{Event, Lines, Sink, Subject, Topic};
 
 /// How many continuations must fail.
 const CONTINUATIONS: std::ops::RangeInclusive<u64> = 6..=24;
@@ -253,7 +253,7 @@ struct Quote {
     lines: Vec<(Subject, String)>,
     /// Number of these lines up to the event.
     until: usize,
-    format: Lines,
+    printer: Lines,
 }
 
 impl Quote {
@@ -278,7 +278,7 @@ impl Sink for Quote {
             self.lines.clear();
             self.at = at;
         }
-        self.lines.extend(self.format.line(at, event).map(|line| (event.subject(), line)));
+        self.lines.extend(self.printer.format(at, event).map(|line| (event.subject(), line)));
         if self.left > 0 {
             (self.left, self.subject, self.until) = (self.left - 1, Some(event.subject()), self.lines.len());
         }

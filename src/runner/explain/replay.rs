@@ -18,7 +18,7 @@ use crate::runner::run::outcome::Finding;
 use crate::runner::run::play::play_until;
 use crate::runner::run::run_result::{Patience, Run};
 use crate::runner::scheduling::watch::Watch;
-use crate::trace::{Event, Sink};
+use crate::trace::internal::{Event, Sink};
 
 /// How often the waiting thread looks at the replay.
 const INTERVAL: Duration = Duration::from_millis(50);

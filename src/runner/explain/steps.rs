@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 
 use crate::base::{Incarnation, Index, Instant, Term};
 use crate::fact::References;
-use crate::trace::{Act, Call, ClientMessage, Description, Effect, Event, Inspection, ReplyDescription, Role, Sink};
+use crate::trace::internal::{
+    Act, Call, ClientMessage, Description, Effect, Event, Inspection, ReplyDescription, Role, Sink,
+};
 
 /// Number of last steps that are kept of each kind. Writes are rare, so they reach further back than messages.
 const KEPT: usize = 20_000;

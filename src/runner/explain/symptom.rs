@@ -7,7 +7,7 @@ use crate::base::{ClientId, Instant, ServerId};
 use crate::fact::Fact;
 use crate::oracle::properties;
 use crate::runner::run::outcome::{Finding, Outcome};
-use crate::trace::{ClientMessage, Event, Subject};
+use crate::trace::internal::{ClientMessage, Event, Subject};
 
 /// A step in which a server has visibly done something wrong.
 #[derive(Clone, PartialEq, Eq, Debug)]

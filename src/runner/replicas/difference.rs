@@ -123,7 +123,7 @@ impl States {
 mod tests {
     use super::*;
     use crate::base::{Command, Index, ServerId};
-    use crate::trace::{Act, Effect, Event, FieldChange, Sink};
+    use crate::trace::internal::{Act, Effect, Event, FieldChange, Sink};
 
     /// Lets a server apply an entry that sets these fields.
     fn apply(states: &mut States, server: usize, index: Index, fields: &[(&str, u64, Writer)]) {

@@ -17,7 +17,7 @@ use crate::fact::{Fact, sentences};
 use crate::lab::Test;
 use crate::oracle::{Shown, Subject, Watch, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
-use crate::trace::{Event, Trace};
+use crate::trace::internal::{Event, Trace};
 
 /// Determines the result of the run.
 pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>, pulse: Option<&Pulse>) -> Run {
@@ -44,7 +44,7 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
         outcome = unless_undecided(outcome, parts.undecided(undecided));
     }
     // The rules about goroutines change neither the run nor its digest.
-    let tell = if outcome.passed() { Trace::show } else { Trace::emit };
+    let tell = if outcome.passed() { Trace::annotate } else { Trace::record };
     for finding in outcome.finding_mut().into_iter().chain(&mut also) {
         if finding.rule != NOT_WRITTEN && finding.circumstances.is_none() {
             finding.circumstances = Some(parts.circumstances(&finding.servers));

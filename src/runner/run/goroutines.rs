@@ -3,7 +3,7 @@
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::base::{Gid, Instant, Random, ServerId};
-use crate::cluster::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
+use crate::cluster::internal::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
 use crate::fact::Fact;
 use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
@@ -33,11 +33,12 @@ pub(in crate::runner) fn begin(run: &Concurrency, test: &Test, rules: Rules, ran
 
 /// Returns the actions with which a recording has to begin, so that steps stall in the same way.
 pub(in crate::runner) fn recorded(run: &Concurrency, test: &Test, gids: &[Gid]) -> Vec<Recorded> {
-    let first = run.is_used().then(|| Recorded::of(Instant::START, 0, Action::Stalling(stalling(test))));
+    let first =
+        run.is_used().then(|| Recorded { at: Instant::START, gid: 0, action: Action::Stalling(stalling(test)) });
     let in_group = |stall: Stall| {
         let number = stall.server.number();
         let stall = Stall { server: ServerId::new(number % test.servers), ..stall };
-        Recorded::of(Instant::START, gids[number / test.servers], Action::DrawnStall(stall))
+        Recorded { at: Instant::START, gid: gids[number / test.servers], action: Action::DrawnStall(stall) }
     };
     first.into_iter().chain(run.stalls.drawn().into_iter().map(in_group)).collect()
 }

@@ -10,7 +10,7 @@ use crate::base::{Clock, ServerId};
 use crate::cluster::{Cluster, Deadlocked, Settings};
 use crate::oracle::{Stage, Watch};
 use crate::sim::Sim;
-use crate::trace::{Sink, Trace, Wants, server_in_run};
+use crate::trace::internal::{Sink, Trace, Wants, server_in_run};
 
 /// A cluster, and the rules that watch it.
 pub(super) struct Member {
@@ -44,7 +44,7 @@ impl Member {
             sinks.push(Rc::new(RefCell::new(referee)));
         }
         sinks.extend(listeners);
-        let (trace, first) = (Trace::new(clock, sinks, wants), settings.first);
+        let (trace, first) = (Trace::with_sinks(clock, sinks, wants), settings.first);
         let cluster = Cluster::with_settings(sim.clone(), sim.group("harness"), trace.clone(), settings);
         notes.watch_over(&cluster, &trace);
         Member { cluster, watch, notes, first, has_raft: true }

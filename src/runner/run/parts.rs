@@ -14,7 +14,7 @@ use crate::oracle::{RuleSet, Scope, Subject, Watch};
 use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
 use crate::sim::Sim;
-use crate::trace::{Disturbed, Forward, Sink, Trace, Wants};
+use crate::trace::internal::{Disturbed, Forward, Sink, Trace, Wants};
 
 type Listener = Rc<RefCell<dyn Sink>>;
 
@@ -70,7 +70,7 @@ impl RunParts {
                 across = Some(watch);
                 // A group does not know whether the others are up.
                 checked.watching = checked.watching.filter(|rule| rule.scope != Scope::Shards);
-                Output::Shared(Trace::new(clock.clone(), sinks, wants), Rc::default())
+                Output::Shared(Trace::with_sinks(clock.clone(), sinks, wants), Rc::default())
             }
         };
         let shared_trace = if let Output::Shared(trace, _) = &output { Some(trace.clone()) } else { None };

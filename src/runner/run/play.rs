@@ -13,7 +13,7 @@ use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
 use crate::cluster::{Concurrency, Recorded, Wait};
 use crate::lab::Test;
 use crate::sim::{Limits, Pulse, Sim, Simulation};
-use crate::trace::{Event, Sink};
+use crate::trace::internal::{Event, Sink};
 
 /// Plays one run from start to end on this thread.
 ///

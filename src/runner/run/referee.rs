@@ -12,7 +12,7 @@ use crate::fact::sentences;
 use crate::lab::TestInfo;
 use crate::oracle::{RuleSet, Severity, Stage, Violation, Watch, rule_named, severity};
 use crate::sim::Sim;
-use crate::trace::{Event, Sink, Trace};
+use crate::trace::internal::{Event, Sink, Trace};
 
 /// The rules that watch a run, and what happens when one is broken. The test's own checks always apply.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -135,7 +135,7 @@ impl Notes {
             if self.of(rule).is_none() {
                 self.taken.borrow_mut().push((rule, cluster.circumstances(servers)));
                 let severity = rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_in(self.stage)).name();
-                trace.show(&Event::RuleBroken {
+                trace.annotate(&Event::RuleBroken {
                     severity,
                     text: &format!("{rule}: {}", sentences(evidence).join("; ")),
                 });

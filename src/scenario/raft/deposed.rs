@@ -21,7 +21,7 @@ pub(in crate::scenario) async fn deposed_one_way(t: Tester) -> Step {
     let others: Vec<ServerId> = (1..5).map(|steps| t.after(old, steps)).collect();
 
     // The old leader is cut off in both directions, so that the others elect a new one.
-    let deaf = t.cluster().inject(OneWay::Into(old));
+    let deaf = t.cluster().add_fault(OneWay::Into(old));
     let silent = t.cluster().hold(Messages::REQUESTS.from(old));
     let second = elected_among(&t, &others, term).await?;
 

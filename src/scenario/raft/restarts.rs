@@ -104,7 +104,7 @@ async fn raised_by_a_refused_vote(t: &Tester) -> Step {
 
     // No other server may learn of this term.
     let votes = t.cluster().hold(Messages::REQUESTS.from(candidate).to(leader));
-    let deaf = t.cluster().inject(OneWay::Into(candidate));
+    let deaf = t.cluster().add_fault(OneWay::Into(candidate));
     let crash = t.cluster().crash_after_send(server, Messages::REPLIES.to(candidate), 1);
     t.connect(candidate);
     until(t, CANDIDACY, || !t.is_running(server)).await;

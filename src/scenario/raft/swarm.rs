@@ -135,15 +135,15 @@ fn change_network(t: &Tester, mix: &Mix, faults: &mut Faults) {
     if happens(t, mix.one_way) {
         let server = t.random_server();
         let direction = if happens(t, 500) { OneWay::Into(server) } else { OneWay::OutOf(server) };
-        faults.one_way = happens(t, 500).then(|| t.cluster().inject(direction));
+        faults.one_way = happens(t, 500).then(|| t.cluster().add_fault(direction));
     }
     if happens(t, mix.duplicate) {
         let per_thousand = t.random(|random| random.between(50..=500));
-        faults.duplicate = happens(t, 700).then(|| t.cluster().inject(Duplicate { per_thousand }));
+        faults.duplicate = happens(t, 700).then(|| t.cluster().add_fault(Duplicate { per_thousand }));
     }
     if happens(t, mix.slow) {
         let per_thousand = t.random(|random| random.between(20..=300));
-        faults.slow = happens(t, 500).then(|| t.cluster().inject(SlowRequests { per_thousand }));
+        faults.slow = happens(t, 500).then(|| t.cluster().add_fault(SlowRequests { per_thousand }));
     }
     if happens(t, mix.unreliable) {
         t.set_reliable(happens(t, 500));

@@ -8,7 +8,7 @@ use super::value::{Index, Text, Time};
 use super::words::Words;
 use super::{Steps, SyntaxError};
 
-use crate::cluster::{Action, Recorded, Stall, Stalling};
+use crate::cluster::internal::{Action, Recorded, Stall, Stalling};
 
 const WORDS: [(&str, Stalling); 3] = [("none", Stalling::None), ("short", Stalling::Short), ("harsh", Stalling::Harsh)];
 
@@ -49,7 +49,7 @@ impl Steps {
 
     /// Returns these steps with the stalls of a recording instead of random ones. Returns none if they do not set any.
     pub(crate) fn with_chosen_stalls(&self, recording: &[Recorded]) -> Option<Steps> {
-        let drawn = recording.iter().filter_map(|entry| match entry.action()? {
+        let drawn = recording.iter().filter_map(|entry| match &entry.action {
             Action::DrawnStall(stall) => Some(Line::in_group(entry.gid, step(stall))),
             _ => None,
         });

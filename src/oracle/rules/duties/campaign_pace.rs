@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::base::{Instant, PerServer, Term};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Description, Event};
+use crate::trace::internal::{Description, Event};
 
 pub(crate) const RULE: &str = "campaign pace";
 

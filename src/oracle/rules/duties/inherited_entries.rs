@@ -12,7 +12,7 @@ use std::time::Duration;
 use crate::base::{ClientId, Index, Instant, PerServer, ServerId};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{ClientMessage, Description, Event};
+use crate::trace::internal::{ClientMessage, Description, Event};
 
 pub(crate) const RULE: &str = "inherited entries";
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::base::{Incarnation, Instant, PerServer, ServerId};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Event, Loss};
+use crate::trace::internal::{Call, Event, Loss};
 
 pub(crate) const RULE: &str = "leader silence";
 

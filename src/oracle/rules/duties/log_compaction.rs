@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::base::{Index, Instant, PerServer};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(crate) const RULE: &str = "log compaction";
 

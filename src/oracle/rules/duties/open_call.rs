@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::base::{ClientId, Incarnation, Instant, Term};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{ClientCall, ClientMessage, Event};
+use crate::trace::internal::{ClientCall, ClientMessage, Event};
 
 pub(crate) const RULE: &str = "open call";
 

@@ -9,7 +9,7 @@ use std::collections::btree_map::Entry;
 use crate::base::{Incarnation, Instant, Term};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "election safety";
 

@@ -17,7 +17,7 @@ use crate::base::{Incarnation, Instant};
 use crate::fact::Fact;
 use crate::oracle::world::{Request, Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Description, Event, ReplyDescription};
+use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "grant rule";
 

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Description, Event, ReplyDescription};
+use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "quorum certificate";
 

@@ -10,7 +10,7 @@ use crate::base::Instant;
 use crate::fact::Fact;
 use crate::oracle::world::World;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "reply term";
 

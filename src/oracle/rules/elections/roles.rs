@@ -8,7 +8,7 @@ use crate::base::{Incarnation, Instant, Term};
 use crate::fact::Fact;
 use crate::oracle::world::{Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Event, Inspection, ReplyDescription, Role};
+use crate::trace::internal::{Event, Inspection, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "role transitions";
 

@@ -8,7 +8,7 @@ use crate::base::{Incarnation, Instant, PerServer, Term};
 use crate::fact::Fact;
 use crate::oracle::world::World;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Event, Inspection, Role};
+use crate::trace::internal::{Event, Inspection, Role};
 
 pub(in crate::oracle) const RULE: &str = "state truth";
 

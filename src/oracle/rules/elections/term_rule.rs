@@ -21,7 +21,7 @@ use crate::fact::Fact;
 use crate::oracle::tracking::suspects::Suspects;
 use crate::oracle::tracking::unanswered::Unanswered;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Description, Event, ReplyDescription};
+use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "term rule";
 

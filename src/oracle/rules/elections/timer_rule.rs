@@ -25,7 +25,7 @@ use crate::base::{Incarnation, Instant, PerServer, Term};
 use crate::fact::Fact;
 use crate::oracle::world::{Request, Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Call, Description, Event, Inspection, ReplyDescription, Role, RpcKind};
+use crate::trace::internal::{Call, Description, Event, Inspection, ReplyDescription, Role, RpcKind};
 
 pub(in crate::oracle) const RULE: &str = "timer rule";
 

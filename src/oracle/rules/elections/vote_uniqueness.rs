@@ -20,7 +20,7 @@ use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::tracking::unanswered::Unanswered;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Description, Event, ReplyDescription};
+use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "vote uniqueness";
 

@@ -5,7 +5,7 @@
 use super::goroutines::rule;
 use crate::base::Instant;
 use crate::oracle::{Heard, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(crate) const LOWER_CASE_FIELD: &str = "lower-case field";
 pub(crate) const UNREGISTERED_TYPE: &str = "unregistered type";

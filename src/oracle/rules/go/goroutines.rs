@@ -4,7 +4,7 @@
 
 use crate::base::Instant;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(crate) const DATA_RACE: &str = "data race";
 pub(crate) const CHANGED_COMMAND: &str = "changed command";

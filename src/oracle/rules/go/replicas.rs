@@ -5,7 +5,7 @@
 use super::goroutines::rule;
 use crate::base::Instant;
 use crate::oracle::{Heard, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(crate) const REPLICA_STATE: &str = "replica state";
 

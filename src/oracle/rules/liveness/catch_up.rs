@@ -21,7 +21,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::tracking::members::{Change, Members};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "catch-up";
 

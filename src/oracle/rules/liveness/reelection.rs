@@ -10,7 +10,7 @@ use crate::base::{Instant, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::tracking::members::{Change, Members};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(crate) const RULE: &str = "re-election";
 

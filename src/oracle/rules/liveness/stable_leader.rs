@@ -19,7 +19,7 @@ use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::tracking::members::{Change, Members};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Event, RpcKind};
+use crate::trace::internal::{Call, Event, RpcKind};
 
 pub(in crate::oracle) const RULE: &str = "stable leader";
 

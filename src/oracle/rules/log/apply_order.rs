@@ -14,7 +14,7 @@
 use crate::base::{Command, Incarnation, Index, Instant, PerServer};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "apply order";
 

@@ -12,7 +12,7 @@ use crate::base::{Incarnation, Instant, Term};
 use crate::fact::Fact;
 use crate::oracle::world::{Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "commit certificate";
 

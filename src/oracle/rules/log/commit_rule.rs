@@ -16,7 +16,7 @@ use crate::base::{Incarnation, Index, Instant};
 use crate::fact::Fact;
 use crate::oracle::world::{Request, Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Description, Event};
+use crate::trace::internal::{Description, Event};
 
 pub(in crate::oracle) const RULE: &str = "commit rule";
 

@@ -23,7 +23,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::{self, Fact};
 use crate::oracle::world::{Disk, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Call, Description, Event, ReplyDescription, Role};
+use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "durable before visible";
 

@@ -7,7 +7,7 @@ use crate::base::{Index, Instant};
 use crate::fact::Fact;
 use crate::oracle::world::World;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Event, Role};
+use crate::trace::internal::{Event, Role};
 
 pub(in crate::oracle) const RULE: &str = "leader append-only";
 

@@ -15,7 +15,7 @@ use crate::fact::Fact;
 use crate::oracle::tracking::term_runs::TermRuns;
 use crate::oracle::world::{Request, Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Description, Event, ReplyDescription};
+use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "durable acknowledgements";
 

@@ -15,7 +15,7 @@ use crate::base::{Incarnation, Index, Instant, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::world::{Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Event, Role};
+use crate::trace::internal::{Event, Role};
 
 pub(in crate::oracle) const RULE: &str = "log matching";
 

@@ -17,7 +17,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId};
 use crate::fact::Fact;
 use crate::oracle::world::{Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Description, Event, Progress, ReplyDescription, Role};
+use crate::trace::internal::{Description, Event, Progress, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "match truth";
 

@@ -14,7 +14,7 @@ use crate::base::Instant;
 use crate::fact::Fact;
 use crate::oracle::world::{Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Event, ReplyDescription};
+use crate::trace::internal::{Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "needless refusal";
 

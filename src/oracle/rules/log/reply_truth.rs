@@ -13,7 +13,7 @@ use crate::base::{Incarnation, Index, Instant, Term};
 use crate::fact::Fact;
 use crate::oracle::world::{Request, Seen, World};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Call, Description, Event, ReplyDescription, Role};
+use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "reply truth";
 

@@ -15,7 +15,7 @@ use crate::base::{Incarnation, Index, Instant, Term};
 use crate::fact::Fact;
 use crate::oracle::world::World;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::trace::{Event, SavedState};
+use crate::trace::internal::{Event, SavedState};
 
 pub(in crate::oracle) const RULE: &str = "snapshot pair";
 

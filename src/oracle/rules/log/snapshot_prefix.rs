@@ -14,7 +14,7 @@ use std::collections::btree_map::Entry;
 use crate::base::{Incarnation, Index, Instant};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Digest, Event};
+use crate::trace::internal::{Digest, Event};
 
 pub(in crate::oracle) const RULE: &str = "snapshot";
 

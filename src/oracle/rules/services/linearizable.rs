@@ -19,7 +19,7 @@ use crate::base::Instant;
 use crate::fact::Fact;
 use crate::oracle::linearizability::{Budget, Contradiction, ContradictionKind, KvInput, Recorder, Verdict, check_kv};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Event, Operation};
+use crate::trace::internal::{Event, Operation};
 
 pub(in crate::oracle) const RULE: &str = "linearizability";
 pub(crate) const EXACTLY_ONCE: &str = "exactly once";

@@ -15,7 +15,7 @@ use std::time::Duration;
 use crate::base::{Incarnation, Index, Instant, ServerId};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "size limit";
 

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use crate::base::{ClientId, ControllerRequest, Instant};
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{ClientMessage, Event};
+use crate::trace::internal::{ClientMessage, Event};
 
 pub(in crate::oracle) const RULE: &str = "unconfirmed result";
 

@@ -14,7 +14,7 @@ use crate::base::{ClientId, ControllerRequest, Instant};
 use crate::fact::Fact;
 use crate::oracle::linearizability::{Budget, ControllerVerdict, Limit, Recorder, check_controller};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::Event;
+use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "configuration order";
 

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use crate::base::Instant;
 use crate::fact::Fact;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Event, Stage, Transfer};
+use crate::trace::internal::{Event, Stage, Transfer};
 
 pub(in crate::oracle) const RULE: &str = "transfer order";
 

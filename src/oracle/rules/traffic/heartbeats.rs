@@ -25,7 +25,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::Fact;
 use crate::oracle::tracking::window::{LIMIT, Window};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Computed, Description, Event, Loss, RpcKind};
+use crate::trace::internal::{Call, Computed, Description, Event, Loss, RpcKind};
 
 pub(crate) const RULE: &str = "heartbeat rate";
 

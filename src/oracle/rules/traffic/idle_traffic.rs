@@ -15,7 +15,7 @@ use crate::oracle::tracking::idle::Idle;
 use crate::oracle::tracking::members::Members;
 use crate::oracle::tracking::window::{LIMIT, Window};
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Computed, Event, RpcKind};
+use crate::trace::internal::{Call, Computed, Event, RpcKind};
 
 pub(in crate::oracle) const RULE: &str = "idle traffic";
 

@@ -14,7 +14,7 @@ use crate::base::{Index, Instant, PerServer, Term};
 use crate::fact::Fact;
 use crate::oracle::tracking::window::SECOND;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Call, Description, Event, ReplyDescription};
+use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "repeated request";
 

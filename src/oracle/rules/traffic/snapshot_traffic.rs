@@ -18,7 +18,7 @@ use crate::base::{Incarnation, Index, Instant, ServerId};
 use crate::fact::Fact;
 use crate::oracle::tracking::window::SECOND;
 use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
-use crate::trace::{Description, Event, Loss};
+use crate::trace::internal::{Description, Event, Loss};
 
 pub(in crate::oracle) const RULE: &str = "snapshot traffic";
 

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use regex::Regex;
 
 use crate::base::{ClientId, Instant, ServerId, shortened};
-use crate::trace::{Assignment, ClientCall, ClientMessage, Event, Invocation, Loss, Sink};
+use crate::trace::internal::{Assignment, ClientCall, ClientMessage, Event, Invocation, Loss, Sink};
 
 /// Maximum number of different results of one operation, and of characters of a message.
 const RESULTS: usize = 256;

@@ -17,7 +17,7 @@ use crate::cluster::LabKind;
 use crate::lab::Test;
 use crate::runner::replicas::state::States;
 use crate::runner::run::play::FinalState;
-use crate::trace::{Event, Sink};
+use crate::trace::internal::{Event, Sink};
 
 /// What a replay has shown of a service.
 pub(super) struct ServiceRecord {

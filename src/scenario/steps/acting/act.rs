@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use super::play::{FOREVER, Player};
 use crate::base::{ControllerRequest, ServerId};
-use crate::cluster::{Slow, Stall, Step as Outcome};
+use crate::cluster::{Stall, Step as Outcome};
 use crate::scenario::steering::prefer;
 use crate::scenario::steps::names::ServerName;
 use crate::scenario::steps::servers::{Server, Servers};
 use crate::scenario::steps::services::or_first;
 use crate::scenario::steps::table::Step;
 use crate::scenario::steps::value::{Text, Time};
-use crate::trace::Operation;
+use crate::trace::{Operation, Slow};
 
 impl Player {
     /// Performs a step that contains no others.

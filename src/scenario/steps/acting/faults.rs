@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::play::Player;
 use crate::base::ServerId;
-use crate::cluster::{FaultGuard, Held, Paused, Slow, Slowdown, Step as Outcome, Temporary};
+use crate::cluster::{FaultGuard, Held, Paused, Slowdown, Step as Outcome, Temporary};
 use crate::net::Mishap;
 use crate::net::rules::{Duplicate, Lose, OneWay, SlowRequests};
 use crate::scenario::steering::revive_all;
@@ -15,6 +15,7 @@ use crate::scenario::steps::servers::{Direction, Servers, Sides};
 use crate::scenario::steps::value::{Network, Time};
 use crate::scenario::steps::words::Name;
 use crate::scenario::tester::Tester;
+use crate::trace::Slow;
 
 /// The active faults, except for servers that are down or cut off.
 #[derive(Default)]
@@ -126,14 +127,14 @@ impl Player {
     pub(in crate::scenario::steps) async fn cut(&self, direction: &Direction, name: Option<&FaultName>) -> Outcome {
         let cut = if direction.into { OneWay::Into } else { OneWay::OutOf };
         let servers = self.servers(&direction.servers).await?;
-        self.begin(name, || servers.into_iter().map(|server| self.t.cluster().inject(cut(server))).collect());
+        self.begin(name, || servers.into_iter().map(|server| self.t.cluster().add_fault(cut(server))).collect());
         Ok(())
     }
 
     pub(in crate::scenario::steps) async fn lose(&self, lost: &Lost, name: Option<&FaultName>) -> Outcome {
         let (cluster, messages) = (self.t.cluster(), self.messages(&lost.messages).await?);
         self.shared.faults.begin(name.map(|name| &name.0), || {
-            let fault = cluster.inject(Lose::new(messages, lost.next));
+            let fault = cluster.add_fault(Lose::new(messages, lost.next));
             match lost.next {
                 Some(count) => Fault::Temporary { _guard: cluster.until_sent(fault, messages, count) },
                 None => Fault::Rules { _guards: vec![fault] },
@@ -175,11 +176,11 @@ impl Player {
     }
 
     pub(in crate::scenario::steps) fn duplicate(&self, Share { per_thousand }: Share, name: Option<&FaultName>) {
-        self.begin(name, || vec![self.t.cluster().inject(Duplicate { per_thousand })]);
+        self.begin(name, || vec![self.t.cluster().add_fault(Duplicate { per_thousand })]);
     }
 
     pub(in crate::scenario::steps) fn delay(&self, Share { per_thousand }: Share, name: Option<&FaultName>) {
-        self.begin(name, || vec![self.t.cluster().inject(SlowRequests { per_thousand })]);
+        self.begin(name, || vec![self.t.cluster().add_fault(SlowRequests { per_thousand })]);
     }
 
     pub(super) async fn slow_down(

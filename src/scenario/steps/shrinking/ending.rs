@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::recorded::Writer;
 use crate::base::{Index, Instant, ServerId};
-use crate::cluster::{self, Action, LabKind, Recorded};
+use crate::cluster::internal::{Action, LabKind, Recorded};
 use crate::fact::Fact;
 use crate::scenario::steps::Steps;
 use crate::scenario::steps::servers::{Count, Role, Server, Servers};
@@ -49,9 +49,9 @@ impl Ending {
     }
 
     fn begins_with(self, entry: &Recorded) -> bool {
-        match entry.action() {
-            Some(Action::Agree(..)) => self == Ending::Agreement,
-            Some(Action::FindLeader) => matches!(self, Ending::Leader | Ending::NoLeader | Ending::SameTerm),
+        match entry.action {
+            Action::Agree(..) => self == Ending::Agreement,
+            Action::FindLeader => matches!(self, Ending::Leader | Ending::NoLeader | Ending::SameTerm),
             _ => false,
         }
     }
@@ -97,7 +97,7 @@ impl Writer {
     /// Submits the same commands, and checks the index of the last one. This index depends on all earlier commands, so
     /// each of them waits for the one before.
     fn agreements(&mut self, recording: &[Recorded], index: Index) {
-        self.repeat(recording.iter().filter(|entry| matches!(entry.action(), Some(Action::Stalling(_)))));
+        self.repeat(recording.iter().filter(|entry| matches!(entry.action, Action::Stalling(_))));
         let agreements: Vec<&Recorded> =
             recording.iter().filter(|entry| Ending::Agreement.begins_with(entry)).collect();
         let Some((last, earlier)) = agreements.split_last() else { return };
@@ -106,18 +106,23 @@ impl Writer {
     }
 
     fn check(&mut self, entry: &Recorded, index: Option<Index>) {
-        let Some(Action::Agree(command, count, retry)) = entry.action() else {
+        let Action::Agree(command, count, retry) = &entry.action else {
             return self.step(Step::ExpectLeader {});
         };
         let command = Some(self.value(command));
         let count = (*count < self.servers).then_some(Count::Some(*count));
         let index = index.map(value::Index);
-        self.step(Step::One { command, count, index, once: (*retry == cluster::Retry::Forbidden).then_some(Retry) });
+        self.step(Step::One {
+            command,
+            count,
+            index,
+            once: (*retry == crate::cluster::Retry::Forbidden).then_some(Retry),
+        });
     }
 
     /// Disconnects the leader by its role. With another seed, a number could leave it connected, and it may go on leading.
     fn no_leader(&mut self, rest: &[Recorded], end: Instant) {
-        let disconnected = |entry: &Recorded| match entry.action()? {
+        let disconnected = |entry: &Recorded| match &entry.action {
             Action::Disconnect(server) => Some((entry.at, *server)),
             _ => None,
         };

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::calls::Callers;
 use crate::base::{Command, Gid, Instant, Party, ServerId};
-use crate::cluster::{Action, Activity, LabKind, Recorded, Slow};
+use crate::cluster::internal::{Action, LabKind, Recorded};
 use crate::scenario::steps::block::Line;
 use crate::scenario::steps::messages::{CrashPoint, Filter, Lost, OneMessage, Share, Side};
 use crate::scenario::steps::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName};
@@ -14,15 +14,16 @@ use crate::scenario::steps::table::Step;
 use crate::scenario::steps::value::{Commands, Connecting, Network, Text, Time, Value};
 use crate::scenario::steps::words::Name;
 use crate::scenario::steps::{Steps, stalls};
+use crate::trace::Slow;
 
+use crate::net::internal::{Fault, Messages, Mishap};
 use crate::net::rules::OneWay;
-use crate::net::{Fault, Messages, Mishap};
 
 impl Steps {
     /// Returns these steps without random faults of the network. Instead, they begin with a step for each mishap that
     /// the network has drawn when it played them. Returns none if there was no such mishap.
     pub(crate) fn with_mishaps_of(&self, recording: &[Recorded]) -> Option<Steps> {
-        let drawn = recording.iter().filter_map(|entry| match entry.action()? {
+        let drawn = recording.iter().filter_map(|entry| match &entry.action {
             Action::Drawn(Fault::SingleCall(requests, number, mishap)) => {
                 Some(Line::in_group(entry.gid, spoil(requests, *number, *mishap)))
             }
@@ -92,32 +93,22 @@ impl Writer {
 
     /// Adds the steps for these entries of a recording.
     pub(super) fn repeat<'a>(&mut self, entries: impl IntoIterator<Item = &'a Recorded>) {
-        for Recorded { at, gid, activity } in entries {
+        for Recorded { at, gid, action } in entries {
             if std::mem::take(&mut self.callers.is_setting_up) {
                 self.now = *at;
             }
             self.gid = *gid;
-            match activity {
-                Activity::Action(action) => self.action(*at, action),
-                Activity::Invoke(client, invocation) => self.invocation(*at, *client, invocation),
-                Activity::Isolate(client) => self.isolate(*at, *client),
-                Activity::Transfer(server) => {
-                    self.wait_until(*at);
-                    self.step(Step::Transfer { server: (*server).into() });
-                }
-                Activity::SlowDown(number, server, what, time) => {
-                    self.wait_until(*at);
-                    self.slow_down(*number, *server, *what, *time);
-                }
-            }
+            self.action(*at, action);
         }
     }
 
     fn action(&mut self, at: Instant, action: &Action) {
-        if matches!(action, Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_)) {
-            return;
+        match action {
+            Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_) => {}
+            // These only wait if they become a step.
+            Action::Invoke(..) | Action::Isolate(_) => {}
+            _ => self.wait_until(at),
         }
-        self.wait_until(at);
         match action {
             Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_) => {}
             // The steps `leave`, `join` and `network` include these.
@@ -158,6 +149,10 @@ impl Writer {
                 let commands = Commands::This(self.value(command));
                 self.step(Step::Start { commands, servers: one(*server), index: None });
             }
+            Action::Invoke(client, invocation) => self.invocation(at, *client, invocation),
+            Action::Isolate(client) => self.isolate(at, *client),
+            Action::Transfer(server) => self.step(Step::Transfer { server: (*server).into() }),
+            Action::SlowDown(number, server, what, time) => self.slow_down(*number, *server, *what, *time),
             Action::Reach(client, servers) => self.reach(*client, servers),
             Action::Get(..) | Action::Put(..) | Action::Append(..) | Action::Configure(..) => self.operate(action),
         }

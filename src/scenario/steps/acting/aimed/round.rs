@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use super::trigger::{PATIENCE, Trigger};
 use crate::base::ServerId;
-use crate::cluster::{FaultGuard, Slow, Slowdown, Step as Outcome};
+use crate::cluster::{FaultGuard, Slowdown, Step as Outcome};
 use crate::net::Messages;
 use crate::net::rules::Lose;
 use crate::scenario::steering::until;
 use crate::scenario::steps::acting::play::Player;
 use crate::scenario::steps::value::Time;
 use crate::scenario::tester::Tester;
-use crate::trace::Event;
+use crate::trace::internal::{Event, Slow};
 use crate::trace::pairs::{DISTURBANCES, Pair, SITUATIONS};
 
 /// The pause between two calls while a round waits for their effect.
@@ -75,7 +75,7 @@ impl<'a> Round<'a> {
     }
 
     pub(super) fn lose(&self, messages: Messages) -> FaultGuard {
-        self.t.cluster().inject(Lose::new(messages, None))
+        self.t.cluster().add_fault(Lose::new(messages, None))
     }
 
     /// Cuts a server off from its peers. Clients still reach it, and lost calls fail at once.

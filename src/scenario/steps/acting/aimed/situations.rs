@@ -3,10 +3,10 @@
 use super::round::Round;
 use super::trigger::Trigger;
 use crate::base::ServerId;
-use crate::cluster::{Slow, Step as Outcome};
+use crate::cluster::Step as Outcome;
 use crate::net::Messages;
+use crate::trace::internal::{Event, RpcKind, Slow};
 use crate::trace::pairs::Situation;
-use crate::trace::{Event, RpcKind};
 
 fn accepting(event: &Event<'_>) -> Option<ServerId> {
     if let Event::CommandAccepted { server, .. } = event { Some(server.server) } else { None }

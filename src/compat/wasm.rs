@@ -1,0 +1,4 @@
+//! The part of `compat` that submissions have in WebAssembly.
+
+pub(crate) mod trace;
+mod variants;
