@@ -377,8 +377,9 @@ impl Source {
             [] => format!("`{}` takes none", name.get_ref()),
             names => format!("`{}` takes exactly: {}", name.get_ref(), names.join(", ")),
         };
-        let is_built_in = scenario::SCENARIOS.iter().any(|scenario| scenario.name == name.get_ref())
-            || matches!(script, Script::Rust(scenario) if scenario.lab().is_go_only());
+        let is_built_in =
+            scenario::BUILT_IN.iter().any(|(lab, known)| known.name == name.get_ref() && !lab.is_go_only())
+                || matches!(script, Script::Rust(scenario) if scenario.lab().is_go_only());
         let mut parameters = Parameters::new();
         for (name, value) in test.parameters.iter().flat_map(|parameters| parameters.get_ref()) {
             if !declared.contains(&name.get_ref().as_str()) {

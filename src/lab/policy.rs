@@ -12,7 +12,7 @@ use serde::de::{Deserializer, Error};
 use serde::{Deserialize, Serialize, Serializer};
 
 use super::{Conditions, Credit, Inspection, Points, Test};
-use crate::oracle::{LINEARIZABILITY, Rank, RuleSet, Stage};
+use crate::oracle::{Rank, RuleSet, Stage, VERSION_ORDER};
 use crate::scenario::Variant;
 
 /// A policy with a name. It provides what the teacher does not state.
@@ -270,7 +270,9 @@ impl Policy {
     pub(crate) fn failing(&self, test: &str) -> RuleSet {
         let races = of_rank(Rank::Race);
         match self.rules {
-            Some(FailingRules(RuleSet::NONE)) => RuleSet::ALL.only(&LINEARIZABILITY),
+            Some(FailingRules(RuleSet::NONE)) => {
+                RuleSet::ALL.filter(|rule| rule.is_linearizability).without(&[VERSION_ORDER])
+            }
             _ if !self.racing.contains(test) => self.rules().except(races),
             Some(stated) => stated.0,
             None => self.rules().and(races),

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::run::config::RunConfig;
 use super::run::run_result::Run;
-use super::scheduling::slice::Slice;
+use super::slice::Slice;
 use crate::base::Seed;
 use crate::lab::{Test, TestInfo};
 

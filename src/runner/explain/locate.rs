@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::location::{Found, Location, MOST};
 use super::reading::Reading;
 use super::replay::Replayed;
 use super::services::ServiceRecord;
@@ -13,6 +12,7 @@ use crate::base::{Instant, Seed};
 use crate::fact::{Fact, Value};
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
+use crate::runner::results::location::{Found, Location, MOST};
 use crate::runner::run::config::RunConfig;
 use crate::runner::run::determinism::Pulse;
 use crate::runner::run::outcome::{Finding, Outcome};

@@ -8,7 +8,6 @@
 //! | `reading` | Looks for steps, and turns them into locations |
 //! | `safety`, `lost`, `progress`, `duties` | Which steps explain which rule |
 //! | `services/` | Calls that do not return, and wrong results |
-//! | `location` | The result, and how a campaign keeps it |
 //! | `explanation` | The trace lines and the states around a failure |
 //! | `inevitable` | Finds the event after which a run had to fail |
 //! | `symptom` | The first wrong step that the evidence of a finding names |
@@ -17,7 +16,6 @@ mod duties;
 mod explanation;
 mod inevitable;
 mod locate;
-mod location;
 mod lost;
 mod progress;
 mod reading;
@@ -37,8 +35,6 @@ pub use explanation::{Explanation, LastLines, Later, explain};
 pub use inevitable::Inevitable;
 pub use locate::finding_behind;
 pub(crate) use locate::{LineFinder, loss_behind};
-pub(crate) use location::{Found, Search};
-pub use location::{Location, Locations};
 
 /// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block
 /// when it is played again. So another thread plays it, and this one can stop waiting.

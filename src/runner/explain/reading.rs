@@ -1,10 +1,10 @@
 //! Looks for steps of a run, and turns them into locations.
 
-use super::location::Location;
 use super::services::ServiceRecord;
 use super::steps::{Shown, Step};
 use crate::base::{Incarnation, Instant, ServerId};
 use crate::fact::{CallId, Text};
+use crate::runner::results::location::Location;
 use crate::sources::Listing;
 use crate::trace::{Argument, Effect, Heard, RpcKind, Stack, Variable};
 

@@ -8,12 +8,12 @@ use std::thread;
 use std::time::Duration;
 
 use super::locate::LineFinder;
-use super::location::Search;
 use super::services::ServiceRecord;
 use super::steps::{Step, Steps};
 use crate::base::{Instant, Seed};
 use crate::lab::Test;
 use crate::oracle::Subject;
+use crate::runner::results::location::Search;
 use crate::runner::run::outcome::Finding;
 use crate::runner::run::play::play_until;
 use crate::runner::run::run_result::{Patience, Run};

@@ -7,12 +7,12 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::consequence::DEADLOCK;
+use super::location::Location;
 use super::summary::Summary;
 use super::symptoms::{Kind, Symptom};
 use crate::fact::Fact;
 use crate::oracle::{Rank, Subject, properties};
-use crate::runner::explain::Location;
+use crate::runner::run::consequence::DEADLOCK;
 
 /// One mistake, as far as raftlab can tell.
 pub(crate) struct Problem<'a> {

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::diagnosis::Problem;
+use super::location::Location;
 use super::rate::runs_to_confirm;
 use super::summary::Summary;
 use super::symptoms::Symptom;
 use crate::oracle::{RuleSet, rule_named};
-use crate::runner::explain::Location;
 
 /// What has become of a mistake.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -6,19 +6,19 @@
 //! | `rate` | the confidence bound of a failure rate |
 //! | `histogram` | a compact histogram |
 //! | `summary` | sums up all runs of a campaign |
-//! | `consequence` | which findings of a run can follow from another one |
 //! | `symptoms` | counts the findings of a campaign by kind |
 //! | `diagnosis` | the mistakes behind the symptoms, in the order in which to fix them |
 //! | `fixes` | compares these mistakes with those of the last campaign |
 //! | `cause` | groups the outcomes of failed runs, for programs and for grades |
 //! | `broken` | the rules that were broken in a campaign |
+//! | `location` | the source lines of findings, and how a campaign keeps them |
 
 pub(super) mod broken;
 pub(super) mod cause;
-pub(super) mod consequence;
 pub(super) mod diagnosis;
 pub(super) mod fixes;
 pub(super) mod histogram;
+pub(super) mod location;
 pub(super) mod rate;
 pub(super) mod scoring;
 pub(super) mod summary;

@@ -5,7 +5,7 @@
 use super::summary::Summary;
 use crate::fact::Fact;
 use crate::lab::{Charge, Grading, Policy, Preset, Seeds, TestInfo, Visibility};
-use crate::oracle::{LINEARIZABILITY, Rule, RuleSet, rule_named};
+use crate::oracle::{Rule, RuleSet, VERSION_ORDER, rule_named};
 use crate::runner::campaign::RunResult;
 use crate::runner::run::outcome::{Finding, Outcome, UNDECIDED};
 use crate::runner::run::run_result::Run;
@@ -106,7 +106,9 @@ impl Policy {
         match finding.rule_behind() {
             Some(rule) => failing.has(rule.name) && rule.severity_in(test.stage()).is_error(),
             // The course's tester accepts a history whose check takes too long.
-            None if finding.rule == UNDECIDED => !failing.only(&LINEARIZABILITY).is_empty(),
+            None if finding.rule == UNDECIDED => {
+                !failing.filter(|rule| rule.is_linearizability).without(&[VERSION_ORDER]).is_empty()
+            }
             None => true,
         }
     }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::broken::{BrokenRule, BrokenRules};
 use super::cause::{Cause, Causes, Group};
 use super::histogram::Histogram;
+use super::location::{Location, Locations};
 use super::rate::failure_rate_upper_95;
 use super::symptoms::Symptoms;
 use crate::base::Seed;
@@ -14,7 +15,6 @@ use crate::lab::TestInfo;
 use crate::oracle::{Rule, Shown, rules, severity};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
-use crate::runner::explain::{Location, Locations};
 use crate::runner::run::outcome::Finding;
 use crate::trace::Digest;
 

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::consequence::parent;
 use crate::base::Instant;
 use crate::fact::race_in;
 use crate::oracle::{Rank, properties};
 use crate::runner::campaign::RunResult;
+use crate::runner::run::consequence::parent;
 use crate::runner::run::outcome::Finding;
 
 /// What findings of the same kind share.

@@ -12,9 +12,9 @@ use super::determinism::{self, Pulse};
 use super::play::play;
 use super::run_result::Run;
 use super::suspects::Suspects;
+use super::traces::{Recorded, Recording};
 use crate::base::Seed;
 use crate::lab::Test;
-use crate::runner::storage::traces::{Recorded, Recording};
 use crate::trace::{Folded, TextSink};
 
 /// A run to play.

@@ -17,15 +17,20 @@
 //! | `determinism` | compares two plays of the same run |
 //! | `suspects` | places in the sources that can make runs nondeterministic |
 //! | `finding_line` | the finding of a failed run in its trace |
+//! | `consequence` | which findings of a run can follow from another one |
+//! | `traces` | the folder in which runs store their traces |
+//! | `migrate` | converts the results and traces of earlier formats |
 
 pub(super) mod attempt;
 pub(super) mod blocked;
 pub(super) mod conclusion;
 pub(super) mod config;
+pub(super) mod consequence;
 pub(super) mod determinism;
 pub(super) mod finding_line;
 pub(super) mod goroutines;
 pub(super) mod member;
+pub(super) mod migrate;
 pub(super) mod outcome;
 pub(super) mod panics;
 pub(super) mod parts;
@@ -33,4 +38,5 @@ pub(super) mod play;
 pub(super) mod referee;
 pub(super) mod run_result;
 pub(super) mod suspects;
+pub(super) mod traces;
 pub(super) mod verdict;

@@ -1,10 +1,10 @@
 //! Turns the findings of a run into its two verdicts: that of the course's tester, and its outcome with raftlab's rules.
 
+use super::consequence::parent;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::lab::Test;
 use crate::oracle::{RuleSet, VERSION_ORDER, properties};
-use crate::runner::results::consequence::parent;
 use crate::scenario::Variant;
 
 /// Returns the rules that watch a run. Where the course's tester checks linearizability, no option turns that off.

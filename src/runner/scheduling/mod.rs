@@ -10,7 +10,6 @@
 //! | `board`, `watch` | detect runs that are stuck |
 //! | `stopwatch` | measures real time while raftlab can run |
 //! | `child` | waits for child processes, and limits them |
-//! | `slice` | splits a campaign between several machines |
 //! | `watched` | plays one run and watches it from another thread |
 
 pub(super) mod board;
@@ -20,7 +19,6 @@ pub(super) mod engine;
 pub(super) mod schedule;
 pub(super) mod search;
 pub(super) mod session;
-pub(super) mod slice;
 pub(super) mod stop;
 pub(super) mod stopwatch;
 pub(super) mod watch;

@@ -21,8 +21,8 @@ use crate::runner::results::summary::Summary;
 use crate::runner::run::attempt::{Played, PreparedRun};
 use crate::runner::run::run_result::Run;
 use crate::runner::run::suspects::Suspects;
+use crate::runner::run::traces::TraceFolder;
 use crate::runner::storage::progress::Progress;
-use crate::runner::storage::traces::TraceFolder;
 
 /// Number of instructions from which a first run is not repeated. A solution in Go has no way to depend on more than the seed,
 /// so this check is only worth a little time there. One in Rust counts no instructions.

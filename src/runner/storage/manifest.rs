@@ -14,7 +14,7 @@ use crate::oracle::RuleSet;
 use crate::runner::campaign::CampaignSpec;
 use crate::runner::ending::Ending;
 use crate::runner::results::summary::Summary;
-use crate::runner::scheduling::slice::Slice;
+use crate::runner::slice::Slice;
 use crate::trace::Digest;
 
 /// The part of `campaign.json` that never changes. Files without it have format 1.
@@ -74,7 +74,7 @@ pub struct TestPlan {
 
 impl Manifest {
     /// The version of the files of a campaign. If their form changes, for example because a kind of fact has another
-    /// name, increase it, and convert the earlier form in `migrate.rs`.
+    /// name, increase it, and convert the earlier form in `run/migrate.rs`.
     pub const FORMAT: u32 = 3;
 
     /// Describes a campaign that tests `implementation`. `options` are the command-line options that select the same

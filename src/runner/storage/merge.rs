@@ -9,7 +9,7 @@ use super::store::{Store, StoreError, StoredCampaign};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
 use crate::runner::results::summary::Summary;
-use crate::runner::scheduling::slice::Slice;
+use crate::runner::slice::Slice;
 use crate::trace::Digest;
 
 /// The merged slices of one campaign.

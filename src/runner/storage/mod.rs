@@ -2,8 +2,6 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `migrate` | converts earlier formats |
-//! | `traces` | the folder in which runs store their traces |
 //! | `record` | the JSON form of a run |
 //! | `files` | writes files atomically |
 //! | `manifest` | describes a campaign in its folder |
@@ -14,8 +12,8 @@
 pub(super) mod files;
 pub(super) mod manifest;
 pub(super) mod merge;
-pub(super) mod migrate;
 pub(super) mod progress;
 pub(super) mod record;
 pub(super) mod store;
-pub(super) mod traces;
+
+pub(super) use super::run::migrate;

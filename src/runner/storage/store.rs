@@ -13,12 +13,13 @@ use super::files::{remove_unfinished, write_whole};
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
-use super::traces::traces_in;
 use crate::lab::{TestInfo, read_text, utf8};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
-use crate::runner::explain::Locations;
+use crate::runner::results::location::Locations;
 use crate::runner::results::summary::Summary;
+use crate::runner::run::migrate;
+use crate::runner::run::traces::traces_in;
 
 /// The file that describes the campaign.
 pub(crate) const MANIFEST: &str = "campaign.json";
@@ -342,7 +343,7 @@ impl StoredCampaign {
         let record = match self.manifest.format {
             Manifest::FORMAT => serde_json::from_slice(&line),
             _ => serde_json::from_slice(&line)
-                .and_then(|old| serde_json::from_slice(super::migrate::record(old).to_string().as_bytes())),
+                .and_then(|old| serde_json::from_slice(migrate::record(old).to_string().as_bytes())),
         };
         let record: Record = record.map_err(|error| format!("this is not a result: {error}"))?;
         let (test, iteration) = (self.test(&record)?, record.iteration);

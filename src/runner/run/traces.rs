@@ -201,7 +201,7 @@ fn stored_in(folder: &Path) -> (u64, u64) {
 }
 
 /// Returns the traces that [`TraceFolder::store`] has written to a campaign's folder.
-pub(super) fn traces_in(folder: &Path) -> Vec<PathBuf> {
+pub(in crate::runner) fn traces_in(folder: &Path) -> Vec<PathBuf> {
     let entries = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten();
     let tests = entries(folder).filter(|test| test.file_type().is_ok_and(|kind| kind.is_dir()));
     let files = tests.flat_map(|test| entries(&test.path()));

@@ -3,11 +3,11 @@
 //! Coming later is not enough: a leader that beats too often breaks its rule in the first second of every run, and causes
 //! none of the later findings. So the subjects of both findings must fit, too.
 
+use super::outcome::Finding;
 use crate::lab::TestInfo;
 use crate::oracle::Subject::{self, Applying, Persistence, Progress, Service, Sizes, Traffic};
 use crate::oracle::goroutines::CHANGED_COMMAND;
 use crate::oracle::{Properties, Rank, properties};
-use crate::runner::run::outcome::Finding;
 
 /// The name of the finding for servers that wait for each other.
 pub(crate) const DEADLOCK: &str = "deadlock";

@@ -10,7 +10,7 @@ use crate::sources::Listing;
 
 /// Maximum number of characters of each text, and of locations of a finding.
 const TEXT: usize = 300;
-pub(super) const MOST: usize = 4;
+pub(in crate::runner) const MOST: usize = 4;
 
 /// Maximum number of notes on a finding.
 const NOTES: usize = 6;
