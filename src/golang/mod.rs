@@ -8,8 +8,9 @@
 //! |---|---|
 //! | Finding a [`Solution`] and its [`Edition`] | `find` |
 //! | Compiling it | `build` |
+//! | Making the result faster when it is loaded | `optimise` |
 //! | Running its servers and clerks | `run` |
-//! | Reading their state | `inspect` |
+//! | Reading their state | `inspect`, with `memory.rs` |
 //! | Watching and stalling their goroutines | `monitor` |
 //! | Measuring which statements run | `coverage` |
 //! | The Go module that the build adds | `guest` |
@@ -36,7 +37,11 @@ mod inspect;
 #[cfg(feature = "go")]
 mod load;
 #[cfg(feature = "go")]
+mod memory;
+#[cfg(feature = "go")]
 mod monitor;
+#[cfg(feature = "go")]
+mod optimise;
 #[cfg(feature = "go")]
 mod run;
 

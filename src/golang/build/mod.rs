@@ -13,7 +13,6 @@
 //! | `overlay` | how Go gets the changed files |
 //! | `other_systems` | packages that have no files for WASI |
 //! | `sealed` | notices damage in the caches |
-//! | `optimise` | makes the result faster when it is loaded |
 //! | `adapter` | collects the files of a library instead |
 //! | `settings` | `raftlab.toml` |
 //! | `list`, `vet` | run `go list` and `go vet` |
@@ -27,7 +26,6 @@ pub(super) mod guest;
 pub(super) mod leftovers;
 pub(super) mod libraries;
 mod list;
-pub(super) mod optimise;
 mod other_systems;
 mod overlay;
 mod paths;

@@ -1,6 +1,6 @@
 //! Marks the executed parts of functions, without using fuel.
 //!
-//! Each target of a function's jump table begins a part; `build/optimise/jumps.rs` shows this table. A probe at its start sets a
+//! Each target of a function's jump table begins a part; `optimise/jumps.rs` shows this table. A probe at its start sets a
 //! global variable. Its two instructions are free, so the program's own instructions of these kinds get a costly one beside
 //! them.
 
@@ -14,8 +14,8 @@ use wasmparser::{BinaryReaderError, FunctionBody, KnownCustom, Name, Operator, P
 use wasmtime::{Instance, OperatorCost, Store};
 
 use super::assembly::Assembly;
-use crate::golang::build::optimise::outline::{Change, Outline, encoded};
-use crate::golang::build::optimise::rewrite::{apply, with_entries};
+use crate::golang::optimise::outline::{Change, Outline, encoded};
+use crate::golang::optimise::rewrite::{apply, with_entries};
 
 #[derive(Default)]
 pub(in crate::golang) struct Probes {

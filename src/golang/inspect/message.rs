@@ -5,7 +5,7 @@ use super::log::{Number, natural};
 use super::state::State;
 use super::value::{Memory, Values};
 use crate::base::{Index, ServerId, Term};
-use crate::golang::run::memory::slice;
+use crate::golang::memory::slice;
 use crate::trace::{Argument, Description, ReplyDescription, Role, RpcKind};
 
 /// Where a message is, as `host.Message` tells it.

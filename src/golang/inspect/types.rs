@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::maps::Map;
 use super::value::pointer;
-use crate::golang::run::memory::slice;
+use crate::golang::memory::slice;
 
 /// Offsets in the description of each type. What follows depends on the kind.
 const POINTER_BYTES: u32 = 8;

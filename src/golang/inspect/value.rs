@@ -4,7 +4,7 @@ use std::hash::Hasher as _;
 
 use super::fields::{Field, Kind};
 use super::maps::Map;
-use crate::golang::run::memory::{long, slice};
+use crate::golang::memory::{long, slice};
 
 /// One step from an address to the next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

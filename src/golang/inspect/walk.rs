@@ -6,7 +6,7 @@ use std::hash::Hasher as _;
 use super::types::{Shape, Type, Types};
 use super::value::{integer, pointer};
 use crate::base::shortened;
-use crate::golang::run::memory::slice;
+use crate::golang::memory::slice;
 
 /// Maximum number of nested values, and of values in one walk.
 const DEPTH: usize = 24;

@@ -1,8 +1,10 @@
 //! The functions through which a program reports to its monitor. Each gets only the stack pointer.
 
+use std::cell::RefMut;
 use std::sync::Arc;
+use std::time::Duration;
 
-use wasmtime::{Error, Linker, Result};
+use wasmtime::{Caller, Error, Linker, Result};
 
 use super::Monitor;
 use super::goroutine::Operation;
@@ -10,18 +12,29 @@ use super::journal::TAKING;
 use super::races::{ACQUIRES, FORGETS, RELEASES};
 use super::shadow::Kind;
 use super::stack::{Runtime, Stack};
-use super::symbols::Symbols;
+use super::symbols::{Code, Symbols};
 use crate::fact::Fact;
-use crate::golang::run::guest::{Guest, Mailbox};
-use crate::golang::run::memory::{Call, open, write};
+use crate::golang::memory::write;
 use crate::oracle::goroutines::CHANGED_COMMAND;
 
 /// The module whose functions Go calls in this way.
 const MODULE: &str = "gojs";
 
+/// What the hooks need from the instance that owns the monitor.
+pub(in crate::golang) trait Monitored: Sized + 'static {
+    /// Returns the memory of the calling instance, and the instance.
+    fn enter<'a>(call: &'a mut Caller<'_, Self>) -> Result<(&'a mut [u8], &'a Self)>;
+    fn monitor(&self) -> RefMut<'_, Monitor>;
+    fn code(&self) -> &Code;
+    /// Returns how long the calling goroutine stalls. Only the instance knows when a stall would disturb raftlab itself.
+    fn stall(&self, stack: Stack<'_>) -> Option<Duration>;
+    /// Returns how long a goroutine that has waited for a mutex needs to get the processor.
+    fn wake_up_time(&self, goroutine: u32) -> Option<Duration>;
+}
+
 /// Lets programs call these functions.
-pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
-    linker.func_wrap(MODULE, "begin", begin)?;
+pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<()> {
+    linker.func_wrap(MODULE, "begin", begin::<G>)?;
     // Like Go's own detector, these only watch the first byte of a variable.
     tells(linker, "read", |monitor, stack| monitor.access(stack, 1, Kind::Read))?;
     tells(linker, "write", |monitor, stack| monitor.access(stack, 1, Kind::Write))?;
@@ -79,36 +92,36 @@ pub(in crate::golang) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     })?;
     tells(linker, "unregistered", Monitor::unregistered)?;
     tells(linker, "survives", Monitor::survives)?;
-    linker.func_wrap(MODULE, "lower_case", |mut call: Call<'_>, pointer: u32| {
-        let (memory, guest) = open(&mut call)?;
-        let monitor = &mut guest.open().monitor;
-        monitor.lower_case(Stack::at(memory, pointer, monitor.runtime), &guest.code);
+    linker.func_wrap(MODULE, "lower_case", |mut call: Caller<'_, G>, pointer: u32| {
+        let (memory, guest) = G::enter(&mut call)?;
+        let monitor = &mut *guest.monitor();
+        monitor.lower_case(Stack::at(memory, pointer, monitor.runtime), guest.code());
         Ok(())
     })?;
-    asks(linker, "spawn", 2, |mailbox, stack| mailbox.monitor.spawn(stack.argument(0), stack.argument(1)).into())?;
-    asks(linker, "stall", 1, |mailbox, stack| {
+    asks(linker, "spawn", 2, |guest, stack| guest.monitor().spawn(stack.argument(0), stack.argument(1)).into())?;
+    asks(linker, "stall", 1, |guest, stack| {
         if Operation::of(stack.argument(0)) == Operation::Go {
-            let child = mailbox.monitor.last_id;
-            mailbox.monitor.record_in_journal(|journal, symbols| journal.spawned(stack, child, symbols));
+            let child = guest.monitor().last_id;
+            guest.monitor().record_in_journal(|journal, symbols| journal.spawned(stack, child, symbols));
         }
         let time = match Operation::of(stack.argument(0)) {
-            Operation::Woken => mailbox.wake_up_time(stack.goroutine),
-            _ => mailbox.for_stall(stack.memory).and_then(|(monitor, is_locked)| monitor.stall(stack, is_locked)),
+            Operation::Woken => guest.wake_up_time(stack.goroutine),
+            _ => guest.stall(stack),
         };
         time.unwrap_or_default().as_nanos() as u64
     })?;
-    asks(linker, "stall_more", 0, |mailbox, stack| mailbox.monitor.stall_more(stack).as_nanos() as u64)
+    asks(linker, "stall_more", 0, |guest, stack| guest.monitor().stall_more(stack).as_nanos() as u64)
 }
 
 /// Defines a function without a result.
-fn tells(
-    linker: &mut Linker<Guest>,
+fn tells<G: Monitored>(
+    linker: &mut Linker<G>,
     name: &str,
     hook: impl Fn(&mut Monitor, Stack<'_>) + Send + Sync + 'static,
 ) -> Result<()> {
-    let function = move |mut call: Call<'_>, pointer: u32| -> Result<()> {
-        let (memory, guest) = open(&mut call)?;
-        let monitor = &mut guest.open().monitor;
+    let function = move |mut call: Caller<'_, G>, pointer: u32| -> Result<()> {
+        let (memory, guest) = G::enter(&mut call)?;
+        let monitor = &mut *guest.monitor();
         monitor.record_in_journal(|journal, _| journal.poll(memory));
         hook(monitor, Stack::at(memory, pointer, monitor.runtime));
         Ok(())
@@ -117,28 +130,28 @@ fn tells(
 }
 
 /// Defines a function whose result follows this many arguments on the stack.
-fn asks(
-    linker: &mut Linker<Guest>,
+fn asks<G: Monitored>(
+    linker: &mut Linker<G>,
     name: &str,
     arguments: u32,
-    hook: fn(&mut Mailbox, Stack<'_>) -> u64,
+    hook: fn(&G, Stack<'_>) -> u64,
 ) -> Result<()> {
-    let function = move |mut call: Call<'_>, pointer: u32| {
-        let (memory, guest) = open(&mut call)?;
-        let mailbox = &mut *guest.open();
-        let result = hook(mailbox, Stack::at(memory, pointer, mailbox.monitor.runtime));
+    let function = move |mut call: Caller<'_, G>, pointer: u32| {
+        let (memory, guest) = G::enter(&mut call)?;
+        let runtime = guest.monitor().runtime;
+        let result = hook(guest, Stack::at(memory, pointer, runtime));
         write(memory, pointer.saturating_add(8 + 8 * arguments), &result.to_le_bytes())
     };
     linker.func_wrap(MODULE, name, function).map(drop)
 }
 
-fn begin(mut call: Call<'_>, pointer: u32) -> Result<()> {
-    let (memory, guest) = open(&mut call)?;
+fn begin<G: Monitored>(mut call: Caller<'_, G>, pointer: u32) -> Result<()> {
+    let (memory, guest) = G::enter(&mut call)?;
     let [header, running, id_offset, function_data, data_end] =
         [0, 1, 2, 3, 4].map(|place| Stack::at(memory, pointer, Runtime::default()).argument(place));
     let symbols =
-        guest.code.symbols.get_or_init(|| Symbols::read(memory, header, function_data, &guest.code).map(Arc::new));
-    let monitor = &mut guest.open().monitor;
+        guest.code().symbols.get_or_init(|| Symbols::read(memory, header, function_data, guest.code()).map(Arc::new));
+    let monitor = &mut *guest.monitor();
     monitor.symbols = symbols.clone().ok_or_else(|| Error::msg("raftlab cannot read the symbols of this Go"))?;
     monitor.runtime = Runtime { running, id_offset };
     monitor.variables.end = data_end;

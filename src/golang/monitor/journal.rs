@@ -15,7 +15,7 @@ use super::symbols::{Line, Symbols};
 use super::waits::Waits;
 use crate::base::Instant;
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
-use crate::golang::run::memory::word;
+use crate::golang::memory::word;
 use crate::trace::{self, Act, Argument, Effect, Heard, History, ReplyDescription, Variable};
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.

@@ -43,6 +43,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::goroutine::{Goroutine, Id};
 pub(super) use self::journal::Journal;
 pub(super) use self::service::ServiceLog;
+pub(super) use self::stack::Stack;
 use self::symbols::{LineId, Symbols};
 pub(super) use self::variables::{PackageVariables, WrittenByServers};
 use crate::base::{ClientId, Incarnation, Instant};

@@ -21,8 +21,8 @@ impl Runtime {
 
 /// The stack at a call. It begins with the return address, which the arguments follow.
 #[derive(Clone, Copy)]
-pub(super) struct Stack<'a> {
-    pub(super) memory: &'a [u8],
+pub(in crate::golang) struct Stack<'a> {
+    pub(in crate::golang) memory: &'a [u8],
     pointer: u32,
     /// The running goroutine, or 0 if the scheduler has called.
     pub(super) goroutine: Id,

@@ -116,7 +116,7 @@ impl Stalls {
 
 impl Monitor {
     /// Returns how long a goroutine stalls before an operation. `is_locked` tells whether Raft's lock is held.
-    pub(super) fn stall(&mut self, stack: Stack<'_>, is_locked: impl Fn() -> bool) -> Option<Duration> {
+    pub(in crate::golang) fn stall(&mut self, stack: Stack<'_>, is_locked: impl Fn() -> bool) -> Option<Duration> {
         let operation = Operation::of(stack.argument(0));
         let line =
             if operation == Operation::Call { stack.line(&self.symbols) } else { stack.own_line(&self.symbols) }?;

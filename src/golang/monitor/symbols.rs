@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::pattern;
-use crate::golang::run::memory::word;
+use crate::golang::memory::word;
 use crate::sources::Listing;
 
 /// The position of a line in [`Symbols`]. 0 is an unknown line.

@@ -4,10 +4,10 @@ use bytes::Bytes;
 use wasmtime::{Linker, Result};
 
 use super::frame::{self, Deed, Frame};
-use super::guest::Guest;
-use super::memory::{Call, open, outside, slice, text, write};
+use super::guest::{Call, Guest, open};
 use crate::api::{ApplyMsg, Started};
 use crate::base::Command;
+use crate::golang::memory::{outside, slice, text, write};
 
 const RAFTLAB: &str = "raftlab";
 

@@ -11,11 +11,11 @@ use super::native::{MEMORY, Native, Usage};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::build::compile::Compiled;
-use crate::golang::build::optimise::detector::SWITCH;
 use crate::golang::coverage::Measurement;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
+use crate::golang::optimise::detector::SWITCH;
 use crate::lab::Year;
 use crate::sources::Listing;
 

@@ -6,13 +6,13 @@
 use std::cell::RefMut;
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
-use wasmtime::Memory;
+use wasmtime::{Caller, Error, Memory, Result};
 
 use super::clock::Clock;
-use super::frame::{Call, Deed, Frame, Kind};
-use super::memory::Extent;
+use super::frame::{self, Deed, Frame, Kind};
 use super::output::Output;
 use super::questions::Questions;
 use super::shared::Shared;
@@ -21,8 +21,9 @@ use crate::api::ServerState;
 use crate::base::{Index, Instant, Random};
 use crate::golang::inspect::record::Recorder;
 use crate::golang::inspect::{Glass, Layout, State, Whereabouts};
-use crate::golang::monitor::Monitor;
+use crate::golang::monitor::hooks::Monitored;
 use crate::golang::monitor::symbols::Code;
+use crate::golang::monitor::{Monitor, Stack};
 
 /// The state of a server whose goroutines all wait.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -142,28 +143,6 @@ impl Mailbox {
         self.allowance = if self.was_overloaded { self.frames.len().max(1) } else { 1 };
     }
 
-    /// Returns the monitor, and a function that tells whether Raft's lock is held. Returns none while a stall would disturb
-    /// raftlab itself.
-    pub(in crate::golang) fn for_stall(&mut self, memory: &[u8]) -> Option<(&mut Monitor, impl Fn() -> bool)> {
-        let is_free = !self.hurries && !self.questions.is_open && self.clock.stopped.is_none();
-        let (layout, at, state) = (self.glass.layout.as_ref(), self.whereabouts, &self.state);
-        // Without a mutex, any change can be a part of a larger one.
-        let has_changed = move |layout: &Layout| {
-            let mut now = state.clone();
-            layout.read(memory, &at, false, &mut now);
-            (now.inspection, now.turn(), &now.progress) != (state.inspection, state.turn(), &state.progress)
-        };
-        let is_locked = move || {
-            layout.is_some_and(|layout| layout.is_locked(memory, at.root).unwrap_or_else(|| has_changed(layout)))
-        };
-        is_free.then_some((&mut self.monitor, is_locked))
-    }
-
-    /// Returns how long a goroutine that has waited for a mutex needs to get the processor.
-    pub(in crate::golang) fn wake_up_time(&mut self, goroutine: u32) -> Option<std::time::Duration> {
-        (!self.hurries && self.clock.stopped.is_none()).then(|| self.monitor.wake_up_time(goroutine))?
-    }
-
     /// Returns whether the step has to end now, because the server's goroutines never all wait.
     pub(super) fn interrupts(&mut self, fuel: u64) -> bool {
         self.is_overloaded = !self.hurries && self.clock.is_overdue(fuel, self.was_overloaded);
@@ -241,7 +220,7 @@ impl Mailbox {
 
     /// Records an action.
     pub(super) fn does(&mut self, deed: Deed) {
-        if let Deed::Called(Call { args: bytes, .. }) | Deed::Answered { reply: bytes, .. } = &deed {
+        if let Deed::Called(frame::Call { args: bytes, .. }) | Deed::Answered { reply: bytes, .. } = &deed {
             self.clock.copies(bytes.len());
         }
         match &deed {
@@ -326,4 +305,80 @@ impl Guest {
     pub(in crate::golang) fn open(&self) -> RefMut<'_, Mailbox> {
         self.mailbox.borrow_mut()
     }
+}
+
+impl Monitored for Guest {
+    #[inline]
+    fn enter<'a>(call: &'a mut Call<'_>) -> Result<(&'a mut [u8], &'a Guest)> {
+        open(call)
+    }
+
+    #[inline]
+    fn monitor(&self) -> RefMut<'_, Monitor> {
+        RefMut::map(self.open(), |mailbox| &mut mailbox.monitor)
+    }
+
+    fn code(&self) -> &Code {
+        &self.code
+    }
+
+    fn stall(&self, stack: Stack<'_>) -> Option<Duration> {
+        let mailbox = &mut *self.open();
+        if mailbox.hurries || mailbox.questions.is_open || mailbox.clock.stopped.is_some() {
+            return None;
+        }
+        let (layout, at, state) = (mailbox.glass.layout.as_ref(), mailbox.whereabouts, &mailbox.state);
+        // Without a mutex, any change can be a part of a larger one.
+        let has_changed = move |layout: &Layout| {
+            let mut now = state.clone();
+            layout.read(stack.memory, &at, false, &mut now);
+            (now.inspection, now.turn(), &now.progress) != (state.inspection, state.turn(), &state.progress)
+        };
+        let is_locked = move || {
+            layout.is_some_and(|layout| layout.is_locked(stack.memory, at.root).unwrap_or_else(|| has_changed(layout)))
+        };
+        mailbox.monitor.stall(stack, is_locked)
+    }
+
+    fn wake_up_time(&self, goroutine: u32) -> Option<Duration> {
+        let mailbox = &mut *self.open();
+        (!mailbox.hurries && mailbox.clock.stopped.is_none()).then(|| mailbox.monitor.wake_up_time(goroutine))?
+    }
+}
+
+/// The caller's context in a function that raftlab provides.
+pub(super) type Call<'a> = Caller<'a, Guest>;
+
+/// Returns the server's memory.
+pub(super) fn memory(call: &Call<'_>) -> Result<Memory> {
+    call.data().memory.ok_or_else(|| Error::msg("the program has no memory"))
+}
+
+/// The address and the size of a server's memory.
+#[derive(Clone, Copy)]
+pub(super) struct Extent {
+    address: usize,
+    size: usize,
+}
+
+/// Returns the bytes of the server's memory, and the state that it shares with raftlab.
+#[inline]
+#[expect(unsafe_code, reason = "looking up the memory is a large part of each call from WebAssembly")]
+pub(super) fn open<'a>(call: &'a mut Call<'_>) -> Result<(&'a mut [u8], &'a Guest)> {
+    let Extent { address, size } = match call.data().bytes {
+        Some(extent) => extent,
+        None => locate(call)?,
+    };
+    // SAFETY: A memory only moves or changes its size when it grows. The store's limiter is asked before that, and forgets
+    // the extent. While `call` is borrowed, the program does not run, and nothing else can reach its memory.
+    let bytes = unsafe { std::slice::from_raw_parts_mut(std::ptr::with_exposed_provenance_mut(address), size) };
+    Ok((bytes, call.data()))
+}
+
+#[cold]
+fn locate(call: &mut Call<'_>) -> Result<Extent> {
+    let memory = memory(call)?;
+    let extent = Extent { address: memory.data_ptr(&*call).expose_provenance(), size: memory.data_size(&*call) };
+    call.data_mut().bytes = Some(extent);
+    Ok(extent)
 }

@@ -5,7 +5,7 @@
 //! | Native code, and the loaded programs | `native`, `engine`, `programs` |
 //! | One instance of a program | `instance`, with `output`, `reporter` and `death` |
 //! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions`, `shared` and `thread_cell` |
-//! | Functions that it calls | `wasi` and `door`, with `memory` |
+//! | Functions that it calls | `wasi` and `door` |
 //! | Its messages | `messages`, with `names` and `words` |
 //! | What raftlab reads from its memory, and the run that shows how | `observed`; `calibration` |
 //! | One life of a server, and the tester's calls to it | `server`, `remote` |
@@ -20,7 +20,6 @@ pub(super) mod frame;
 pub(super) mod guest;
 mod instance;
 pub(super) mod labs;
-pub(super) mod memory;
 mod messages;
 pub(super) mod names;
 pub(super) mod native;

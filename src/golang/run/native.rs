@@ -14,8 +14,8 @@ use wasmtime::{
 
 use super::guest::Guest;
 use super::{door, wasi};
-use crate::golang::build::optimise::rewrite::{Calls, rewrite};
 use crate::golang::coverage::probes::Probes;
+use crate::golang::optimise::rewrite::{Calls, rewrite};
 use crate::trace::Digest;
 
 /// Number of instances of a program for each run that is played at the same time. The largest run has three groups of
@@ -130,7 +130,7 @@ impl Source {
 }
 
 fn config(cache: &Path, compiler: Strategy, has_probes: bool) -> Config {
-    // Only Cranelift can charge for each byte. `build/optimise/jumps.rs` needs these instructions to be free.
+    // Only Cranelift can charge for each byte. `optimise/jumps.rs` needs these instructions to be free.
     let mut cost = OperatorCost::default();
     (cost.MemoryCopy, cost.MemoryFill, cost.MemoryGrow) = (0, 0, 0);
     (cost.variable.memory_copy_per_byte, cost.variable.memory_fill_per_byte) = (0, 0);

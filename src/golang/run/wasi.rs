@@ -10,8 +10,8 @@ use wasmtime::{Error, ExternType, Linker, Module, Result, Val};
 
 use super::clock::FUEL;
 use super::frame::Deed;
-use super::guest::Guest;
-use super::memory::{Call, long, memory, open, slice, word, write};
+use super::guest::{Call, Guest, memory, open};
+use crate::golang::memory::{long, slice, word, write};
 
 const WASI: &str = "wasi_snapshot_preview1";
 

@@ -9,11 +9,11 @@ use wasmtime::{Linker, Result};
 
 use crate::cluster::library::{Entry, Env, Id, Meaning, Message, Node, Role, State};
 use crate::golang::inspect::Whereabouts;
+use crate::golang::memory::slice;
 use crate::golang::run::engine::Program;
 use crate::golang::run::frame::{Deed, Frame, Kind};
-use crate::golang::run::guest::Guest;
+use crate::golang::run::guest::{Call, Guest, open};
 use crate::golang::run::instance::{Instance, Living, ask, live, log};
-use crate::golang::run::memory::{Call, open, slice};
 use crate::golang::run::words::{Reader, Writer};
 use crate::trace::{Effect, Stack, Variable};
 
