@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use rayon::prelude::*;
 
+use super::building::{Book, build_all, open_all};
 use super::class::{Class, Setup};
-use super::compiling::building::{Book, build_all, open_all};
 use super::explaining::{self, Artist};
 use super::listener::{GradeError, Listener};
 use super::processes::crew::{Crew, Part, Playing, Report};

@@ -13,8 +13,11 @@
 //! | `class_folder`, `stored` | The grades of earlier commands |
 //! | `shown` | Replaces control characters in text of submissions |
 //! | `explaining` | Finds the source lines of the mistakes, and has them drawn |
+//! | `building` | Builds all submissions, and decides whose fault a failure is |
+//! | `sources` | The sources of a submission in any language |
 
 // Most of these modules use processes and sockets, and exist only on Unix. Each of them has an attribute for this.
+mod building;
 mod class;
 mod class_folder;
 mod compiling;
@@ -26,6 +29,7 @@ mod processes;
 mod roster;
 mod scores;
 mod shown;
+mod sources;
 mod stored;
 mod student;
 

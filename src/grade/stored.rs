@@ -16,14 +16,13 @@ use super::compiling::go::is_go;
 use super::hand_in::Origin;
 use super::scores::iterations::Iterations;
 use super::scores::ledger::{TRACES, empty, scoring, timeless};
+use super::scores::resume::GRADE_FILE;
 use super::scores::score::{Grade, Mark, State};
 use crate::lab::{
     Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, Statement, Test, Visibility, read_text,
 };
 use crate::oracle::RuleSet;
 use crate::runner::{Manifest, StoreError, StoredCampaign, TestPlan, write_whole};
-
-pub(super) const FILE: &str = "grade.json";
 
 /// The version of `grade.json`. Until format 1, it had no policy, and the stored outcome of a run said whether it earns points.
 const FORMAT: u32 = 2;
@@ -107,13 +106,13 @@ impl Grade {
             policy: self.policy().cloned(),
             is_auto: self.is_auto(),
         };
-        write_json(&folder.join(FILE), &file)
+        write_json(&folder.join(GRADE_FILE), &file)
     }
 
     /// Reads the grade in a submission's folder.
     pub(crate) fn open(folder: &Path) -> Result<(Grade, Details), StoreError> {
         let stored = StoredCampaign::open(folder)?;
-        let path = folder.join(FILE);
+        let path = folder.join(GRADE_FILE);
         let file = match read_json::<GradeFile>(&path)? {
             Some(file) => file,
             None => of_earlier_release(folder)?,

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
+use crate::grade::processes::death::TROUBLE;
 use crate::grade::processes::job::Job;
 use crate::grade::processes::launcher::confined;
 use crate::grade::processes::processor::memory_used;
@@ -53,9 +54,9 @@ const SYSTEM: [&str; 11] = [
 /// Options for compiling a submission.
 pub(in crate::grade) struct Terms<'a> {
     /// How to treat `unsafe` code.
-    pub(super) unsafe_code: UnsafeCode,
+    pub(in crate::grade) unsafe_code: UnsafeCode,
     /// Processor time limit of a compiler, in seconds.
-    pub(super) processor_seconds: u64,
+    pub(in crate::grade) processor_seconds: u64,
     /// Path of raftlab itself, which confines itself and then becomes the compiler.
     pub(in crate::grade) launcher: &'a Path,
     pub(in crate::grade) job: &'a Job,
@@ -185,9 +186,6 @@ impl Workshop<'_> {
         })
     }
 }
-
-/// The exit code of a process of raftlab whose problem is not the submission's fault.
-pub(in crate::grade) const TROUBLE: i32 = 3;
 
 /// Fails if the disk was too full for a compiler.
 fn has_space(folder: &Path) -> io::Result<()> {

@@ -3,7 +3,7 @@
 
 /// Why a submission cannot be played.
 #[derive(Debug)]
-pub(super) enum Failure {
+pub(in crate::grade) enum Failure {
     /// It earns no points.
     Own(String),
     /// It is not graded.

@@ -1,7 +1,7 @@
 //! Reads the files of an untrusted submission. It accepts only regular files, and limits their number and size.
 #![cfg(unix)]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::io::{self, Read as _};
@@ -65,6 +65,15 @@ const GO_FILES: [&str; 4] = ["go.mod", "go.sum", "raftlab.toml", "modules.txt"];
 
 /// The endings of code in other languages that Go compiles. It could do anything, so it is not even read to be embedded.
 const FOREIGN: [&str; 5] = ["s", "S", "sx", "c", "syso"];
+
+/// How the folder with the sources differs from what the student has handed in.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Completeness {
+    /// The files of the skeleton, by their paths below that folder.
+    pub(crate) added: BTreeSet<PathBuf>,
+    /// Whether links, or files that could be code, were left out.
+    pub(crate) has_lost_files: bool,
+}
 
 /// The files of a submission.
 #[derive(Default)]

@@ -11,10 +11,9 @@ use regex::{Captures, Regex};
 
 use super::compiler::{Compiled, MEMORY, Needs, Terms, Workshop};
 use super::failure::Failure;
-use super::gather::{Gathered, Wanted, gather, only_folder};
+use super::gather::{Completeness, Gathered, Wanted, gather, only_folder};
 use super::remarks::named;
 use crate::golang::{private_names, version_at};
-use crate::grade::hand_in::Completeness;
 use crate::grade::processes::task::{Language, Task};
 use crate::lab::UnsafeCode;
 use crate::trace::Digest;
@@ -75,7 +74,7 @@ static USES_C: LazyLock<regex::bytes::Regex> =
 
 /// The sources of a submission in Go.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct GoSources {
+pub(in crate::grade) struct GoSources {
     pub(in crate::grade) files: BTreeMap<PathBuf, Vec<u8>>,
     pub(in crate::grade) remarks: Vec<String>,
     /// The files in which an error of the compiler is the student's. There are none if raftlab has left out any code.
@@ -183,7 +182,12 @@ fn unescaped(text: &str) -> String {
 ///
 /// # Errors
 /// If it cannot be played, and there is no proof that it does not compile.
-pub(super) fn compile_go(sources: &GoSources, folder: &Path, go: &GoTools, terms: &Terms<'_>) -> io::Result<Compiled> {
+pub(in crate::grade) fn compile_go(
+    sources: &GoSources,
+    folder: &Path,
+    go: &GoTools,
+    terms: &Terms<'_>,
+) -> io::Result<Compiled> {
     fs::create_dir_all(&go.cache)?;
     let mut workshop = Workshop::open(folder, terms)?;
     fs::write(folder.join(OWN), serde_json::to_vec(&sources.own)?)?;

@@ -78,7 +78,7 @@ fn add_target(chosen: Option<&Path>, package: &Path) -> Result<(), String> {
 }
 
 /// Returns the names of additional libraries, without their versions.
-pub(super) fn names_of(more: &[String]) -> Vec<String> {
+pub(in crate::grade) fn names_of(more: &[String]) -> Vec<String> {
     more.iter().map(|library| split(library).0.to_owned()).collect()
 }
 

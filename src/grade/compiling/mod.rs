@@ -2,9 +2,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `building` | Builds all submissions, and decides whose fault a failure is |
 //! | `parsing`, `remarks` | Parse the sources, and find code that a Raft does not need |
-//! | `sources` | The sources of a submission in any language |
 //! | `gather`, `embedded` | Read the files of a submission |
 //! | `submission` | The files of a submission in Rust |
 //! | `library` | The libraries that all submissions in Rust share |
@@ -13,16 +11,14 @@
 //! | `go` | Submissions in Go |
 //! | `go_libraries` | Downloads the libraries that they need |
 
-pub(super) mod building;
 pub(super) mod compile;
 pub(super) mod compiler;
 pub(super) mod embedded;
-mod failure;
+pub(super) mod failure;
 pub(super) mod gather;
 pub(super) mod go;
 pub(super) mod go_libraries;
 pub(super) mod library;
 pub(super) mod parsing;
 pub(super) mod remarks;
-pub(super) mod sources;
 pub(super) mod submission;

@@ -24,7 +24,7 @@ const SECONDS: u64 = 60;
 ///
 /// # Errors
 /// If the process cannot be started.
-pub(super) fn remarks_on(sources: &[Source], launcher: &Path) -> io::Result<Result<Vec<String>, Refusal>> {
+pub(in crate::grade) fn remarks_on(sources: &[Source], launcher: &Path) -> io::Result<Result<Vec<String>, Refusal>> {
     let confinement = Confinement {
         reads: LIBRARIES.iter().map(Into::into).chain([launcher.to_owned()]).collect(),
         starts_programs: true,

@@ -50,7 +50,7 @@ impl RustSources {
     }
 
     /// Adds remarks for the grader.
-    pub(super) fn add_remarks(&mut self, remarks: Vec<String>) {
+    pub(in crate::grade) fn add_remarks(&mut self, remarks: Vec<String>) {
         self.remarks.extend(remarks);
     }
 

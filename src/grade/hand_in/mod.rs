@@ -14,10 +14,10 @@ mod gradescope;
 mod layout;
 mod upload;
 
-use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
+use super::compiling::gather::Completeness;
 use super::processes::task::Language;
 use super::student::Student;
 use crate::lab::Services;
@@ -33,15 +33,6 @@ pub(crate) struct HandIn {
     /// For the grader, one sentence each.
     pub(crate) remarks: Vec<String>,
     pub(crate) completeness: Completeness,
-}
-
-/// How the folder with the sources differs from what the student has handed in.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Completeness {
-    /// The files of the skeleton, by their paths below that folder.
-    pub(crate) added: BTreeSet<PathBuf>,
-    /// Whether links, or files that could be code, were left out.
-    pub(crate) has_lost_files: bool,
 }
 
 /// What a hand-in contains.

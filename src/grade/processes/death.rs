@@ -7,13 +7,11 @@ use std::process::ExitStatus;
 use rustix::process::Signal;
 
 use crate::fact::{Fact, sentences};
-use crate::grade::compiling::compiler::TROUBLE;
 use crate::grade::scores::score::NOT_STARTED;
 use crate::runner::{Finding, Outcome, Run};
 
-/// The rules for runs that only ended at a limit. A test takes too long if many of its runs do.
-pub(in crate::grade) const COSTLY: [&str; 4] =
-    ["never yields", "limit memory", "limit processor_time", "limit real_time"];
+/// The exit code of a process of raftlab whose problem is not the submission's fault.
+pub(in crate::grade) const TROUBLE: i32 = 3;
 
 /// Maximum number of lines that are kept of a process's last output.
 const LAST_LINES: usize = 5;

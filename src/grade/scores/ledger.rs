@@ -13,7 +13,6 @@ use super::cut::Cut;
 use super::iterations::Iterations;
 use super::resume;
 use super::score::{Grade, Mark, State};
-use crate::grade::class::Setup;
 use crate::grade::shown::shown;
 use crate::lab::{Grading, Points, Policy, Preset, Test};
 use crate::runner::{
@@ -78,19 +77,20 @@ impl Ledger {
         folder: &Path,
         mut manifest: Manifest,
         tests: &[Arc<Test>],
-        setup: &Setup,
+        policy: &Policy,
+        is_auto: bool,
         remarks: Vec<String>,
         goes_on: bool,
     ) -> Result<(Ledger, Grade), StoreError> {
         let store = if goes_on {
-            resume::open(folder, &mut manifest, tests, setup.is_auto)?
+            resume::open(folder, &mut manifest, tests, is_auto)?
         } else {
             Store::create(folder, &manifest)?
         };
         let page = |plan: &TestPlan| Page { planned: plan.iterations.unwrap_or(0), ..Page::default() };
         let mut pages: Vec<Page> = manifest.tests.iter().map(page).collect();
-        let mut scoring = scoring(&manifest, &setup.policy, tests.iter().map(|test| test.grading));
-        scoring.is_auto = setup.is_auto;
+        let mut scoring = scoring(&manifest, policy, tests.iter().map(|test| test.grading));
+        scoring.is_auto = is_auto;
         let mut summary = empty(&manifest, Some(scoring));
         StoredCampaign::open(folder)?.read(|result| {
             let place = summary.place_of(&result);

@@ -15,5 +15,5 @@ pub(super) mod cost;
 pub(super) mod cut;
 pub(super) mod iterations;
 pub(super) mod ledger;
-mod resume;
+pub(super) mod resume;
 pub(super) mod score;

@@ -10,6 +10,9 @@ use super::auto::MOST_RUNS;
 use crate::lab::Test;
 use crate::runner::{Manifest, RunResult, Store, StoreError, StoredCampaign};
 
+/// The file with the marks, which are only valid for the runs beside it.
+pub(in crate::grade) const GRADE_FILE: &str = "grade.json";
+
 /// Pairs of an earlier and a later release in which a seed gives the same run, if the manifests name the same rules.
 const SAME_RUNS: [(&str, &str); 1] = [("0.1.1", "0.1.2")];
 
@@ -59,7 +62,7 @@ fn begin_anew(folder: &Path, tests: &[Arc<Test>]) -> Result<(), StoreError> {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(io(error)),
         _ => Ok(()),
     };
-    is_gone(fs::remove_file(folder.join(crate::grade::stored::FILE)))?;
+    is_gone(fs::remove_file(folder.join(GRADE_FILE)))?;
     is_gone(fs::remove_file(folder.join("campaign.json")))?;
     tests.iter().try_for_each(|test| is_gone(fs::remove_dir_all(folder.join(&test.info.name))))
 }

@@ -4,18 +4,17 @@
 use std::io;
 use std::path::Path;
 
-use super::compile::compile;
-use super::compiler::{Compiled, Terms};
-use super::failure::Failure;
-use super::gather::write_all;
-use super::go::{GoSources, GoTools, compile_go};
-use super::library::{Library, names_of};
-use super::parsing::remarks_on;
-use super::submission::RustSources;
-use crate::grade::class::{Class, SubmissionFolder};
-use crate::grade::hand_in::Completeness;
-use crate::grade::processes::task::Language;
-use crate::grade::shown::shown;
+use super::class::{Class, SubmissionFolder};
+use super::compiling::compile::compile;
+use super::compiling::compiler::{Compiled, Terms};
+use super::compiling::failure::Failure;
+use super::compiling::gather::{Completeness, write_all};
+use super::compiling::go::{GoSources, GoTools, compile_go};
+use super::compiling::library::{Library, names_of};
+use super::compiling::parsing::remarks_on;
+use super::compiling::submission::RustSources;
+use super::processes::task::Language;
+use super::shown::shown;
 use crate::trace::Digest;
 
 /// The sources, and what is needed to compile them.
@@ -26,7 +25,7 @@ pub(super) enum Sources<'a> {
 
 impl Sources<'_> {
     /// Reads the sources of a submission.
-    pub(in crate::grade) fn read<'a>(
+    pub(super) fn read<'a>(
         class: &'a Class,
         submission: &SubmissionFolder,
         completeness: &Completeness,
@@ -51,7 +50,7 @@ impl Sources<'_> {
         }
     }
 
-    pub(in crate::grade) fn language(&self) -> Language {
+    pub(super) fn language(&self) -> Language {
         match self {
             Sources::Rust(..) => Language::Rust,
             Sources::Go(..) => Language::Go,
@@ -59,7 +58,7 @@ impl Sources<'_> {
     }
 
     /// Returns a digest of everything that the program is built from.
-    pub(in crate::grade) fn digest(&self) -> Digest {
+    pub(super) fn digest(&self) -> Digest {
         match self {
             Sources::Rust(submission, _) => submission.digest(),
             Sources::Go(sources, _) => sources.digest(),
@@ -67,7 +66,7 @@ impl Sources<'_> {
     }
 
     /// Returns remarks for the grader, one sentence each.
-    pub(in crate::grade) fn remarks(&self) -> Vec<String> {
+    pub(super) fn remarks(&self) -> Vec<String> {
         let remarks = match self {
             Sources::Rust(submission, _) => submission.remarks(),
             Sources::Go(sources, _) => &sources.remarks,
@@ -76,7 +75,7 @@ impl Sources<'_> {
     }
 
     /// Writes the sources to the submission's output folder, and compiles them there.
-    pub(in crate::grade) fn compile(&self, folder: &Path, terms: &Terms<'_>) -> io::Result<Compiled> {
+    pub(super) fn compile(&self, folder: &Path, terms: &Terms<'_>) -> io::Result<Compiled> {
         match self {
             Sources::Rust(submission, library) => {
                 submission.write(folder)?;

@@ -9,20 +9,21 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::compiler::{Compiled, Terms};
-use super::failure::Failure;
+use super::class::{Class, Setup, SubmissionFolder};
+use super::compiling::compiler::{Compiled, Terms};
+use super::compiling::failure::Failure;
+use super::compiling::gather::Completeness;
+use super::explaining::is_due;
+use super::hand_in::{Content, HandIn};
+use super::listener::{GradeError, Listener};
+use super::processes::job::Job;
+use super::processes::player::RULES;
+use super::processes::quota::Quota;
+use super::processes::task::Language;
+use super::scores::ledger::Ledger;
+use super::scores::score::Grade;
+use super::shown::shown;
 use super::sources::Sources;
-use crate::grade::class::{Class, Setup, SubmissionFolder};
-use crate::grade::explaining::is_due;
-use crate::grade::hand_in::{Completeness, Content, HandIn};
-use crate::grade::listener::{GradeError, Listener};
-use crate::grade::processes::job::Job;
-use crate::grade::processes::player::RULES;
-use crate::grade::processes::quota::Quota;
-use crate::grade::processes::task::Language;
-use crate::grade::scores::ledger::Ledger;
-use crate::grade::scores::score::Grade;
-use crate::grade::shown::shown;
 use crate::lab::{Seeds, Test};
 use crate::runner::{
     Event, Manifest, Next, Schedule, Slice, Stop, StoreError, StoredCampaign, TestPlan, Worker, Workers,
@@ -30,11 +31,11 @@ use crate::runner::{
 use crate::trace::Digest;
 
 /// The state of one submission.
-pub(in crate::grade) struct Book {
-    pub(in crate::grade) ledger: Ledger,
+pub(super) struct Book {
+    pub(super) ledger: Ledger,
     /// None if there is nothing to play: the build failed, all tests are graded already, or grading has ended.
-    pub(in crate::grade) language: Option<Language>,
-    pub(in crate::grade) quota: Arc<Quota>,
+    pub(super) language: Option<Language>,
+    pub(super) quota: Arc<Quota>,
     /// The digest of its sources, if they have to be built.
     unbuilt: Option<Digest>,
 }
@@ -45,7 +46,7 @@ const NO_SOURCES: &str = "there are no sources: hand in the course's repository 
 const CHANGED: &str = "its files have changed during the grading; --resume grades the new ones";
 
 /// Reads all submissions and opens their results, so that the reports list everybody from the start.
-pub(in crate::grade) fn open_all(
+pub(super) fn open_all(
     class: &Arc<Class>,
     setup: &Setup,
     quota: Duration,
@@ -66,7 +67,7 @@ pub(in crate::grade) fn open_all(
 }
 
 /// Builds some submissions in parallel. When grading has ended, it does not compile the remaining ones.
-pub(in crate::grade) fn build_all(
+pub(super) fn build_all(
     class: &Arc<Class>,
     setup: &Setup,
     places: Range<usize>,
@@ -145,7 +146,8 @@ fn open(
         manifest.options.extend(go.options());
     }
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
-    let (ledger, mut grade) = Ledger::open(&out, manifest, &tests, setup, remarks, class.resumes)?;
+    let (ledger, mut grade) =
+        Ledger::open(&out, manifest, &tests, &setup.policy, setup.is_auto, remarks, class.resumes)?;
     let mut unbuilt = None;
     match read {
         Ok(_) if ledger.is_complete() && !is_due(&grade, &out) => {}
