@@ -2,10 +2,19 @@
 
 use std::time::Duration;
 
-use super::{Retry, Stall, Stalling};
+use super::{Stall, Stalling};
 use crate::base::{ClientId, Command, ControllerRequest, Instant, ServerId};
 use crate::disk::Moment;
 use crate::net::{Fault, Messages};
+
+/// Whether [`Cluster::one`](super::Cluster::one) may submit a command more than once.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Retry {
+    /// If the command is not applied within two seconds, it is submitted again.
+    Allowed,
+    /// The first submission must succeed.
+    Forbidden,
+}
 
 /// An action of a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]

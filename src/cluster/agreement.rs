@@ -4,20 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::Step;
-use super::actions::Action;
+use super::actions::{Action, Retry};
 use super::cluster::Cluster;
 use crate::api::{Started, Submitted};
 use crate::base::{Command, Incarnation, Index, Instant, ServerId, Term};
 use crate::fact::Fact;
-
-/// Whether [`Cluster::one`] may submit a command more than once.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Retry {
-    /// If the command is not applied within two seconds, it is submitted again.
-    Allowed,
-    /// The first submission must succeed.
-    Forbidden,
-}
 
 /// How long [`Cluster::one`] keeps submitting.
 const AGREEMENT_TIME: Duration = Duration::from_secs(10);

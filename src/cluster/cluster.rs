@@ -6,11 +6,11 @@ use std::rc::{Rc, Weak};
 use std::time::Duration;
 
 use super::deployment::Deployment;
+use super::kv::Kv;
 use super::lab_kind::LabKind;
 use super::record::Record;
 use super::recording::Recording;
 use super::sampler::Sampler;
-use super::services::kv::Kv;
 use super::settings::Settings;
 use super::{Failure, Step, library};
 use crate::api::{KvServer, Life};

@@ -10,7 +10,7 @@ use super::Step;
 use super::cluster::Cluster;
 use super::lab_kind::{LabKind, Layout};
 use super::recording::Recording;
-use super::services::instances::Instances;
+use super::remote::Instances;
 use crate::base::Gid;
 use crate::trace::pairs::Pairs;
 use crate::trace::{Event, Trace};

@@ -27,6 +27,8 @@
 //! | `failure` | A failed check |
 //! | `circumstances` | The situation in which a run failed |
 //! | `deadlock` | Servers whose tasks wait for each other |
+//! | `kv` | What the tester remembers about the implementation's own service |
+//! | `remote` | Handles to the programs of a lab that only exists in Go |
 //!
 //! This module does not use `oracle`. It only checks what the course checks.
 
@@ -44,12 +46,15 @@ mod failure;
 mod faults;
 mod glass_box;
 mod gob_snapshots;
+mod kv;
 mod lab_kind;
 mod leaders;
 pub mod library;
 mod lifecycle;
 mod record;
 mod recording;
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
+mod remote;
 mod sampler;
 mod service;
 mod services;
@@ -60,8 +65,7 @@ mod stalls;
 #[cfg(test)]
 mod tests;
 
-pub use actions::{Action, Actions};
-pub use agreement::Retry;
+pub use actions::{Action, Actions, Retry};
 pub use circumstances::{Circumstances, Phase};
 pub use cluster::{Cluster, Figures};
 pub(crate) use concurrency::{Concurrency, Observation, Wait, Waiter};
@@ -74,18 +78,19 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
-pub(crate) use recording::{Activity, Recorded};
+pub(crate) use recording::{Activity, Recorded, Slow};
 pub use services::client::Client;
 pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;
 pub(crate) use settings::Settings;
-pub(crate) use slowdown::{SHORT_STALL, Slow, Slowdown};
+pub(crate) use slowdown::Slowdown;
+pub(crate) use stalls::SHORT_STALL;
 pub use stalls::{Stall, Stalling};
 #[cfg(feature = "go")]
 pub(crate) use {
     concurrency::Probe,
     factory::{Placement, ServerBoot},
-    services::instances::{Remote, Request},
+    remote::{Remote, Request},
     stalls::{Drawn, StallPlan},
 };
 

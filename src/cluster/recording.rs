@@ -4,12 +4,19 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::Slow;
 use super::actions::{Action, Actions};
 use super::cluster::Cluster;
 use crate::base::{ClientId, Gid, Instant, ServerId};
 use crate::net::rules;
 use crate::trace::Invocation;
+
+/// What is slow.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Slow {
+    Saves,
+    Service,
+    Clock,
+}
 
 /// What a scenario does. [`Action`] is public, so it gets no further variants.
 #[derive(Clone, Debug)]

@@ -6,21 +6,10 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::faults::Fault;
-use super::{Activity, Cluster, Stall};
+use super::{Activity, Cluster, SHORT_STALL, Slow, Stall};
 use crate::base::{Incarnation, ServerId};
 use crate::sim::{GroupId, Place, TaskStall};
 use crate::trace::{Event, Listening};
-
-/// A longer stall can cause an election, so it counts as a fault.
-pub(crate) const SHORT_STALL: Duration = Duration::from_millis(50);
-
-/// What is slow.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Slow {
-    Saves,
-    Service,
-    Clock,
-}
 
 /// Ends a slowdown when it is dropped. A crash ends it, too.
 pub(crate) struct Slowdown {

@@ -7,9 +7,11 @@ use std::time::Duration;
 
 use rustc_hash::FxHashMap;
 
-use super::SHORT_STALL;
 use crate::base::{Instant, PerServer, Random, Seed, ServerId};
 use crate::fact::Fact;
+
+/// A longer stall can cause an election, so it counts as a fault.
+pub(crate) const SHORT_STALL: Duration = Duration::from_millis(50);
 
 /// How goroutines stall at random.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

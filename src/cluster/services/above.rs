@@ -7,11 +7,11 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use super::below::{self, Restored};
-use super::kv::{Kv, Waiting};
 use crate::api::{ApplySender, KvBoot, Life, LogScope, SnapshotFormat, StartRaft};
 use crate::base::{ClientId, Incarnation, ServerId};
 use crate::cluster::cluster::{Cluster, Running};
 use crate::cluster::factory::{Placement, ServerBoot};
+use crate::cluster::kv::{Kv, Waiting};
 use crate::cluster::lab_kind::LabKind;
 use crate::cluster::sampler::Sampler;
 use crate::cluster::{Failure, FaultGuard, Step};

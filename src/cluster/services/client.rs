@@ -5,11 +5,11 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use super::kv::Waiting;
 use crate::api::{Clerk, ClerkBoot};
 use crate::base::{Alive, ClientId, ServerId};
 use crate::cluster::actions::Action;
 use crate::cluster::cluster::Cluster;
+use crate::cluster::kv::Waiting;
 use crate::net::{Caller, Network};
 use crate::sim::{GroupId, Sim};
 

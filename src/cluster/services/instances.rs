@@ -1,42 +1,10 @@
 //! The running programs of a lab that only exists in Go. The tester sends requests to them, and they ask where a call goes.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
-use crate::api::Pending;
-use crate::base::{ClientId, Gid, ServerId};
+use crate::base::{ClientId, ServerId};
 use crate::cluster::deployment::Deployment;
-use crate::trace::{Answer, Invocation};
-
-/// What the tester wants from an instance of the solution.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Request<'a> {
-    Invoke(&'a Invocation),
-    /// Makes a clerk that knows the servers of group 0.
-    MakeClerk,
-    MakeController,
-    /// The position of the server that a clerk takes for the leader of a group.
-    Leader(Gid),
-    /// The size of the live heap.
-    Heap,
-    /// The count of the tester's state machine.
-    Count,
-}
-
-/// A server, or the instance with all clerks and controllers.
-pub(crate) trait Remote {
-    /// Starts a request at once. A server of 2026 that crashes gives an empty answer.
-    fn perform(&self, client: ClientId, request: Request<'_>) -> Pending<'static, Answer>;
-}
-
-/// The references are weak, because each instance belongs to its own task.
-#[derive(Default)]
-pub(crate) struct Instances {
-    pub(crate) clerks: RefCell<Option<Weak<dyn Remote>>>,
-    /// The current incarnation of each server, by its number in the run.
-    pub(crate) servers: RefCell<BTreeMap<ServerId, Weak<dyn Remote>>>,
-}
+use crate::cluster::remote::{Remote, Request};
 
 impl Deployment {
     pub(super) fn clerks(&self) -> Rc<dyn Remote> {
@@ -71,7 +39,7 @@ impl Deployment {
 mod for_instances {
     use super::*;
     use crate::api::{ClerkBoot, Environment, RequestSender};
-    use crate::base::Alive;
+    use crate::base::{Alive, Gid};
     use crate::net::Caller;
     use crate::sim::GroupId;
     use crate::trace::{Event, Transfer};

@@ -2,11 +2,11 @@
 //! clerks, locks and controllers.
 
 use super::client::Client;
-use super::instances::Request;
-use super::kv::Waiting;
 use crate::api::{Clerk, Pending};
 use crate::base::{Gid, ServerId};
 use crate::cluster::deployment::Deployment;
+use crate::cluster::kv::Waiting;
+use crate::cluster::remote::Request;
 use crate::cluster::{Activity, LabKind};
 use crate::fact::Completed;
 use crate::trace::{Answer, Event, Invocation};

@@ -3,7 +3,6 @@
 //! | File | Contents |
 //! |---|---|
 //! | `above` | The implementation's own service on top of each Raft |
-//! | `kv` | What the tester remembers about that service |
 //! | `sharded` | The tools for a sharded service with fixed groups |
 //! | `instances`, `invocations` | The programs of a lab that only exists in Go, and the operations of its clients |
 //! | `below` | The tester's layer between that service and its Raft |
@@ -17,6 +16,5 @@ pub(super) mod controller_client;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
 pub(super) mod instances;
 pub(super) mod invocations;
-pub(super) mod kv;
 pub(super) mod kv_client;
 pub(super) mod sharded;

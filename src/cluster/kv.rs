@@ -10,9 +10,9 @@ use crate::net::rules;
 use crate::trace::Digest;
 
 /// The state of the service, except for its servers.
-pub(in crate::cluster) struct Kv {
+pub(super) struct Kv {
     /// Which client reaches which server.
-    pub(in crate::cluster) ends: rules::ClientEnds,
+    pub(super) ends: rules::ClientEnds,
     clients: Cell<u32>,
     /// The unfinished operation of each client.
     pub(super) waiting: RefCell<BTreeMap<ClientId, Waiting>>,
@@ -25,12 +25,12 @@ pub(in crate::cluster) struct Kv {
 }
 
 impl Kv {
-    pub(in crate::cluster) fn new(ends: rules::ClientEnds) -> Kv {
+    pub(super) fn new(ends: rules::ClientEnds) -> Kv {
         Kv { ends, clients: Cell::new(0), waiting: RefCell::default(), ops: Cell::new(0), taken: RefCell::default() }
     }
 
     /// Returns the number of counted operations so far.
-    pub(in crate::cluster) fn ops(&self) -> u64 {
+    pub(super) fn ops(&self) -> u64 {
         self.ops.get()
     }
 
@@ -63,7 +63,7 @@ impl Kv {
     }
 
     /// Records that a service took this snapshot of everything through `index`.
-    pub(in crate::cluster) fn took(&self, snapshot: &Bytes, index: Index) {
+    pub(super) fn took(&self, snapshot: &Bytes, index: Index) {
         self.taken.borrow_mut().entry(fingerprint(snapshot)).or_default().insert(index);
     }
 
@@ -76,11 +76,11 @@ impl Kv {
 /// An unfinished operation.
 pub(super) struct Waiting {
     /// When it was called.
-    pub(in crate::cluster) since: Instant,
+    pub(super) since: Instant,
     /// The lab's name of the operation.
-    pub(in crate::cluster) name: &'static str,
+    pub(super) name: &'static str,
     /// What it is about: the key, or the arguments for the shard controller.
-    pub(in crate::cluster) key: String,
+    pub(super) key: String,
 }
 
 /// Length and digest of a snapshot. The digest covers all bytes, because snapshots often only differ in the middle.
