@@ -5,6 +5,12 @@ use std::path::PathBuf;
 use crate::lab::Year;
 use crate::workflow::options::{LabArgs, MessageFormat, parse_jobs, parse_positive, parse_year};
 
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub(in crate::cli) enum Language {
+    Go,
+    Rust,
+}
+
 #[derive(clap::Args)]
 pub(in crate::cli) struct NewArgs {
     /// The crate's folder, which must be new or empty. It gives the crate its name.
@@ -23,7 +29,7 @@ pub(in crate::cli) struct NewArgs {
     /// Write an empty adapter for a Raft library instead. The default language is Go.
     #[arg(long, value_name = "LANGUAGE", num_args = 0..=1, require_equals = true, default_missing_value = "go")]
     #[arg(conflicts_with = "solution")]
-    pub(in crate::cli) adapter: Option<crate::cli::new::adapter::Language>,
+    pub(in crate::cli) adapter: Option<Language>,
 }
 
 #[derive(clap::Args)]

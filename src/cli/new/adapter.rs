@@ -7,12 +7,6 @@ use crate::report::quoted;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
-#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub(in crate::cli) enum Language {
-    Go,
-    Rust,
-}
-
 pub(super) const IN_RUST: [(&str, &str); 2] = [
     (".gitignore", "/target\n/raftlab-runs\n"),
     ("src/main.rs", include_str!("../../../labs/libraries/empty/main.rs")),

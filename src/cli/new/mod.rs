@@ -1,13 +1,13 @@
 //! `raftlab new`: creates the crate that a student starts with, or a crate with the reference implementation.
 
-pub(super) mod adapter;
+mod adapter;
 mod name;
 mod settings;
 mod write;
 
 use std::path::Path;
 
-use super::args::NewArgs;
+use super::args::{Language, NewArgs};
 use crate::report::{count, quoted};
 use crate::sources::Raftlab;
 use crate::workflow::error::{Exit, Failed};
@@ -15,7 +15,7 @@ use crate::workflow::output;
 use crate::workflow::student_crate::{files, source};
 
 pub(super) fn run(args: &NewArgs) -> Result<Exit, Failed> {
-    if args.adapter == Some(adapter::Language::Go) {
+    if args.adapter == Some(Language::Go) {
         return adapter::in_go(&args.folder);
     }
     let name = name::of_folder(&args.folder)?;

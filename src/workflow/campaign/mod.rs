@@ -1,8 +1,10 @@
-//! Prepares a campaign, and finds out more about its results.
+//! Prepares and runs a campaign, and finds out more about its results.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `plan` | A campaign that is ready to run |
+//! | `steps` | Opens it, runs it, and locates its findings |
+//! | `results` | Stores and compares its results |
 //! | `subject`, `solution` | The implementation under test |
 //! | `builds`, `new_go` | Compiles the labs of a solution in Go when they are due; tries an unknown version of Go |
 //! | `estimate` | How long a campaign will take |
@@ -16,5 +18,7 @@ pub(crate) mod gate;
 pub(crate) mod locate;
 pub(crate) mod new_go;
 pub(crate) mod plan;
+pub(crate) mod results;
 pub(crate) mod solution;
+pub(crate) mod steps;
 pub(crate) mod subject;

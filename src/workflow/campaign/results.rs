@@ -1,0 +1,86 @@
+//! Where the results of a campaign go. An error here does not end the campaign, so it is only a message for the user.
+
+use std::path::Path;
+
+use super::gate::Gate;
+use super::plan::Plan;
+use crate::gate::Comparison;
+use crate::runner::{Manifest, Progress, RunResult, Store, StoreError, Summary};
+use crate::workflow::error::Failed;
+
+pub(crate) struct Results {
+    /// None if results are not stored, or if storing one has failed.
+    store: Option<Store>,
+    /// None if there is nothing to compare or save.
+    gate: Option<Gate>,
+}
+
+impl Results {
+    /// Opens the campaign's folder. Adds the results that it already contains to `gate` and `progress`.
+    pub(super) fn open(
+        plan: &Plan,
+        manifest: &Manifest,
+        mut gate: Option<Gate>,
+        progress: &mut Progress,
+    ) -> Result<Results, Failed> {
+        if !plan.keeps_results {
+            return Ok(Results { store: None, gate });
+        }
+        let store = if plan.resume {
+            Store::resume(&plan.traces.folder, manifest, |result| {
+                progress.add(&result);
+                if let Some(gate) = &mut gate {
+                    gate.add(&result);
+                }
+            })
+        } else {
+            Store::create(&plan.traces.folder, manifest)
+        };
+        match store {
+            Ok(store) => Ok(Results { store: Some(store), gate }),
+            Err(error @ StoreError::Io { .. }) => {
+                Err(Failed::trouble(format!("cannot store results: {error}; choose another folder with --out")))
+            }
+            Err(error) => Err(Failed::usage(error)),
+        }
+    }
+
+    pub(crate) fn folder(&self) -> Option<&Path> {
+        self.store.as_ref().map(Store::folder)
+    }
+
+    pub(crate) fn add(&mut self, result: &RunResult) -> Result<(), String> {
+        if let Some(gate) = &mut self.gate {
+            gate.add(result);
+        }
+        let Some(store) = &mut self.store else { return Ok(()) };
+        let Err(error) = store.append(result) else { return Ok(()) };
+        let folder = store.folder().display().to_string();
+        // The file may now end with an incomplete line, so nothing must follow.
+        self.store = None;
+        Err(format!(
+            "cannot store results in {folder}: {error}; the campaign continues, but its further results are not stored"
+        ))
+    }
+
+    pub(crate) fn set_iterations(&mut self, summary: &Summary) -> Result<(), String> {
+        let Some(store) = &mut self.store else { return Ok(()) };
+        store.set_iterations(summary).map_err(|error| format!("cannot store the number of runs: {error}"))
+    }
+
+    pub(crate) fn set_ending(&mut self, summary: &Summary) -> Result<(), String> {
+        let Some(store) = &mut self.store else { return Ok(()) };
+        store.set_ending(summary.ending).map_err(|error| format!("cannot save why the campaign ended: {error}"))
+    }
+
+    pub(crate) fn add_locations(&self, summary: &Summary) -> Result<(), String> {
+        let Some(store) = &self.store else { return Ok(()) };
+        let added = store.add_locations(&summary.locations);
+        added.map_err(|error| format!("cannot store the source lines of the findings: {error}"))
+    }
+
+    /// Compares the campaign with its baseline and saves it as one, if requested.
+    pub(crate) fn compare(&mut self, summary: &Summary) -> Result<Option<Comparison>, Failed> {
+        self.gate.take().map_or(Ok(None), |gate| gate.close(summary.is_incomplete()))
+    }
+}
