@@ -211,6 +211,8 @@ impl Baseline {
 
     /// Writes the baseline atomically. After an error, the old file is unchanged.
     ///
+    /// A `Baseline` has no field for the `details` that `--save-baseline` stores. To keep them, copy the file instead.
+    ///
     /// # Errors
     /// Those of the file system.
     pub fn write(&self, path: &Path) -> Result<(), BaselineError> {

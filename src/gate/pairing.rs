@@ -215,8 +215,9 @@ fn missing_details(sides: [&Detailed; 2], names: [&str; 2], allows_known: bool) 
     let mut remarks = Vec::new();
     let has_type_bytes =
         |side: &Detailed| side.details.iter().flatten().flatten().any(|(_, run)| run.type_bytes.is_some());
+    let compares_bytes = bytes_agree(&sides[0].baseline.manifest, &sides[1].baseline.manifest);
     for (side, name) in sides.into_iter().zip(names) {
-        if !has_type_bytes(side) && sides.into_iter().any(has_type_bytes) {
+        if compares_bytes && !has_type_bytes(side) && sides.into_iter().any(has_type_bytes) {
             remarks.push(format!("bytes include the names of types and fields, because {name} does not count them separately; a new baseline does"));
         }
         if allows_known && side.details.is_none() {

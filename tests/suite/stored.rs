@@ -109,4 +109,7 @@ fn baselines_in_go_of_all_releases_compare() {
             .says(0, &["without pairs", "3B/count"]);
     }
     bench.run(&["compare", "0350a22.json.zst", "0.1.2.json.zst"]).says(0, &["run by run", "bytes include the names"]);
+    // The bytes of 0.1.0 are not compared at all.
+    let oldest = bench.run(&["compare", "7ea1ab2.json.zst", "0.1.2.json.zst"]);
+    assert!(!oldest.stderr.contains("bytes include the names"), "{}", oldest.stderr);
 }
