@@ -117,8 +117,9 @@ full() {
     # The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
     # raftlab test all --iterations 20 --save-baseline ci/baseline.json
     step "the reference is not worse than its baseline"
-    "$raftlab" compare ci/baseline.json "$work/all" 2>&1 | tee "$work/comparison"
-    grep -q 'run by run' "$work/comparison" || { echo "seeds give other runs: save a new ci/baseline.json" >&2; exit 1; }
+    "$raftlab" compare ci/baseline.json "$work/all" --message-format json >"$work/comparison"
+    jq -es 'any(.type == "comparison" and .identical == .pairs)' "$work/comparison" >/dev/null ||
+        { echo "seeds give other runs: save a new ci/baseline.json" >&2; exit 1; }
 
     # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
     # for the service. They use the libraries that tests/suite/student.rs has already compiled.

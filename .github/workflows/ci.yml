@@ -26,6 +26,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - name: Get the public histories
+        if: matrix.name == 'full'
         run: |
           git clone --quiet --depth 1 https://github.com/anishathalye/porcupine "$RUNNER_TEMP/porcupine"
           cp -R "$RUNNER_TEMP/porcupine/test_data" "$RAFTLAB_HISTORIES"

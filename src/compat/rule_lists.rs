@@ -39,17 +39,21 @@ pub const AT_ONCE: &[&str] = &[
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
-    use crate::oracle::{Properties, Scope, properties};
+    use crate::oracle::{Properties, Scope, rules};
 
     #[test]
     fn lists_agree_with_the_table() {
-        let all_have = |names: &[&str], has: fn(Properties) -> bool| {
-            names.iter().for_each(|name| assert!(properties(name).is_some_and(has), "{name}"));
+        let agree = |listed: &[&str], later: &[&str], has: fn(Properties) -> bool| {
+            let in_table = rules().filter(|rule| has(rule.properties())).map(|rule| rule.name);
+            assert_eq!(BTreeSet::from_iter([listed, later].concat()), in_table.collect());
         };
-        all_have(&ACROSS_GROUPS, |rule| rule.scope == Scope::Shards);
-        all_have(&LINEARIZABILITY, |rule| rule.is_linearizability);
-        all_have(&LIVENESS, |rule| rule.is_liveness);
-        all_have(AT_ONCE, |rule| rule.is_at_once);
+        // The length of an array is a part of its released type, so later rules cannot join it.
+        agree(&ACROSS_GROUPS, &["inherited entries"], |rule| rule.scope == Scope::Shards);
+        agree(&LINEARIZABILITY, &["version order"], |rule| rule.is_linearizability);
+        agree(&LIVENESS, &[], |rule| rule.is_liveness);
+        agree(AT_ONCE, &[], |rule| rule.is_at_once);
     }
 }

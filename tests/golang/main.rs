@@ -139,12 +139,13 @@ fn go_reference_passes() {
         "5B/shards-rejection",
         "5X",
     ];
-    let options = ["-n", "1", "--traces", "none", "--verdict-only", "--go", folder];
+    let options = ["-n", "1", "--traces", "none", "--verdict-only", "--message-format", "json", "--go", folder];
     let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/go-baselines/0.1.2.json.zst");
     let ended = run(&Bench::new(), &[&["test", "--baseline", released], &parts[..], &options].concat());
+    let comparison = ended.json_of("comparison").pop().unwrap_or_else(|| panic!("no comparison:\n{}", ended.stderr));
     // Runs only have no pairs if raftlab or Go has another version.
     assert!(
-        ended.stderr.contains("run by run") || ended.stderr.contains("without pairs"),
+        comparison["identical"] == comparison["pairs"] || comparison["paired"] == false,
         "seeds give other runs than in the last release, so raise the version:\n{}",
         ended.stderr
     );

@@ -48,11 +48,14 @@ fn repairing_a_mistake_never_lowers_the_score() {
         common::patch(&school.bench.path(format!("class/{bug}+{next}")), &patch(next));
     }
     school.graded("class --edition 2024 --test 3A -n 8").says(0, &[]);
-    // One run more that fails in each test.
-    let chance = 15.0 / 8.0;
+    let for_tests =
+        |name: &str| school.submission("raftlab-grades", name)["score_under"]["tests"].as_f64().expect("it is graded");
     for (bug, next) in pairs {
         let both = score(&school, &format!("{bug}+{next}"));
         for left in [bug, next] {
+            // A repair changes the runs, so one more can fail in each test. Only that and rounding excuse a lower score.
+            let lost_in_tests = for_tests(&format!("{bug}+{next}")) - for_tests(left);
+            let chance = lost_in_tests.clamp(0.0, 15.0 / 8.0) + 0.01;
             assert!(
                 score(&school, left) >= both - chance,
                 "{left}: {}, but {both} with {bug} and {next}",

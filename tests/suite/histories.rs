@@ -24,19 +24,15 @@ const LINEARIZABLE: [u32; 23] =
 const BUSY: Workload =
     Workload { clients: 15, operations: 5_000, random_keys: Some(15), duration_max: 2_000, stalls: true };
 
-/// Returns the folder of the public histories. If there is none, reports that tests are skipped.
-fn public() -> Option<PathBuf> {
-    let folder = folder();
-    if folder.is_none() {
-        crate::common::skip(&format!("there are no public histories; set {FOLDER_VARIABLE} to their folder"));
-    }
-    folder
+/// Returns the folder of the public histories. A fresh clone lacks them, so their tests only run on request.
+fn public() -> PathBuf {
+    folder().unwrap_or_else(|| panic!("set {FOLDER_VARIABLE} to test_data of github.com/anishathalye/porcupine"))
 }
 
 #[test]
+#[ignore = "needs the public histories; ci/check.sh --full runs it"]
 fn verdicts_on_public_key_value_histories_are_right() {
-    let Some(folder) = public() else { return };
-    let files = files(&folder.join("kv"));
+    let files = files(&public().join("kv"));
     assert!(files.len() >= 5, "{:?}", files.keys());
     for (name, text) in files {
         let verdict = check_kv(&read_kv(&text), &Budget::default());
@@ -49,9 +45,9 @@ fn verdicts_on_public_key_value_histories_are_right() {
 }
 
 #[test]
+#[ignore = "needs the public histories; ci/check.sh --full runs it"]
 fn verdicts_on_public_histories_of_etcd_are_right() {
-    let Some(folder) = public() else { return };
-    let files = files(&folder.join("jepsen"));
+    let files = files(&public().join("jepsen"));
     assert!(files.len() >= 60, "{:?}", files.keys());
     for (name, text) in files {
         let number = name.trim_start_matches("etcd_").parse().expect("a number follows");

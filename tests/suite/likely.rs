@@ -1,6 +1,7 @@
 //! Measures how often raftlab suggests the right mistake. The test data are the findings of rules and checks for the
 //! bugs in the gallery. `raftlab bugs --findings labs/bugs/findings.jsonl` plays the gallery, and writes these
-//! findings again.
+//! findings again. The signs were written for these bugs, so the figures guard against regressions, and do not predict
+//! how well other code is diagnosed.
 #![expect(clippy::print_stdout, reason = "the table is for those who ask for it: --nocapture")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -77,6 +78,8 @@ fn gallery(legal: bool) -> BTreeSet<String> {
 #[derive(Default)]
 struct Tally {
     findings: usize,
+    /// There is a suggestion. A finding without evidence for any mistake gets none.
+    suggested: usize,
     /// The first suggested mistake is right.
     first: usize,
     /// One of the suggested mistakes is right.
@@ -92,6 +95,7 @@ impl Tally {
         let is_right = |found: &&Mistake| found.id == mistake(bug);
         let right_place = |found: &&Mistake| right.is_some_and(|right| !places(right).is_disjoint(&places(found)));
         self.findings += 1;
+        self.suggested += usize::from(!found.is_empty());
         self.first += usize::from(shown.first().is_some_and(is_right));
         self.shown += usize::from(shown.iter().any(is_right));
         self.place += usize::from(shown.iter().any(right_place));
@@ -107,10 +111,6 @@ fn right_mistake_is_suggested_for_most_findings() {
     let (mut all, mut by_rule) = (Tally::default(), BTreeMap::<String, Tally>::new());
     for finding in recorded() {
         let found = likely_of(&finding);
-        // A finding without evidence for any mistake gets no suggestion.
-        if found.is_empty() {
-            continue;
-        }
         all.count(&finding.bug, &found);
         by_rule.entry(finding.rule.clone()).or_default().count(&finding.bug, &found);
         let rank = found.iter().position(|found| found.id == mistake(&finding.bug)).map(|at| at + 1);
@@ -118,14 +118,17 @@ fn right_mistake_is_suggested_for_most_findings() {
         let first = first.map_or("nothing", |mistake| &mistake.id);
         println!("{rank:>3}  {:50} {:24} {}/{}: {first}", finding.bug, finding.rule, finding.part, finding.test);
     }
-    println!("\n{:26} findings  first  of three  place", "rule");
+    println!("\n{:26} findings  suggested  first  of three  place", "rule");
     for (rule, tally) in by_rule.iter().map(|(rule, tally)| (rule.as_str(), tally)).chain([("all", &all)]) {
-        let Tally { findings, first, shown, place } = tally;
-        println!("{rule:26} {findings:8} {first:6} {shown:9} {place:6}");
+        let Tally { findings, suggested, first, shown, place } = tally;
+        println!("{rule:26} {findings:8} {suggested:10} {first:6} {shown:9} {place:6}");
     }
     let [first, shown, place] = [all.first, all.shown, all.place].map(|part| all.percent(part));
     println!("\nright at once {first:.0} %, among the first three {shown:.0} %, the place in the paper {place:.0} %");
-    assert!(shown >= 90.0 && place >= 90.0, "{shown:.0} % and {place:.0} % of {} findings", all.findings);
+    // Silence counts as a miss here. Otherwise, deleting signs would improve the result.
+    assert!(shown >= 65.0, "{shown:.0} % of {} findings", all.findings);
+    let right = all.shown.min(all.place);
+    assert!(right * 100 >= all.suggested * 90, "{right} of {} suggestions are right", all.suggested);
 }
 
 #[test]
