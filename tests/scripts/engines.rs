@@ -300,6 +300,15 @@ mod kubernetes {
 mod github_actions {
     use super::*;
 
+    #[test]
+    fn semver_check_is_scheduled_and_has_the_history() {
+        let workflow = &yaml("../.github/workflows/semver.yml")[0];
+        assert!(workflow["on"]["schedule"][0]["cron"].as_str().is_some());
+        let job = &workflow["jobs"]["semver"];
+        assert_eq!(job["steps"][0]["with"]["fetch-depth"].as_integer(), Some(0));
+        assert_eq!(job["steps"][2]["run"].as_str(), Some("ci/night.sh semver"));
+    }
+
     /// Returns the command of a job that contains `part`.
     fn command(job: &Yaml<'_>, part: &str) -> String {
         let steps = job["steps"].as_sequence().expect("there are steps");
