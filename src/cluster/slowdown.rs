@@ -6,13 +6,10 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::faults::Fault;
-use super::internal::{Action, Cluster, Stall};
+use super::internal::{Action, Cluster, SHORT_STALL, Stall};
 use crate::base::{Incarnation, ServerId};
 use crate::sim::{GroupId, Place, TaskStall};
 use crate::trace::internal::{Event, Listening, ServerFault, Slow};
-
-/// A longer stall can cause an election, so it counts as a fault.
-pub(crate) const SHORT_STALL: Duration = Duration::from_millis(50);
 
 /// Ends a slowdown when it is dropped. A crash ends it, too.
 pub(crate) struct Slowdown {

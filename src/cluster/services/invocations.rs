@@ -2,12 +2,12 @@
 //! clerks, locks and controllers.
 
 use super::client::Client;
-use super::instances::Request;
-use super::kv::Waiting;
 use crate::api::{Clerk, Pending};
 use crate::base::{Gid, ServerId};
 use crate::cluster::deployment::Deployment;
 use crate::cluster::internal::{Action, LabKind};
+use crate::cluster::kv::Waiting;
+use crate::cluster::remote::Request;
 use crate::fact::Completed;
 use crate::trace::internal::{Answer, Event, Invocation};
 
