@@ -14,6 +14,7 @@ use crate::api::install_logger;
 use crate::base::Instant;
 use crate::report::{Diagram, Recording, failure_line};
 use crate::runner::{Run, lines_of, write_whole};
+use crate::trace::parse::Line;
 use crate::trace::{Event, Sink};
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
@@ -46,9 +47,11 @@ pub(super) fn stored(name: &str) -> Result<Diagram, Failed> {
         true
     });
     read.map_err(|error| Failed::trouble(format!("cannot read {name}: {error}")))?;
-    let first = trace.split(|byte| *byte == b' ').next().unwrap_or_default();
-    if String::from_utf8_lossy(first).parse::<Instant>().is_err() {
-        return Err(Failed::usage(format!("{name} is not a trace: its first line does not start with a time")));
+    let first = trace.split(|byte| *byte == b'\n').next().unwrap_or_default();
+    if Line::read(first).is_none() {
+        return Err(Failed::usage(format!(
+            "{name} is not a trace: its first line does not start with a time and a topic"
+        )));
     }
     Ok(Diagram::of_trace(path, trace))
 }

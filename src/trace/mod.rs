@@ -15,6 +15,7 @@
 //! | `digest` | The hash of a run |
 //! | `forward` | Several clusters in one trace |
 //! | `text`, `topic` | The text form of a trace |
+//! | `parse` | Reads the text form back, as typed records |
 //! | `pairs` | The situations and disturbances of aimed faults |
 //! | `scene` | The state of all servers at one instant |
 //! | `folded` | Omits the retries of calls that hang |
@@ -32,6 +33,8 @@ mod inspection;
 mod invocation;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod pairs;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) mod parse;
 mod scene;
 mod states;
 mod stream;

@@ -11,6 +11,7 @@ use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
 use crate::report::{ReplayCommand, located_block};
 use crate::runner::{Explanation, Finding, Inevitable, Location, RunResult, failure_in};
+use crate::trace::parse::{Record, tester_records};
 
 /// What the page needs to know about a run, apart from its events.
 #[derive(Serialize)]
@@ -125,13 +126,14 @@ impl About {
         let seed = seed.and_then(|seed| seed.parse::<Seed>().ok());
         let folder = path.parent().and_then(Path::file_name).filter(|_| seed.is_some());
         let failure = failure_in(trace);
+        let has_failed = tester_records(trace).any(|(_, record)| matches!(record, Record::CheckFailed { .. }));
         let inevitable = Inevitable::noted_in(trace).map(|at| NoReturn::of(&Inevitable::Since { at, lines: vec![] }));
         About {
             test: folder.map_or_else(|| name.to_string(), |folder| folder.to_string_lossy().into_owned()),
             title: String::new(),
             seed: seed.map_or_else(String::new, |seed| seed.to_string()),
             servers: servers_in(trace),
-            outcome: if trace.contains(" TEST check failed: ") { "failed" } else { "passed" },
+            outcome: if has_failed { "failed" } else { "passed" },
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
             failure: failure
                 .map(|(finding, lines)| Failure { inevitable, ..Failure::of(&finding, String::new(), lines) }),
@@ -167,8 +169,8 @@ fn beginning_of_hang(finding: &Finding, locations: &[Location]) -> Option<u64> {
 
 /// Returns the number of servers, which one of the first lines of a trace contains.
 fn servers_in(trace: &str) -> usize {
-    let number = |line: &str| line.split_once(" TEST begin, servers: ")?.1.parse().ok();
-    trace.lines().find_map(number).unwrap_or(0)
+    let number = |(_, record)| if let Record::Began { servers } = record { Some(servers) } else { None };
+    tester_records(trace).find_map(number).map_or(0, usize::from)
 }
 
 #[cfg(test)]

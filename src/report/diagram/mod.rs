@@ -5,6 +5,7 @@
 //! | `page.html` | the page, with placeholders |
 //! | `style.css`, `scripts` | what the page looks like, and what it does |
 //! | `about` | the description of the run |
+//! | `records` | what each line of the trace says |
 //! | `states` | the states of all servers |
 //! | `sources` | the statement behind each event |
 //! | `drawing` | the same from another process |
@@ -18,13 +19,15 @@
 mod about;
 pub(super) mod drawing;
 mod packed;
+mod records;
 mod sources;
 mod states;
 
 use std::path::Path;
 
 use self::about::About;
-use self::packed::packed;
+use self::packed::{packed, packed_output};
+use self::records::write_records;
 use self::sources::Sources;
 use self::states::States;
 use super::ReplayCommand;
@@ -139,6 +142,8 @@ impl Diagram {
     /// Returns the page.
     pub fn html(&self) -> String {
         let about = serde_json::to_string(&self.about).expect("a description has only text and numbers");
+        // Records refer to the ends of lines, so the page must get exactly the text that is parsed.
+        let trace = String::from_utf8_lossy(&self.trace).replace("\r\n", "\n");
         fill(
             PAGE,
             &[
@@ -146,7 +151,8 @@ impl Diagram {
                 ("/*SCRIPTS*/", &SCRIPTS.join("\n")),
                 // Without this, a text could close the script element.
                 ("\"ABOUT\"", &about.replace('<', "\\u003c")),
-                ("TRACE", &packed(&self.trace)),
+                ("TRACE", &packed(trace.as_bytes())),
+                ("RECORDS", &packed_output(|output| write_records(&trace, output))),
                 ("STATES", &packed(&self.states)),
                 ("SOURCES", &packed(&self.sources)),
             ],
@@ -183,7 +189,7 @@ mod tests {
         let template = "<b>TRACE</b> /*STYLE*/ STATES";
         let values = [("STATES", "TRACE"), ("TRACE", "/*STYLE*/"), ("/*STYLE*/", "STATES")];
         assert_eq!(fill(template, &values), "<b>/*STYLE*/</b> STATES TRACE");
-        for name in ["/*STYLE*/", "/*SCRIPTS*/", "\"ABOUT\"", "TRACE", "STATES", "SOURCES"] {
+        for name in ["/*STYLE*/", "/*SCRIPTS*/", "\"ABOUT\"", "TRACE", "RECORDS", "STATES", "SOURCES"] {
             assert_eq!(PAGE.matches(name).count(), 1, "{name}");
         }
     }

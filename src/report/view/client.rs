@@ -2,46 +2,41 @@
 
 use std::collections::BTreeSet;
 
-use super::line::Line;
-use crate::base::{ClientId, Instant, ServerId};
+use crate::base::{ClientId, Index, Instant, Party, ServerId};
+use crate::trace::parse::{Line, Record};
 
 /// Follows one client through a trace. It must receive all lines in order.
 #[derive(Clone, Debug)]
 pub(super) struct Followed {
-    /// Such as `C3`.
-    name: String,
+    client: ClientId,
     /// The server and the instant of the last line about a client, if that was this one.
     last: Option<(ServerId, Instant)>,
     /// The index and the command of its entries. Groups of servers have the same indices.
-    entries: BTreeSet<(String, String)>,
+    entries: BTreeSet<(Index, String)>,
 }
 
 impl Followed {
     pub(super) fn new(client: ClientId) -> Followed {
-        Followed { name: client.to_string(), last: None, entries: BTreeSet::new() }
+        Followed { client, last: None, entries: BTreeSet::new() }
     }
 
     pub(super) fn keeps(&mut self, line: &Line<'_>) -> bool {
-        // A line of a server begins with its name and its term.
-        let skipped = if line.server.is_some() { 2 } else { 0 };
-        let words: Vec<&str> = line.text.splitn(skipped + 5, ' ').skip(skipped).collect();
-        let entry = |index: &str, command: &[&str]| (index.to_owned(), command.join(" "));
-        match words[..] {
-            ["accepted", index, _, ref command @ ..] => {
-                let is_own = self.last.take() == line.server.map(|server| (server, line.at));
+        let Some(server) = line.server else { return line.client == Some(self.client) };
+        match line.record() {
+            Record::Accepted { index, command, .. } => {
+                let is_own = self.last.take() == Some((server, line.at));
                 if is_own {
-                    self.entries.insert(entry(index, command));
+                    self.entries.insert((index, command.0.to_owned()));
                 }
                 is_own
             }
-            ["applied", index, ref command @ ..] => self.entries.contains(&entry(index, command)),
-            ["<-", client, ..] | ["submits", _, "of", client, ..] if client.starts_with('C') => {
-                let is_own = client == self.name;
-                self.last = line.server.filter(|_| is_own).map(|server| (server, line.at));
+            Record::Applied { index, command } => self.entries.contains(&(index, command.0.to_owned())),
+            Record::Message { from: Party::Client(client), .. } | Record::Submitted { client: Some(client), .. } => {
+                let is_own = client == self.client;
+                self.last = is_own.then_some((server, line.at));
                 is_own
             }
-            [client, ..] => line.server.is_none() && client == self.name,
-            [] => false,
+            _ => false,
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::line::Line;
 use crate::base::ServerId;
+use crate::trace::parse::{Line, Record};
 
 /// Width of time and topic in characters.
 const HEAD: usize = 16;
@@ -11,8 +11,6 @@ const HEAD: usize = 16;
 const GAP: usize = 2;
 /// Minimum width of a column. Words such as `AppendEntries#412` are hard enough to read in two pieces.
 const NARROWEST: usize = 12;
-/// The start of the tester's first text. The number of servers follows.
-const BEGIN: &str = "begin, servers: ";
 
 /// The layout of the columns.
 #[derive(Clone, Debug)]
@@ -32,9 +30,11 @@ impl Columns {
 
     /// Updates the number of servers from a line.
     pub(super) fn learn(&mut self, line: &Line<'_>) {
-        let told = line.text.strip_prefix(BEGIN).and_then(|number| number.parse().ok());
-        let seen = line.server.map(|server| server.number() + 1);
-        self.servers = [told, seen].into_iter().flatten().fold(self.servers, usize::max);
+        if let Some(server) = line.server {
+            self.servers = self.servers.max(server.number() + 1);
+        } else if let Record::Began { servers } = line.record() {
+            self.servers = self.servers.max(servers.into());
+        }
     }
 
     /// Returns the rows that show a line. A server's text is wrapped in its column. Other texts use the full width.

@@ -6,7 +6,6 @@
 mod client;
 mod columns;
 mod filter;
-mod line;
 mod palette;
 mod topics;
 
@@ -15,9 +14,9 @@ pub use topics::{UnknownTopic, topics_named};
 
 use crate::base::ClientId;
 use crate::runner::is_finding_line;
+use crate::trace::parse::Line;
 use client::Followed;
 use columns::Columns;
-use line::Line;
 use palette::Palette;
 
 /// A view of a trace. It must receive all lines of the trace in order. Use a new clone for each trace.

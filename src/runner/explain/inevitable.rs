@@ -24,6 +24,7 @@ use crate::runner::run::config::RunConfig;
 use crate::runner::run::play::{play, play_measured};
 use crate::runner::run::run_result::Run;
 use crate::runner::storage::files::write_whole;
+use crate::trace::parse::{INEVITABLE, Line, Record, tester_records};
 use crate::trace::{Event, Lines, Sink, Subject, Topic};
 
 /// How many continuations must fail.
@@ -40,8 +41,7 @@ const INSTRUCTIONS_PER_EVENT: u64 = 5_000;
 /// Maximum number of lines that are quoted.
 const LINES: usize = 3;
 
-/// What [`Inevitable::note_in`] adds to a trace: a mark for programs, and a sentence for people.
-const MARK: &str = "inevitable:";
+/// What [`Inevitable::note_in`] adds to a trace for people, after the mark for programs.
 const NOTE: &str = "from here on, other random decisions do not help";
 
 /// The event after which a run had to fail.
@@ -61,8 +61,7 @@ pub enum Inevitable {
 impl Inevitable {
     /// Returns the instant of the line that [`Inevitable::note_in`] has added to a trace, if there is one.
     pub fn noted_in(trace: &str) -> Option<Instant> {
-        let note = format!(" {} {MARK}", Topic::Test.name());
-        trace.lines().find_map(|line| line.split_once(&note)?.0.parse().ok())
+        tester_records(trace).find(|(_, record)| *record == Record::Inevitable).map(|(at, _)| at)
     }
 
     /// Adds a line to the stored trace of the run, after the events of this instant. Does nothing if it is there.
@@ -71,14 +70,14 @@ impl Inevitable {
     /// Those of the file system.
     pub fn note_in(&self, trace: &Path) -> io::Result<()> {
         let at = if let Inevitable::Since { at, .. } = self { *at } else { Instant::START };
-        let note = format!("{at} {} {MARK} {NOTE}\n", Topic::Test.name());
+        let note = format!("{at} {} {INEVITABLE} {NOTE}\n", Topic::Test.name());
         let text = fs::read(trace)?;
         let mut place = 0;
         for line in text.split_inclusive(|byte| *byte == b'\n') {
             if line == note.as_bytes() {
                 return Ok(());
             }
-            if instant_of(line).is_some_and(|instant| instant > at) {
+            if Line::read(line).is_some_and(|line| line.at > at) {
                 break;
             }
             place += line.len();
@@ -86,10 +85,6 @@ impl Inevitable {
         let (before, after) = text.split_at(place);
         write_whole(trace, &[before, note.as_bytes(), after].concat())
     }
-}
-
-fn instant_of(line: &[u8]) -> Option<Instant> {
-    std::str::from_utf8(line.split(|byte| *byte == b' ').next()?).ok()?.parse().ok()
 }
 
 /// Returns the event after which this failed run had to fail. Returns none if the run does not repeat itself, if the
@@ -311,13 +306,13 @@ mod tests {
         for _ in 0..2 {
             since.note_in(&trace).expect("it can be written");
             let text = fs::read_to_string(&trace).expect("it can be read");
-            let (before, after) = text.split_once(&format!("{MARK} {NOTE}")).expect("the note is there");
+            let (before, after) = text.split_once(&format!("{INEVITABLE} {NOTE}")).expect("the note is there");
             assert!(before.ends_with("TEST c\n000.200000 TEST ") && after.starts_with("\n000.300000 TEST d"), "{text}");
             assert!(!after.contains(NOTE));
             assert_eq!(Inevitable::noted_in(&text), Some(Instant::from_millis(200)));
         }
         Inevitable::FromTheStart.note_in(&trace).expect("it can be written");
         let text = fs::read_to_string(&trace).expect("it can be read");
-        assert!(text.starts_with(&format!("000.000000 TEST {MARK} {NOTE}\n")), "{text}");
+        assert!(text.starts_with(&format!("000.000000 TEST {INEVITABLE} {NOTE}\n")), "{text}");
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::config::RunConfig;
-use super::outcome::{Finding, Outcome, server_of_group};
+use super::outcome::{Finding, Outcome};
 use super::play::play;
 use super::run_result::Run;
 use super::suspects::Suspects;
@@ -15,6 +15,7 @@ use crate::fact::Fact;
 use crate::lab::Test;
 use crate::sim;
 use crate::trace::TextSink;
+use crate::trace::parse::Line;
 
 /// Advances with every step of a run, so that another thread can watch the run.
 pub type Pulse = Arc<sim::Pulse>;
@@ -97,28 +98,20 @@ impl<'a> Difference<'a> {
         before.into_iter().chain(differing).collect()
     }
 
-    fn lines(&self) -> impl Iterator<Item = &'a str> {
-        [self.once, self.again].into_iter().flatten()
+    fn lines(&self) -> impl Iterator<Item = Line<'a>> {
+        [self.once, self.again].into_iter().flatten().filter_map(Line::parse)
     }
 
     /// Returns the earlier instant of the two lines.
     fn at(&self) -> Option<Instant> {
-        self.lines().filter_map(|line| instant(line.split(' ').next()?)).min()
+        self.lines().map(|line| line.at).min()
     }
 
     /// Returns the servers that the two lines are about.
     fn servers(&self) -> Vec<ServerId> {
-        let servers: BTreeSet<ServerId> =
-            self.lines().filter_map(|line| server_of_group(line.split(' ').nth(2)?)).collect();
+        let servers: BTreeSet<ServerId> = self.lines().filter_map(|line| line.server).collect();
         servers.into_iter().collect()
     }
-}
-
-/// Parses the instant at the start of a trace line, such as `003.104582`.
-fn instant(text: &str) -> Option<Instant> {
-    let (seconds, micros) = text.split_once('.')?;
-    let (seconds, micros): (u64, u64) = (seconds.parse().ok()?, micros.parse().ok()?);
-    Some(Instant::from_micros(seconds * 1_000_000 + micros))
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::outcome::Finding;
 use crate::base::{Instant, ServerId};
 use crate::fact::{Fact, References};
-use crate::trace::{FINDING, Topic};
+use crate::trace::parse::{self, Record, tester_records};
 
 /// Maximum number of lines that are cited.
 pub(in crate::runner) const CITED: usize = 12;
@@ -30,14 +30,15 @@ pub(in crate::runner) fn finding_line(finding: &Finding, end: Instant) -> String
 
 /// Returns whether a line of a trace contains a finding in JSON. People do not need it.
 pub fn is_finding_line(line: &[u8]) -> bool {
-    finding_in(line).is_some()
+    std::str::from_utf8(line).is_ok_and(|line| finding_in(line).is_some())
 }
 
-/// Splits a line with a finding into its instant and the finding.
-fn finding_in(line: &[u8]) -> Option<(&str, &str)> {
-    let (at, rest) = std::str::from_utf8(line).ok()?.split_once(' ')?;
-    let finding = rest.strip_prefix(Topic::Test.name())?.strip_prefix(' ')?.strip_prefix(FINDING)?;
-    Some((at, finding))
+/// Returns the instant and the JSON of the last line with a finding.
+fn finding_in(trace: &str) -> Option<(Instant, &str)> {
+    tester_records(trace).rev().find_map(|(at, record)| match record {
+        Record::Finding { json } => Some((at, json)),
+        _ => None,
+    })
 }
 
 /// Finds the failure in a stored trace. Returns it with the lines that its evidence refers to, or none if the trace
@@ -50,23 +51,19 @@ pub fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
 }
 
 fn typed_finding(trace: &str) -> Option<Finding> {
-    let (at, finding) = trace.lines().rev().find_map(|line| finding_in(line.as_bytes()))?;
-    let (end, Line { rule, servers, facts, at_us }) = (at.parse().ok()?, serde_json::from_str(finding).ok()?);
+    let (end, finding) = finding_in(trace)?;
+    let Line { rule, servers, facts, at_us } = serde_json::from_str(finding).ok()?;
     Some(Finding { at: Some(at_us.map_or(end, Instant::from_micros)), servers, ..Finding::new(&rule, facts) })
 }
 
 /// Returns whether the evidence refers to the event of this line.
 fn is_cited(line: &str, references: &References) -> bool {
-    let mut words = line.split(' ');
-    let (Some(at), Some(topic), Some(who)) = (words.next(), words.next(), words.next()) else { return false };
-    if topic == Topic::Test.name() {
-        return false;
+    let Some(line) = parse::Line::parse(line) else { return false };
+    let Some(server) = line.server else { return false };
+    match line.record() {
+        Record::Message { number, .. } | Record::Submitted { number, .. } if references.calls.contains(&number) => true,
+        _ => references.servers.contains(&server) && references.instants.contains(&line.at),
     }
-    let server = who.split_once('.').and_then(|(server, _)| server.parse::<ServerId>().ok());
-    let takes_part = server.is_some_and(|server| references.servers.contains(&server));
-    let call = words.find_map(|word| word.split_once('#')?.1.parse::<u64>().ok());
-    let is_at = at.parse::<Instant>().is_ok_and(|at| references.instants.contains(&at));
-    call.is_some_and(|call| references.calls.contains(&call)) || (takes_part && is_at)
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use crate::base::{Incarnation, ServerId};
 use crate::fact::Fact;
 use crate::runner::run::outcome::Finding;
+use crate::trace::parse::{Record, tester_records};
 
 const PHASES: [(&str, &str); 4] = [
     ("before the first leader", "start"),
@@ -36,9 +37,9 @@ pub(in crate::runner) fn record(mut record: Value) -> Value {
 
 /// Returns the finding of a trace that has no line for programs.
 pub(in crate::runner) fn finding(trace: &str) -> Option<Finding> {
-    let (at, text) = trace.lines().rev().find_map(|line| {
-        let (at, rest) = line.split_once(' ')?;
-        Some((at.parse().ok()?, rest.strip_prefix("TEST check failed: ")?))
+    let (at, text) = tester_records(trace).rev().find_map(|(at, record)| match record {
+        Record::CheckFailed { text } => Some((at, text)),
+        _ => None,
     })?;
     let (rule, evidence) = text.split_once(": ").unwrap_or((text, ""));
     let mut servers: Vec<ServerId> = Vec::new();

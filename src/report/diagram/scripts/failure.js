@@ -93,8 +93,7 @@
     }
 
     function find(trace, line) {
-        const time = micros(line);
-        return eventsAt(trace, time).find(event => trace.line(event) === line) ?? -1;
+        return trace.starts.indexOf(trace.text.indexOf(`${line}\n`));
     }
 
     /** Groups events by lane and instant, or by operation. */

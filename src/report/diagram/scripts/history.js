@@ -73,13 +73,13 @@
     /** A server that asks for votes in a new term is a candidate. */
     function campaign(trace, history, event) {
         if (trace.calls[event].type !== "vote") return;
-        const term = Number(/ term=(\d+)/.exec(trace.line(event))?.[1] ?? history.term);
+        const term = trace.calls[event].request?.term ?? history.term;
         if (history.role === "follower" || term > history.term) history.become(trace.times[event], "candidate", term);
     }
 
     /** A candidate that accepts entries follows their leader. */
     function obey(trace, history, event) {
-        const accepts = trace.calls[event].type === "append" && trace.line(event).endsWith(" ok");
+        const accepts = trace.calls[event].type === "append" && trace.calls[event].reply?.success;
         if (history.role === "candidate" && accepts) history.become(trace.times[event], "follower");
     }
 }

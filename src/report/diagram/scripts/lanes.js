@@ -260,7 +260,7 @@
                 pen.fillStyle = colours.soft;
                 pen.fillRect(x, row.middle + 25, 1, 9);
                 if (next - x < LOG_GAP) return;
-                pen.fillText(fitted(raftlab.bare(trace.line(event)), next - x - 8), x + 4, row.middle + 33);
+                pen.fillText(fitted(trace.parts(event).body, next - x - 8), x + 4, row.middle + 33);
             });
         }
         pen.globalAlpha = 1;

@@ -3,7 +3,6 @@
     const { Group, TESTER, byId, element, lowerBound } = raftlab;
 
     const HEIGHT = 20;
-    const PARTS = /^(\S+) (\S+) (?:(S\d+)\.\d+ (T\d+) |(C\d+) )?(.*)$/;
 
     class Lines {
         constructor(page) {
@@ -39,14 +38,16 @@
             const { page } = this;
             const { trace } = page;
             const line = trace.line(event);
-            const [, time = "", topic = "", server, term = "", client, text = line] = PARTS.exec(line) ?? [];
-            const who = server ?? client ?? (trace.lanes[event] === TESTER ? "" : trace.name(trace.lanes[event]));
+            const { topic, term: number, body } = trace.parts(event);
+            const time = topic ? raftlab.clock(trace.times[event]) : "";
+            const term = number === null ? "" : `T${number}`;
+            const who = trace.lanes[event] === TESTER ? "" : trace.name(trace.lanes[event]);
             const point = page.failure?.points.find(({ events }) => events.includes(event));
             const span = (className, ...children) => element("span", { className }, ...children);
             const badge = span("number", ...(point ? [element("i", {}, String(point.number))] : []));
             const head = [badge, span("time", time), span("topic", topic), span("who", who), span("term", term)];
             const properties = { className: this.look(event, point), title: line, role: "listitem" };
-            const content = span("text", ...this.highlighted(text));
+            const content = span("text", ...this.highlighted(body));
             return element("div", { ...properties, dataset: { event, topic } }, ...head, content);
         }
 

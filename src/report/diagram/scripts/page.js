@@ -294,7 +294,8 @@
     async function open() {
         const about = JSON.parse(byId("about").textContent);
         introduce(about);
-        const page = new Page(about, new Trace(await raftlab.embedded("trace")));
+        const [text, records] = await Promise.all(["trace", "records"].map(raftlab.embedded));
+        const page = new Page(about, new Trace(text, JSON.parse(records)));
         raftlab.page = page;
         if (page.failure) raftlab.showFailure(page);
         page.listen();

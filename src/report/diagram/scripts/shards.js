@@ -1,14 +1,10 @@
 // The groups of a sharded service, its configurations, and which group answers for each shard.
 {
-    const { Kind, CLIENTS, TESTER, AXIS } = raftlab;
+    const { Kind, TESTER, AXIS } = raftlab;
 
     /** Heights of the row with the configurations, and of the row of a shard. */
     const HEAD = 15;
     const ROW = 9;
-
-    const GROUP = /^\S+ TEST (?:group (\d+)|controller) is S(\d+) to S(\d+)$/;
-    const KEY = /^(?:Get|Put|Append) "([^"\\]*)"/;
-    const CHANGE = /^(?:Join|Leave|Move|InitConfig|ChangeConfigTo)\b/;
 
     class Shards {
         constructor(trace) {
@@ -16,46 +12,37 @@
             this.gids = [];
             /** Whether S0 is a single server without Raft. */
             this.hasSingleServer = false;
-            for (let event = 0; event < trace.count; event++) {
-                if (trace.lanes[event] === TESTER) this.readGroup(trace.line(event));
-            }
-            const count = this.hasSingleServer ? 12 : 10;
             /** For each shard, the periods `{ gid, from, to }` from the first to the last answer of one group. */
-            this.periods = Array.from({ length: this.gids.length ? count : 0 }, () => []);
-            this.changes = trace.operations.filter(({ text }) => CHANGE.test(text));
-            this.height = this.gids.length ? HEAD + count * ROW + 4 : 0;
+            this.periods = [];
+            for (let event = 0; event < trace.count; event++) {
+                if (trace.lanes[event] !== TESTER) continue;
+                const record = trace.record(event);
+                if (record.kind === "NO_RAFT") this.hasSingleServer = true;
+                if (record.kind === "GROUP") this.addGroup(record);
+            }
+            this.changes = trace.operations.filter(({ reconfigures }) => reconfigures);
+            this.height = this.gids.length ? HEAD + this.periods.length * ROW + 4 : 0;
             if (this.height) this.readAnswers(trace);
         }
 
-        readGroup(line) {
-            this.hasSingleServer ||= line.endsWith(" TEST no Raft on S0");
-            const [, gid = 0, first, last] = GROUP.exec(line) ?? [];
-            for (let server = Number(first); server <= last && server < CLIENTS; server++)
-                this.gids[server] = Number(gid);
+        addGroup({ gid, servers: [first, last], shards }) {
+            for (let server = first; server <= last; server++) this.gids[server] = gid;
+            this.periods = Array.from({ length: shards }, () => []);
         }
 
         /** The last reply of a group before an operation returns is the one that the clerk has accepted. */
         readAnswers(trace) {
-            const ends = new Map(trace.operations.map(operation => [operation.end, operation]));
             const replies = new Map();
             for (let event = 0; event < trace.count; event++) {
                 const [call, lane] = [trace.calls[event], trace.lanes[event]];
                 if (trace.kinds[event] === Kind.CALLS) replies.delete(lane);
                 if (trace.kinds[event] === Kind.RETURNED && this.gids[call.to]) replies.set(lane, call);
-                const key = KEY.exec(ends.get(event)?.text ?? "")?.[1];
-                if (key === undefined || !replies.has(lane)) continue;
+                const periods = trace.kinds[event] === Kind.DONE && this.periods[trace.record(event).shard];
+                if (!periods || !replies.has(lane)) continue;
                 const [gid, time] = [this.gids[replies.get(lane).to], trace.times[event]];
-                const periods = this.periods[this.shardOf(key)];
                 if (periods.at(-1)?.gid === gid) periods.at(-1).to = time;
                 else periods.push({ gid, from: time, to: time });
             }
-        }
-
-        /** The course takes the first byte of a key until 2024, and FNV-1a since then. */
-        shardOf(key) {
-            const bytes = new TextEncoder().encode(key);
-            const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
-            return (this.hasSingleServer ? hash : (bytes[0] ?? 0)) % this.periods.length;
         }
 
         hasRaft(server) {

@@ -4,7 +4,7 @@
 // A log is `{ base: [index, term], log: [[first index, term], …], last }`. Each pair stands for a run of entries with
 // equal terms. The base is the last entry of the snapshot.
 {
-    const { Kind, lowerBound, fields } = raftlab;
+    const { Kind, lowerBound } = raftlab;
 
     const EMPTY = {
         role: "follower", term: 0, vote: null, commit: 0, applied: 0, base: [0, 0], log: [], last: 0, next: null,
@@ -109,23 +109,21 @@
         }
 
         accepts(event, server) {
-            const { index, term } = fields(this.trace.line(event));
-            const log = replaceFrom(this.now[server], Number(index), [[Number(index), Number(term)]], Number(index));
-            this.set(event, server, log);
+            const { index, term } = this.trace.record(event);
+            this.set(event, server, replaceFrom(this.now[server], index, [[index, term]], index));
         }
 
         applies(event, server) {
-            const index = Number(fields(this.trace.line(event)).index);
+            const { index } = this.trace.record(event);
             this.set(event, server, { applied: index, commit: Math.max(index, this.now[server].commit) });
         }
 
         snapshots(event, server) {
-            const line = this.trace.line(event);
-            const index = Number(/through (?:index=)?(\d+)/.exec(line)?.[1] ?? 0);
+            const { index, term: stated } = this.trace.record(event);
             const state = this.now[server];
             if (index <= state.base[0]) return;
             const known = termAt(state, index);
-            const term = Number(fields(line).term ?? known ?? 0);
+            const term = stated ?? known ?? 0;
             const keepsTail = known === term;
             const last = keepsTail ? state.last : index;
             const log = runs(state, index + 1, last);
@@ -134,27 +132,23 @@
         }
 
         sends(event, server, call) {
-            const request = fields(this.trace.line(event));
-            const term = Number(request.term);
             const state = this.now[server];
+            const { term = state.term, prev_log_index: previous, entries, leader_commit: commit } = call.request ?? {};
             if (call.type === "vote" && (term > state.term || state.role === "follower")) {
                 this.set(event, server, { role: "candidate", term, vote: server, match: null });
             }
-            if (call.type !== "append" || !request.prev) return;
-            const previous = Number(request.prev.split("/")[0]);
-            const last = previous + Number(request.entries);
-            const commit = Number(request.commit);
+            if (call.type !== "append" || previous === undefined) return;
+            const last = previous + entries;
             this.sent.set(call, { previous, last, commit, runs: runs(this.now[server], previous + 1, last) });
             this.set(event, server, { commit: Math.max(commit, this.now[server].commit) });
         }
 
         answers(event, server, call) {
-            const line = this.trace.line(event);
-            if (call.type === "vote" && line.endsWith(" granted") && !line.endsWith(" not granted")) {
+            if (call.type === "vote" && call.reply?.vote_granted) {
                 this.set(event, server, { role: "follower", vote: call.from });
             }
             const request = this.sent.get(call);
-            if (request && line.endsWith(" ok")) this.appends(event, server, request);
+            if (request && call.reply?.success) this.appends(event, server, request);
         }
 
         /** Entries are only replaced from the first conflict on. */
@@ -172,8 +166,7 @@
         returns(event, server, call) {
             const request = this.sent.get(call);
             const { match } = this.now[server];
-            const isOk = call.answered >= 0 && this.trace.line(call.answered).endsWith(" ok");
-            if (!request || !match || !isOk || match[call.to] >= request.last) return;
+            if (!request || !match || !call.reply?.success || match[call.to] >= request.last) return;
             this.set(event, server, { match: match.with(call.to, request.last) });
         }
     }

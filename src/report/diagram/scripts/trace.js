@@ -1,4 +1,4 @@
-// Reads the lines of a trace. `docs/traces.md` describes their format.
+// The lines of a trace. `records.rs` says what they mean, and their text is only shown and searched.
 //
 // A trace can have 100,000 lines, so their properties are in typed arrays with one element per line. An *event* is the
 // number of a line. A *lane* is a row of the diagram: servers have their own number, and client n has CLIENTS + n.
@@ -24,29 +24,12 @@
     };
 
     const CLIENTS = 256;
-    const MOST_LANES = 4096;
     const TESTER = -1;
 
-    const HEAD = /(\d+\.\d{6}) ([A-Z0-9]{4}) (?:S(\d+)\.\d+ T(\d+) |C(\d+) )?/y;
-    const MESSAGE = /(->|<-) (S|C)(\d+) (\S+)#(\d+) ?/y;
-    const LOSS = /request lost|reply lost|no reply: |unreachable, /y;
-    const STEP = /(start|crash|pause|resume|connect|disconnect) S(\d+)/y;
-    const STEPS = {
-        start: Kind.STARTED, crash: Kind.CRASHED, pause: Kind.PAUSED, resume: Kind.RESUMED, connect: Kind.CONNECTED,
-        disconnect: Kind.CUT,
-    };
-    /** How lines about a server begin that are not about a message. */
-    const REPORTS = {
-        LEAD: [["leads", Kind.LEADS]],
-        TERM: [["does not lead", Kind.FOLLOWS]],
-        CLNT: [["accepted index=", Kind.ACCEPTED]],
-        CMIT: [["applied index=", Kind.APPLIED]],
-        PERS: [["saved state=", Kind.SAVED]],
-        SNAP: [
-            ["service took snapshot", Kind.SNAPSHOT], ["applied snapshot", Kind.SNAPSHOT],
-            ["service restored snapshot", Kind.SNAPSHOT],
-        ],
-    };
+    /** The number of cells that `records.rs` writes for each line, and their order. */
+    const ROW = 4;
+    const [ELAPSED, TERM, CALL, DETAILS] = [0, 1, 2, 3];
+
     /** The field of a call that holds the event of each stage. */
     const STAGES = {
         [Kind.SENT]: "sent", [Kind.ARRIVED]: "arrived", [Kind.ANSWERED]: "answered", [Kind.RETURNED]: "returned",
@@ -58,6 +41,9 @@
         constructor(number, name, from, to) {
             Object.assign(this, { number, name, from, to, type: typeOf(name, from) });
             Object.assign(this, { sent: -1, arrived: -1, answered: -1, returned: -1, lost: -1, held: -1, failed: -1 });
+            // The request and the reply have the fields of `Description` and `ReplyDescription`, if they are described.
+            this.request = null;
+            this.reply = null;
             this.isHeartbeat = false;
             this.heldUntil = 0;
         }
@@ -69,6 +55,8 @@
         }
     }
 
+    const fieldsOf = described => described.AppendEntries ?? described.RequestVote ?? described.InstallSnapshot;
+
     function typeOf(name, from) {
         if (from >= CLIENTS) return "client";
         if (name.includes("Vote")) return "vote";
@@ -77,8 +65,9 @@
     }
 
     class Trace {
-        constructor(text) {
+        constructor(text, cells) {
             this.text = text;
+            this.cells = cells;
             this.starts = starts(text);
             this.count = this.starts.length - 1;
             this.times = new Float64Array(this.count);
@@ -101,6 +90,28 @@
             return this.text.slice(this.starts[event], this.starts[event + 1] - 1);
         }
 
+        /** Returns `[topic, lane, length of the head, record]`, or null if the line has another form. */
+        details(event) {
+            const details = this.cells[ROW * event + DETAILS];
+            return typeof details === "number" ? this.details(details) : details;
+        }
+
+        /** Returns the parts of a line. The body follows the server and its term, or the client. */
+        parts(event) {
+            const [topic = "", , head = 0] = this.details(event) ?? [];
+            return { topic, term: this.cells[ROW * event + TERM], body: this.line(event).slice(head) };
+        }
+
+        /** Returns what a line says: a `Record` of `trace::parse`. */
+        record(event) {
+            return this.details(event)?.at(-1) ?? {};
+        }
+
+        /** Returns the end of a line. Records only contain the length of such a text. */
+        tail(event, length) {
+            return length ? this.line(event).slice(-length) : "";
+        }
+
         /** Returns the name of a lane, as in the trace. */
         name(lane) {
             return lane === TESTER ? "tester" : lane < CLIENTS ? `S${lane}` : `C${lane - CLIENTS}`;
@@ -119,17 +130,25 @@
         }
 
         read(event) {
-            HEAD.lastIndex = this.starts[event];
-            const head = HEAD.exec(this.text);
-            const group = head ? GROUP_OF_TOPIC[head[2]] : undefined;
-            if (group === undefined) return this.continueLine(event);
-            const [, time, topic, server, term, client] = head;
-            this.times[event] = Math.round(time * 1e6);
-            this.groups[event] = group;
-            const at = HEAD.lastIndex;
-            if (server !== undefined) this.readServer(event, topic, Number(server), Number(term), at);
-            else if (client !== undefined) this.readClient(event, CLIENTS + Number(client), at);
-            else if (topic === "TEST") this.readTester(event, at);
+            const details = this.details(event);
+            if (!details) return this.continueLine(event);
+            const [topic, owner, , record] = details;
+            const lane = owner ?? TESTER;
+            const kind = Kind[record.kind] ?? Kind.OTHER;
+            this.times[event] = (event ? this.times[event - 1] : 0) + this.cells[ROW * event + ELAPSED];
+            this.kinds[event] = kind;
+            this.lanes[event] = lane;
+            this.terms[event] = this.cells[ROW * event + TERM] ?? 0;
+            if (lane < CLIENTS) this.servers = Math.max(this.servers, lane + 1);
+
+            // A server that calls another group is its client.
+            if (lane >= CLIENTS || (record.call && topic === "TEST")) this.groups[event] = Group.CLIENTS;
+            else if (lane !== TESTER && kind === Kind.OTHER) this.groups[event] = Group.OWN;
+            else this.groups[event] = GROUP_OF_TOPIC[topic];
+
+            if (record.call) this.readMessage(event, kind, record);
+            else if (kind === Kind.CALLS) this.beginOperation(event, lane, record);
+            else if (kind === Kind.DONE) this.endOperation(event, lane, record);
         }
 
         /** Keeps a line of an unknown form with the line before it. */
@@ -140,65 +159,15 @@
             this.lanes[event] = this.lanes[event - 1];
         }
 
-        readServer(event, topic, server, term, at) {
-            if (server >= CLIENTS) return;
-            this.servers = Math.max(this.servers, server + 1);
-            this.lanes[event] = server;
-            this.terms[event] = term;
-            const report = REPORTS[topic]?.find(([text]) => this.text.startsWith(text, at));
-            if (report) this.kinds[event] = report[1];
-            else if (!this.readMessage(event, server, at)) this.groups[event] = Group.OWN;
-        }
-
-        readClient(event, lane, at) {
-            if (lane >= MOST_LANES) return;
-            this.lanes[event] = lane;
-            this.groups[event] = Group.CLIENTS;
-            if (this.readMessage(event, lane, at)) return;
-            if (this.text.startsWith("calls ", at)) this.beginOperation(event, lane, at + 6);
-            else if (this.text.startsWith("done ", at)) this.endOperation(event, lane, at + 5);
-        }
-
-        readTester(event, at) {
-            STEP.lastIndex = at;
-            const step = STEP.exec(this.text);
-            if (!step || step[2] >= CLIENTS) return;
-            this.lanes[event] = Number(step[2]);
-            this.kinds[event] = STEPS[step[1]];
-            this.servers = Math.max(this.servers, this.lanes[event] + 1);
-        }
-
-        /** Reads a line about a call. Returns whether it is one. */
-        readMessage(event, lane, at) {
-            MESSAGE.lastIndex = at;
-            const message = MESSAGE.exec(this.text);
-            if (!message) return false;
-            const [, arrow, who, place, name, number] = message;
-            const other = Number(place) + (who === "C" ? CLIENTS : 0);
-            if (other >= MOST_LANES || (who === "S" && other >= CLIENTS)) return false;
-            const rest = MESSAGE.lastIndex;
-            const kind = this.stage(arrow, rest);
-            const isTarget = kind === Kind.ARRIVED || kind === Kind.ANSWERED;
-            const call = this.call(Number(number), name, isTarget ? other : lane, isTarget ? lane : other);
+        readMessage(event, kind, record) {
+            const call = this.call(this.cells[ROW * event + CALL], ...record.call);
             call[STAGES[kind]] = event;
-            if (kind === Kind.HELD) call.heldUntil = parseFloat(this.text.slice(rest + 17, rest + 32)) * 1e6;
-            if (kind === Kind.SENT && call.type === "append") call.isHeartbeat = this.line(event).includes(" entries=0 ");
+            if (kind === Kind.HELD) call.heldUntil = record.until_us;
+            if (kind === Kind.SENT) call.request = fieldsOf(record.request);
+            if (kind === Kind.ANSWERED) call.reply = fieldsOf(record.reply);
+            call.isHeartbeat = call.type === "append" && call.request?.entries === 0;
             if (call.isHeartbeat && this.groups[event] === Group.APPENDS) this.groups[event] = Group.HEARTBEATS;
-            this.kinds[event] = kind;
             this.calls[event] = call;
-            return true;
-        }
-
-        stage(arrow, at) {
-            const starts = text => this.text.startsWith(text, at);
-            if (arrow === "<-") {
-                if (starts("delivered")) return Kind.ARRIVED;
-                if (starts("answered")) return Kind.ANSWERED;
-                return starts("reply held") ? Kind.HELD : Kind.RETURNED;
-            }
-            LOSS.lastIndex = at;
-            if (LOSS.test(this.text)) return Kind.LOST;
-            return starts("call failed") ? Kind.FAILED : Kind.SENT;
         }
 
         call(number, name, from, to) {
@@ -207,20 +176,17 @@
             return call;
         }
 
-        beginOperation(event, lane, at) {
-            this.kinds[event] = Kind.CALLS;
-            const text = this.text.slice(at, this.starts[event + 1] - 1);
-            const operation = { lane, begin: event, end: -1, text };
+        beginOperation(event, lane, { text, reconfigures }) {
+            const operation = { lane, begin: event, end: -1, text: this.tail(event, text), reconfigures };
             this.operations.push(operation);
             this.open.set(lane, operation);
         }
 
-        endOperation(event, lane, at) {
-            this.kinds[event] = Kind.DONE;
+        endOperation(event, lane, { text }) {
             const operation = this.open.get(lane);
             if (!operation) return;
             // This text also contains the result.
-            operation.text = this.text.slice(at, this.starts[event + 1] - 1);
+            operation.text = this.tail(event, text);
             operation.end = event;
             this.open.delete(lane);
         }
