@@ -15,5 +15,3 @@ pub(super) mod merge;
 pub(super) mod progress;
 pub(super) mod record;
 pub(super) mod store;
-
-pub(super) use super::run::migrate;
