@@ -8,6 +8,8 @@ mod command;
 mod configuration;
 mod instant;
 mod per_server;
+#[cfg(not(target_family = "wasm"))]
+mod profile;
 mod random;
 #[cfg(not(target_family = "wasm"))]
 mod seed;
@@ -24,6 +26,8 @@ pub use command::Command;
 pub use configuration::{Configuration, ControllerRequest, Gid, Groups, SHARDS, ShardState, ShownShards, shard_of};
 pub use instant::{Clock, Instant, ParseInstantError};
 pub use per_server::PerServer;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use profile::Profile;
 pub use random::Random;
 #[cfg(not(target_family = "wasm"))]
 pub use seed::{ParseSeedError, Seed};

@@ -12,8 +12,8 @@ use super::show::check_file;
 use super::single_run::SingleRun;
 use crate::api::install_logger;
 use crate::base::Instant;
-use crate::report::{Diagram, Recording, failure_line};
-use crate::runner::{Run, lines_of, write_whole};
+use crate::report::internal::{Diagram, Recording, failure_line};
+use crate::runner::internal::{Run, lines_of, write_whole};
 use crate::trace::internal::{Event, Sink};
 use crate::trace::parse::Line;
 use crate::workflow::campaign::subject::Own;
@@ -79,7 +79,7 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
     } else {
         failure_line(&result)
     });
-    target.take(&Diagram::with_sources(
+    target.take(&Diagram::of_recording(
         &result,
         explanation.as_ref(),
         &single.replay,

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::diagram::stored;
 use crate::base::Seed;
-use crate::report::{Account, link, shown_failures};
+use crate::report::internal::{Account, link, shown_failures};
 use crate::runner::write_whole;
 use crate::workflow::output;
 

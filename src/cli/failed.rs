@@ -46,7 +46,7 @@ impl Last {
             other => other.map_err(Failed::usage)?,
         };
         let mut failures = BTreeSet::new();
-        let read = campaign.read(|result| {
+        let read = campaign.read_runs(|result| {
             let test = campaign.manifest.tests.iter().position(|test| test.info == result.test);
             failures.extend(test.filter(|_| !result.run.outcome.passed()).map(|test| (test, result.iteration)));
         });

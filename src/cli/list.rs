@@ -25,7 +25,9 @@ pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
     if !names.is_empty() {
         let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
         lab.keep(&select(&lab, &options, solution.as_ref(), &names, None)?);
-    } else if own.implementation.0.library_timeout().is_some() || solution.as_ref().is_some_and(Solution::is_library) {
+    } else if !own.implementation.0.profile().has_course_interface
+        || solution.as_ref().is_some_and(Solution::is_library)
+    {
         let of_raft: Vec<_> = lab.tests().filter(|test| test.lab() == LabKind::Raft).cloned().collect();
         lab.keep(&of_raft);
     }

@@ -3,7 +3,7 @@
 use super::args::MergeArgs;
 use crate::oracle::RuleSet;
 use crate::report::{Human, Json, ReplayCommand};
-use crate::runner::Merged;
+use crate::runner::internal::Merged;
 use crate::workflow::error::{Exit, Failed, wrong};
 use crate::workflow::options::MessageFormat;
 use crate::workflow::output;
@@ -19,11 +19,11 @@ pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
     }
     let replay = ReplayCommand::of_this_program(&merged.manifest.options);
     if args.message_format == MessageFormat::Json {
-        Json::new(std::io::stdout(), replay.clone()).summary(&merged.summary);
+        Json::new(std::io::stdout(), replay.clone()).write_summary(&merged.summary);
     }
     let human =
         Human::new(None, false, args.quiet, false, replay).checking(merged.manifest.rule_set().unwrap_or(RuleSet::ALL));
-    human.merged(&merged.summary);
+    human.show_merged(&merged.summary);
     Ok(say_what_is_wrong(&merged))
 }
 

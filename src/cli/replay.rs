@@ -12,7 +12,7 @@ use crate::api::install_logger;
 use crate::base::Instant;
 use crate::cluster::Figures;
 use crate::report::{Fields, ReplayCommand, View, run_text};
-use crate::runner::{Explanation, RunResult, Summary};
+use crate::runner::internal::{Explanation, RunResult, Summary};
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;

@@ -7,7 +7,7 @@ use std::path::Path;
 use super::args::ReportArgs;
 use super::drawings;
 use crate::gate::Comparison;
-use crate::report::{self, Account, ReplayCommand};
+use crate::report::internal::{Account, ReplayCommand, annotations, html, junit, markdown};
 use crate::runner::StoredCampaign;
 use crate::workflow::campaign::gate;
 use crate::workflow::error::{Exit, Failed};
@@ -21,7 +21,7 @@ const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 /// The exit code does not depend on the campaign's outcome, which `raftlab test` has already returned.
 pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
     let stored = StoredCampaign::open(&args.folder).map_err(crate::workflow::error::wrong)?;
-    let summary = stored.progress().map_err(crate::workflow::error::wrong)?.summary;
+    let summary = stored.read_progress().map_err(crate::workflow::error::wrong)?.summary;
     let mut baseline = args.baseline.as_deref();
     if let Some(baseline) = baseline.take_if(|_| summary.is_incomplete()) {
         output::warning(&format!("not compared with {}: the campaign is incomplete", baseline.display()));
@@ -43,8 +43,8 @@ fn compare(args: &ReportArgs, baseline: &Path) -> Result<Comparison, Failed> {
 /// Writes the requested reports. Returns whether all were written. A report that cannot be written causes an error
 /// message, and the others are still written.
 pub(super) fn write(reports: &Reports, account: &Account<'_>) -> bool {
-    let junit = reports.junit.as_deref().map(|path| (path, report::junit(account).map_err(|error| error.to_string())));
-    let markdown = reports.markdown.as_deref().map(|path| (path, Ok(report::markdown(account))));
+    let junit = reports.junit.as_deref().map(|path| (path, junit(account).map_err(|error| error.to_string())));
+    let markdown = reports.markdown.as_deref().map(|path| (path, Ok(markdown(account))));
     let html = reports.html.as_deref().map(|path| (path, page(path, account)));
     let files = [junit, markdown, html].into_iter().flatten().map(|(path, text)| write_one(path, text));
     let github = reports.github.then(|| [annotate(account), sum_up(account)]).into_iter().flatten();
@@ -55,18 +55,18 @@ pub(super) fn write(reports: &Reports, account: &Account<'_>) -> bool {
 /// Draws the failures, and returns the page that shows them.
 fn page(path: &Path, account: &Account<'_>) -> Result<String, String> {
     let diagrams = drawings::draw(path, account)?;
-    report::html(account, &diagrams).map_err(|error| error.to_string())
+    html(account, &diagrams).map_err(|error| error.to_string())
 }
 
 /// Prints annotations to stdout.
 fn annotate(account: &Account<'_>) -> Result<(), String> {
-    output::print(report::annotations(account).as_bytes()).map(drop).map_err(|failed| failed.message)
+    output::print(annotations(account).as_bytes()).map(drop).map_err(|failed| failed.message)
 }
 
 /// Appends the report to the step's summary, if there is one.
 fn sum_up(account: &Account<'_>) -> Result<(), String> {
     let Some(path) = std::env::var_os(STEP_SUMMARY).filter(|path| !path.is_empty()) else { return Ok(()) };
     let opened = OpenOptions::new().append(true).create(true).open(&path);
-    let appended = opened.and_then(|mut file| file.write_all(report::markdown(account).as_bytes()));
+    let appended = opened.and_then(|mut file| file.write_all(markdown(account).as_bytes()));
     appended.map_err(|error| format!("cannot append to {STEP_SUMMARY}, {}: {error}", Path::new(&path).display()))
 }

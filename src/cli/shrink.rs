@@ -13,8 +13,8 @@ use super::single_run::SingleRun;
 use crate::api::install_logger;
 use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
-use crate::report::{Origin, count, quoted, scenario_file, scenario_name};
-use crate::runner::{
+use crate::report::internal::{Origin, count, quoted, scenario_file, scenario_name};
+use crate::runner::internal::{
     Effort, FailedSteps, Finding, Obstacle, Run, RunConfig, Shrunk, fails_alike, play, shrink, story, write_whole,
 };
 use crate::workflow::campaign::plan::cores;

@@ -10,7 +10,7 @@ use super::resolve::without_snapshots;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
-use crate::runner::{
+use crate::runner::internal::{
     Explanation, LineFinder, Location, Pulse, Run, RunConfig, RunResult, Summary, Suspects, confirm, explain,
     play_watched,
 };

@@ -7,8 +7,8 @@ use std::time::Duration;
 use super::report;
 use super::shrink::{Destination, FailedRun, shrink_to};
 use crate::gate::{Comparison, Verdict};
-use crate::report::{Account, Human, Json, comparison_text, count, fixes_text, quoted, vet_text};
-use crate::runner::{Effort, Explanation, Listener, RunResult, Summary, Symptom, explain, write_whole};
+use crate::report::internal::{Account, Human, Json, comparison_text, count, fixes_text, quoted, vet_text};
+use crate::runner::internal::{Effort, Explanation, Listener, RunResult, Summary, Symptom, explain, write_whole};
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::locate::first_cause;
 use crate::workflow::campaign::plan::Plan;
@@ -143,7 +143,7 @@ impl<'a> Reporter<'a> {
             .problems(summary, |symptom| (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom))?);
         // The report does not wait for `go vet`. But a quiet one has to end with its summary.
         if !plan.quiet {
-            self.human.summary(summary, self.before, *elapsed, traces);
+            self.human.show_summary(summary, self.before, *elapsed, traces);
         }
         if let (Some(file), Some((profile, text))) = (&plan.coverage, coverage) {
             self.add_coverage(file, profile, text);
@@ -152,10 +152,10 @@ impl<'a> Reporter<'a> {
             self.add_vet(summary);
         }
         if plan.quiet {
-            self.human.summary(summary, self.before, *elapsed, traces);
+            self.human.show_summary(summary, self.before, *elapsed, traces);
         }
         if let Some(json) = &mut self.json {
-            json.summary(summary);
+            json.write_summary(summary);
         }
         if let Some(folder) = self.results.folder().filter(|_| traces.path().is_none() && !plan.quiet) {
             self.human.line(&format!("results in {}", folder.display()));
@@ -221,7 +221,7 @@ impl<'a> Reporter<'a> {
         let Some(previous) = self.campaign.previous.as_ref().filter(|_| !self.campaign.is_interrupted()) else {
             return;
         };
-        let Ok(before) = previous.progress() else { return };
+        let Ok(before) = previous.read_progress() else { return };
         let text = fixes_text(&previous.folder, &before.summary, summary, self.campaign.plan.rules.watching);
         text.lines().for_each(|line| self.human.line(line));
     }
@@ -276,10 +276,10 @@ impl<'a> Reporter<'a> {
 
 impl Listener for Reporter<'_> {
     fn run_finished(&mut self, result: &RunResult, summary: &Summary) {
-        self.human.run(result, summary);
+        self.human.show_run(result, summary);
         self.store(|results| results.add(result));
         if let Some(json) = &mut self.json {
-            json.run(result);
+            json.write_run(result);
         }
         let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
         let is_first_failed_test =

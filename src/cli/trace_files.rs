@@ -37,7 +37,7 @@ pub(super) fn traces_of(root: &Path, is_one_of_several: bool) -> Result<Vec<Trac
     for campaign in folders.iter().filter_map(|folder| StoredCampaign::open(folder).ok()) {
         let is_searched = campaign.folder == whole(root);
         // The traces can be searched even if the results are damaged.
-        let _ = campaign.read(|result| {
+        let _ = campaign.read_runs(|result| {
             let Some(trace) = result.trace.as_deref().map(whole) else { return };
             if is_searched && !own.contains(&trace) && trace.is_file() {
                 paths.insert(trace.clone());

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::Step;
 use super::actions::{Action, Retry};
 use super::cluster::Cluster;
+use super::{Check, Step};
 use crate::api::{Started, Submitted};
 use crate::base::{Command, Incarnation, Index, Instant, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 
 /// How long [`Cluster::one`] keeps submitting.
 const AGREEMENT_TIME: Duration = Duration::from_secs(10);
@@ -120,7 +120,7 @@ impl Cluster {
             evidence.push(Fact::NobodyClaimedToLead { servers: self.connected_servers().collect() });
         }
         let leaders: BTreeSet<ServerId> = attempts.iter().map(|(_, leader, _)| *leader).collect();
-        self.fail("one", leaders.into_iter().collect(), evidence)
+        self.fail_check(Check::One, leaders.into_iter().collect(), evidence)
     }
 
     /// Names the servers whose own commit index includes `index`, but which have not applied it. None if there are no
@@ -152,7 +152,7 @@ impl Cluster {
                 let (command, other_command) = (command.to_string(), agreed.to_string());
                 Fact::AppliedDifferently { server, command, index, other, other_command }
             };
-            self.expect(command == agreed, "committed values", &[server, other], evidence)?;
+            self.require(command == agreed, Check::CommittedValues, &[server, other], evidence)?;
         }
         Ok((count, first.map(|(_, command)| command.clone())))
     }
@@ -178,7 +178,7 @@ impl Cluster {
         }
         let (count, command) = self.n_committed(index)?;
         let evidence = || Fact::AppliedByTooFew { servers: count, index, expected };
-        self.expect(count >= expected, "wait", &[], evidence)?;
+        self.require(count >= expected, Check::Wait, &[], evidence)?;
         Ok(command)
     }
 

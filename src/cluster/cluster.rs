@@ -12,11 +12,10 @@ use super::record::Record;
 use super::recording::Recording;
 use super::sampler::Sampler;
 use super::settings::Settings;
-use super::{Failure, Step, library};
+use super::{Failure, library};
 use crate::api::{KvServer, Life};
 use crate::base::{Command, Gid, Instant, Random, ServerId};
 use crate::disk::Disk;
-use crate::fact::Fact;
 use crate::net::{Dice, Network, RuleGuard, rules};
 use crate::sim::{self, GroupId, JoinHandle, Place, Sim, Sleep};
 use crate::trace::internal::{Event, Listening, Trace, server_in_run};
@@ -258,34 +257,6 @@ impl Cluster {
             bytes: self.network.total_bytes(),
             ops: self.kv.as_ref().map_or_else(|| self.record.borrow().max_index(), Kv::ops),
         }
-    }
-
-    /// Fails the check called `check` at the current time.
-    ///
-    /// # Errors
-    /// Always, so that a scenario can write `return t.fail(…)`.
-    pub fn fail<T>(&self, check: &'static str, servers: Vec<ServerId>, mut evidence: Vec<Fact>) -> Step<T> {
-        let negative = |server| Some((server, self.running(server)?.raft.raft().negative_index()?));
-        if let Some((server, index)) = self.servers().find_map(negative) {
-            // The scenario has taken this for a refusal, and has drawn the wrong conclusion.
-            evidence.retain(|fact| !matches!(fact, Fact::NobodyClaimedToLead { .. } | Fact::TermKeptChanging { .. }));
-            evidence.push(Fact::StartReturnedNoIndex { server, returned: index.to_string() });
-        }
-        Err(Failure { check, at: self.sim.now(), servers, evidence })
-    }
-
-    /// Checks a condition of the scenario.
-    ///
-    /// # Errors
-    /// If `met` is false. The failed check is called `check` and has this `evidence`.
-    pub fn expect(
-        &self,
-        met: bool,
-        check: &'static str,
-        servers: &[ServerId],
-        evidence: impl FnOnce() -> Fact,
-    ) -> Step {
-        if met { Ok(()) } else { self.fail(check, servers.to_vec(), vec![evidence()]) }
     }
 
     /// Ends the run because of a failure outside of the scenario's own steps.

@@ -6,7 +6,7 @@ use std::rc::{Rc, Weak};
 use super::internal::{Action, Cluster};
 use super::stalls::{Stall, StallPlan, Stalling};
 use crate::base::{ClientId, Incarnation, Instant, ServerId};
-use crate::fact::{Fact, race_in, sentences};
+use crate::fact::internal::{Fact, race_in, sentences};
 use crate::trace::internal::{Event, Stack};
 
 /// A rule about goroutines is broken.

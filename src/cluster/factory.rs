@@ -12,12 +12,10 @@ use super::library::{Env, Node};
 use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
 };
-use crate::base::{Gid, ServerId};
+use crate::base::{Gid, Profile, ServerId};
 use crate::net::TypeMeter;
 
 /// An implementation in any language. It owns its program, and all workers of a campaign share it.
-///
-/// The methods that make something panic for a lab that the implementation does not have.
 pub(crate) trait Factory: Send + Sync {
     /// Returns whether it can run the tests of a lab.
     fn has(&self, lab: LabKind) -> bool;
@@ -25,38 +23,48 @@ pub(crate) trait Factory: Send + Sync {
     /// Returns whether its Raft supports snapshots.
     fn has_snapshots(&self) -> bool;
 
-    /// Returns the election timeout if it is a library. Its servers then come from `node` instead of `raft`.
-    fn library_timeout(&self) -> Option<Duration> {
-        None
+    fn maker(&self) -> Maker<'_>;
+
+    fn profile(&self) -> Profile {
+        match self.maker() {
+            Maker::Course(_) => Profile::COURSE,
+            Maker::Library(_, election_timeout) => Profile::library(election_timeout),
+        }
     }
 
     /// Returns what measures the descriptions of types in its messages, if its encoding sends any.
     fn type_meter(&self) -> Option<TypeMeter> {
         None
     }
+}
 
-    fn node(&self, _: Env) -> Rc<RefCell<dyn Node>> {
-        unreachable!("it is no library")
-    }
+/// The interface through which an implementation makes its servers.
+pub(crate) enum Maker<'a> {
+    Course(&'a dyn MakeServers),
+    /// With the library's election timeout.
+    Library(&'a dyn MakeNode, Duration),
+}
 
-    fn raft(&self, _: Boot) -> Rc<dyn Raft> {
-        unreachable!("it is a library")
-    }
+/// Panics for a lab that the implementation does not have.
+pub(crate) trait MakeServers {
+    fn raft(&self, boot: Boot) -> Rc<dyn Raft>;
+    fn server(&self, boot: ServerBoot) -> Rc<dyn KvServer>;
+    fn clerk(&self, boot: ClerkBoot) -> Rc<dyn Clerk>;
+    fn controller_clerk(&self, boot: ClerkBoot) -> Rc<dyn ControllerClerk>;
+    fn shard_clerk(&self, boot: ShardClerkBoot) -> Rc<dyn Clerk>;
+}
 
-    fn server(&self, _: ServerBoot) -> Rc<dyn KvServer> {
-        unreachable!("{HAS_SERVICE}")
-    }
+pub(crate) trait MakeNode {
+    fn node(&self, env: Env) -> Rc<RefCell<dyn Node>>;
+}
 
-    fn clerk(&self, _: ClerkBoot) -> Rc<dyn Clerk> {
-        unreachable!("{HAS_SERVICE}")
-    }
-
-    fn controller_clerk(&self, _: ClerkBoot) -> Rc<dyn ControllerClerk> {
-        unreachable!("{HAS_SERVICE}")
-    }
-
-    fn shard_clerk(&self, _: ShardClerkBoot) -> Rc<dyn Clerk> {
-        unreachable!("{HAS_SERVICE}")
+impl dyn Factory {
+    /// Returns what makes the servers and clerks of a service.
+    pub(super) fn services(&self) -> &dyn MakeServers {
+        match self.maker() {
+            Maker::Course(maker) => maker,
+            Maker::Library(..) => unreachable!("{HAS_SERVICE}"),
+        }
     }
 }
 
@@ -106,6 +114,12 @@ impl Factory for Submission {
         self.has_snapshots
     }
 
+    fn maker(&self) -> Maker<'_> {
+        Maker::Course(self)
+    }
+}
+
+impl MakeServers for Submission {
     fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
         (self.raft)(boot)
     }

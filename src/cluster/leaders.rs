@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::Step;
 use super::actions::Action;
 use super::cluster::Cluster;
+use super::{Check, Step};
 use crate::api::ServerState;
 use crate::base::{ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 
 /// Number of times that `check_one_leader` looks for a leader.
 const ROUNDS: usize = 10;
@@ -36,7 +36,7 @@ impl Cluster {
         if let [first, .., last] = terms[..] {
             evidence.push(Fact::TermsRose { rise: last.saturating_sub(first) });
         }
-        self.fail("one leader", connected, evidence)
+        self.fail_check(Check::OneLeader, connected, evidence)
     }
 
     /// Returns the leader with the highest term among these states.
@@ -47,7 +47,7 @@ impl Cluster {
         }
         for (term, servers) in &leaders {
             let several = || Fact::SeveralLead { servers: servers.clone(), term: *term };
-            self.expect(servers.len() == 1, "one leader", servers, several)?;
+            self.require(servers.len() == 1, Check::OneLeader, servers, several)?;
         }
         Ok(leaders.last_key_value().map(|(_, servers)| servers[0]))
     }
@@ -60,11 +60,11 @@ impl Cluster {
         let terms: Vec<(ServerId, Term)> =
             self.connected_states().into_iter().map(|(server, state)| (server, state.term)).collect();
         let Some(&(_, term)) = terms.first() else {
-            return self.fail("same term", vec![], vec![Fact::NobodyConnected {}]);
+            return self.fail_check(Check::SameTerm, vec![], vec![Fact::NobodyConnected {}]);
         };
         let servers: Vec<ServerId> = terms.iter().map(|(server, _)| *server).collect();
         let evidence = || Fact::TermsDiffer { terms: terms.clone() };
-        self.expect(terms.iter().all(|(_, other)| *other == term), "same term", &servers, evidence)?;
+        self.require(terms.iter().all(|(_, other)| *other == term), Check::SameTerm, &servers, evidence)?;
         Ok(term)
     }
 
@@ -80,7 +80,7 @@ impl Cluster {
     pub fn check_no_leader(&self) -> Step {
         let leads = |server: &ServerId| self.state(*server).is_some_and(|state| state.is_leader);
         match self.connected_servers().find(leads) {
-            Some(leader) => self.fail("no leader", vec![leader], vec![Fact::LeadsWithoutMajority { leader }]),
+            Some(leader) => self.fail_check(Check::NoLeader, vec![leader], vec![Fact::LeadsWithoutMajority { leader }]),
             None => Ok(()),
         }
     }

@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use super::actions::Action;
 use super::cluster::{Cluster, Running};
+use super::factory::{MakeServers, Maker};
 use super::sampler::Sampler;
 use super::service::{self, Service};
-use super::{Failure, Step};
+use super::{Check, Failure, Step};
 use crate::api::{ApplySender, Boot, Life, LogScope, Raft, SnapshotFormat};
 use crate::base::{Incarnation, ServerId};
 use crate::disk::Disk;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::net::rules;
 use crate::sim;
 use crate::trace::internal::{Event, server_in_run};
@@ -52,11 +53,14 @@ impl Cluster {
         if self.kv.is_some() {
             let restored = self.restore_kv(incarnation)?;
             self.boot_kv(incarnation, restored);
-        } else if let Some(election_timeout) = self.settings.factory.library_timeout() {
-            self.boot_library(incarnation, election_timeout);
-        } else {
-            self.restore_service(incarnation)?;
-            self.boot(incarnation);
+            return Ok(());
+        }
+        match self.settings.factory.maker() {
+            Maker::Library(maker, election_timeout) => self.boot_library(incarnation, maker, election_timeout),
+            Maker::Course(maker) => {
+                self.restore_service(incarnation)?;
+                self.boot(incarnation, maker);
+            }
         }
         Ok(())
     }
@@ -90,18 +94,18 @@ impl Cluster {
                 self.trace.record(&Event::SnapshotRestored { server: incarnation, index, snapshot: &snapshot });
                 Ok(())
             }
-            Err((evidence, servers)) => self.fail("restore snapshot", servers, evidence),
+            Err((evidence, servers)) => self.fail_check(Check::RestoreSnapshot, servers, evidence),
         }
     }
 
     /// Makes the Raft of a new life, its service and its RPC handlers.
-    fn boot(self: &Rc<Cluster>, incarnation: Incarnation) {
+    fn boot(self: &Rc<Cluster>, incarnation: Incarnation, maker: &dyn MakeServers) {
         let life = Rc::new(Life::begin_as(&self.sim, incarnation, self.in_run(incarnation)));
         let (give, take) = sim::handover();
         let boot = self.boot_of(&life, ApplySender::new(give));
         let raft = self.sim.enter(life.group, || {
             let _scope = LogScope::enter(&self.trace, incarnation);
-            self.settings.factory.raft(boot)
+            maker.raft(boot)
         });
         let raft = self.watch(&life, raft);
         let service = Service { cluster: Rc::downgrade(self), incarnation, raft: raft.clone() };
@@ -269,11 +273,11 @@ impl Cluster {
     pub fn out_of_time(&self, limit: Duration) -> Failure {
         let mut evidence = vec![Fact::TestNotEnded { limit }];
         evidence.extend(self.unfinished_operations());
-        Failure { check: "time limit", at: self.now(), servers: vec![], evidence }
+        self.failure(Check::TimeLimit.name(), vec![], evidence)
     }
 
     pub(super) fn abort_apply(&self, evidence: Vec<Fact>, servers: Vec<ServerId>) {
-        self.abort(Failure { check: "apply", at: self.sim.now(), servers, evidence });
+        self.abort(self.failure(Check::Apply.name(), servers, evidence));
     }
 }
 

@@ -24,7 +24,7 @@
 //! | `agreement` | `submit`, `one`, `wait`, `n_committed` |
 //! | `gob_snapshots` | The snapshots that solutions in Go get |
 //! | `concurrency`, `stalls` | What a run shares with servers that have goroutines; where these stall |
-//! | `failure` | A failed check |
+//! | `checks`, `checking`, `failure` | The table of all checks; how one fails |
 //! | `circumstances` | The situation in which a run failed |
 //! | `deadlock` | Servers whose tasks wait for each other |
 //! | `kv` | What the tester remembers about the implementation's own service |
@@ -34,6 +34,8 @@
 
 mod actions;
 mod agreement;
+mod checking;
+mod checks;
 mod circumstances;
 #[expect(clippy::module_inception, reason = "the cluster is what this layer is about")]
 mod cluster;
@@ -66,6 +68,7 @@ mod stalls;
 mod tests;
 
 pub use actions::Retry;
+pub(crate) use checks::{Check, Demand};
 pub use circumstances::{Circumstances, Phase};
 pub use cluster::{Cluster, Figures};
 pub(crate) use concurrency::{Concurrency, Observation, Wait, Waiter};
@@ -89,7 +92,7 @@ pub use stalls::{Stall, Stalling};
 #[cfg(feature = "go")]
 pub(crate) use {
     concurrency::Probe,
-    factory::{Placement, ServerBoot},
+    factory::{MakeNode, MakeServers, Maker, Placement, ServerBoot},
     remote::{Remote, Request},
     stalls::{Drawn, StallPlan},
 };

@@ -9,7 +9,7 @@ use super::record::ApplyError;
 use super::sampler::Sampler;
 use crate::api::ApplyMsg;
 use crate::base::{Command, Incarnation, Index, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::sim::Taker;
 use crate::trace::internal::{Effect, Event, Stack};
 

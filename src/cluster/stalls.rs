@@ -8,7 +8,7 @@ use std::time::Duration;
 use rustc_hash::FxHashMap;
 
 use crate::base::{Instant, PerServer, Random, Seed, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 
 /// A longer stall can cause an election, so it counts as a fault.
 pub(crate) const SHORT_STALL: Duration = Duration::from_millis(50);

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::labs::Target;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot, Submission};
-use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
+use crate::cluster::{Factory, Implementation, LabKind, MakeServers, Maker, ServerBoot};
 use crate::golang::{Loaded, Loader, Mapping, Programs, Solution, Trouble, compile_lab, default_runs, load_lab};
 use crate::sources::Listing;
 
@@ -90,6 +90,12 @@ impl Factory for AllLabs {
         self.0.has_snapshots
     }
 
+    fn maker(&self) -> Maker<'_> {
+        Maker::Course(self)
+    }
+}
+
+impl MakeServers for AllLabs {
     fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
         (self.0.raft)(boot)
     }

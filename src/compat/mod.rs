@@ -5,19 +5,29 @@
 
 pub(crate) mod actions;
 mod edition;
+pub(crate) mod fact;
 #[cfg(feature = "go")]
 mod go_check;
 #[cfg(feature = "go")]
 mod go_programs;
+#[cfg(feature = "grade")]
+pub(crate) mod grade;
+#[cfg(all(unix, feature = "grade"))]
+mod grading;
 mod labs;
+pub(crate) mod linearizability;
 pub(crate) mod mishaps;
 pub(crate) mod net;
+pub(crate) mod oracle;
 mod player;
+pub(crate) mod report;
 mod rule_lists;
+pub(crate) mod runner;
 mod setup;
 pub(crate) mod steps;
 pub(crate) mod trace;
 mod variants;
+mod view;
 
 pub use edition::Edition;
 #[cfg(feature = "go")]

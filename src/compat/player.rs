@@ -4,12 +4,14 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::runner::ListenerAdapter;
+use super::view::View;
 use crate::api::{MakeRaft, Submission};
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::runner::{
     CampaignSpec, Controls, Finding, LineFinder, Listener, Location, Manifest, Options, Planned, Played, PreparedRun,
-    Progress, Pulse, Recording, Rules, Run, RunConfig, Slice, Summary, Suspects, run_with,
+    Progress, Pulse, Recording, Rules, Run, RunConfig, Slice, Summary, Suspects, internal as own, run_with,
 };
 use crate::sources::Listing;
 
@@ -91,7 +93,7 @@ impl Manifest {
 impl Progress {
     /// The progress of a campaign of which nothing was played.
     pub fn none(campaign: &Campaign) -> Progress {
-        Progress::new(&campaign.spec())
+        Progress::of(own::Progress::new(&campaign.spec()))
     }
 }
 
@@ -107,7 +109,9 @@ pub fn run(
     controls: Controls,
     listener: &mut dyn Listener,
 ) -> io::Result<Summary> {
-    run_with(campaign.spec(), progress, controls, Options::default(), listener)
+    let progress = progress.into_own();
+    let mut adapter = ListenerAdapter { listener, summary: Summary::of(&progress.summary) };
+    Ok(Summary::of(&run_with(campaign.spec(), progress, controls, Options::default(), &mut adapter)?))
 }
 
 /// A run to play.
@@ -128,7 +132,9 @@ impl Attempt<'_> {
     /// Plays the run. If `twice` is set, plays it again and compares both runs.
     pub fn play(&self, recording: Recording, twice: bool) -> Played {
         let Attempt { test, player, seed, suspects, .. } = *self;
-        PreparedRun { test, config: &player.into(), seed, pulse: self.pulse.clone(), suspects }.play(recording, twice)
+        let prepared = PreparedRun { test, config: &player.into(), seed, pulse: self.pulse.clone(), suspects };
+        let own::Played { run, cpu, trace, error } = prepared.play(recording, twice);
+        Played { run: Run::of(&run), cpu, trace, error }
     }
 }
 
@@ -155,7 +161,7 @@ impl Locator<'_> {
     pub fn finding(&self, test: &Arc<Test>, seed: Seed, run: &Run, finding: &Finding) -> Vec<Location> {
         let Locator { player, listing, patience, pulse } = *self;
         let finder = LineFinder { config: &player.into(), listing, patience, pulse };
-        finder.findings(test, seed, run, &[finding], &|| false).remove(0).locations
+        finder.findings(test, seed, &run.own(), &[&finding.own()], &|| false).remove(0).locations
     }
 }
 

@@ -1,5 +1,6 @@
 //! Recordings with one group of servers.
 
+use super::view::owned;
 use crate::base::{Index, Instant};
 use crate::cluster::{Action, LabKind, Recorded};
 use crate::fact::Fact;
@@ -21,7 +22,7 @@ pub enum Check {
 impl Check {
     /// Returns the check that failed with this name and evidence. Returns none if no step does the same.
     pub fn of(name: &str, evidence: &[Fact]) -> Option<Check> {
-        match Ending::of(name, evidence)? {
+        match Ending::of(name, &owned(evidence))? {
             Ending::Agreement => Some(Check::Agreement),
             Ending::Index(index) => Some(Check::Index(index)),
             Ending::Leader => Some(Check::Leader),

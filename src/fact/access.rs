@@ -2,23 +2,30 @@
 
 use super::field::{References, Value};
 use super::table::Fact;
-use crate::base::Instant;
 
 impl Fact {
-    /// Creates a fact that has no kind of its own. A rule of one group must not name servers in it, because
-    /// [`Fact::renumber`] cannot change them.
-    pub(crate) fn sentence(text: String, instants: &[Instant]) -> Fact {
-        Fact::Migrated { text, instants: instants.to_vec() }
+    /// Returns the kinds that programs of all releases can read. The table ends them with `Migrated`.
+    fn released_kinds() -> impl Iterator<Item = &'static str> {
+        let kinds = Fact::KINDS.iter().map(|(kind, _)| *kind);
+        kinds.take_while(|kind| *kind != "Migrated").chain(["Migrated"])
+    }
+
+    /// Returns the fact for readers that only know the released kinds. One of a later kind becomes its sentence.
+    pub(crate) fn downgraded(&self) -> Fact {
+        if Fact::released_kinds().any(|kind| kind == self.kind()) {
+            return self.clone();
+        }
+        Fact::Migrated { text: self.to_string(), instants: References::in_facts([self]).instants.into_iter().collect() }
     }
 
     /// Returns the value of a field, such as `term`, or of a part of a field, such as `server.life`.
-    pub fn value(&self, name: &str) -> Option<Value> {
+    pub(crate) fn value(&self, name: &str) -> Option<Value> {
         let (name, part) = name.split_once('.').unwrap_or((name, ""));
         self.fields().into_iter().find(|(field, _)| *field == name)?.1.value(part)
     }
 
     /// Returns whether the fact refers to an event in which a server sent, took or applied a snapshot.
-    pub fn is_about_snapshot(&self) -> bool {
+    pub(crate) fn is_about_snapshot(&self) -> bool {
         matches!(
             self,
             Fact::LastAnsweredSnapshot { .. }
@@ -48,19 +55,19 @@ impl Fact {
 
     /// Raises the numbers of all servers in the fact by `first`. In a run with several clusters, each of them numbers
     /// its servers from 0.
-    pub fn renumber(&mut self, first: usize) {
+    pub(crate) fn renumber(&mut self, first: usize) {
         self.fields_mut().into_iter().for_each(|field| field.renumber(first));
     }
 
     /// Calls `change` for each text in the fact. Implementations control some of them.
-    pub fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
+    pub(crate) fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
         self.fields_mut().into_iter().for_each(|field| field.change_texts(&mut change));
     }
 }
 
 impl References {
     /// Returns everything that these facts refer to.
-    pub fn of<'a>(facts: impl IntoIterator<Item = &'a Fact>) -> References {
+    pub(crate) fn in_facts<'a>(facts: impl IntoIterator<Item = &'a Fact>) -> References {
         let mut references = References::default();
         for (name, field) in facts.into_iter().flat_map(Fact::fields) {
             field.refer(&mut references);
@@ -69,5 +76,20 @@ impl References {
             }
         }
         references
+    }
+}
+
+/// Returns the sentence of each fact.
+pub(crate) fn sentences(facts: &[Fact]) -> Vec<String> {
+    facts.iter().map(Fact::to_string).collect()
+}
+
+/// Returns the two lines of a data race in a fixed order, if that is what this evidence describes.
+pub(crate) fn race_in(evidence: &[Fact]) -> Option<[&str; 2]> {
+    match evidence {
+        [Fact::DataRace { .. }, Fact::Accessed { place: one, .. }, Fact::Accessed { place: other, .. }, ..] => {
+            Some([one.min(other), one.max(other)])
+        }
+        _ => None,
     }
 }

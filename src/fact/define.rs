@@ -1,4 +1,4 @@
-//! The macro that creates [`Fact`](super::Fact) from a table.
+//! The macro that creates `Fact` from a table.
 
 /// Creates `Fact` with one variant per line of the table. A line contains the name of the kind, its fields, and its
 /// sentence, which is a format string that can use the fields.
@@ -7,8 +7,7 @@ macro_rules! facts {
         /// A statement about a run, with typed fields. Its `Display` form is a sentence for people.
         #[derive(Clone, PartialEq, Eq, Debug, serde::Serialize)]
         #[serde(tag = "kind", rename_all = "kebab-case")]
-        #[expect(missing_docs, reason = "the sentences describe the kinds and their fields")]
-        pub enum Fact {
+        pub(crate) enum Fact {
             $($(#[$comment])* $kind { $($field: $type),* },)*
         }
 
@@ -24,11 +23,11 @@ macro_rules! facts {
 
         impl Fact {
             /// Every kind of fact, with the names of its fields and of their parts.
-            pub const KINDS: &'static [(&'static str, &'static [(&'static str, &'static [&'static str])])] =
+            pub(crate) const KINDS: &'static [(&'static str, &'static [(&'static str, &'static [&'static str])])] =
                 &[$((stringify!($kind), &[$((stringify!($field), <$type as crate::fact::field::Parts>::PARTS)),*])),*];
 
             /// Returns the name of the kind, such as `BecameLeader`. JSON contains it as `became-leader`.
-            pub fn kind(&self) -> &'static str {
+            pub(crate) fn kind(&self) -> &'static str {
                 match self {
                     $(Fact::$kind { .. } => stringify!($kind),)*
                 }

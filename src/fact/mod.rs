@@ -6,7 +6,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `table` | All kinds of facts, their fields, and their sentences |
-//! | `define` | The macro that creates [`Fact`] from this table |
+//! | `define` | The macro that creates `Fact` from this table |
 //! | `field` | What all types of fields have in common |
 //! | `json` | Reads facts from JSON |
 //! | `access` | Reads and changes the fields of any fact |
@@ -25,26 +25,20 @@ mod table;
 mod terms;
 mod words;
 
+pub(crate) use access::race_in;
 pub use call::{CallId, Claim};
 pub use field::{Field, References, Value};
 pub use operation::ClientOperation;
 pub(crate) use operation::Completed;
-pub use table::Fact;
 #[cfg(feature = "grade")]
 pub(crate) use terms::about_go;
 pub use terms::{Text, in_language, speak_go};
 
-/// Returns the sentence of each fact.
-pub fn sentences(facts: &[Fact]) -> Vec<String> {
-    facts.iter().map(Fact::to_string).collect()
-}
+pub use crate::compat::fact::*;
 
-/// Returns the two lines of a data race in a fixed order, if that is what this evidence describes.
-pub(crate) fn race_in(evidence: &[Fact]) -> Option<[&str; 2]> {
-    match evidence {
-        [Fact::DataRace { .. }, Fact::Accessed { place: one, .. }, Fact::Accessed { place: other, .. }, ..] => {
-            Some([one.min(other), one.max(other)])
-        }
-        _ => None,
-    }
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::access::sentences;
+    pub(crate) use super::table::Fact;
+    pub(crate) use super::*;
 }

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::Fact;
 use super::field::{Field, Parts, References, Value};
+use super::internal::Fact;
 use crate::base::{ClientId, Instant};
 use crate::trace::{Answer, Invocation};
 

@@ -804,7 +804,51 @@ facts! {
             solution in Go, `raftlab doctor` says which fields raftlab does not recognise, and why";
     Shortened { text: String }
         => "{text}";
-    /// Any other sentence, such as one from a file of format 1, with the instants that it mentions.
+    /// A sentence from a stored result that has no typed facts, with the instants that it mentions.
     Migrated { text: String, instants: Vec<Instant> }
         => "{text}";
+
+    // All kinds above are released. Add new ones below.
+
+    CommittedUpToTerm { term: Term, index: Index }
+        => "the leaders up to term {term} have only committed through index {index}";
+    HastyElections { elections: u64, since: Instant, at: Instant, term: Term }
+        => "it started {elections} elections from {since} to {at}, the last one for term {term}";
+    MajorityAcknowledged { index: Index, term: Term, at: Instant }
+        => "a majority had acknowledged index {index} of the leader's term {term} at {at}";
+    OnlyCommitted { commit_index: Index, at: Instant }
+        => "at {at}, the leader has only committed through index {commit_index}";
+    LeaderSilent { leader: Incarnation, follower: ServerId, since: Instant, at: Instant }
+        => "the leader has sent this follower nothing from {since} to {at}, and no call to it was open";
+    SnapshotsSince { snapshots: u64, since: Instant, first_index: Index }
+        => "its service has taken {snapshots} snapshots since {since}, from index {first_index} on";
+    StateNeverShrank { first_size: usize, size: usize }
+        => "the saved state has never become smaller, and has grown from {first_size} to {size} bytes";
+    SendsSnapshotSince { term: Term, index: Index, since: Instant }
+        => "the leader of term {term} has sent the snapshot through index {index} since {since}";
+    SnapshotAnswers { answers: usize, at: Instant }
+        => "the follower has answered it {answers} times, last at {at}";
+    LeftTermOfCall { server: Incarnation, term: Term, at: Instant }
+        => "its server led term {term} then, and has left this term at {at}";
+    NothingSubmitted { since: Instant }
+        => "it has led since {since}, and its service has submitted nothing";
+    InheritedUncommitted { commit_index: Index, last_index: Index }
+        => "so it has only committed through index {commit_index} of {last_index}";
+    ClientStillAsks { client: ClientId, since: Instant }
+        => "{client} has waited since {since}, and still asks it";
+    SnapshotAtOtherIndex { server: Incarnation, index: Index, applied_index: Index }
+        => "{server} took a snapshot through index {index}, but has applied through {applied_index}";
+    ReplicasDiffer {
+        index: Index, path: String, at: Instant,
+        server: Incarnation, value: Option<String>, other: Incarnation, other_value: Option<String>
+    }
+        => "replicas differ after index {index}: {path} is {} on {server}, but {} on {other}",
+            value.as_deref().unwrap_or("missing"), other_value.as_deref().unwrap_or("missing");
+    FieldNotRestored { server: Incarnation, index: Index, path: String, is_left_over: bool, at: Instant }
+        => "{server} restored the snapshot through index {index}, but {} {path}",
+            if *is_left_over { "still has" } else { "not" };
+    FieldWritten { server: Incarnation, path: String, value: Option<String>, index: Option<Index>, at: Instant }
+        => "{server} {}{}",
+            value.as_ref().map_or_else(|| format!("removed {path}"), |value| format!("set {path} to {value}")),
+            index.map(|index| format!(" at index {index}")).unwrap_or_default();
 }

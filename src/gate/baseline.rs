@@ -14,7 +14,7 @@ use serde_json::json;
 
 use super::details::{Detail, Details};
 use crate::lab::utf8;
-use crate::runner::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
+use crate::runner::internal::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
 use crate::trace::Digest;
 
 /// The columns of a run's line, in order. Format 1 lacks the last one, because it had no warnings.
@@ -135,7 +135,7 @@ impl Detailed {
         }
         let stored = StoredCampaign::open(path)?;
         let mut collector = Collector::new(stored.manifest.clone());
-        stored.read(|result| collector.add(&result))?;
+        stored.read_runs(|result| collector.add_run(&result))?;
         Ok(collector.detailed())
     }
 
@@ -423,7 +423,7 @@ impl Collector {
     }
 
     /// Adds a run. Ignores a run that was added before.
-    pub fn add(&mut self, result: &RunResult) {
+    pub(crate) fn add_run(&mut self, result: &RunResult) {
         let place = self.manifest.tests.iter().position(|test| test.info == result.test);
         let Some(test) = place.map(|place| &mut self.tests[place]) else { return };
         if test.runs.contains_key(&result.iteration) {

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::fact::Fact;
-use crate::runner::{Finding, Run};
+use crate::fact::internal::Fact;
+use crate::runner::internal::{Finding, Run};
 
 /// The details of one test's runs, by iteration. It leaves out the runs that have the default.
 pub(super) type Details = BTreeMap<u64, Detail>;
@@ -29,7 +29,7 @@ impl Detail {
 
     pub(super) fn of(run: &Run) -> Detail {
         Detail {
-            type_bytes: run.shown.type_bytes,
+            type_bytes: run.measured.type_bytes,
             problems: run.findings().map(problem).collect(),
             only_breaks_rules: !run.outcome.passed() && run.checks_met == Some(true),
         }

@@ -25,7 +25,7 @@ use super::scores::score::Grade;
 use super::shown::shown;
 use super::sources::Sources;
 use crate::lab::{Seeds, Test};
-use crate::runner::{
+use crate::runner::internal::{
     Event, Manifest, Next, Schedule, Slice, Stop, StoreError, StoredCampaign, TestPlan, Worker, Workers,
 };
 use crate::trace::Digest;

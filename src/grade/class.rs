@@ -86,7 +86,7 @@ pub(crate) struct Setup {
 
 impl Setup {
     /// A program states the credit of each test, and has no way to name rules. So all of them cost points.
-    pub(super) fn of_program(class: &Class) -> Setup {
+    pub(crate) fn of_program(class: &Class) -> Setup {
         let mut policy = Policy::named(Preset::Strict);
         class.tests.iter().for_each(|(test, _)| policy.adopt(test, true, &class.conditions));
         Setup { policy, hand_ins: BTreeMap::new(), is_auto: false, grades_early: false }

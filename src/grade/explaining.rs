@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::processes::crew::{Crew, Part, Turn};
 use super::processes::protocol::Attachment;
 use super::scores::score::{Grade, State, diagram_of};
-use crate::runner::{Outcome, Problem, RunResult, Symptom};
+use crate::runner::internal::{Outcome, Problem, RunResult, Symptom};
 
 /// Maximum numbers of symptoms whose lines are searched, and of mistakes that are drawn.
 const LOCATED: usize = 8;

@@ -23,23 +23,11 @@ use super::scores::auto::MOST_RUNS;
 use super::scores::score::Grade;
 use super::shown::shown;
 use crate::lab::Test;
-use crate::runner::{Ending, Event, Order, Stop, Worker, Workers};
+use crate::runner::internal::{Ending, Event, Order, Stop, Worker, Workers};
 use crate::sandbox::{Confinement, Gap};
 
 /// The most submissions for each worker that are built before they run. Workers wait for each other after each batch.
 const BATCH: usize = 8;
-
-/// Grades a class. Returns all grades, in the order of the submissions, and why grading ended.
-///
-/// # Errors
-/// If results cannot be stored, or threads or processes cannot be started.
-pub fn grade_class(
-    class: &Arc<Class>,
-    interrupted: &Arc<AtomicBool>,
-    listener: &mut dyn Listener,
-) -> Result<(Vec<Grade>, Ending), GradeError> {
-    grade_with(class, &Setup::of_program(class), interrupted, listener, None)
-}
 
 /// Like [`grade_class`], with what the command line knows.
 pub(crate) fn grade_with(

@@ -4,11 +4,11 @@
 use std::io;
 
 use super::scores::score::Grade;
-use crate::runner::{RunResult, StoreError};
+use crate::runner::internal::{RunResult, StoreError};
 use crate::sandbox::Gap;
 
 /// Receives the progress of [`grade_class`](super::grade_class).
-pub trait Listener {
+pub(crate) trait Listener {
     /// A build has finished. If it failed, `error` contains the reason.
     fn built(&mut self, name: &str, error: Option<&str>);
     /// All builds have finished. `runs` runs will be played.

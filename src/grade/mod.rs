@@ -35,7 +35,7 @@ mod student;
 
 pub(crate) use scores::auto;
 pub(crate) use scores::cost::Cost;
-pub use scores::score::{Grade, Mark, State};
+pub use scores::score::{Mark, State};
 pub(crate) use scores::score::{NOT_STARTED, diagram_of};
 pub(crate) use student::{Student, find as find_students};
 #[cfg(unix)]
@@ -59,9 +59,18 @@ pub use {
     compiling::library::{Library, library},
     compiling::parsing::parsed_for_a_grader,
     compiling::submission::RustSources,
-    grading::grade_class,
-    listener::{GradeError, Listener},
+    listener::GradeError,
     processes::launcher::become_confined,
     processes::player::Supervised,
     processes::task::{Language, Task},
 };
+
+pub use crate::compat::grade::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    #[cfg(unix)]
+    pub(crate) use super::listener::Listener;
+    pub(crate) use super::scores::score::Grade;
+    pub(crate) use super::*;
+}

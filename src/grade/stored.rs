@@ -161,7 +161,7 @@ impl Grade {
         scoring.is_auto = is_auto;
         let (mut summary, mut seen) =
             (empty(&self.manifest, Some(scoring)), vec![Iterations::default(); self.marks.len()]);
-        stored.read(|result| {
+        stored.read_runs(|result| {
             if seen[summary.place_of(&result)].insert(result.iteration) {
                 summary.add_graded(&timeless(result));
             }

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use regex::Regex;
 use serde::{Deserialize, Deserializer};
 
-use crate::fact::{Fact, Value};
+use crate::fact::internal::{Fact, Value};
 
 /// A finding that a mistake usually causes.
 #[derive(Debug, Deserialize)]
@@ -64,7 +64,7 @@ fn kind_named(name: &str) -> Result<&'static str, String> {
 
 impl Sign {
     /// Returns whether a finding matches. It consists of the rule, its evidence, and the path of the test.
-    pub fn fits(&self, rule: &str, evidence: &[Fact], test: &str) -> bool {
+    pub(crate) fn matches(&self, rule: &str, evidence: &[Fact], test: &str) -> bool {
         let is_of_test = self.test.as_ref().is_none_or(|pattern| pattern.is_match(test));
         self.rule == rule && is_of_test && self.is_in(evidence, &mut Vec::new())
     }
@@ -237,11 +237,11 @@ mod tests {
         let general = sign("rule = 'one'");
         let special = sign("rule = 'one'\nfacts = ['terms-rose', 'vote']\ntest = '^2C/'");
         let [rose, vote] = [Fact::TermsRose { rise: 3 }, vote(1, 1)];
-        assert!(general.fits("one", &[], "2A/x"));
-        assert!(special.fits("one", &[rose.clone(), vote.clone()], "2C/x"));
-        assert!(!special.fits("one", &[vote.clone(), rose.clone()], "2C/x"), "the order matters");
-        assert!(!special.fits("one", &[rose.clone(), vote.clone()], "2D/x"));
-        assert!(!special.fits("two", &[rose, vote], "2C/x"));
+        assert!(general.matches("one", &[], "2A/x"));
+        assert!(special.matches("one", &[rose.clone(), vote.clone()], "2C/x"));
+        assert!(!special.matches("one", &[vote.clone(), rose.clone()], "2C/x"), "the order matters");
+        assert!(!special.matches("one", &[rose.clone(), vote.clone()], "2D/x"));
+        assert!(!special.matches("two", &[rose, vote], "2C/x"));
         assert!(general.weight() < special.weight());
         assert_eq!(sign("rule = 'one'\nweight = 3").weight(), 3);
     }
@@ -249,7 +249,7 @@ mod tests {
     #[test]
     fn fields_are_compared() {
         let fits = |holds: &str, evidence: &[Fact]| {
-            sign(&format!("rule = 'one'\nfacts = ['vote', 'vote']\nholds = [\"{holds}\"]")).fits("one", evidence, "")
+            sign(&format!("rule = 'one'\nfacts = ['vote', 'vote']\nholds = [\"{holds}\"]")).matches("one", evidence, "")
         };
         let evidence = [vote(1, 0), vote(1, 1), vote(2, 2)];
         assert!(fits("1.voter.life < 2.voter.life", &evidence), "of the second and the third");
@@ -265,8 +265,8 @@ mod tests {
             let [who, place, message] = ["S0.1", "raft.rs:1:1", message].map(str::to_owned);
             [Fact::Panicked { who, restarted: false, place, message }]
         };
-        assert!(sign.fits("panic", &panicked("index out of bounds"), ""));
-        assert!(!sign.fits("panic", &panicked("out of memory"), ""));
+        assert!(sign.matches("panic", &panicked("index out of bounds"), ""));
+        assert!(!sign.matches("panic", &panicked("out of memory"), ""));
     }
 
     #[test]

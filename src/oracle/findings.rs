@@ -1,10 +1,10 @@
 //! The violations found so far, and which oracles are still checking.
 
+use super::internal::{Oracle, RuleSet, Severity, Stage, Violation, World, properties};
 use super::rule::Rule;
 use super::rules::traffic::heartbeats;
-use super::{Oracle, RuleSet, Severity, Stage, Violation, World, properties};
 use crate::base::Instant;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::trace::internal::{Event, RpcKind, Variables};
 
 /// The first violation of every broken rule, and the severity of the rule.

@@ -9,7 +9,7 @@ pub(super) use look::{Look, candidate, follower, leader};
 
 use std::time::Duration;
 
-use super::{Oracle, Rule, Violation, World};
+use super::internal::{Oracle, Rule, Violation, World};
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Gid, Incarnation, Index, Instant, SHARDS, ServerId,
     ShardState, Term,

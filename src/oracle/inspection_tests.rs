@@ -2,7 +2,7 @@
 
 use crate::base::Instant;
 use crate::oracle::history::{History, Look, candidate, follower, leader};
-use crate::oracle::{Heard, Oracle, Rule, RuleSet, Violation, Watch, World, rules};
+use crate::oracle::internal::{Heard, Oracle, Rule, RuleSet, Violation, Watch, World, rules};
 use crate::trace::internal::{Event, Sink as _};
 
 /// All rules.

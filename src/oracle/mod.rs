@@ -35,6 +35,7 @@ mod history;
 #[cfg(test)]
 mod inspection_tests;
 pub mod linearizability;
+mod measured;
 mod properties;
 mod rule;
 mod rule_set;
@@ -46,6 +47,7 @@ mod watch;
 mod world;
 
 pub use crate::compat::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
+pub(crate) use measured::Measured;
 pub(crate) use properties::{Properties, Rank, Scope, Stage, Subject};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};
@@ -63,12 +65,19 @@ pub use rules::services::size_limit::LIMIT_FACTOR;
 pub(crate) use rules::traffic::heartbeats::RULE as HEARTBEAT_RATE;
 pub(crate) use rules::{duties, properties, rule_named};
 pub use rules::{rules, severity};
-pub use shown::Shown;
 pub use tracking::groups::SHARD_BOUND;
 pub(crate) use tracking::window::LIMIT as HEARTBEAT_BOUND;
-pub use violation::Violation;
-pub use watch::Watch;
 
 use heard::Heard;
 use violation::Oracle;
 use world::World;
+
+pub use crate::compat::oracle::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::shown::Shown;
+    pub(crate) use super::violation::Violation;
+    pub(crate) use super::watch::Watch;
+    pub(crate) use super::*;
+}

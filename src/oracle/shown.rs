@@ -1,15 +1,13 @@
 //! What an implementation has shown to the rules. Summaries use this to say which rules were checked.
 
-use std::time::Duration;
-
 use super::rules::go::goroutines::LOOP_AFTER_KILL;
 use super::{Needs, Rule};
+use crate::base::Profile;
 use crate::trace::internal::{Description, Event, ReplyDescription, Variables};
-use crate::trace::pairs::Pairs;
 
 /// What an implementation has shown, in one run or in many runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
-pub struct Shown {
+pub(crate) struct Shown {
     watched: bool,
     requests: bool,
     replies: bool,
@@ -29,21 +27,6 @@ pub struct Shown {
     /// The variables that the inspections did not contain.
     #[serde(default, skip_serializing_if = "Variables::is_empty")]
     unknown: Variables,
-    /// The most heartbeats that a leader has sent to one server in a second.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    heartbeats_per_second: Option<usize>,
-    /// The longest time without a leader to which the five-second limit applied.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    limited_election_us: Option<u64>,
-    /// The election timeout, if the implementation is a library.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) library_timeout_ms: Option<u64>,
-    /// What aimed faults have reached.
-    #[serde(default, skip_serializing_if = "Pairs::is_empty")]
-    pub(crate) pairs: Pairs,
-    /// How many of a single run's bytes were gob's descriptions of types.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) type_bytes: Option<u64>,
 }
 
 impl Shown {
@@ -71,31 +54,15 @@ impl Shown {
         }
     }
 
-    /// Adds the worst values of the handout's two limits.
-    pub(super) fn with_worst(self, heartbeats_per_second: Option<usize>, election: Option<Duration>) -> Shown {
-        let limited_election_us = election.and_then(|time| time.as_micros().try_into().ok());
-        Shown { heartbeats_per_second, limited_election_us, ..self }
-    }
-
-    /// Returns the most heartbeats that a leader has sent to one server in a second, or none if none was seen.
-    pub fn most_heartbeats(self) -> Option<usize> {
-        self.heartbeats_per_second
-    }
-
-    /// Returns the longest time without a leader to which the five-second limit applied, or none if it never did.
-    pub fn longest_election(self) -> Option<Duration> {
-        self.limited_election_us.map(Duration::from_micros)
-    }
-
     /// Records whether the run has a sharded service. Only then can servers show their shards.
     #[must_use]
-    pub fn in_groups(self, groups: bool) -> Shown {
+    pub(crate) fn in_groups(self, groups: bool) -> Shown {
         Shown { groups, ..self }
     }
 
     /// Combines what was shown in different runs.
     #[must_use]
-    pub fn or(self, other: Shown) -> Shown {
+    pub(crate) fn or(self, other: Shown, profile: Profile) -> Shown {
         Shown {
             watched: self.watched | other.watched,
             requests: self.requests | other.requests,
@@ -109,24 +76,19 @@ impl Shown {
                 && [self, other].iter().all(|one| one.lacks_raft || !one.watched),
             unknown: match (self.inspection, other.inspection) {
                 // Only a run with a leader reveals what a library leaves out.
-                (true, true) if other.library_timeout_ms.is_none() => self.unknown.among(other.unknown),
+                (true, true) if !profile.declares_steps => self.unknown.among(other.unknown),
                 _ => self.unknown.and(other.unknown),
             },
-            heartbeats_per_second: self.heartbeats_per_second.max(other.heartbeats_per_second),
-            limited_election_us: self.limited_election_us.max(other.limited_election_us),
-            library_timeout_ms: self.library_timeout_ms.or(other.library_timeout_ms),
-            pairs: self.pairs.or(other.pairs),
-            type_bytes: None,
         }
     }
 
     /// Whether any rule was checked at all.
-    pub fn is_watched(self) -> bool {
+    pub(crate) fn is_watched(self) -> bool {
         self.watched
     }
 
     /// Whether a rule with these needs could be checked.
-    pub fn meets(self, needs: Needs) -> bool {
+    pub(crate) fn meets(self, needs: Needs) -> bool {
         let described = self.requests && self.replies;
         self.watched
             && match needs {
@@ -140,15 +102,15 @@ impl Shown {
     }
 
     /// Returns whether the servers have shown all variables. Without commands, only those of elections count.
-    pub fn has_whole_state(self, has_commands: bool) -> bool {
+    pub(crate) fn has_whole_state(self, has_commands: bool) -> bool {
         let lacks = if has_commands { !self.unknown.is_empty() } else { self.unknown.has(Variables::VOTE) };
         self.meets(Needs::Inspection) && !lacks
     }
 
     /// Returns what a rule lacks, in words, or none if it could be checked.
-    pub fn lack_of(self, rule: &Rule) -> Option<String> {
+    pub(crate) fn lack_of(self, rule: &Rule, profile: Profile) -> Option<String> {
         let is_for_students = super::properties(rule.name).is_some_and(|properties| properties.is_for_students);
-        if self.library_timeout_ms.is_some() && (is_for_students || rule.name == LOOP_AFTER_KILL) {
+        if !profile.has_course_interface && (is_for_students || rule.name == LOOP_AFTER_KILL) {
             return Some("the course's interface and budgets".to_owned());
         }
         let reads = super::properties(rule.name).map_or(Variables::NONE, |properties| properties.reads);
@@ -157,7 +119,7 @@ impl Shown {
     }
 
     /// Returns what a rule with these needs lacks, in words, or none if it could be checked.
-    pub fn lacks(self, needs: Needs) -> Option<&'static str> {
+    pub(crate) fn lacks(self, needs: Needs) -> Option<&'static str> {
         if self.meets(needs) {
             return None;
         }
@@ -184,12 +146,18 @@ mod tests {
         assert!(given.lacks(Needs::SavedState).is_some_and(|lack| lack.contains("part C")), "nothing was saved");
         assert_eq!(Shown { saves: true, ..given }.lacks(Needs::SavedState), Needs::SavedState.in_words());
         assert_eq!(Shown::watched().lacks(Needs::SavedState), Needs::SavedState.in_words(), "more is missing");
-        assert!(given.or(Shown { saved: true, ..Shown::watched() }).meets(Needs::SavedState));
+        assert!(given.or(Shown { saved: true, ..Shown::watched() }, Profile::COURSE).meets(Needs::SavedState));
         assert!(!Shown { replies: false, ..given }.meets(Needs::Inspection), "inspection alone shows no messages");
         assert!(!Shown::default().meets(Needs::Nothing), "nobody watched");
-        assert!(Shown::default().or(Shown::without_raft()).meets(Needs::SavedState), "there was nothing to show");
-        assert!(!Shown::watched().or(Shown::without_raft()).meets(Needs::Inspection), "another run has had a Raft");
+        assert!(
+            Shown::default().or(Shown::without_raft(), Profile::COURSE).meets(Needs::SavedState),
+            "there was nothing to show"
+        );
+        assert!(
+            !Shown::watched().or(Shown::without_raft(), Profile::COURSE).meets(Needs::Inspection),
+            "another run has had a Raft"
+        );
         assert!(given.meets(Needs::Shards), "there was no sharded service");
-        assert_eq!(given.or(given.in_groups(true)).lacks(Needs::Shards), Needs::Shards.in_words());
+        assert_eq!(given.or(given.in_groups(true), Profile::COURSE).lacks(Needs::Shards), Needs::Shards.in_words());
     }
 }

@@ -2,20 +2,20 @@
 
 use super::{Heard, Rule, World};
 use crate::base::{Instant, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::trace::internal::Event;
 
 /// A broken rule, with the evidence.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Violation {
+pub(crate) struct Violation {
     /// The rule's name, such as `election safety`.
-    pub rule: &'static str,
+    pub(crate) rule: &'static str,
     /// When the rule was broken.
-    pub at: Instant,
+    pub(crate) at: Instant,
     /// The servers involved.
-    pub servers: Vec<ServerId>,
+    pub(crate) servers: Vec<ServerId>,
     /// The facts that contradict each other.
-    pub evidence: Vec<Fact>,
+    pub(crate) evidence: Vec<Fact>,
 }
 
 /// Checks a rule against the events of a run. Each rule has its own file and its own memory. All of them share the

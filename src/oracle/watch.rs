@@ -6,15 +6,15 @@
 use std::time::Duration;
 
 use super::findings::Findings;
+use super::internal::{Measured, RuleSet, Severity, Shown, Stage, Violation, World};
 use super::rules::Rules;
-use super::{RuleSet, Severity, Shown, Stage, Violation, World};
-use crate::base::Instant;
-use crate::fact::Fact;
+use crate::base::{Instant, Profile};
+use crate::fact::internal::Fact;
 use crate::trace::internal::{Event, Sink};
 
 /// Checks a run, and keeps the first violation of every rule.
 #[derive(Debug)]
-pub struct Watch {
+pub(crate) struct Watch {
     findings: Findings,
     shown: Shown,
     world: World,
@@ -23,7 +23,7 @@ pub struct Watch {
 
 impl Watch {
     /// Creates a watch for the chosen rules. It must receive all events of a run.
-    pub fn new(chosen: RuleSet) -> Watch {
+    pub(crate) fn new(chosen: RuleSet) -> Watch {
         Watch::in_part(chosen, Stage::default())
     }
 
@@ -41,48 +41,62 @@ impl Watch {
         }
     }
 
-    /// Like [`Watch::new`], for a library with this election timeout.
-    pub(crate) fn of_library(chosen: RuleSet, election_timeout: Duration) -> Watch {
-        let mut watch = Watch::new(chosen.filter(|rule| !rule.is_for_students));
-        watch.world.is_library = true;
-        watch.shown.library_timeout_ms = Some(election_timeout.as_millis() as u64);
+    /// Like [`Watch::in_part`], for an implementation with this profile.
+    pub(crate) fn with_profile(chosen: RuleSet, stage: Stage, profile: Profile) -> Watch {
+        let mut watch = if profile.has_course_interface {
+            Watch::in_part(chosen, stage)
+        } else {
+            // It is not written part by part, so all rules are due.
+            Watch::new(chosen.filter(|rule| !rule.is_for_students))
+        };
+        watch.world.profile = profile;
         watch
     }
 
     /// Returns what the implementation has shown to the rules.
-    pub fn shown(&self) -> Shown {
-        self.shown.with_worst(self.rules.heartbeats.oracle.most(), self.rules.reelection.oracle.longest())
+    pub(crate) fn shown(&self) -> Shown {
+        self.shown
+    }
+
+    /// Returns the worst values of the handout's two limits.
+    pub(crate) fn measured(&self) -> Measured {
+        let limited_election_us = self.rules.reelection.oracle.longest().map(|time| time.as_micros() as u64);
+        Measured {
+            heartbeats_per_second: self.rules.heartbeats.oracle.most(),
+            limited_election_us,
+            ..Measured::default()
+        }
     }
 
     /// Returns the first violation of every broken rule, the most serious first.
-    pub fn violations(&self) -> Vec<Violation> {
+    pub(crate) fn violations(&self) -> Vec<Violation> {
         self.findings.sorted()
     }
 
     /// Number of broken rules.
-    pub fn found(&self) -> usize {
+    pub(crate) fn found(&self) -> usize {
         self.findings.count()
     }
 
     /// Whether any broken rule is at least this serious.
-    pub fn has_found(&self, least: Severity) -> bool {
+    pub(crate) fn has_found(&self, least: Severity) -> bool {
         self.findings.has(least)
     }
 
     /// Informs the rules that the run has ended at `at`.
-    pub fn finish(&mut self, at: Instant) {
+    pub(crate) fn finish(&mut self, at: Instant) {
         self.rules.reelection.oracle.measure(&self.world, at);
         self.rules.finish(&mut self.findings, &self.world, at);
     }
 
     /// Returns the duration of each election.
-    pub fn reelections(&self) -> &[Duration] {
+    pub(crate) fn reelections(&self) -> &[Duration] {
         self.rules.reelection.oracle.durations()
     }
 
     /// Returns what the rules could not decide by the end of the run. Such a run has no violation, but it does not
     /// pass either.
-    pub fn undecided(&self) -> &[Fact] {
+    pub(crate) fn undecided(&self) -> &[Fact] {
         match self.rules.linearizable.oracle.undecided() {
             [] => self.rules.configuration_order.oracle.undecided(),
             undecided => undecided,

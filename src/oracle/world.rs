@@ -13,7 +13,7 @@ use super::tracking::members::Members;
 use super::tracking::stalls::Stalls;
 use super::tracking::term_runs::TermRuns;
 use super::tracking::unanswered::Unanswered;
-use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
+use crate::base::{Incarnation, Index, Instant, PerServer, Profile, ServerId, Term};
 use crate::trace::internal::{Call, Description, Event, Inspection, LogChange, Progress, Role, SavedState, Variables};
 
 /// The state of a cluster, as its servers have shown it.
@@ -26,9 +26,7 @@ pub(super) struct World {
     calm: Calm,
     /// Whether no rule looks inside servers. Then only `members` is recorded.
     is_outside_only: bool,
-    /// Whether the servers are those of a library. They declare the meaning of all messages, and show each state before its
-    /// messages leave. So some rules can demand more.
-    pub(super) is_library: bool,
+    pub(super) profile: Profile,
     servers: PerServer<Seen>,
     leaders: BTreeMap<Term, LeaderLog>,
     /// The terms of all entries that leaders have committed, from the first entry on.
@@ -319,7 +317,7 @@ impl World {
         let speaker = match (*what, what.term()) {
             (Description::RequestVote { candidate, .. }, Some(term)) => (term, candidate),
             (_, Some(term)) => (term, sender),
-            (_, None) => return *self.heard_undescribed.of(server).of(sender) = !self.is_library,
+            (_, None) => return *self.heard_undescribed.of(server).of(sender) = !self.profile.declares_steps,
         };
         let heard = self.heard.of(server);
         if heard.last() == Some(&speaker) || heard.contains(&speaker) {

@@ -12,7 +12,7 @@ use crate::gate::Comparison;
 #[cfg(feature = "grade")]
 use crate::lab::Mistake;
 use crate::oracle::{Rank, RuleSet};
-use crate::runner::{Manifest, Problem, RunResult, Summary, TestSummary};
+use crate::runner::internal::{Manifest, Problem, RunResult, Summary, TestSummary};
 
 /// Maximum number of characters per failure in a report. A panic's message can have any length.
 pub(super) const BLOCK_MAX: usize = 4_000;
@@ -23,15 +23,15 @@ const LINE_MAX: usize = 500;
 
 /// The input of a report: a campaign and its results.
 #[derive(Clone, Copy)]
-pub struct Account<'a> {
+pub(crate) struct Account<'a> {
     /// Describes the campaign.
-    pub manifest: &'a Manifest,
+    pub(crate) manifest: &'a Manifest,
     /// The campaign's results.
-    pub summary: &'a Summary,
+    pub(crate) summary: &'a Summary,
     /// Creates the commands that repeat runs.
-    pub replay: &'a ReplayCommand,
+    pub(crate) replay: &'a ReplayCommand,
     /// The comparison with an earlier campaign, if requested.
-    pub comparison: Option<&'a Comparison>,
+    pub(crate) comparison: Option<&'a Comparison>,
 }
 
 impl Account<'_> {

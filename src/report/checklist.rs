@@ -3,7 +3,7 @@
 use colored::Colorize as _;
 
 use super::units::count;
-use crate::runner::{RunResult, Summary};
+use crate::runner::internal::{RunResult, Summary};
 
 /// Returns the line about a run that `summary` already contains. Only the first run of a course's test has one, and the first
 /// failure of any test.

@@ -9,17 +9,19 @@ use super::likely::supported;
 use super::snippet::{other_location, position, snippet};
 use super::units::{count, percent};
 use crate::cluster::Circumstances;
-use crate::fact::{Fact, sentences};
+use crate::fact::internal::{Fact, sentences};
 use crate::lab::{Edition, Mistake};
 use crate::oracle::rule_named;
-use crate::runner::{Explanation, Finding, Found, Location, RunResult, Search, failure_rate_upper_95, loss_behind};
+use crate::runner::internal::{
+    Explanation, Finding, Found, Location, RunResult, Search, failure_rate_upper_95, loss_behind,
+};
 
 /// Maximum number of likely mistakes that are named.
 const MISTAKES: usize = 3;
 
 /// How much of a description is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Detail {
+pub(crate) enum Detail {
     /// The most important lines, up to this number. Some lines are always shown.
     Lines(usize),
     Full,
@@ -36,42 +38,42 @@ enum Need {
 }
 
 /// How often a finding has occurred.
-pub(super) struct Frequency {
-    pub(super) runs: u64,
-    pub(super) played: u64,
+pub(crate) struct Frequency {
+    pub(crate) runs: u64,
+    pub(crate) played: u64,
     /// The names of the tests in which it has.
-    pub(super) tests: String,
+    pub(crate) tests: String,
 }
 
 /// Everything that is known about a finding.
-pub(super) struct Description<'a> {
-    pub(super) result: &'a RunResult,
-    pub(super) finding: &'a Finding,
-    pub(super) locations: &'a [Location],
+pub(crate) struct Description<'a> {
+    pub(crate) result: &'a RunResult,
+    pub(crate) finding: &'a Finding,
+    pub(crate) locations: &'a [Location],
     /// The result of the search for its lines, if there was one.
-    pub(super) found: Option<&'a Found>,
+    pub(crate) found: Option<&'a Found>,
     /// Its place in the order of fixing, and the reason.
-    pub(super) priority: Option<String>,
-    pub(super) frequency: Option<Frequency>,
+    pub(crate) priority: Option<String>,
+    pub(crate) frequency: Option<Frequency>,
     /// The tests of the course that fail because of it.
-    pub(super) fails: Option<String>,
+    pub(crate) fails: Option<String>,
     /// Other symptoms of the same mistake, and its consequences.
-    pub(super) also: Option<String>,
-    pub(super) leads_to: Option<String>,
+    pub(crate) also: Option<String>,
+    pub(crate) leads_to: Option<String>,
     /// Other findings of the same run.
-    pub(super) others: Vec<&'a Finding>,
-    pub(super) explanation: Option<&'a Explanation>,
+    pub(crate) others: Vec<&'a Finding>,
+    pub(crate) explanation: Option<&'a Explanation>,
     /// The mistakes that can cause it, the most likely one first.
-    pub(super) mistakes: Vec<&'a Mistake>,
+    pub(crate) mistakes: Vec<&'a Mistake>,
     /// Whether the reader must not learn the run's seed.
-    pub(super) is_secret: bool,
+    pub(crate) is_secret: bool,
     /// How the reader numbers the labs.
-    pub(super) numbering: Edition,
+    pub(crate) numbering: Edition,
 }
 
 impl<'a> Description<'a> {
     /// Describes one finding of one run.
-    pub(super) fn of(result: &'a RunResult, finding: &'a Finding, locations: &'a [Location]) -> Description<'a> {
+    pub(crate) fn of(result: &'a RunResult, finding: &'a Finding, locations: &'a [Location]) -> Description<'a> {
         Description {
             result,
             finding,
@@ -91,7 +93,7 @@ impl<'a> Description<'a> {
     }
 
     /// Returns the first line, such as `VIOLATED 2C/persist1  iteration 7, seed 0x000000000005eed0`.
-    pub(super) fn head(&self) -> String {
+    pub(crate) fn head(&self) -> String {
         if self.is_secret {
             return self.title();
         }
@@ -103,14 +105,14 @@ impl<'a> Description<'a> {
     }
 
     /// Returns the outcome and the test, such as `VIOLATED 2C/persist1`.
-    pub(super) fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         let title = format!("{} {}", self.outcome().to_uppercase(), self.result.test.path()).bold();
         if self.outcome() == "warning" { title.yellow().to_string() } else { title.red().to_string() }
     }
 
     /// Returns the rule, the source lines and the evidence in full. They do not reveal the run's seed.
     #[cfg(feature = "grade")]
-    pub(super) fn body(&self) -> String {
+    pub(crate) fn body(&self) -> String {
         self.body_lines(Detail::Full).0.into_iter().map(|(_, line)| line + "\n").collect()
     }
 
@@ -142,7 +144,7 @@ impl<'a> Description<'a> {
     }
 
     /// Returns the description as several lines.
-    pub(super) fn text(&self, detail: Detail, replay: &ReplayCommand) -> String {
+    pub(crate) fn text(&self, detail: Detail, replay: &ReplayCommand) -> String {
         let mut lines = self.lines(detail, replay);
         if let Detail::Lines(most) = detail {
             lines.retain(|(need, _)| *need != Need::OnlyFull);
@@ -170,7 +172,7 @@ impl<'a> Description<'a> {
             lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations));
         }
         // The usual mistakes are those of students with the course's interface.
-        if result.run.shown.library_timeout_ms.is_none() {
+        if result.run.profile.has_course_interface {
             lines.labelled(Need::Second, "hint", self.hint(detail));
             lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes));
         }
@@ -180,7 +182,7 @@ impl<'a> Description<'a> {
             rule_named(&finding.rule).map(|rule| format!("{}: {}", self.numbering.renumber(rule.source), rule.says)),
         );
         lines.labelled(Need::Third, "trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
-        lines.labelled(Need::Always, "repeat", (!self.is_secret).then(|| replay.of(result)));
+        lines.labelled(Need::Always, "repeat", (!self.is_secret).then(|| replay.of_run(result)));
         lines.0
     }
 
@@ -253,7 +255,7 @@ impl<'a> Description<'a> {
         let is_error = self.finding.severity_in(&self.result.test).is_error();
         let behind = loss_behind(&self.result.run, self.finding).filter(|_| is_error).unwrap_or(self.finding);
         // A line of the student says more than a guess among several mistakes.
-        let is_needed = self.locations.is_empty() || super::likely(behind, &self.result.test).len() == 1;
+        let is_needed = self.locations.is_empty() || super::internal::likely(behind, &self.result.test).len() == 1;
         let Mistake { title, id, look, .. } = supported(behind, &self.result.test).filter(|_| is_needed)?;
         let is_listed = detail == Detail::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
         (!is_listed).then(|| format!("{title} ({id}); look {look}"))
@@ -275,7 +277,7 @@ impl Lines {
     }
 }
 
-pub(super) fn usual_mistakes(mistakes: &[&Mistake]) -> String {
+pub(crate) fn usual_mistakes(mistakes: &[&Mistake]) -> String {
     let mut text = String::new();
     if !mistakes.is_empty() {
         text += &format!("  {}\n", "usually this is".cyan());
@@ -286,7 +288,7 @@ pub(super) fn usual_mistakes(mistakes: &[&Mistake]) -> String {
     text
 }
 
-pub(super) fn circumstances(circumstances: Option<&Circumstances>) -> String {
+pub(crate) fn circumstances(circumstances: Option<&Circumstances>) -> String {
     let Some(circumstances) = circumstances else { return String::new() };
     let mut words = circumstances.roles.clone();
     words.push(circumstances.phase.to_string());

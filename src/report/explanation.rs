@@ -6,7 +6,7 @@ use colored::Colorize as _;
 
 use super::finding::beside;
 use super::units::count;
-use crate::runner::{Explanation, Finding, Inevitable, LastLines, Later, Location};
+use crate::runner::internal::{Explanation, Finding, Inevitable, LastLines, Later, Location};
 
 /// Formats an explanation: the contradicting events, the state of every server, and the last events of each. The
 /// lines are indented like those of a failure's block.
@@ -89,7 +89,7 @@ fn last_lines(text: &mut String, who: &str, last: &LastLines, said: &[String]) {
 mod tests {
     use super::*;
     use crate::base::{Incarnation, Instant, ServerId};
-    use crate::runner::Outcome;
+    use crate::runner::internal::Outcome;
     use crate::trace::internal::{Event, Scene, Sink as _};
 
     #[test]

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use colored::Colorize as _;
 
-use crate::fact::{Fact, sentences};
-use crate::runner::Finding;
+use crate::fact::internal::{Fact, sentences};
+use crate::runner::internal::Finding;
 
 /// Returns the rule, the time and the servers, followed by the evidence.
 pub(super) fn contradiction(finding: &Finding) -> String {
@@ -17,7 +17,7 @@ pub(super) fn contradiction(finding: &Finding) -> String {
 }
 
 /// Describes a finding that is not the reason why the run failed.
-pub fn beside(finding: &Finding) -> String {
+pub(crate) fn beside(finding: &Finding) -> String {
     let text = contradiction(finding);
     format!("  {} {}", format!("{}:", finding.severity().name()).yellow(), text.trim_start())
 }

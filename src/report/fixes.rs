@@ -8,7 +8,7 @@ use super::failure::some_of;
 use super::problems::name;
 use super::units::count;
 use crate::oracle::RuleSet;
-use crate::runner::{Change, Summary, changes};
+use crate::runner::internal::{Change, Summary, changes};
 
 /// Maximum number of mistakes that a line names.
 const NAMED: usize = 6;

@@ -11,6 +11,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
 use super::checklist::{first_pass_line, result_line};
+use super::internal::{ReplayCommand, failure_block};
 use super::limits::{disabled_rules, limits};
 use super::pairs::pairs_table;
 use super::problems::{full_text, short_text, vet_text};
@@ -18,9 +19,8 @@ use super::replay::{program, quoted};
 use super::row::Row;
 use super::units::{count, seconds};
 use super::verdict::{course_failures, note, rates, verdict, verdicts};
-use super::{ReplayCommand, failure_block};
 use crate::oracle::RuleSet;
-use crate::runner::{Explanation, Group, RunResult, Summary, Symptom, TestSummary, TraceFolder};
+use crate::runner::internal::{Explanation, RunResult, Summary, Symptom, TestSummary, TraceFolder};
 
 /// Number of lines that the output of a campaign should have at most, and of those that are neither findings nor sums.
 const PAGE: usize = 80;
@@ -120,7 +120,7 @@ impl Human {
     }
 
     /// Processes a finished run.
-    pub fn run(&mut self, result: &RunResult, summary: &Summary) {
+    pub(crate) fn show_run(&mut self, result: &RunResult, summary: &Summary) {
         self.progress.inc(1);
         if !result.run.outcome.passed() {
             self.failed = summary.failed();
@@ -148,16 +148,7 @@ impl Human {
         self.line(&format!("after {elapsed} s: {played}{planned} runs, {} with errors", self.failed));
     }
 
-    /// Shows each mistake once, in the order in which to fix them. `explain` returns the explanation of the shortest failure
-    /// of a group, if any. Only a verbose display asks for it.
-    pub fn failures(&self, summary: &Summary, explain: impl Fn(&Group) -> Option<Explanation>) {
-        self.problems(summary, |symptom| {
-            let groups = summary.groups();
-            explain(groups.into_iter().find(|group| group.shortest == symptom.result)?)
-        });
-    }
-
-    /// Like [`Human::failures`], but `explain` gets the symptom that describes a mistake.
+    /// Shows each mistake once, in the order in which to fix them. Only a verbose display calls `explain`.
     pub(crate) fn problems(&self, summary: &Summary, explain: impl Fn(&Symptom) -> Option<Explanation>) {
         self.progress.finish_and_clear();
         let vet = vet_text(summary.locations.vet());
@@ -180,7 +171,7 @@ impl Human {
 
     /// Shows the summary of a finished campaign. `before` is the number of runs that had been played before this
     /// process started. The others took `elapsed` of real time.
-    pub fn summary(&self, summary: &Summary, before: u64, elapsed: Duration, traces: &TraceFolder) {
+    pub(crate) fn show_summary(&self, summary: &Summary, before: u64, elapsed: Duration, traces: &TraceFolder) {
         self.line(&self.sums(summary, &pace(summary.played(), before, elapsed)));
         self.traces(traces, summary);
     }
@@ -197,8 +188,8 @@ impl Human {
     }
 
     /// Shows a campaign that was merged from slices.
-    pub fn merged(&self, summary: &Summary) {
-        self.failures(summary, |_| None);
+    pub(crate) fn show_merged(&self, summary: &Summary) {
+        self.problems(summary, |_| None);
         self.line(&self.sums(summary, ""));
     }
 
@@ -220,7 +211,7 @@ impl Human {
             lines.extend(rates(summary));
         }
         if self.verbose {
-            lines.extend(pairs_table(summary.shown.pairs));
+            lines.extend(pairs_table(summary.measured.pairs));
         }
         lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
         lines.extend(disabled_rules(summary, self.rules));

@@ -1,7 +1,7 @@
 //! Finds the mistakes that usually cause a finding.
 
 use crate::lab::{Mistake, Sign, TestInfo, mistakes_in};
-use crate::runner::Finding;
+use crate::runner::internal::Finding;
 
 /// The weight of a sign that looks at the facts, and its least distance from that of the next mistake.
 const SPECIFIC: u32 = 30;
@@ -9,13 +9,13 @@ const MARGIN: u32 = 10;
 
 /// Returns the mistakes that usually cause this finding in this test. The most likely one comes first. Equally likely
 /// ones are in the order of `labs/mistakes.toml`.
-pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
+pub(crate) fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
     weighed(finding, test).into_iter().map(|(_, mistake)| mistake).collect()
 }
 
 /// Returns the most likely mistake if it is the only one that causes this finding, or if the facts of the evidence
 /// indicate it clearly more than any other.
-pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
+pub(crate) fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
     let found = weighed(finding, test);
     let (weight, first) = *found.first()?;
     found.get(1).is_none_or(|(second, _)| weight >= SPECIFIC && weight >= second + MARGIN).then_some(first)
@@ -23,7 +23,7 @@ pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake>
 
 fn weighed(finding: &Finding, test: &TestInfo) -> Vec<(u32, &'static Mistake)> {
     let path = test.path();
-    let fits = |sign: &&Sign| sign.fits(&finding.rule, &finding.evidence, &path);
+    let fits = |sign: &&Sign| sign.matches(&finding.rule, &finding.evidence, &path);
     let weight = |mistake: &Mistake| mistake.signs.iter().filter(fits).map(Sign::weight).max();
     let mut found: Vec<(u32, &Mistake)> =
         mistakes_in(test).filter_map(|mistake| Some((weight(mistake)?, mistake))).collect();

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::units::count;
 use crate::cluster::library::ELECTION_TIMEOUT;
 use crate::oracle::{ELECTION_BOUND, HEARTBEAT_BOUND, HEARTBEAT_RATE, REELECTION, RuleSet, rules};
-use crate::runner::{NOT_WRITTEN, Summary};
+use crate::runner::internal::{NOT_WRITTEN, Summary};
 
-/// Returns one line for each limit that was measured.
+/// Returns one line for each limit that was measured, and one for the checks that did not apply.
 pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     let state = |is_broken: bool, rule: &str| match (is_broken, chosen.has(rule)) {
         (false, _) => "",
@@ -15,17 +15,17 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
         (true, false) => ": broken, but its rule is off",
     };
     let mut lines = Vec::new();
-    if let Some(timeout) = summary.shown.library_timeout_ms {
+    if let Some(timeout) = summary.profile.election_timeout.map(|time| time.as_millis()) {
         let shown = ELECTION_TIMEOUT.as_millis();
         lines
             .push(format!("all times are scaled: the library's election timeout of {timeout} ms counts as {shown} ms"));
-    } else if let Some(most) = summary.shown.most_heartbeats() {
+    } else if let Some(most) = summary.measured.heartbeats_per_second {
         let state = state(most > HEARTBEAT_BOUND, HEARTBEAT_RATE);
         lines.push(format!("heartbeats per second: at worst {most}, limit {HEARTBEAT_BOUND}{state}"));
     }
     let bound = ELECTION_BOUND.as_millis() as u64;
     let longest = summary.tests.iter().filter_map(|test| test.reelections.percentile(100)).max();
-    let limited = summary.shown.longest_election().map(|time| time.as_millis() as u64);
+    let limited = summary.measured.limited_election_us.map(|micros| micros / 1000);
     if lines.is_empty() && limited.is_some() {
         lines.push(format!("heartbeats per second: unknown, because none was recognised; limit {HEARTBEAT_BOUND}"));
     }
@@ -40,6 +40,13 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     }
     if !parts.is_empty() {
         lines.push(format!("re-election: {}", parts.join("; ")));
+    }
+    let mut skipped = Vec::new();
+    for test in &summary.tests {
+        skipped.extend(test.not_applicable.iter().map(|check| format!("{check} in {}", test.test.path())));
+    }
+    if !skipped.is_empty() {
+        lines.push(format!("checks that do not apply to this implementation: {}", skipped.join(", ")));
     }
     lines
 }
@@ -58,13 +65,13 @@ pub(super) fn disabled_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> 
         lines.push(format!("--rules has turned off {}: {}", count(off.len() as u64, "rule"), off.join(", ")));
     }
     // Code that is not written yet, or a run that had to be aborted, has had no chance to show anything.
-    let unwritten = summary.groups().into_iter().filter(|group| group.cause.rule == NOT_WRITTEN);
+    let unwritten = summary.symptoms.groups().into_iter().filter(|group| group.cause.rule == NOT_WRITTEN);
     if !summary.shown.is_watched() || unwritten.map(|group| group.count).sum::<u64>() == summary.played() {
         return lines;
     }
     let mut blind: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for rule in summary.not_watched().filter(|rule| chosen.has(rule.name)) {
-        blind.entry(summary.shown.lack_of(&rule).unwrap_or_default()).or_default().push(rule.name);
+        blind.entry(summary.lack_of(&rule).unwrap_or_default()).or_default().push(rule.name);
     }
     for (lack, names) in blind {
         let rules = count(names.len() as u64, "rule");

@@ -32,10 +32,10 @@ mod checklist;
 mod comparison;
 #[cfg(feature = "go")]
 pub(crate) mod coverage;
-mod description;
+pub(crate) mod description;
 mod diagram;
 mod explanation;
-mod failure;
+pub(crate) mod failure;
 mod fields;
 mod finding;
 mod fixes;
@@ -60,35 +60,39 @@ mod view;
 #[cfg(feature = "go")]
 pub(crate) mod watch;
 
-pub use account::Account;
 pub use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};
-pub use failure::{
-    explained_block, failure_block, failure_line, group_block, group_line, located_block, warning_block,
-};
 pub(crate) use fields::Fields;
-pub use finding::beside;
 pub(crate) use fixes::fixes_text;
-pub use formats::github::annotations;
 pub use formats::json::Json;
-pub use formats::junit::junit;
-pub use formats::markdown::markdown;
 #[cfg(feature = "grade")]
-pub use grades::{
-    ClassroomContext, class_csv, class_json, class_junit, class_markdown, classroom, feedback_markdown, grade_junit,
-    grade_markdown, gradescope,
-};
+pub use grades::ClassroomContext;
 #[cfg(feature = "grade")]
 pub(crate) use grades::{Gradebook, Row, Verdicts, feedback_html};
-pub use html::{html, shown_failures};
 pub use human::Human;
-pub use likely::{likely, supported};
 pub(crate) use plain::{link, without_commands};
 pub use problems::vet_text;
 pub(crate) use problems::{first_text, run_text};
 pub use replay::{ReplayCommand, quoted};
-pub use scenario::{Origin, scenario_file, scenario_name};
 pub use units::count;
 pub use view::{Filter, UnknownTopic, View, topics_named};
+
+pub use crate::compat::report::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::account::Account;
+    pub(crate) use super::failure::{failure_block, failure_line, located_block};
+    pub(crate) use super::finding::beside;
+    pub(crate) use super::formats::github::annotations;
+    pub(crate) use super::formats::junit::junit;
+    pub(crate) use super::formats::markdown::markdown;
+    #[cfg(feature = "grade")]
+    pub(crate) use super::grades::{classroom, feedback_markdown, grade_junit, grade_markdown, gradescope};
+    pub(crate) use super::html::{html, shown_failures};
+    pub(crate) use super::likely::{likely, supported};
+    pub(crate) use super::scenario::{Origin, scenario_file, scenario_name};
+    pub(crate) use super::*;
+}

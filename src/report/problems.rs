@@ -11,7 +11,7 @@ use super::likely::likely;
 use super::snippet::{other_location, snippet};
 use super::units::count;
 use crate::oracle::{Rank, properties};
-use crate::runner::{Explanation, Location, Problem, Summary, Symptom};
+use crate::runner::internal::{Explanation, Location, Problem, Summary, Symptom};
 
 /// Maximum numbers of mistakes that are described, and of those that get one line.
 const DESCRIBED: usize = 5;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::base::{Seed, Shell};
-use crate::runner::{Outcome, RunResult};
+use crate::runner::internal::{Outcome, RunResult};
 
 /// The parts that the commands for all runs share.
 #[derive(Clone, Debug)]
@@ -27,7 +27,7 @@ impl ReplayCommand {
     }
 
     /// Returns the command that repeats a run with the same outcome.
-    pub fn of(&self, result: &RunResult) -> String {
+    pub(crate) fn of_run(&self, result: &RunResult) -> String {
         let is_nondeterministic = matches!(result.run.outcome, Outcome::Nondeterministic(_));
         self.of_seed(&result.test.path(), result.seed, is_nondeterministic)
     }
@@ -40,7 +40,7 @@ impl ReplayCommand {
     }
 
     /// Returns the command that draws a run as a diagram.
-    pub fn view_of(&self, result: &RunResult) -> String {
+    pub(crate) fn view_of_run(&self, result: &RunResult) -> String {
         self.subcommand("view", &result.test.path(), result.seed)
     }
 
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
     use crate::base::Seed;
     use crate::lab::{Edition, Lab};
-    use crate::runner::{Patience, Run};
+    use crate::runner::internal::{Patience, Run};
     use crate::sim::Beat;
 
     #[test]
@@ -109,6 +109,6 @@ mod tests {
             command.of(&result),
             r"raftlab replay --lab 'my lab'\''s.toml' 2A/initial-election --seed 0x0000000000005eed"
         );
-        assert_eq!(command.view_of(&result), command.of(&result).replacen("replay", "view", 1));
+        assert_eq!(command.view_of_run(&result), command.of(&result).replacen("replay", "view", 1));
     }
 }

@@ -3,7 +3,7 @@
 
 use super::units::percent;
 use super::verdict::bound;
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// The cells of one test.
 pub(super) struct Row {

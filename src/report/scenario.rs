@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 use super::likely::likely;
 use super::units::count;
 use crate::base::Seed;
-use crate::fact::{Fact, sentences};
+use crate::fact::internal::{Fact, sentences};
 use crate::lab::{Test, TestInfo};
 use crate::oracle::rules;
-use crate::runner::{FailedSteps, Finding, Milestone, Run, Story};
+use crate::runner::internal::{FailedSteps, Finding, Milestone, Run, Story};
 
 /// Width of comments.
 const WIDTH: usize = 100;
@@ -24,23 +24,23 @@ const MILESTONES: usize = 4;
 const TIME_LIMIT: u64 = 120;
 
 /// The run from which a search began.
-pub struct Origin<'a> {
+pub(crate) struct Origin<'a> {
     /// Its test.
-    pub test: &'a TestInfo,
+    pub(crate) test: &'a TestInfo,
     /// Its seed.
-    pub seed: Seed,
+    pub(crate) seed: Seed,
     /// The run itself.
-    pub run: &'a Run,
+    pub(crate) run: &'a Run,
 }
 
 /// Returns the name of the test for a finding: that of the rule, with hyphens.
-pub fn scenario_name(finding: &Finding) -> String {
+pub(crate) fn scenario_name(finding: &Finding) -> String {
     let words = finding.rule.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     words.collect::<Vec<&str>>().join("-").to_lowercase()
 }
 
 /// Formats a shrunk scenario as a lab file with one test. Comments explain the failure, and tell its `story`.
-pub fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) -> String {
+pub(crate) fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) -> String {
     let Some(finding) = found.run.outcome.finding() else { return String::new() };
     let mut text = explained(finding, origin);
     let Origin { test, seed, run } = origin;
@@ -99,7 +99,7 @@ fn explained(finding: &Finding, origin: &Origin<'_>) -> String {
     for sentence in sentences(&facts) {
         comment(&mut text, &sentence, "  ");
     }
-    let mistakes = if origin.run.shown.library_timeout_ms.is_none() { likely(finding, origin.test) } else { vec![] };
+    let mistakes = if origin.run.profile.has_course_interface { likely(finding, origin.test) } else { vec![] };
     if !mistakes.is_empty() {
         comment(&mut text, "Usual causes, which `raftlab explain` describes:", "");
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::units::{count, percent};
-use crate::runner::{Ending, Outcome, Summary, TestSummary, failure_rate_upper_95};
+use crate::runner::internal::{Ending, Outcome, Summary, TestSummary, failure_rate_upper_95};
 
 /// Maximum number of failing tests whose failure rate is named.
 const TOLD: usize = 4;
@@ -21,8 +21,11 @@ pub(super) fn verdict(summary: &Summary) -> String {
     let met: u64 = summary.tests.iter().map(|test| test.checks_met).sum();
     let only_rules = met.saturating_sub(summary.played() - failed);
     let mut parts = Vec::new();
-    let is_random =
-        summary.groups().iter().any(|group| matches!(group.shortest.run.outcome, Outcome::Nondeterministic(_)));
+    let is_random = summary
+        .symptoms
+        .groups()
+        .iter()
+        .any(|group| matches!(group.shortest.run.outcome, Outcome::Nondeterministic(_)));
     for (runs, what) in [
         (failed_test, "failed their test"),
         (
@@ -94,7 +97,12 @@ pub(super) fn course_failures(summary: &Summary) -> Vec<String> {
 fn broken_rules(summary: &Summary) -> String {
     // A rule that is a warning in an early part and an error in a later one counts as an error.
     let names = |is_error| -> BTreeSet<&str> {
-        summary.broken_rules().filter(|rule| rule.severity.is_error() == is_error).map(|rule| &*rule.rule).collect()
+        summary
+            .symptoms
+            .broken_rules()
+            .filter(|rule| rule.severity.is_error() == is_error)
+            .map(|rule| rule.rule)
+            .collect()
     };
     let number = |is_error| if is_error { names(true).len() } else { (&names(false) - &names(true)).len() } as u64;
     let errors = match number(true) {

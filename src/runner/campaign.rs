@@ -50,17 +50,17 @@ pub struct Planned {
 
 /// The result of one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct RunResult {
+pub(crate) struct RunResult {
     /// The test.
-    pub test: Arc<TestInfo>,
+    pub(crate) test: Arc<TestInfo>,
     /// The iteration, counted from 1.
-    pub iteration: u64,
+    pub(crate) iteration: u64,
     /// The run's seed.
-    pub seed: Seed,
+    pub(crate) seed: Seed,
     /// The run itself.
-    pub run: Run,
+    pub(crate) run: Run,
     /// Processor time that it used.
-    pub cpu: Duration,
+    pub(crate) cpu: Duration,
     /// Path of its trace, if it wrote one.
-    pub trace: Option<PathBuf>,
+    pub(crate) trace: Option<PathBuf>,
 }

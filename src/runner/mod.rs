@@ -27,52 +27,71 @@ mod slice;
 mod storage;
 
 pub(crate) use campaign::CampaignSpec;
-pub use campaign::{Planned, RunResult};
+pub use campaign::Planned;
 pub use ending::Ending;
-pub use explain::{Explanation, Inevitable, LastLines, Later, explain, finding_behind};
+pub use explain::{Inevitable, LastLines};
 pub(crate) use explain::{LineFinder, loss_behind};
-pub use results::broken::BrokenRule;
-pub use results::cause::{Cause, Group};
+pub use results::cause::Cause;
 pub(crate) use results::diagnosis::Problem;
 pub(crate) use results::fixes::{Change, changes};
 pub use results::histogram::Histogram;
 pub(crate) use results::location::{Found, Search};
 pub use results::location::{Location, Locations};
 pub use results::rate::{failure_rate_upper_95, runs_to_confirm};
-pub use results::summary::{Summary, TestSummary};
 pub(crate) use results::symptoms::Symptom;
-pub use run::attempt::Played;
 pub(crate) use run::attempt::PreparedRun;
 pub use run::config::RunConfig;
-pub use run::determinism::{Pulse, confirm};
-pub use run::finding_line::{failure_in, is_finding_line};
-pub use run::outcome::{Finding, NOT_WRITTEN, Outcome};
-pub use run::play::play;
+pub use run::determinism::Pulse;
+pub use run::finding_line::is_finding_line;
+pub use run::outcome::NOT_WRITTEN;
 pub use run::referee::Rules;
-pub use run::run_result::{Patience, Run};
+pub use run::run_result::Patience;
 pub use run::suspects::Suspects;
 pub use run::traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};
 pub use scheduling::child::{end_group, wait};
-pub use scheduling::engine::{Event, Worker, Workers};
+pub use scheduling::engine::Worker;
 pub use scheduling::schedule::{Next, Order, Schedule, Todo};
+pub use scheduling::session::Controls;
 pub(crate) use scheduling::session::{Builder, Options, run_with};
-pub use scheduling::session::{Controls, Listener};
 pub use scheduling::stop::Stop;
 pub use scheduling::stopwatch::Stopwatch;
 pub use scheduling::watch::Watch;
-pub use scheduling::watched::play_watched;
-pub use shrink::{Effort, FailedSteps, Milestone, Obstacle, Shrunk, Story, fails_alike, shrink, story};
+pub use shrink::{Effort, Milestone, Obstacle, Story};
 pub use slice::Slice;
 #[cfg(feature = "grade")]
 pub(crate) use storage::files::remove_unfinished;
 pub use storage::files::write_whole;
 pub use storage::manifest::{Manifest, TestPlan};
-pub use storage::merge::{Contradiction, Merged};
-pub use storage::progress::Progress;
-pub use storage::record::{FindingRecord, Record};
+pub use storage::merge::Contradiction;
+pub(crate) use storage::record::Gives;
 pub(crate) use storage::store::{LOCK, MANIFEST};
 pub use storage::store::{Store, StoreError, StoredCampaign};
 #[cfg(feature = "grade")]
 pub(crate) use {explain::cited_lines, results::scoring::Scoring};
 
 pub use crate::compat::{Attempt, Campaign, Locator, Player, run};
+
+pub use crate::compat::runner::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::campaign::RunResult;
+    pub(crate) use super::explain::{Explanation, Later, explain};
+    pub(crate) use super::results::groups::BrokenRule;
+    pub(crate) use super::results::summary::{Summary, TestSummary};
+    pub(crate) use super::results::symptoms::Group;
+    pub(crate) use super::run::attempt::Played;
+    pub(crate) use super::run::determinism::confirm;
+    pub(crate) use super::run::finding_line::failure_in;
+    pub(crate) use super::run::outcome::{Finding, Outcome};
+    pub(crate) use super::run::play::play;
+    pub(crate) use super::run::run_result::Run;
+    pub(crate) use super::scheduling::engine::{Event, Workers};
+    pub(crate) use super::scheduling::session::Listener;
+    pub(crate) use super::scheduling::watched::play_watched;
+    pub(crate) use super::shrink::{FailedSteps, Shrunk, fails_alike, shrink, story};
+    pub(crate) use super::storage::merge::Merged;
+    pub(crate) use super::storage::progress::Progress;
+    pub(crate) use super::storage::record::{FindingRecord, Record};
+    pub(crate) use super::*;
+}

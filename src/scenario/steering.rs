@@ -6,8 +6,8 @@ use std::time::Duration;
 use super::Tester;
 use super::raft::persistence::restart;
 use crate::base::{ServerId, Term};
-use crate::cluster::{Paused, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Paused, Step};
+use crate::fact::internal::Fact;
 
 /// How long a majority that can communicate may take to elect a leader, according to the lab.
 const ELECTION_BOUND: Duration = Duration::from_secs(5);
@@ -51,7 +51,7 @@ pub(super) async fn elected_among(t: &Tester, servers: &[ServerId], beyond: Term
             let terms = servers.iter().map(|server| (*server, term_of(t, *server))).collect();
             let (seconds, servers) = (ELECTION_BOUND.as_secs(), servers.to_vec());
             let evidence = Fact::NoneOfMajorityLed { seconds, servers: servers.clone(), beyond, terms };
-            t.fail("election", servers, vec![evidence])
+            t.fail_check(Check::Election, servers, vec![evidence])
         }
     }
 }
@@ -60,7 +60,7 @@ pub(super) async fn elected_among(t: &Tester, servers: &[ServerId], beyond: Term
 pub(super) async fn check_steps_down(t: &Tester, leader: ServerId, term: Term) -> Step {
     let deposed = || t.state(leader).is_none_or(|state| !state.is_leader || state.term > term);
     let met = until(t, STEP_DOWN_BOUND, deposed).await;
-    t.expect(met, "step down", &[leader], || Fact::StillLeads { leader, term, seconds: STEP_DOWN_BOUND.as_secs() })
+    t.require(met, Check::StepDown, &[leader], || Fact::StillLeads { leader, term, seconds: STEP_DOWN_BOUND.as_secs() })
 }
 
 /// Tries to get `server` elected, which must be up and connected. Pauses all other servers until it has requested
@@ -72,7 +72,7 @@ pub(super) async fn prefer(t: &Tester, server: ServerId) -> bool {
             return true;
         }
         // With pre-votes, its term would not rise.
-        if t.is_library() {
+        if t.profile().transfers_leadership {
             t.cluster().transfer_leadership(server);
             until(t, Duration::from_millis(500), leads).await;
             continue;

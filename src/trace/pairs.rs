@@ -53,7 +53,17 @@ pub(crate) const DISTURBANCES: [(Disturbance, &str); 8] = [
 
 /// A set of pairs. Each situation has one bit for each disturbance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct PairSet([u8; 8]);
+#[serde(from = "Vec<u64>")]
+pub(crate) struct PairSet([u64; SITUATIONS.len()]);
+
+const _: () = assert!(DISTURBANCES.len() <= u64::BITS as usize);
+
+/// Other releases have stored more or fewer situations.
+impl From<Vec<u64>> for PairSet {
+    fn from(stored: Vec<u64>) -> PairSet {
+        PairSet(std::array::from_fn(|place| stored.get(place).copied().unwrap_or(0)))
+    }
+}
 
 impl PairSet {
     pub(crate) fn insert(&mut self, (situation, disturbance): Pair) {

@@ -11,7 +11,7 @@ use super::instance::Instance;
 use super::program::{Program, Trouble};
 use super::{controller, kv, raft, service, shards};
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
-use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
+use crate::cluster::{Factory, Implementation, LabKind, MakeServers, Maker, ServerBoot};
 use crate::guest::messages::Part;
 
 /// The bits in the result of `raftlab_registered`.
@@ -46,6 +46,12 @@ impl Factory for Compiled {
         self.has_registered(SNAPSHOTS)
     }
 
+    fn maker(&self) -> Maker<'_> {
+        Maker::Course(self)
+    }
+}
+
+impl MakeServers for Compiled {
     fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
         raft::make(&self.program, boot)
     }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{ELECTION_TIMEOUTS, Env, Id, Message};
+use crate::cluster::factory::{MakeNode, Maker};
 use crate::cluster::{Factory, Implementation, LabKind};
 
 /// Number of calls of [`Node::tick`] in an election timeout.
@@ -65,10 +66,12 @@ impl Factory for Library {
         true
     }
 
-    fn library_timeout(&self) -> Option<Duration> {
-        Some(self.election_timeout)
+    fn maker(&self) -> Maker<'_> {
+        Maker::Library(self, self.election_timeout)
     }
+}
 
+impl MakeNode for Library {
     fn node(&self, env: Env) -> Rc<RefCell<dyn Node>> {
         let sim = &env.0.sim;
         sim.change_pace(env.0.life.group, |pace| pace.clock.follow(0, pace.slowness));

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::Env;
 use crate::base::{Command, Index};
 use crate::cluster::Cluster;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::trace::internal::{Effect, Event, Stack};
 
 /// What precedes the index in a snapshot, as in `guest/raftlab/library`.
@@ -38,8 +38,10 @@ impl Env {
             cluster.record.borrow_mut().compact(server.server, index);
             cluster.trace.record(&Event::SnapshotTaken { server, index, snapshot: &snapshot });
         } else {
-            let text = format!("{server} took a snapshot through index {index}, but has applied through {applied}");
-            cluster.abort_apply(vec![Fact::sentence(text, &[])], vec![server.server]);
+            cluster.abort_apply(
+                vec![Fact::SnapshotAtOtherIndex { server, index, applied_index: applied }],
+                vec![server.server],
+            );
         }
         snapshot
     }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::env::id_of;
-use crate::base::{Command, Index, ServerId};
+use crate::base::{Command, Index, Profile, ServerId};
 use crate::cluster::faults::Fault;
 use crate::cluster::internal::{Action, Cluster};
 use crate::trace::ServerFault;
@@ -18,20 +18,20 @@ pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_millis(250);
 pub(crate) const ELECTION_TIMEOUTS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(60);
 
 impl Cluster {
-    /// Returns whether the servers are those of a library. The course's budgets of calls and bytes then do not apply.
-    pub(crate) fn is_library(&self) -> bool {
-        self.settings.factory.library_timeout().is_some()
+    /// Returns what the servers may do.
+    pub(crate) fn profile(&self) -> Profile {
+        self.settings.factory.profile()
     }
 
     /// Returns whether an applied command stands for an entry of a library that no service sees.
     pub(crate) fn is_own_entry(&self, command: &Command) -> bool {
-        command.as_bytes().is_empty() && self.is_library()
+        command.as_bytes().is_empty() && self.profile().adds_own_entries
     }
 
     /// Returns the index of the `number`-th command, which tests mean by an index. A library has other entries in between. If
     /// nobody has applied this command yet, the result is the lowest index that it can get.
     pub(crate) fn index_of_command(&self, number: Index) -> Index {
-        if !self.is_library() {
+        if !self.profile().adds_own_entries {
             return number;
         }
         let record = self.record.borrow();

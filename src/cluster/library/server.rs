@@ -12,6 +12,7 @@ use super::{ELECTION_TIMEOUT, Env, Node, State, Store};
 use crate::api::{ApplySender, Inspect, Life, LogScope, Raft, ServerState, Started, Submitted};
 use crate::base::{Command, Incarnation, Index, Instant, Term};
 use crate::cluster::cluster::{Cluster, Running};
+use crate::cluster::factory::MakeNode;
 use crate::cluster::service::SNAPSHOT_INTERVAL;
 use crate::sim;
 use crate::trace::{Inspection, Progress, Role, Variables};
@@ -41,7 +42,12 @@ struct Proposal {
 }
 
 impl Cluster {
-    pub(in crate::cluster) fn boot_library(self: &Rc<Cluster>, incarnation: Incarnation, election_timeout: Duration) {
+    pub(in crate::cluster) fn boot_library(
+        self: &Rc<Cluster>,
+        incarnation: Incarnation,
+        maker: &dyn MakeNode,
+        election_timeout: Duration,
+    ) {
         self.record.borrow_mut().restart(incarnation.server);
         let life = Rc::new(Life::begin(&self.sim, incarnation));
         self.sim.change_pace(life.group, |pace| pace.slowness.clock_scale = Some((election_timeout, ELECTION_TIMEOUT)));
@@ -75,7 +81,7 @@ impl Cluster {
         env.listen();
         let node = self.sim.enter(life.group, || {
             let _scope = LogScope::enter(&self.trace, incarnation);
-            self.settings.factory.node(env.clone())
+            maker.node(env.clone())
         });
         env.0.node.get_or_init(|| Rc::downgrade(server.node.get_or_init(|| node)));
         // The first inspection includes the entries with which a library bootstraps its log.

@@ -14,8 +14,8 @@ use crate::cluster::factory::{Placement, ServerBoot};
 use crate::cluster::kv::{Kv, Waiting};
 use crate::cluster::lab_kind::LabKind;
 use crate::cluster::sampler::Sampler;
-use crate::cluster::{Failure, FaultGuard, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Failure, FaultGuard, Step};
+use crate::fact::internal::Fact;
 use crate::net::rules;
 use crate::sim;
 use crate::trace::internal::Event;
@@ -79,7 +79,7 @@ impl Cluster {
         let raft = StartRaft::new(move |make_own| {
             let cluster = cluster.upgrade().expect("a server is made while there is a cluster");
             let raft = match make_own {
-                None => cluster.settings.factory.raft(boot),
+                None => cluster.settings.factory.services().raft(boot),
                 Some(make) => make(boot),
             };
             let sampler = cluster.watch(&own, raft);
@@ -89,7 +89,7 @@ impl Cluster {
         let made = self.sim.enter(life.group, || {
             let _scope = LogScope::enter(&self.trace, incarnation);
             let boot = KvBoot { me, persister, raft, max_raft_state: self.settings.max_raft_state, ctx };
-            self.settings.factory.server(self.server_boot(&life, boot))
+            self.settings.factory.services().server(self.server_boot(&life, boot))
         });
         match started.take() {
             Some(raft) => {
@@ -120,7 +120,7 @@ impl Cluster {
 
     fn without_raft(&self, incarnation: Incarnation) -> Failure {
         let evidence = vec![Fact::MadeWithoutRaft { server: incarnation }];
-        Failure { check: "no raft", at: self.now(), servers: vec![incarnation.server], evidence }
+        self.failure(Check::NoRaft.name(), vec![incarnation.server], evidence)
     }
 
     /// Returns the snapshot that a server restores, or none if it has not saved one.
@@ -144,7 +144,7 @@ impl Cluster {
         // Assume the newest index for now, so that no rule believes that the server lags behind.
         let Some(index) = indices.last().copied() else {
             let saved = Fact::SavedForeignSnapshot { server, bytes: snapshot.len() };
-            return self.fail("restore snapshot", vec![server], vec![saved]);
+            return self.fail_check(Check::RestoreSnapshot, vec![server], vec![saved]);
         };
         self.trace.record(&Event::SnapshotRestored { server: incarnation, index, snapshot: &snapshot });
         Ok(Some(Restored { snapshot, indices, index }))

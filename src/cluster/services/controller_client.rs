@@ -27,7 +27,7 @@ impl Cluster {
     /// # Panics
     /// If the service is not a shard controller.
     pub fn controller_client_of(self: &Rc<Cluster>, to: &[ServerId]) -> ControllerClient {
-        let make = |boot, _: &_| self.settings.factory.controller_clerk(boot);
+        let make = |boot, _: &_| self.settings.factory.services().controller_clerk(boot);
         let (client, clerk) = Client::with_clerk(self, &self.network, to, make);
         ControllerClient { client, clerk }
     }

@@ -16,7 +16,7 @@ impl Cluster {
     /// If the service is not a key/value service.
     pub fn client(self: &Rc<Cluster>, to: &[ServerId]) -> Client {
         let (client, clerk) = Client::with_clerk(self, &self.network, to, |boot, _| {
-            (!self.settings.lab.is_go_only()).then(|| self.settings.factory.clerk(boot))
+            (!self.settings.lab.is_go_only()).then(|| self.settings.factory.services().clerk(boot))
         });
         let clerk = clerk.unwrap_or_else(|| Rc::new(PlainClerk { client: client.without_tasks() }));
         client.using(clerk)

@@ -122,7 +122,7 @@ impl Sharded {
         let everybody: Vec<ServerId> = first.servers().collect();
         let (client, clerk) = Client::with_clerk(&first, &asked.network, &everybody, |controller, caller| {
             let boot = ShardClerkBoot { controller, directory: directory(&self.deployment, caller) };
-            self.groups[0].settings.factory.shard_clerk(boot)
+            self.groups[0].settings.factory.services().shard_clerk(boot)
         });
         for cluster in &self.deployment.groups()[1..] {
             for server in cluster.servers() {

@@ -59,7 +59,7 @@ own_sink!(TextSink<D>, D: Destination);
 own_sink!(Forward);
 own_sink!(Scene);
 #[cfg(not(target_family = "wasm"))]
-own_sink!(crate::oracle::Watch);
+own_sink!(crate::oracle::internal::Watch);
 #[cfg(not(target_family = "wasm"))]
 own_sink!(crate::report::Recording);
 

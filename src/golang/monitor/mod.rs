@@ -49,7 +49,7 @@ pub(super) use self::variables::{PackageVariables, WrittenByServers};
 use crate::base::{ClientId, Incarnation, Instant};
 use crate::cluster::StallPlan;
 use crate::cluster::{Wait, Waiter};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 
 /// Maximum number of findings of an instance.
 const FINDINGS: usize = 64;

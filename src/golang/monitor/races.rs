@@ -6,7 +6,7 @@ use super::shadow::{Access, Kind, Race, Shadow};
 use super::stack::Stack;
 use super::symbols::{LineId, Owner};
 use super::{Found, Monitor, names};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::oracle::goroutines::DATA_RACE;
 
 /// Number of blocks and objects after which the detector begins anew. This limits its memory to about 50 MB.

@@ -8,7 +8,7 @@ use super::goroutine::Operation;
 use super::stack::Stack;
 use super::symbols::LineId;
 use crate::base::Instant;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::oracle::goroutines::{BUSY_WAITING, GOROUTINE_LEAK, LOOP_AFTER_KILL};
 
 /// Number of interruptions in a row that mean busy waiting. They take about 100 ms, which no real work needs.

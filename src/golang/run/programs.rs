@@ -11,7 +11,7 @@ use super::labs::{controller, deployed, kv, library, raft, service, shards};
 use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
 use crate::cluster::library::{Env, Node};
-use crate::cluster::{Factory, Implementation, LabKind, ServerBoot};
+use crate::cluster::{Factory, Implementation, LabKind, MakeNode, MakeServers, Maker, ServerBoot};
 use crate::golang::build::settings::Settings;
 use crate::golang::inspect::{Glass, Mapping, type_bytes};
 use crate::golang::{Coverage, Solution};
@@ -95,19 +95,23 @@ impl Factory for Programs {
         self.solution.year().has_snapshots()
     }
 
-    fn library_timeout(&self) -> Option<Duration> {
-        self.library_timeout
+    fn maker(&self) -> Maker<'_> {
+        self.library_timeout.map_or(Maker::Course(self), |timeout| Maker::Library(self, timeout))
     }
 
     fn type_meter(&self) -> Option<TypeMeter> {
         // A library chooses its own encoding.
-        if self.solution.is_library() { None } else { Some(type_bytes) }
+        self.profile().has_course_interface.then_some(type_bytes)
     }
+}
 
+impl MakeNode for Programs {
     fn node(&self, env: Env) -> Rc<RefCell<dyn Node>> {
         library::make(self.get(LabKind::Raft), env)
     }
+}
 
+impl MakeServers for Programs {
     fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
         raft::make(self.get(LabKind::Raft), boot)
     }

@@ -16,7 +16,7 @@ use super::quota::Quota;
 use super::task::Language;
 use crate::base::Seed;
 use crate::cluster::LabKind;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::grade::scores::cut::Cut;
 use crate::grade::scores::iterations::Iterations;
 use crate::grade::scores::ledger::Attached;
@@ -24,7 +24,9 @@ use crate::grade::scores::ledger::TRACES;
 use crate::grade::scores::score::NOT_STARTED;
 use crate::grade::shown::shown;
 use crate::lab::{Policy, Seeds, Test};
-use crate::runner::{Finding, Found, Next, Order, Outcome, Record, Run, RunResult, Schedule, Stop, Todo, Worker};
+use crate::runner::internal::{
+    Finding, Found, Next, Order, Outcome, Record, Run, RunResult, Schedule, Stop, Todo, Worker,
+};
 use crate::sandbox::Gap;
 
 /// What workers need to play one submission.

@@ -6,9 +6,9 @@ use std::process::ExitStatus;
 
 use rustix::process::Signal;
 
-use crate::fact::{Fact, sentences};
+use crate::fact::internal::{Fact, sentences};
 use crate::grade::scores::score::NOT_STARTED;
-use crate::runner::{Finding, Outcome, Run};
+use crate::runner::internal::{Finding, Outcome, Run};
 
 /// The exit code of a process of raftlab whose problem is not the submission's fault.
 pub(in crate::grade) const TROUBLE: i32 = 3;

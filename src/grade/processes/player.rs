@@ -19,7 +19,7 @@ use crate::api::install_logger;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Tester;
 use crate::lab::{Lab, Test};
-use crate::runner::{
+use crate::runner::internal::{
     Found, LineFinder, Patience, Played, PreparedRun, Pulse, Record, Recording, Rules, Run, RunConfig, RunResult,
     Suspects, Watch,
 };
@@ -117,7 +117,7 @@ impl Supervised {
                 Ok(done) => return Ok(done),
                 Err(RecvTimeoutError::Disconnected) => return Err(io::ErrorKind::BrokenPipe.into()),
                 Err(RecvTimeoutError::Timeout) => {
-                    if let Some(run) = watch.look(&limits) {
+                    if let Some(run) = watch.check(&limits) {
                         let lab = self.hello.labs.lab().map_err(io::Error::other)?;
                         let test = find(&lab, request).ok_or(io::ErrorKind::NotFound)?;
                         let record = record(test, request, run, Duration::ZERO);

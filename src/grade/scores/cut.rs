@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::score::NOT_STARTED;
-use crate::runner::RunResult;
+use crate::runner::internal::RunResult;
 
 /// The rules for runs that only ended at a limit. A test takes too long if many of its runs do.
 const COSTLY: [&str; 4] = ["never yields", "limit memory", "limit processor_time", "limit real_time"];

@@ -15,7 +15,7 @@ use super::resume;
 use super::score::{Grade, Mark, State};
 use crate::grade::shown::shown;
 use crate::lab::{Grading, Points, Policy, Preset, Test};
-use crate::runner::{
+use crate::runner::internal::{
     Ending, Locations, Manifest, RunResult, Scoring, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole,
 };
 
@@ -92,7 +92,7 @@ impl Ledger {
         let mut scoring = scoring(&manifest, policy, tests.iter().map(|test| test.grading));
         scoring.is_auto = is_auto;
         let mut summary = empty(&manifest, Some(scoring));
-        StoredCampaign::open(folder)?.read(|result| {
+        StoredCampaign::open(folder)?.read_runs(|result| {
             let place = summary.place_of(&result);
             if pages[place].add(&result) {
                 summary.add_graded(&timeless(result));
@@ -159,7 +159,7 @@ impl Ledger {
         // A stored run is never played again, so its locations must be stored first.
         self.store.add_locations(&locations).map_err(io)?;
         grade.summary.locations.extend(locations);
-        self.store.append(&result).map_err(io)?;
+        self.store.add_run(&result).map_err(io)?;
         if self.pages[place].add(&result) {
             grade.summary.add_graded(&timeless(result));
         }
@@ -201,7 +201,7 @@ impl Ledger {
         let mut summary = empty(&grade.manifest, grade.summary.scoring.as_ref().map(Scoring::emptied));
         let pages = &mut self.pages;
         let mut seen = vec![Iterations::default(); pages.len()];
-        self.store.retain(|result| {
+        self.store.retain_runs(|result| {
             let (place, iteration) = (summary.place_of(&result), result.iteration);
             let is_kept = pages[place].counts(iteration) && seen[place].insert(iteration);
             if is_kept {
@@ -330,7 +330,7 @@ mod tests {
     use crate::base::Seed;
     use crate::grade::scores::score::NOT_STARTED;
     use crate::lab::{Edition, Lab};
-    use crate::runner::{Finding, Outcome, Run};
+    use crate::runner::internal::{Finding, Outcome, Run};
 
     fn result(iteration: u64, rule: Option<&str>) -> RunResult {
         let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::auto::MOST_RUNS;
 use crate::lab::Test;
-use crate::runner::{Manifest, RunResult, Store, StoreError, StoredCampaign};
+use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCampaign};
 
 /// The file with the marks, which are only valid for the runs beside it.
 pub(in crate::grade) const GRADE_FILE: &str = "grade.json";
@@ -32,7 +32,7 @@ pub(super) fn open(
         stored => stored?,
     };
     let has_same_runs = SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
-    // The results of any other release must stay. `Store::resume` explains why it cannot continue them.
+    // The results of any other release must stay. `Store::reopen` explains why it cannot continue them.
     if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
         if stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {
             begin_anew(folder, tests)?;
@@ -48,9 +48,9 @@ pub(super) fn open(
     }
     let has_run = |result: RunResult| result.run.outcome.finding().is_none_or(|finding| finding.rule != QUOTA_SPENT);
     let mut have_all_run = true;
-    let mut store = Store::resume(folder, manifest, |result| have_all_run &= has_run(result))?;
+    let mut store = Store::reopen(folder, manifest, |result| have_all_run &= has_run(result))?;
     if !have_all_run {
-        store.retain(has_run)?;
+        store.retain_runs(has_run)?;
     }
     Ok(store)
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::lab::{Charge, Credit, Grading, Points, Policy, Preset};
-use crate::runner::{Manifest, Summary, Symptom, TestSummary};
+use crate::runner::internal::{Manifest, Summary, Symptom, TestSummary};
 
 /// The rule for runs that could not start, because the submission lacks something that the test needs.
 pub(crate) const NOT_STARTED: &str = "not started";
@@ -11,19 +11,19 @@ pub(crate) const NOT_STARTED: &str = "not started";
 /// The grade of one submission, which may be incomplete. The same submission always gets the same grade, so this
 /// contains nothing that depends on the machine, such as processor time.
 #[derive(Debug)]
-pub struct Grade {
+pub(crate) struct Grade {
     /// Name of the submission, which is that of its folder.
-    pub name: String,
+    pub(crate) name: String,
     /// Why the build failed, if it did. Usually the compiler's output.
-    pub build_error: Option<String>,
+    pub(crate) build_error: Option<String>,
     /// The campaign that was played.
-    pub manifest: Manifest,
+    pub(crate) manifest: Manifest,
     /// Results of the runs. All processor times are 0.
-    pub summary: Summary,
+    pub(crate) summary: Summary,
     /// Scores of the tests, in the order of `summary.tests`.
-    pub marks: Vec<Mark>,
+    pub(crate) marks: Vec<Mark>,
     /// Remarks on the sources and the runs for the grader, one sentence each.
-    pub remarks: Vec<String>,
+    pub(crate) remarks: Vec<String>,
 }
 
 /// The score of one test.
@@ -102,23 +102,23 @@ impl Grade {
     }
 
     /// Returns why the submission has no score, if that is not its fault.
-    pub fn not_graded(&self) -> Option<&str> {
+    pub(crate) fn not_graded(&self) -> Option<&str> {
         self.summary.obstacle.as_deref()
     }
 
     /// Returns the score for a gradebook, or none if the submission is not graded, or not yet.
-    pub fn final_score(&self) -> Option<Points> {
+    pub(crate) fn final_score(&self) -> Option<Points> {
         let is_open = self.marks.iter().any(|mark| mark.state == State::Open);
         (!is_open && self.not_graded().is_none()).then(|| self.score())
     }
 
     /// Returns the points that all tests earned, less the deductions.
-    pub fn score(&self) -> Points {
+    pub(crate) fn score(&self) -> Points {
         self.charge().applied_to(self.earned())
     }
 
     /// Returns the points that all tests earned.
-    pub fn earned(&self) -> Points {
+    pub(crate) fn earned(&self) -> Points {
         self.marks.iter().map(|mark| mark.score).sum()
     }
 
@@ -151,7 +151,8 @@ impl Grade {
     pub(crate) fn score_under(&self, preset: Preset) -> Option<Points> {
         let (scoring, policy) = (self.summary.scoring.as_ref()?, Policy::named(preset));
         if self.final_score().is_none()
-            || self.has_short_runs() && (self.summary.failed() > 0 || self.summary.broken_rules().next().is_some())
+            || self.has_short_runs()
+                && (self.summary.failed() > 0 || self.summary.symptoms.broken_rules().next().is_some())
         {
             return None;
         }
@@ -162,17 +163,17 @@ impl Grade {
     }
 
     /// Returns the maximum number of points for all tests.
-    pub fn max(&self) -> Points {
+    pub(crate) fn max(&self) -> Points {
         self.marks.iter().map(|mark| mark.max).sum()
     }
 
     /// Returns whether no score can change any more.
-    pub fn is_final(&self) -> bool {
+    pub(crate) fn is_final(&self) -> bool {
         self.marks.iter().all(Mark::is_final)
     }
 
     /// Returns the tests with their scores.
-    pub fn tests(&self) -> impl Iterator<Item = (&TestSummary, &Mark)> {
+    pub(crate) fn tests(&self) -> impl Iterator<Item = (&TestSummary, &Mark)> {
         self.summary.tests.iter().zip(&self.marks)
     }
 }

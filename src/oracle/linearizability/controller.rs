@@ -9,11 +9,11 @@ use super::model::Model;
 use super::search::{Answer, search};
 use super::window;
 use crate::base::{ClientId, Configuration, ControllerRequest, Gid, Groups, Instant, SHARDS};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 
 /// Whether the requests of clients explain the configurations.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ControllerVerdict {
+pub(crate) enum ControllerVerdict {
     /// They do, in some order.
     Explained,
     /// No order of the requests explains what clients have seen.
@@ -35,7 +35,7 @@ type Request<'a> = Operation<&'a ControllerRequest, Option<u64>>;
 
 /// Checks whether each Join, Leave and Move led to one configuration between its call and its return, and whether each
 /// Query returned the configuration that it asked for. `configurations` contains all configurations, from number 0 on.
-pub fn check_controller(
+pub(crate) fn check_controller(
     history: &History<ControllerRequest, Option<u64>>,
     configurations: &[&Configuration],
     budget: &Budget,

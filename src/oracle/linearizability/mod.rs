@@ -33,11 +33,20 @@ pub(super) mod versioned;
 mod window;
 
 pub use budget::{Budget, Limit};
-pub use controller::{ControllerVerdict, check_controller};
 pub use history::{History, Moment, Operation, OperationId, Returned};
-pub use kv::{KvInput, check_kv};
+pub use kv::KvInput;
 pub use model::Model;
 pub use recorder::Recorder;
 pub use register::{Register, RegisterInput, RegisterOutput};
 pub use search::{Answer, search};
-pub use verdict::{Contradiction, ContradictionKind, Order, Undecided, Verdict};
+pub use verdict::{ContradictionKind, Order, Undecided};
+
+pub use crate::compat::linearizability::*;
+
+/// This module with the harness's own types instead of their released views.
+pub(crate) mod internal {
+    pub(crate) use super::controller::{ControllerVerdict, check_controller};
+    pub(crate) use super::kv::check_kv;
+    pub(crate) use super::verdict::{Contradiction, Verdict};
+    pub(crate) use super::*;
+}

@@ -2,11 +2,11 @@
 
 use super::budget::Limit;
 use crate::base::Instant;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 
 /// Whether a history is linearizable.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub(crate) enum Verdict {
     /// It is linearizable. There is a legal order for each key.
     Linearizable(Vec<Order>),
     /// It is not linearizable.
@@ -38,20 +38,20 @@ pub struct Undecided {
 
 /// Operations on one key that cannot be ordered. The set is as small as the search could make it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Contradiction {
+pub(crate) struct Contradiction {
     /// The kind of contradiction.
-    pub kind: ContradictionKind,
+    pub(crate) kind: ContradictionKind,
     /// The key.
-    pub key: String,
+    pub(crate) key: String,
     /// The instant of the first return after which the history had no legal order.
-    pub at: Instant,
+    pub(crate) at: Instant,
     /// Numbers of the clients that called the operations.
-    pub clients: Vec<usize>,
+    pub(crate) clients: Vec<usize>,
     /// Numbers of the operations in the history, in the order of their calls. They contradict each other even if all
     /// other reads are ignored, and if all other writes may have happened at any time after their calls, or never.
-    pub operations: Vec<usize>,
+    pub(crate) operations: Vec<usize>,
     /// The facts that contradict each other.
-    pub evidence: Vec<Fact>,
+    pub(crate) evidence: Vec<Fact>,
 }
 
 /// The kind of a contradiction.
@@ -77,7 +77,7 @@ pub enum ContradictionKind {
 
 impl ContradictionKind {
     /// Says that the operations on `key` contain this kind of contradiction.
-    pub fn fact(self, key: String) -> Fact {
+    pub(crate) fn on_key(self, key: String) -> Fact {
         match self {
             ContradictionKind::NeverWritten => Fact::NeverWritten { key },
             ContradictionKind::Duplicate => Fact::TookEffectTwice { key },

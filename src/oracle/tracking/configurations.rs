@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::base::{ClientId, Configuration, Instant};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::trace::internal::Event;
 
 /// A configuration, and who saw it first.

@@ -199,7 +199,7 @@ impl Idle {
 mod tests {
     use super::*;
     use crate::oracle::history::History;
-    use crate::oracle::{Heard, Oracle, Rule, Violation, World};
+    use crate::oracle::internal::{Heard, Oracle, Rule, Violation, World};
 
     /// Records at every request whether the cluster is idle.
     #[derive(Default)]

@@ -5,12 +5,12 @@ use std::path::Path;
 use serde::Serialize;
 
 use crate::base::{Seed, ServerId};
-use crate::fact::{Fact, References};
+use crate::fact::internal::{Fact, References};
 use crate::report::explanation::inevitable_text;
+use crate::report::internal::{ReplayCommand, located_block};
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
-use crate::report::{ReplayCommand, located_block};
-use crate::runner::{Explanation, Finding, Inevitable, Location, RunResult, failure_in};
+use crate::runner::internal::{Explanation, Finding, Inevitable, Location, RunResult, failure_in};
 use crate::trace::parse::{Record, tester_records};
 
 /// What the page needs to know about a run, apart from its events.
@@ -80,7 +80,7 @@ struct Evidence {
 
 impl Evidence {
     fn of(fact: &Fact) -> Evidence {
-        let instants = References::of([fact]).instants.iter().map(|at| at.as_micros()).collect();
+        let instants = References::in_facts([fact]).instants.iter().map(|at| at.as_micros()).collect();
         Evidence { text: plain(&fact.to_string()), instants, is_snapshot: fact.is_about_snapshot() }
     }
 }
@@ -108,7 +108,7 @@ impl About {
             seed: result.seed.to_string(),
             servers: servers_in(trace),
             outcome: result.run.outcome.name(),
-            command: replay.of(result),
+            command: replay.of_run(result),
             failure: result.run.outcome.finding().map(failure),
         }
     }
@@ -151,7 +151,7 @@ impl Failure {
             evidence: finding.evidence.iter().map(Evidence::of).collect(),
             block,
             lines,
-            indices: References::of(&finding.evidence).indices.into_iter().collect(),
+            indices: References::in_facts(&finding.evidence).indices.into_iter().collect(),
             inevitable: None,
         }
     }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::about::About;
 use super::{Diagram, Recording, without_finding};
 use crate::report::ReplayCommand;
-use crate::runner::{Location, PreparedRun, Run, RunResult, cited_lines, play};
+use crate::runner::internal::{Location, PreparedRun, Run, RunResult, cited_lines, play};
 use crate::sources::Listing;
 
 /// Maximum size of a drawing in bytes, unpacked.
@@ -39,7 +39,7 @@ pub(crate) fn drawing_of(attempt: &PreparedRun<'_>, run: &Run, listing: &Listing
 }
 
 impl Diagram {
-    /// Like [`Diagram::with_sources`], for the result of [`drawing_of`]. Returns none if that is invalid or too large.
+    /// Like [`Diagram::of_recording`], for the result of [`drawing_of`]. Returns none if that is invalid or too large.
     pub(crate) fn of_drawing(
         result: &RunResult,
         drawing: &[u8],

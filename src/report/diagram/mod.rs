@@ -32,7 +32,7 @@ use self::sources::Sources;
 use self::states::States;
 use super::ReplayCommand;
 use crate::base::Instant;
-use crate::runner::{Explanation, Location, RunResult, is_finding_line};
+use crate::runner::internal::{Explanation, Location, RunResult, is_finding_line};
 use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink, TextSink};
 
@@ -101,18 +101,8 @@ impl Sink for Recording {
 }
 
 impl Diagram {
-    /// Creates the diagram of a run that was just played and recorded.
-    pub fn of_run(
-        result: &RunResult,
-        explanation: Option<&Explanation>,
-        replay: &ReplayCommand,
-        recording: Recording,
-    ) -> Diagram {
-        Diagram::with_sources(result, explanation, replay, recording, &Listing::default(), &[])
-    }
-
-    /// Like [`Diagram::of_run`], but also shows the lines of `listing` behind events, and the `locations` of the failure.
-    pub fn with_sources(
+    /// Creates the diagram of a recorded run. It shows the lines of `listing` behind events, and the `locations` of the failure.
+    pub(crate) fn of_recording(
         result: &RunResult,
         explanation: Option<&Explanation>,
         replay: &ReplayCommand,

@@ -1,11 +1,11 @@
 //! Annotations for GitHub. These are workflow commands on stdout, which GitHub's runner interprets.
 
 use crate::gate::Verdict;
-use crate::report::Account;
+use crate::report::internal::Account;
 use crate::report::plain::clipped;
 use crate::report::units::count;
 use crate::report::verdict::{failed_runs, verdict};
-use crate::runner::{Location, Problem, TestSummary};
+use crate::runner::internal::{Location, Problem, TestSummary};
 
 /// GitHub shows at most this many errors per step. The summary has more.
 const SHOWN: usize = 10;
@@ -15,7 +15,7 @@ const TEXT_MAX: usize = 1_500;
 /// Returns the annotations, one per line. There is an error if the campaign is worse than its baseline, an error with
 /// the first failure of each failed test, and a warning for each other broken rule. If there are too many errors, the
 /// last one says how many are missing.
-pub fn annotations(account: &Account<'_>) -> String {
+pub(crate) fn annotations(account: &Account<'_>) -> String {
     let tests = account.failing().map(|test| failing(account, test));
     let mut errors: Vec<String> = worse(account).into_iter().chain(tests).collect();
     if errors.len() > SHOWN {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::gate::{Comparison, FailedRun, Row, TestComparison, Verdict};
 use crate::oracle::{Severity, severity};
 use crate::report::ReplayCommand;
-use crate::runner::{
+use crate::runner::internal::{
     BrokenRule, Ending, Group, Problem, Record, RunResult, Summary, TestSummary, failure_rate_upper_95,
 };
 
@@ -27,22 +27,22 @@ impl<W: Write> Json<W> {
     }
 
     /// Writes a finished run.
-    pub fn run(&mut self, result: &RunResult) {
+    pub(crate) fn write_run(&mut self, result: &RunResult) {
         let line = self.run_object(result);
         self.write(&line);
     }
 
     /// Writes the results of a finished campaign: a line for each test, cause and broken rule, and then the summary.
-    pub fn summary(&mut self, summary: &Summary) {
+    pub(crate) fn write_summary(&mut self, summary: &Summary) {
         for test in &summary.tests {
             self.write(&test_object(test));
         }
-        for group in summary.groups() {
-            let line = self.cause_object(group, summary);
+        for group in summary.symptoms.groups() {
+            let line = self.cause_object(&group, summary);
             self.write(&line);
         }
-        for broken in summary.broken_rules() {
-            self.write(&rule_object(broken, summary));
+        for broken in summary.symptoms.broken_rules() {
+            self.write(&rule_object(&broken, summary));
         }
         self.write(&json!({
             "type": "summary",
@@ -54,8 +54,8 @@ impl<W: Write> Json<W> {
             "ending": summary.ending.map(Ending::name),
             "digest": summary.digest().to_string(),
             "problems": summary.problems().iter().map(|problem| self.problem_object(problem, summary)).collect::<Vec<_>>(),
-            "most_heartbeats_per_second": summary.shown.most_heartbeats(),
-            "longest_limited_election_us": summary.shown.longest_election().map(|time| time.as_micros()),
+            "most_heartbeats_per_second": summary.measured.heartbeats_per_second,
+            "longest_limited_election_us": summary.measured.limited_election_us,
             "vet": summary.locations.vet(),
             "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
         }));
@@ -97,7 +97,7 @@ impl<W: Write> Json<W> {
         let mut record = json!(Record::of(result));
         record["type"] = json!("run");
         if let Some(failure) = record["failure"].as_object_mut() {
-            failure.insert("replay".to_owned(), json!(self.replay.of(result)));
+            failure.insert("replay".to_owned(), json!(self.replay.of_run(result)));
         }
         record
     }
@@ -124,7 +124,7 @@ impl<W: Write> Json<W> {
                 "test": shortest.test.name,
                 "iteration": shortest.iteration,
                 "seed": shortest.seed.to_string(),
-                "replay": self.replay.of(shortest),
+                "replay": self.replay.of_run(shortest),
             },
         })
     }
@@ -144,7 +144,7 @@ impl<W: Write> Json<W> {
             "causes": problem.consequences.iter().map(|symptom| &symptom.finding.rule).collect::<BTreeSet<_>>(),
             "locations": problem.locations(),
             "notes": summary.locations.found(lead.result.seed, &lead.finding).map_or(&[][..], |found| &found.notes),
-            "replay": self.replay.of(&lead.result),
+            "replay": self.replay.of_run(&lead.result),
         })
     }
 
@@ -197,7 +197,7 @@ fn figure_object(test: Option<&TestComparison>, row: &Row) -> Value {
 }
 
 /// Returns a broken rule, whether or not a run failed because of it.
-fn rule_object(broken: &BrokenRule, summary: &Summary) -> Value {
+fn rule_object(broken: &BrokenRule<'_>, summary: &Summary) -> Value {
     let BrokenRule { rule, severity, runs, failed, tests, first, finding, .. } = broken;
     json!({
         "type": "rule",
@@ -216,6 +216,7 @@ fn test_object(summary: &TestSummary) -> Value {
     let micros = |percent| summary.reelections.percentile(percent).map(|millis| millis * 1_000);
     json!({
         "type": "test",
+        "not_applicable": summary.not_applicable,
         "part": summary.test.part,
         "test": summary.test.name,
         "course_name": summary.test.course_name,

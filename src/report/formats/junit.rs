@@ -8,11 +8,11 @@ use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, Te
 
 use crate::gate::Verdict;
 use crate::lab::TestInfo;
-use crate::report::Account;
+use crate::report::internal::Account;
 use crate::report::plain::{line, rule_name};
 use crate::report::units::{count, percent};
 use crate::report::verdict::{failed_runs, share_of_failures};
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// Maximum number of failing seeds that are named.
 const NAMED: usize = 10;
@@ -23,7 +23,7 @@ const SHOWN: usize = 3;
 ///
 /// # Errors
 /// If the report cannot be written as XML. No input is known to cause this.
-pub fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
+pub(crate) fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
     let tests = &account.summary.tests;
     let mut report = Report::new(account.name());
     report.set_time(tests.iter().map(|test| test.cpu).sum());
@@ -66,7 +66,7 @@ fn suite(account: &Account<'_>, tests: &[TestSummary]) -> TestSuite {
     suite.add_property(Property::new("raftlab", &*account.manifest.raftlab));
     suite.add_property(Property::new("implementation", &*account.manifest.implementation));
     suite.add_property(Property::new("time", "processor seconds"));
-    for broken in account.summary.broken_rules() {
+    for broken in account.summary.symptoms.broken_rules() {
         let told = format!("{} in {}", broken.rule, count(broken.runs, "run"));
         suite.add_property(Property::new(broken.severity.name(), told));
     }
@@ -142,7 +142,7 @@ fn message(account: &Account<'_>, test: &TestSummary) -> String {
         rule_name(rule),
         failed_runs(test),
         seeds(test),
-        account.replay.of(first),
+        account.replay.of_run(first),
     )
 }
 

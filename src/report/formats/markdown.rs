@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use crate::gate::Verdict;
-use crate::report::Account;
+use crate::report::internal::Account;
 use crate::report::plain::{clipped, line};
 use crate::report::row::Row;
 use crate::report::side_by_side::{Figures, SideBySide};
@@ -27,7 +27,7 @@ const COMPARISON_HEAD: &str = "\
 ";
 
 /// Returns the report of a campaign.
-pub fn markdown(account: &Account<'_>) -> String {
+pub(crate) fn markdown(account: &Account<'_>) -> String {
     let summary = account.summary;
     let note = note(summary).map_or_else(String::new, |note| format!(" ({note})"));
     let sides = account.side_by_side();

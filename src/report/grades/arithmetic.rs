@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::mark;
-use crate::grade::Grade;
+use crate::grade::internal::Grade;
 use crate::lab::{Charge, Points};
 
 /// Names the deductions, such as `5 % for heartbeat rate and 10 % for safety, together at most 12 %`.

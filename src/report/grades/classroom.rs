@@ -18,10 +18,10 @@ use serde_json::{Value, json};
 use super::arithmetic::{self, Share};
 use super::feedback::{self, Feedback};
 use super::mark;
-use crate::grade::{Grade, Mark};
+use crate::grade::internal::{Grade, Mark};
 use crate::lab::{Points, Seeds};
 use crate::report::ReplayCommand;
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// Prefix of the tags of submissions.
 const TAG: &str = "submit/";
@@ -116,7 +116,7 @@ fn time_of(tag: &str) -> Option<String> {
 /// Returns the `result.json` of a submission. `replay` is the command with which its author repeats runs at home.
 ///
 /// The format only supports whole points. The score is rounded down, and the entries are rounded so that they add up to it.
-pub fn classroom(grade: &Grade, context: &ClassroomContext, replay: &ReplayCommand) -> String {
+pub(crate) fn classroom(grade: &Grade, context: &ClassroomContext, replay: &ReplayCommand) -> String {
     let entries = entries(grade, replay);
     let shares: Vec<Share> =
         entries.iter().map(|entry| Share { exact: entry.score.0, most: entry.max.floor() }).collect();

@@ -12,14 +12,14 @@ use super::mistakes::Mistakes;
 use super::verdicts::Verdicts;
 use super::{arithmetic, mark};
 use crate::grade::auto::{FIRST_RUNS, MOST_RUNS};
-use crate::grade::{Cost, Grade, Mark, State};
+use crate::grade::internal::{Cost, Grade, Mark, State};
 use crate::lab::{Edition, Points, Seeds};
 use crate::report::ReplayCommand;
 use crate::report::account::BLOCK_MAX;
 use crate::report::description::{Description, usual_mistakes};
 use crate::report::plain::{clipped, plain, rule_name};
 use crate::report::units::count;
-use crate::runner::{Cause, RunResult, Summary, TestSummary};
+use crate::runner::internal::{Cause, RunResult, Summary, TestSummary};
 
 /// Maximum number of causes per test, and of other errors.
 const SHOWN: usize = 3;
@@ -30,7 +30,7 @@ const BUILD_ERROR_MAX: usize = 8_000;
 type Key = (&'static str, String, Option<String>);
 
 fn key(result: &RunResult) -> Option<Key> {
-    Cause::of(result).map(|Cause { outcome, rule, place, .. }| (outcome, rule, place))
+    Cause::of_run(result).map(|Cause { outcome, rule, place, .. }| (outcome, rule, place))
 }
 
 /// Returns the first failure of each cause in a test.
@@ -100,7 +100,7 @@ impl<'a> Feedback<'a> {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         let description = Description::of(result, finding, &[]);
         plain(&match mark.grading.seeds {
-            Seeds::Public => format!("{}\n{told}  repeat  {}\n", description.head(), self.replay.of(result)),
+            Seeds::Public => format!("{}\n{told}  repeat  {}\n", description.head(), self.replay.of_run(result)),
             Seeds::Secret => format!("{}\n{told}", description.title()),
         })
     }

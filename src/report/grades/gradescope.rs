@@ -13,16 +13,16 @@ use serde_json::{Value, json};
 
 use super::feedback::{self, Feedback};
 use super::{arithmetic, mark};
-use crate::grade::{Grade, Mark};
+use crate::grade::internal::{Grade, Mark};
 use crate::lab::{Points, Seeds};
 use crate::report::ReplayCommand;
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// Returns the `results.json` of a submission. `replay` is the command with which its author repeats runs at home.
 ///
 /// For tests with secret seeds, the file contains nothing that reveals a seed, even if the tests are hidden. The
 /// reason is that later submissions of the same student can read earlier results while they are graded.
-pub fn gradescope(grade: &Grade, replay: &ReplayCommand) -> String {
+pub(crate) fn gradescope(grade: &Grade, replay: &ReplayCommand) -> String {
     let mut results = json!({
         "output": feedback::of_submission(grade, replay),
         "output_format": "text",

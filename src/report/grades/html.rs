@@ -6,11 +6,11 @@ use askama::Template;
 
 use super::advice::{Advice, advice};
 use super::{arithmetic, feedback, mark};
-use crate::grade::{Grade, Mark, State};
+use crate::grade::internal::{Grade, Mark, State};
 use crate::lab::{Credit, Points};
 use crate::report::ReplayCommand;
 use crate::report::plain::line;
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 #[derive(Template)]
 #[template(path = "feedback.html", config = "src/report/html/askama.toml")]

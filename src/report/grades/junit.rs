@@ -8,18 +8,18 @@ use quick_junit::{NonSuccessKind, Property, Report, SerializeError, TestCase, Te
 
 use super::verdicts::Verdicts;
 use super::{account, arithmetic, feedback, mark};
-use crate::grade::{Grade, Mark, State};
+use crate::grade::internal::{Grade, Mark, State};
 use crate::report::formats::junit::{case, failure, skipped};
+use crate::report::internal::{Account, ReplayCommand};
 use crate::report::plain::{line, rule_name};
-use crate::report::{Account, ReplayCommand};
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// Returns a submission for instructors, with a suite for each part and a case for each test. `replay` is the command
 /// with which they repeat runs.
 ///
 /// # Errors
 /// If the report cannot be written as XML. No input is known to cause this.
-pub fn grade_junit(grade: &Grade, replay: &ReplayCommand) -> Result<String, SerializeError> {
+pub(crate) fn grade_junit(grade: &Grade, replay: &ReplayCommand) -> Result<String, SerializeError> {
     let tests: Vec<(&TestSummary, &Mark)> = grade.tests().collect();
     let mut cases = cases(grade, replay).into_iter();
     let parts = tests.chunk_by(|(one, _), (other, _)| one.test.part == other.test.part);

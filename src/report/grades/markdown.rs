@@ -6,13 +6,13 @@ use super::advice::advice;
 use super::mistakes::Mistakes;
 use super::verdicts::Verdicts;
 use super::{account, arithmetic, feedback, mark};
-use crate::grade::{Grade, Mark};
+use crate::grade::internal::{Grade, Mark};
 use crate::lab::Points;
 use crate::oracle::Rule;
 use crate::report::ReplayCommand;
 use crate::report::formats::markdown::{escaped, fenced, table};
 use crate::report::verdict::{share_of_failures, verdict};
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// Maximum number of failures that are shown in full.
 const SHOWN: usize = 10;
@@ -28,7 +28,7 @@ const STUDENT_HEAD: &str = "\
 ";
 
 /// Returns all details of a submission, for instructors. `replay` is the command with which they repeat runs.
-pub fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
+pub(crate) fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let account = account(grade, replay);
     let mut page = format!("## {}{}\n\n", escaped(&grade.name), total(grade));
     let _ = writeln!(page, "**{}**; {}\n", mark::state_of(grade), verdict(&grade.summary));
@@ -56,7 +56,7 @@ fn not_watched(grade: &Grade) -> Vec<String> {
     if summary.failed() == summary.played() {
         return vec![];
     }
-    let lack = |rule: Rule| Some(format!("{}, which needs {}", rule.name, summary.shown.lack_of(&rule)?));
+    let lack = |rule: Rule| Some(format!("{}, which needs {}", rule.name, summary.lack_of(&rule)?));
     summary.not_watched().filter_map(lack).collect()
 }
 
@@ -64,7 +64,7 @@ fn not_watched(grade: &Grade) -> Vec<String> {
 ///
 /// Tests that students do not see immediately are omitted, including their names and scores. If there are such tests,
 /// the total is omitted as well, because it would reveal their scores.
-pub fn feedback_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
+pub(crate) fn feedback_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let shown = || grade.tests().filter(|(_, mark)| mark::is_shown(mark));
     let total = if grade.marks.iter().all(mark::is_shown) { total(grade) } else { String::new() };
     let mut page = format!("## {}{total}\n\n{}\n\n", escaped(&grade.name), feedback::progress(grade));

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::lab::Mistake;
-use crate::report::likely;
-use crate::runner::RunResult;
+use crate::report::internal::likely;
+use crate::runner::internal::RunResult;
 
 /// The combinations of mistakes that were already returned. Most failures of a test have the same cause, and the same
 /// advice is only useful once.

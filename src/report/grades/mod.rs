@@ -26,16 +26,16 @@ mod names;
 mod verdicts;
 
 pub(crate) use class::{Gradebook, Row};
-pub use class::{class_csv, class_json, class_junit, class_markdown};
-pub use classroom::{ClassroomContext, classroom};
-pub use gradescope::gradescope;
+pub use classroom::ClassroomContext;
+pub(crate) use classroom::classroom;
+pub(crate) use gradescope::gradescope;
 pub(crate) use html::feedback_html;
-pub use junit::grade_junit;
-pub use markdown::{feedback_markdown, grade_markdown};
+pub(crate) use junit::grade_junit;
+pub(crate) use markdown::{feedback_markdown, grade_markdown};
 pub(crate) use verdicts::Verdicts;
 
-use super::{Account, ReplayCommand};
-use crate::grade::Grade;
+use super::internal::{Account, ReplayCommand};
+use crate::grade::internal::Grade;
 
 /// Returns a grade as the input of a campaign's report.
 fn account<'a>(grade: &'a Grade, replay: &'a ReplayCommand) -> Account<'a> {

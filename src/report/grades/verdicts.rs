@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::grade::{Grade, Mark};
+use crate::grade::internal::{Grade, Mark};
 use crate::report::plain::rule_name;
 
 pub(crate) struct Verdicts {
@@ -18,7 +18,7 @@ impl Verdicts {
     /// Returns the verdicts on those tests that `is_told` accepts.
     pub(crate) fn of(grade: &Grade, is_told: impl Fn(&Mark) -> bool) -> Verdicts {
         let tests = || grade.tests().filter(|(_, mark)| is_told(mark)).map(|(test, _)| test);
-        let broken = grade.summary.broken_rules().filter(|rule| rule.severity.is_error());
+        let broken = grade.summary.symptoms.broken_rules().filter(|rule| rule.severity.is_error());
         let broken = broken.filter(|rule| rule.tests.iter().any(|place| is_told(&grade.marks[*place])));
         Verdicts {
             passed: tests().map(|test| test.checks_met).sum(),

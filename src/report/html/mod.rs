@@ -20,14 +20,14 @@ use askama::Template;
 
 use self::changes::Changes;
 use self::plot::{Ridges, Shares};
-use super::Account;
+use super::internal::Account;
 use super::plain::line;
 use super::row::Row;
 use super::side_by_side::SideBySide;
 use super::verdict::{note, rates, share_of_failures, verdict, verdicts};
 use crate::base::Seed;
 use crate::gate::Verdict;
-use crate::runner::RunResult;
+use crate::runner::internal::RunResult;
 
 /// Maximum number of failures that are shown in full.
 const SHOWN: usize = 20;
@@ -72,7 +72,7 @@ struct Shown {
 }
 
 /// Returns the failures that the page shows.
-pub fn shown_failures<'a>(account: &'a Account<'_>) -> Vec<&'a RunResult> {
+pub(crate) fn shown_failures<'a>(account: &'a Account<'_>) -> Vec<&'a RunResult> {
     account.first_failures(SHOWN)
 }
 
@@ -80,7 +80,7 @@ pub fn shown_failures<'a>(account: &'a Account<'_>) -> Vec<&'a RunResult> {
 ///
 /// # Errors
 /// If the page cannot be rendered. No input is known to cause this.
-pub fn html(account: &Account<'_>, diagrams: &BTreeMap<Seed, String>) -> Result<String, askama::Error> {
+pub(crate) fn html(account: &Account<'_>, diagrams: &BTreeMap<Seed, String>) -> Result<String, askama::Error> {
     let summary = account.summary;
     let shown = shown_failures(account);
     let page = Page {
@@ -128,7 +128,7 @@ impl Shown {
         let rule = result.run.outcome.finding().map_or("", |finding| &finding.rule);
         Shown {
             title: format!("{}, iteration {}: {}", result.test.path(), result.iteration, line(rule)),
-            block: format!("{}  view    {}\n", account.block(result), account.replay.view_of(result)),
+            block: format!("{}  view    {}\n", account.block(result), account.replay.view_of_run(result)),
             diagram: diagrams.get(&result.seed).cloned(),
         }
     }

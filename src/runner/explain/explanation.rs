@@ -26,31 +26,31 @@ const LAST: usize = 6;
 
 /// The surroundings of a failure.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Explanation {
+pub(crate) struct Explanation {
     /// The trace lines of the events that the evidence refers to, in order.
-    pub cited: Vec<String>,
+    pub(crate) cited: Vec<String>,
     /// The state of every server.
-    pub scene: Scene,
+    pub(crate) scene: Scene,
     /// The tester's last lines.
-    pub tester: LastLines,
+    pub(crate) tester: LastLines,
     /// The last lines of each server that is involved in the failure. Contains all servers if none is known to be
     /// involved.
-    pub servers: Vec<(ServerId, LastLines)>,
+    pub(crate) servers: Vec<(ServerId, LastLines)>,
     /// The outcome of the second play, if it was not the same run.
-    pub otherwise: Option<String>,
+    pub(crate) otherwise: Option<String>,
     /// What would have happened later, if a broken rule ended the run.
-    pub later: Option<Later>,
+    pub(crate) later: Option<Later>,
     /// The event after which the run had to fail. None if the search took too long.
-    pub inevitable: Option<Inevitable>,
+    pub(crate) inevitable: Option<Inevitable>,
 }
 
 /// The rest of a run that continues after a rule was broken.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Later {
+pub(crate) struct Later {
     /// Whether the test's own checks pass, or none if that is unknown.
-    pub checks_met: Option<bool>,
+    pub(crate) checks_met: Option<bool>,
     /// All other findings, the most serious first.
-    pub findings: Vec<Finding>,
+    pub(crate) findings: Vec<Finding>,
 }
 
 /// The last trace lines of one server or of the tester, without heartbeats.
@@ -70,7 +70,7 @@ pub struct LastLines {
 /// - The run was aborted, or is nondeterministic.
 /// - A rule about goroutines has already named the lines.
 /// - The run only failed because the implementation is not written yet.
-pub fn explain(
+pub(crate) fn explain(
     test: &Arc<Test>,
     config: impl Into<RunConfig>,
     seed: Seed,
@@ -253,7 +253,7 @@ impl LastLines {
 mod tests {
     use super::*;
     use crate::base::{Command, Incarnation};
-    use crate::fact::Fact;
+    use crate::fact::internal::Fact;
     use crate::trace::{Call, Computed, RpcKind};
 
     const S0: Incarnation = Incarnation { server: ServerId::new_const(0), life: 1 };

@@ -9,7 +9,7 @@ use super::replay::Replayed;
 use super::services::ServiceRecord;
 use super::steps::Step;
 use crate::base::{Instant, Seed};
-use crate::fact::{Fact, Value};
+use crate::fact::internal::{Fact, Value};
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
 use crate::runner::results::location::{Found, Location, MOST};
@@ -30,12 +30,6 @@ pub(crate) struct LineFinder<'a> {
     pub(crate) patience: Duration,
     /// Advances with every step of a play, if another thread watches it.
     pub(crate) pulse: Option<&'a Pulse>,
-}
-
-/// Returns the finding that leads to the line of a run's failure. A value that gob loses comes before any rule about Raft.
-pub fn finding_behind(run: &Run) -> Option<&Finding> {
-    let own = run.outcome.finding()?;
-    loss_behind(run, own).or(Some(own))
 }
 
 /// Returns the warning about a value that gob has lost before a finding that can follow from this.
@@ -91,7 +85,7 @@ impl LineFinder<'_> {
         let mut reading = Reading { steps, listing: self.listing, service, found: vec![], notes: vec![] };
         named(&mut reading, finding);
         if let Some(at) = finding.at.filter(|_| reading.found.is_empty()) {
-            if self.config.factory.library_timeout().is_some() {
+            if self.config.factory.profile().declares_steps {
                 // The other searches conclude from writes that are missing, and most of a library's variables are unknown.
                 reading.safety(&finding.evidence, at);
             } else {

@@ -29,11 +29,11 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
+pub use explanation::LastLines;
 #[cfg(feature = "grade")]
 pub(crate) use explanation::cited_lines;
-pub use explanation::{Explanation, LastLines, Later, explain};
+pub(crate) use explanation::{Explanation, Later, explain};
 pub use inevitable::Inevitable;
-pub use locate::finding_behind;
 pub(crate) use locate::{LineFinder, loss_behind};
 
 /// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block

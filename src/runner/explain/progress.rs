@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::reading::{Reading, name};
 use super::steps::{Shown, Step};
 use crate::base::{Instant, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::trace::{Argument, Description, Effect, ReplyDescription, RpcKind, Variable};
 
 /// Number of last requests among which the most frequent statement is chosen.

@@ -99,7 +99,7 @@ impl LineFinder<'_> {
                 Err(RecvTimeoutError::Disconnected) => return Err(Search::GivenUp),
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            if gives_up() || watch.look(&[Patience::RealTime(self.patience)]).is_some() {
+            if gives_up() || watch.check(&[Patience::RealTime(self.patience)]).is_some() {
                 pulse.cancel();
                 return Err(Search::GivenUp);
             }

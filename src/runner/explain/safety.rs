@@ -4,7 +4,7 @@ use super::lost::is_vote;
 use super::reading::{Reading, name};
 use super::steps::{Shown, Step};
 use crate::base::{Incarnation, Index, Instant, ServerId};
-use crate::fact::{CallId, Claim, Fact};
+use crate::fact::internal::{CallId, Claim, Fact};
 use crate::trace::{Argument, Effect, Variable};
 
 impl<'a> Reading<'a> {

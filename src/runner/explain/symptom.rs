@@ -4,7 +4,7 @@
 //! misbehaved for a while. So the wrong step is not always the earliest or the latest one in the evidence.
 
 use crate::base::{ClientId, Instant, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::oracle::properties;
 use crate::runner::run::outcome::{Finding, Outcome};
 use crate::trace::internal::{ClientMessage, Event, Subject};

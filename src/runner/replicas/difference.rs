@@ -4,13 +4,13 @@
 //! only compares elements of maps and lists that nothing but the application of entries changes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::hash::BuildHasher as _;
 
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::state::{Change, Settled, States};
 use crate::base::{Incarnation, Instant};
+use crate::fact::internal::Fact;
 use crate::trace::Stack;
 use crate::trace::Writer;
 
@@ -21,19 +21,23 @@ pub(in crate::runner) struct Difference<'a> {
     pub(in crate::runner) sides: [(&'a Settled, Option<&'a Change>); 2],
 }
 
-impl fmt::Display for Difference<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [one, other] = self.sides.map(|(settled, change)| {
-            let value = change.and_then(|change| change.field.value.as_deref()).unwrap_or("missing");
-            format!("{value} on {}", settled.server)
-        });
-        write!(f, "replicas differ after index {}: {} is {one}, but {other}", self.sides[0].0.index, self.path)
-    }
-}
-
 impl Difference<'_> {
+    pub(in crate::runner) fn fact(&self) -> Fact {
+        let [(first, _), (later, _)] = self.sides;
+        let [value, other_value] = self.sides.map(|(_, change)| change?.field.value.clone());
+        Fact::ReplicasDiffer {
+            index: first.index,
+            path: self.path.to_owned(),
+            at: later.at,
+            server: first.server,
+            value,
+            other: later.server,
+            other_value,
+        }
+    }
+
     /// Returns the statements that have led to the difference, each with its instant and its effect. The likeliest comes first.
-    pub(in crate::runner) fn statements(&self) -> Vec<(&Stack, Instant, String)> {
+    pub(in crate::runner) fn statements(&self) -> Vec<(&Stack, Instant, Fact)> {
         let mut changes: Vec<&Change> = self.sides.iter().filter_map(|(_, change)| *change).collect();
         changes.sort_by_key(|change| std::cmp::Reverse(change.index));
         let mut statements = Vec::new();
@@ -42,15 +46,17 @@ impl Difference<'_> {
             if let Some((through, decoder)) = &settled.restored
                 && changes.iter().all(|change| change.index <= *through)
             {
-                let effect = if other.is_some_and(|change| change.field.value.is_some()) { "not" } else { "still has" };
-                let says = format!(
-                    "{} restored the snapshot through index {through}, but {effect} {}",
-                    settled.server, self.path
-                );
-                statements.push((decoder, settled.at, says));
+                let is_left_over = other.is_none_or(|change| change.field.value.is_none());
+                let Settled { server, at, .. } = *settled;
+                let path = self.path.to_owned();
+                statements.push((
+                    decoder,
+                    at,
+                    Fact::FieldNotRestored { server, index: *through, path, is_left_over, at },
+                ));
             }
         }
-        statements.extend(changes.iter().map(|change| (&change.statement, change.at, change.describe())));
+        statements.extend(changes.iter().map(|change| (&change.statement, change.at, change.fact())));
         statements
     }
 }

@@ -6,7 +6,6 @@ pub(super) mod state;
 use self::state::States;
 use crate::base::{Instant, Random};
 use crate::cluster::Observation;
-use crate::fact::Fact;
 use crate::lab::Test;
 use crate::oracle::{REPLICA_STATE, RuleSet};
 
@@ -32,10 +31,10 @@ impl States {
     /// Returns the first violation of the rule.
     pub(super) fn violation(&self, end: Instant) -> Option<Observation> {
         let difference = self.first_difference(end)?;
-        let (statement, at, says) =
+        let (statement, _, effect) =
             difference.statements().into_iter().find(|(statement, ..)| !statement.is_empty())?;
         let (later, _) = difference.sides[1];
-        let evidence = vec![Fact::sentence(difference.to_string(), &[later.at]), Fact::sentence(says, &[at])];
+        let evidence = vec![difference.fact(), effect];
         Some(Observation {
             rule: REPLICA_STATE,
             at: later.at,

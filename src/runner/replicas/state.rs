@@ -6,6 +6,7 @@ use std::sync::Arc;
 use rustc_hash::FxHashSet;
 
 use crate::base::{Command, Incarnation, Index, Instant};
+use crate::fact::internal::Fact;
 use crate::trace::internal::{Act, Effect, Event, FieldChange, Sink, Stack};
 
 /// Maximum number of changes. Later ones are not recorded, and neither are the states that would need them.
@@ -134,12 +135,9 @@ impl Sink for States {
 }
 
 impl Change {
-    pub(in crate::runner) fn describe(&self) -> String {
-        let Change { server, field, .. } = self;
-        let place = if self.index > 0 { format!(" at index {}", self.index) } else { String::new() };
-        match &field.value {
-            Some(value) => format!("{server} set {} to {value}{place}", field.path),
-            None => format!("{server} removed {}{place}", field.path),
-        }
+    pub(in crate::runner) fn fact(&self) -> Fact {
+        let FieldChange { path, value, .. } = FieldChange::clone(&self.field);
+        let index = (self.index > 0).then_some(self.index);
+        Fact::FieldWritten { server: self.server, path, value, index, at: self.at }
     }
 }

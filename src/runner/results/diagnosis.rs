@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::location::Location;
 use super::summary::Summary;
 use super::symptoms::{Kind, Symptom};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::oracle::{Rank, Subject, properties};
 use crate::runner::run::consequence::DEADLOCK;
 
@@ -114,7 +114,7 @@ impl Summary {
             let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
             let mut problem = Problem {
                 rank: symptom.rank,
-                symptoms: vec![(symptom, self.locations.of(symptom.result.seed, &symptom.finding))],
+                symptoms: vec![(symptom, self.locations.of_finding(symptom.result.seed, &symptom.finding))],
                 consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
             };
             problem.rank = problem.all_symptoms().map(|symptom| symptom.rank).min().unwrap_or(symptom.rank);

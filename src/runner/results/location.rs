@@ -132,13 +132,8 @@ impl Key {
 
 impl Locations {
     /// Returns the locations of a finding of the run with this seed. They are empty if nobody has looked for them.
-    pub fn of(&self, seed: Seed, finding: &Finding) -> &[Location] {
+    pub(crate) fn of_finding(&self, seed: Seed, finding: &Finding) -> &[Location] {
         self.0.get(&Key::of(seed, finding)).map_or(&[], |found| &found.locations)
-    }
-
-    /// Keeps the locations of a finding of the run with this seed.
-    pub fn insert(&mut self, seed: Seed, finding: &Finding, locations: Vec<Location>) {
-        self.keep(Key::of(seed, finding), locations);
     }
 
     /// Returns the result of the search for a finding, or none if nobody has looked for its lines.

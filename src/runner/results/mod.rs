@@ -9,14 +9,14 @@
 //! | `symptoms` | counts the findings of a campaign by kind |
 //! | `diagnosis` | the mistakes behind the symptoms, in the order in which to fix them |
 //! | `fixes` | compares these mistakes with those of the last campaign |
-//! | `cause` | groups the outcomes of failed runs, for programs and for grades |
-//! | `broken` | the rules that were broken in a campaign |
+//! | `cause` | what failed runs have in common |
+//! | `groups` | sums up the symptoms by cause and by rule |
 //! | `location` | the source lines of findings, and how a campaign keeps them |
 
-pub(super) mod broken;
 pub(super) mod cause;
 pub(super) mod diagnosis;
 pub(super) mod fixes;
+pub(super) mod groups;
 pub(super) mod histogram;
 pub(super) mod location;
 pub(super) mod rate;

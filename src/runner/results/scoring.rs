@@ -3,7 +3,7 @@
 #![cfg_attr(not(unix), expect(dead_code, reason = "only Unix grades submissions"))]
 
 use super::summary::Summary;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::lab::{Charge, Grading, Policy, Preset, Seeds, TestInfo, Visibility};
 use crate::oracle::{Rule, RuleSet, VERSION_ORDER, rule_named};
 use crate::runner::campaign::RunResult;
@@ -79,7 +79,7 @@ impl Summary {
         let (judged, secrecy) = (scoring.add(place, played), scoring.tests[place].secrecy);
         self.count(place, &judged);
         // A mistake is the same under every policy.
-        self.symptoms.add(place, if played.run.outcome.passed() { &judged } else { played }, secrecy);
+        self.symptoms.add(place, if played.run.outcome.passed() { &judged } else { played }, &judged, secrecy);
     }
 }
 

@@ -4,101 +4,98 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::broken::{BrokenRule, BrokenRules};
-use super::cause::{Cause, Causes, Group};
 use super::histogram::Histogram;
 use super::location::{Location, Locations};
 use super::rate::failure_rate_upper_95;
 use super::symptoms::Symptoms;
-use crate::base::Seed;
+use crate::base::{Profile, Seed};
 use crate::lab::TestInfo;
-use crate::oracle::{Rule, Shown, rules, severity};
+use crate::oracle::internal::{Measured, Rule, Shown, rules, severity};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
 use crate::runner::run::outcome::Finding;
 use crate::trace::Digest;
 
-/// Number of causes that are described.
-const MAIN: usize = 5;
-
 /// Number of failures per test that are kept in full.
 const KEPT: usize = 10;
 
 /// The summary of a campaign.
-#[derive(Debug)]
-pub struct Summary {
+#[derive(Clone, Debug)]
+pub(crate) struct Summary {
     /// The campaign's seed.
-    pub seed: Seed,
+    pub(crate) seed: Seed,
     /// One summary per test, in the order of the plan.
-    pub tests: Vec<TestSummary>,
+    pub(crate) tests: Vec<TestSummary>,
     /// Which information the implementation gave to the rules in any run.
-    pub shown: Shown,
+    pub(crate) shown: Shown,
+    pub(crate) measured: Measured,
+    pub(crate) profile: Profile,
     /// Why the campaign ended, or none if that is unknown.
-    pub ending: Option<Ending>,
+    pub(crate) ending: Option<Ending>,
     /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
-    pub obstacle: Option<String>,
+    pub(crate) obstacle: Option<String>,
     /// The lines behind the findings that reports describe, as far as they are known.
-    pub locations: Locations,
-    causes: Causes,
-    broken: BrokenRules,
-    pub(in crate::runner) symptoms: Symptoms,
+    pub(crate) locations: Locations,
+    pub(crate) symptoms: Symptoms,
     /// How the runs earn points, if they are those of a graded submission.
     #[cfg(feature = "grade")]
     pub(crate) scoring: Option<crate::runner::Scoring>,
 }
 
 /// The summary of one test.
-#[derive(Debug)]
-pub struct TestSummary {
+#[derive(Clone, Debug)]
+pub(crate) struct TestSummary {
     /// The test.
-    pub test: Arc<TestInfo>,
+    pub(crate) test: Arc<TestInfo>,
     /// Number of planned runs, or none if there is no limit.
-    pub planned: Option<u64>,
+    pub(crate) planned: Option<u64>,
     /// Number of runs that were played.
-    pub played: u64,
+    pub(crate) played: u64,
     /// Number of runs that passed.
-    pub passed: u64,
+    pub(crate) passed: u64,
     /// Number of runs in which the test's own checks passed, regardless of the rules.
-    pub checks_met: u64,
+    pub(crate) checks_met: u64,
     /// Number of runs that ended before the result of the test's own checks was known.
-    pub cut_short: u64,
+    pub(crate) cut_short: u64,
     /// The failures with the lowest iterations, in order.
-    pub failures: Vec<RunResult>,
+    pub(crate) failures: Vec<RunResult>,
     /// Sum of virtual time.
-    pub virtual_time: Duration,
+    pub(crate) virtual_time: Duration,
     /// Sum of processor time.
-    pub cpu: Duration,
+    pub(crate) cpu: Duration,
     /// Sum of RPCs.
-    pub rpcs: u64,
+    pub(crate) rpcs: u64,
     /// Sum of bytes.
-    pub bytes: u64,
+    pub(crate) bytes: u64,
     /// RPCs per run.
-    pub rpcs_per_run: Histogram,
+    pub(crate) rpcs_per_run: Histogram,
     /// Bytes per run.
-    pub bytes_per_run: Histogram,
+    pub(crate) bytes_per_run: Histogram,
     /// Sum of ops.
-    pub ops: u64,
+    pub(crate) ops: u64,
     /// For each election, the time until a leader served again, in milliseconds.
-    pub reelections: Histogram,
+    pub(crate) reelections: Histogram,
+    /// The checks that any run has left out.
+    pub(crate) not_applicable: BTreeSet<String>,
     /// Number of runs that broke a rule whose severity is an error.
-    runs_with_errors: u64,
+    pub(crate) runs_with_errors: u64,
     /// Sum of all runs' digests, so that their order does not matter.
-    digest: u64,
+    pub(crate) digest: u64,
 }
 
 impl Summary {
     /// Creates an empty summary for these tests and their planned numbers of runs.
-    pub fn new(seed: Seed, tests: impl Iterator<Item = (Arc<TestInfo>, Option<u64>)>) -> Summary {
+    pub(crate) fn new(seed: Seed, tests: impl Iterator<Item = (Arc<TestInfo>, Option<u64>)>) -> Summary {
         let tests = tests.map(|(test, planned)| TestSummary::new(test, planned)).collect();
         Summary {
             seed,
             tests,
             shown: Shown::default(),
+            measured: Measured::default(),
+            profile: Profile::COURSE,
             ending: None,
             obstacle: None,
             locations: Locations::default(),
-            causes: Causes::default(),
-            broken: BrokenRules::default(),
             symptoms: Symptoms::default(),
             #[cfg(feature = "grade")]
             scoring: None,
@@ -106,18 +103,21 @@ impl Summary {
     }
 
     /// Adds a run. It must belong to one of the tests, and must not have been added before.
-    pub fn add(&mut self, result: &RunResult) {
+    pub(crate) fn add(&mut self, result: &RunResult) {
         let place = self.place_of(result);
         self.count(place, result);
-        self.symptoms.add(place, result, 0);
+        self.symptoms.add(place, result, result, 0);
     }
 
     /// Adds a run to everything except the symptoms.
     pub(in crate::runner) fn count(&mut self, place: usize, result: &RunResult) {
-        self.shown = self.shown.or(result.run.shown);
+        // A run that was aborted does not know its profile.
+        if result.run.profile != Profile::COURSE {
+            self.profile = result.run.profile;
+        }
+        self.shown = self.shown.or(result.run.shown, self.profile);
+        self.measured = self.measured.or(result.run.measured);
         self.tests[place].add(result);
-        self.causes.add(place, result);
-        self.broken.add(place, result);
     }
 
     /// Returns a summary that only has the [problems](Summary::problems) of some tests, and names no traces.
@@ -130,67 +130,33 @@ impl Summary {
         Summary { locations: self.locations.clone(), symptoms: self.symptoms.of_tests(is_kept), ..part }
     }
 
-    /// Returns the failures grouped by cause, the most serious cause first.
-    pub fn groups(&self) -> Vec<&Group> {
-        self.causes.groups()
-    }
-
-    /// Returns the groups that deserve a description, and all others. Causes that only differ in their circumstances
-    /// usually have the same explanation.
-    pub fn main_groups(&self) -> (Vec<&Group>, Vec<&Group>) {
-        let (mut main, mut others): (Vec<&Group>, Vec<&Group>) = (vec![], vec![]);
-        for group in self.groups() {
-            let is_known = main.iter().any(|known| known.cause.is_like(&group.cause));
-            if is_known || main.len() >= MAIN { others.push(group) } else { main.push(group) }
-        }
-        (main, others)
-    }
-
     /// Returns the source lines of a run's failure, if they are known.
-    pub fn locations_of(&self, result: &RunResult) -> &[Location] {
-        result.run.outcome.finding().map_or(&[], |finding| self.locations.of(result.seed, finding))
+    pub(crate) fn locations_of(&self, result: &RunResult) -> &[Location] {
+        result.run.outcome.finding().map_or(&[], |finding| self.locations.of_finding(result.seed, finding))
     }
 
     /// Returns those, or else the lines of another finding of the same kind.
-    pub fn locations_like(&self, result: &RunResult) -> &[Location] {
+    pub(crate) fn locations_like(&self, result: &RunResult) -> &[Location] {
         result.run.outcome.finding().map_or(&[], |finding| self.locations_for(result, finding))
     }
 
     /// Returns the source lines of any finding of a run, or else those of another finding of the same kind.
     pub(crate) fn locations_for(&self, result: &RunResult, finding: &Finding) -> &[Location] {
-        let cause = Cause::of(result).filter(|_| result.run.outcome.finding() == Some(finding));
-        let groups = self.groups().into_iter().filter(|group| Some(&group.cause) == cause.as_ref());
-        let of_groups = groups.map(|group| self.locations_of(&group.shortest));
-        let example = self.symptoms.of(finding, result);
-        let of_example = example.map(|symptom| self.locations.of(symptom.result.seed, &symptom.finding));
-        let mut all = std::iter::once(self.locations.of(result.seed, finding)).chain(of_groups).chain(of_example);
-        all.find(|locations| !locations.is_empty()).unwrap_or_default()
-    }
-
-    /// Returns each pair of lines with a data race, the most frequent first.
-    pub fn races(&self) -> Vec<&BrokenRule> {
-        let mut races: Vec<&BrokenRule> = self.broken.races.values().collect();
-        races.sort_by_key(|race| std::cmp::Reverse(race.runs));
-        races
-    }
-
-    /// Returns all broken rules, the most serious first.
-    pub fn broken_rules(&self) -> impl Iterator<Item = &BrokenRule> {
-        self.broken.all()
+        self.symptoms.locations(&self.locations, result, finding)
     }
 
     /// Returns the number of runs that broke a rule whose severity is an error.
-    pub fn runs_with_errors(&self) -> u64 {
+    pub(crate) fn runs_with_errors(&self) -> u64 {
         self.tests.iter().map(TestSummary::runs_with_errors).sum()
     }
 
     /// Returns how many runs of these tests were played. Tests are given by their indices in the plan.
-    pub fn played_of(&self, tests: &BTreeSet<usize>) -> u64 {
+    pub(crate) fn played_of(&self, tests: &BTreeSet<usize>) -> u64 {
         tests.iter().map(|place| self.tests[*place].played).sum()
     }
 
     /// Removes the histograms, which need most of the memory. Sums and counts stay.
-    pub fn forget_histograms(&mut self) {
+    pub(crate) fn forget_histograms(&mut self) {
         for test in &mut self.tests {
             (test.rpcs_per_run, test.bytes_per_run, test.reelections) = Default::default();
         }
@@ -200,14 +166,14 @@ impl Summary {
     ///
     /// # Panics
     /// If the result belongs to another campaign.
-    pub fn place_of(&self, result: &RunResult) -> usize {
+    pub(crate) fn place_of(&self, result: &RunResult) -> usize {
         let is_same = |test: &TestSummary| Arc::ptr_eq(&test.test, &result.test) || test.test == result.test;
         self.tests.iter().position(is_same).expect("a result is of a test of the campaign")
     }
 
     /// Returns whether planned runs are missing. A campaign that was ended by its time budget is complete. One
     /// without a limit is only incomplete if the user interrupted it.
-    pub fn is_incomplete(&self) -> bool {
+    pub(crate) fn is_incomplete(&self) -> bool {
         match (self.ending, self.planned()) {
             (Some(Ending::TimeBudget), _) => false,
             (ending, None) => ending == Some(Ending::Interrupted),
@@ -221,28 +187,33 @@ impl Summary {
     }
 
     /// Returns the number of planned runs, or none if there is no limit.
-    pub fn planned(&self) -> Option<u64> {
+    pub(crate) fn planned(&self) -> Option<u64> {
         self.tests.iter().map(|test| test.planned).sum()
     }
 
     /// Returns the number of runs that were played.
-    pub fn played(&self) -> u64 {
+    pub(crate) fn played(&self) -> u64 {
         self.tests.iter().map(|test| test.played).sum()
     }
 
     /// Returns the number of runs that did not pass.
-    pub fn failed(&self) -> u64 {
+    pub(crate) fn failed(&self) -> u64 {
         self.tests.iter().map(TestSummary::failed).sum()
     }
 
     /// Returns the rules that could not watch, because the implementation does not give them enough information.
-    pub fn not_watched(&self) -> impl Iterator<Item = Rule> {
-        rules().filter(|rule| !self.shown.meets(rule.needs) || self.shown.lack_of(rule).is_some())
+    pub(crate) fn not_watched(&self) -> impl Iterator<Item = Rule> {
+        rules().filter(|rule| !self.shown.meets(rule.needs) || self.lack_of(rule).is_some())
+    }
+
+    /// Returns what a rule lacks, in words, or none if it could be checked.
+    pub(crate) fn lack_of(&self, rule: &Rule) -> Option<String> {
+        self.shown.lack_of(rule, self.profile)
     }
 
     /// Returns one digest for all runs. It is always the same for the same tests, seed and implementation, regardless
     /// of the number of workers.
-    pub fn digest(&self) -> Digest {
+    pub(crate) fn digest(&self) -> Digest {
         let mut digest = Digest::EMPTY;
         for test in &self.tests {
             digest.bytes(test.test.path().as_bytes());
@@ -270,12 +241,13 @@ impl TestSummary {
             bytes_per_run: Histogram::default(),
             ops: 0,
             reelections: Histogram::default(),
+            not_applicable: BTreeSet::new(),
             runs_with_errors: 0,
             digest: 0,
         }
     }
 
-    fn add(&mut self, result: &RunResult) {
+    pub(crate) fn add(&mut self, result: &RunResult) {
         self.played += 1;
         let run = &result.run;
         match run.checks_met {
@@ -291,6 +263,7 @@ impl TestSummary {
         self.bytes += run.figures.bytes;
         self.rpcs_per_run.add(run.figures.rpcs);
         self.bytes_per_run.add(run.figures.bytes);
+        self.not_applicable.extend(run.not_applicable.iter().cloned());
         self.ops += run.figures.ops;
         run.reelections.iter().for_each(|duration| self.reelections.add(duration.as_millis() as u64));
         let mut digest = run.digest;
@@ -312,22 +285,22 @@ impl TestSummary {
     }
 
     /// Returns the number of runs that did not pass.
-    pub fn failed(&self) -> u64 {
+    pub(crate) fn failed(&self) -> u64 {
         self.played - self.passed
     }
 
     /// Returns the number of runs in which the test's own checks failed, regardless of the rules.
-    pub fn checks_failed(&self) -> u64 {
+    pub(crate) fn checks_failed(&self) -> u64 {
         self.played - self.checks_met - self.cut_short
     }
 
     /// Returns the number of runs that broke a rule whose severity is an error.
-    pub fn runs_with_errors(&self) -> u64 {
+    pub(crate) fn runs_with_errors(&self) -> u64 {
         self.runs_with_errors
     }
 
     /// Returns an upper bound of the failure rate with 95 % confidence, or none if nothing was played.
-    pub fn failure_rate_upper_95(&self) -> Option<f64> {
+    pub(crate) fn failure_rate_upper_95(&self) -> Option<f64> {
         failure_rate_upper_95(self.failed(), self.played)
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::cause::Cause;
 use crate::base::Instant;
 use crate::fact::race_in;
 use crate::oracle::{Rank, properties};
@@ -34,6 +35,50 @@ pub(crate) struct Symptom {
     /// The number of runs in which it can follow from a finding of another kind.
     pub(super) parents: BTreeMap<Kind, u64>,
     clarity: Clarity,
+    /// The runs whose outcome it is.
+    pub(super) failures: BTreeMap<Cause, Group>,
+    /// The number of runs in which it is the first finding of its rule. One run can have several data races.
+    pub(super) runs_of_rule: u64,
+    pub(super) first: First,
+}
+
+/// The first run of the plan with a symptom.
+#[derive(Clone, Debug)]
+pub(super) struct First {
+    /// The test, the iteration, and the place of the finding in the run.
+    pub(super) order: (usize, u64, usize),
+    pub(super) result: RunResult,
+    pub(super) finding: Finding,
+}
+
+/// Failed runs with the same cause.
+#[derive(Clone, Debug)]
+pub(crate) struct Group {
+    pub(crate) cause: Cause,
+    pub(crate) count: u64,
+    /// Indices of their tests, as in the plan.
+    pub(crate) tests: BTreeSet<usize>,
+    /// The run that fails after the shortest virtual time.
+    pub(crate) shortest: RunResult,
+}
+
+impl Group {
+    pub(super) fn add_to(self, groups: &mut BTreeMap<Cause, Group>) {
+        let Some(known) = groups.get_mut(&self.cause) else {
+            groups.insert(self.cause.clone(), self);
+            return;
+        };
+        known.count += self.count;
+        known.tests.extend(self.tests);
+        // Test and iteration break ties, so that the order in which runs end does not matter.
+        let length = |result: &RunResult| {
+            let at = result.run.outcome.finding().and_then(|finding| finding.at);
+            (at, result.run.figures.virtual_time, result.test.path(), result.iteration)
+        };
+        if length(&self.shortest) < length(&known.shortest) {
+            known.shortest = self.shortest;
+        }
+    }
 }
 
 /// Orders the runs that show a symptom, the best one first. Test and iteration break ties, so that the order in which
@@ -49,8 +94,8 @@ struct Clarity {
 }
 
 /// The symptoms of a campaign. Their number depends on the rules and the implementation's source, not on the number of runs.
-#[derive(Debug, Default)]
-pub(in crate::runner) struct Symptoms(pub(in crate::runner) BTreeMap<Kind, Symptom>);
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Symptoms(pub(in crate::runner) BTreeMap<Kind, Symptom>);
 
 impl Kind {
     fn of(finding: &Finding, result: &RunResult) -> Kind {
@@ -66,6 +111,10 @@ impl Kind {
 }
 
 impl Symptoms {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Symptom> {
+        self.0.values()
+    }
+
     /// Returns the symptom to which a finding of a run belongs.
     pub(in crate::runner) fn of(&self, finding: &Finding, result: &RunResult) -> Option<&Symptom> {
         self.0.get(&Kind::of(finding, result))
@@ -80,13 +129,17 @@ impl Symptoms {
             symptom.runs.retain(|test, _| is_kept(*test));
             symptom.failed_tests.retain(|test| is_kept(*test));
             symptom.result.trace = None;
+            symptom.failures.clear();
         }
         Symptoms(kept)
     }
 
     /// Adds a run of the test with this index in the plan. Runs with less `secrecy` are preferred as examples.
-    pub(in crate::runner) fn add(&mut self, test: usize, result: &RunResult, secrecy: u8) {
-        let findings: Vec<&Finding> = result.run.findings().collect();
+    /// `judged` is the same run with the outcome that counts. A grading policy can choose another finding, or add one.
+    pub(crate) fn add(&mut self, test: usize, result: &RunResult, judged: &RunResult, secrecy: u8) {
+        let mut findings: Vec<&Finding> = result.run.findings().collect();
+        let outcome = judged.run.outcome.finding();
+        findings.extend(outcome.filter(|outcome| !findings.contains(outcome)));
         let has_failed = result.test.is_of_course() && result.run.checks_met == Some(false);
         for (place, finding) in findings.iter().copied().enumerate() {
             let parent = parent(&findings, place, &result.test).map(|parent| Kind::of(findings[parent], result));
@@ -99,6 +152,8 @@ impl Symptoms {
                 test,
                 iteration: result.iteration,
             };
+            let order = (test, result.iteration, place);
+            let first = || First { order, result: judged.clone(), finding: finding.clone() };
             let symptom = self.0.entry(Kind::of(finding, result)).or_insert_with_key(|kind| Symptom {
                 result: result.clone(),
                 finding: finding.clone(),
@@ -107,7 +162,21 @@ impl Symptoms {
                 failed_tests: BTreeSet::new(),
                 parents: BTreeMap::new(),
                 clarity: clarity(),
+                failures: BTreeMap::new(),
+                runs_of_rule: 0,
+                first: first(),
             });
+            if order < symptom.first.order {
+                symptom.first = first();
+            }
+            if findings[..place].iter().all(|earlier| earlier.rule != finding.rule) {
+                symptom.runs_of_rule += 1;
+            }
+            if outcome == Some(finding)
+                && let Some(cause) = Cause::of_run(judged)
+            {
+                Group { cause, count: 1, tests: [test].into(), shortest: judged.clone() }.add_to(&mut symptom.failures);
+            }
             if clarity() < symptom.clarity {
                 symptom.result = result.clone();
                 symptom.finding = finding.clone();

@@ -32,15 +32,15 @@ pub(crate) struct PreparedRun<'a> {
 }
 
 /// The result of a run, with its cost and its trace.
-pub struct Played {
+pub(crate) struct Played {
     /// The run.
-    pub run: Run,
+    pub(crate) run: Run,
     /// Processor time, in whole microseconds.
-    pub cpu: Duration,
+    pub(crate) cpu: Duration,
     /// The trace, if it was recorded.
-    pub trace: Option<Recorded>,
+    pub(crate) trace: Option<Recorded>,
     /// Why recording failed, if it did.
-    pub error: Option<io::Error>,
+    pub(crate) error: Option<io::Error>,
 }
 
 impl PreparedRun<'_> {

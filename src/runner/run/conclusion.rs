@@ -12,10 +12,10 @@ use super::parts::RunParts;
 use super::run_result::Run;
 use super::{blocked, goroutines, verdict};
 use crate::base::{Incarnation, ServerId};
-use crate::cluster::{Circumstances, Concurrency, Deadlocked, Figures, LabKind, Phase};
-use crate::fact::{Fact, sentences};
+use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase};
+use crate::fact::internal::{Fact, sentences};
 use crate::lab::Test;
-use crate::oracle::{Shown, Subject, Watch, properties};
+use crate::oracle::internal::{Measured, Shown, Subject, Watch, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
 use crate::trace::internal::{Event, Trace};
 
@@ -67,12 +67,14 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     if let Some(across) = parts.across.as_ref().filter(|_| parts.deployment.lab == LabKind::Sharded) {
         of_clients = across.borrow().shown();
     }
-    of_clients.pairs = parts.deployment.pairs.take();
+    let profile = parts.deployment.first().profile();
     let watches = || members.iter().filter(|_| is_watched).map(|member| member.watch.borrow());
-    let mut shown = watches()
-        .fold(of_clients, |shown, watch| shown.or(watch.shown()))
+    let shown = watches()
+        .fold(of_clients, |shown, watch| shown.or(watch.shown(), profile))
         .in_groups(parts.deployment.lab == LabKind::Sharded);
-    shown.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
+    let mut measured = watches().fold(Measured::default(), |all, watch| all.or(watch.measured()));
+    measured.pairs = parts.deployment.pairs.take();
+    measured.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
     Run {
         outcome,
         checks_met,
@@ -82,6 +84,9 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
         figures: parts.figures(),
         reelections: watches().flat_map(|watch| watch.reelections().to_vec()).collect(),
         shown,
+        measured,
+        profile,
+        not_applicable: parts.deployment.first().not_applicable(),
     }
 }
 
@@ -164,18 +169,19 @@ impl RunParts {
 
     /// Returns none if the run was stopped before the test's function returned.
     fn ended(&self, test: &Test, end: End) -> Option<Outcome> {
-        let aborted = |member: &Rc<Member>| member.cluster.aborted().map(|failure| member.in_run((&*failure).into()));
+        let aborted =
+            |member: &Rc<Member>| member.cluster.aborted().map(|failure| member.in_run(self.failed(&failure)));
         if let Some(failure) = self.members().iter().find_map(aborted) {
             return Some(Outcome::Failed(failure));
         }
         Some(match end {
             End::Finished | End::Stopped => match self.verdict.get()? {
                 Ok(()) => Outcome::Passed,
-                Err(failure) => self.or_deadlock(Outcome::Failed, failure.into()),
+                Err(failure) => self.or_deadlock(Outcome::Failed, self.failed(failure)),
             },
             End::OverLimit(Limit::VirtualTime, _) => {
                 let failure = self.members()[0].cluster.out_of_time(test.time_limit);
-                self.or_deadlock(Outcome::Failed, (&failure).into())
+                self.or_deadlock(Outcome::Failed, self.failed(&failure))
             }
             End::Deadlocked => {
                 let finding = self.deadlocked(test);
@@ -183,6 +189,11 @@ impl RunParts {
             }
             End::OverLimit(limit, culprit) => Outcome::OverLimit(self.over(limit, &culprit)),
         })
+    }
+
+    fn failed(&self, failure: &Failure) -> Finding {
+        let evidence = self.deployment.first().evidence_of(failure);
+        Finding { at: Some(failure.at), servers: failure.servers.clone(), ..Finding::new(failure.check, evidence) }
     }
 
     /// Returns the outcome for a broken rule. If the rule demands progress and servers are deadlocked, the deadlock is

@@ -4,6 +4,7 @@
 //! none of the later findings. So the subjects of both findings must fit, too.
 
 use super::outcome::Finding;
+use crate::cluster::{Check, Demand};
 use crate::lab::TestInfo;
 use crate::oracle::Subject::{self, Applying, Persistence, Progress, Service, Sizes, Traffic};
 use crate::oracle::goroutines::CHANGED_COMMAND;
@@ -14,12 +15,14 @@ pub(crate) const DEADLOCK: &str = "deadlock";
 
 /// Returns the subject of a failed check or a limit. Returns none for a wrong result and for a panic.
 fn subject_of_check(check: &str) -> Option<Subject> {
-    match check {
-        "RPC count" | "RPC bytes" | "limit messages" => Some(Traffic),
-        "log size" | "log trimmed" | "snapshot size" | "no snapshot" | "deleted shards" | "memory" => Some(Sizes),
-        "one" | "one leader" | "election" | "completion" | "concurrent starts" | "speed" | "start" | "time limit"
-        | "wait" | "same term" | "served keys" => Some(Progress),
-        _ => None,
+    if check == "limit messages" {
+        return Some(Traffic);
+    }
+    match Check::named(check)?.demand() {
+        Demand::Traffic => Some(Traffic),
+        Demand::Size => Some(Sizes),
+        Demand::Progress => Some(Progress),
+        Demand::Result => None,
     }
 }
 
@@ -109,7 +112,7 @@ impl Finding {
     }
 
     fn is_wrong_result(&self) -> bool {
-        properties(&self.rule).is_none() && subject_of_check(&self.rule).is_none() && self.place.is_none()
+        Check::named(&self.rule).is_some_and(|check| check.demand() == Demand::Result)
     }
 }
 

@@ -11,7 +11,7 @@ use super::play::play;
 use super::run_result::Run;
 use super::suspects::Suspects;
 use crate::base::{Instant, Seed, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::sim;
 use crate::trace::TextSink;
@@ -22,7 +22,7 @@ pub type Pulse = Arc<sim::Pulse>;
 
 /// Plays a run again. Returns `first` if both runs are equal. Otherwise, its outcome is replaced by a finding that
 /// shows the difference.
-pub fn confirm(
+pub(crate) fn confirm(
     test: &Test,
     config: impl Into<RunConfig>,
     seed: Seed,
@@ -117,7 +117,7 @@ impl<'a> Difference<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fact::sentences;
+    use crate::fact::internal::sentences;
 
     const SAME: &str = "000.000000 TEST scenario begins\n000.350000 LEAD S1.1 T1 leads\n";
 

@@ -4,13 +4,13 @@ use serde::{Deserialize, Serialize};
 
 use super::outcome::Finding;
 use crate::base::{Instant, ServerId};
-use crate::fact::{Fact, References};
+use crate::fact::internal::{Fact, References};
 use crate::trace::parse::{self, Record, tester_records};
 
 /// Maximum number of lines that are cited.
 pub(in crate::runner) const CITED: usize = 12;
 
-/// The parts of a finding that a trace contains. It has no sentences, because it is part of the run's digest.
+/// The parts of a finding that a trace contains. It is part of the run's digest, so its form never changes.
 #[derive(Serialize, Deserialize)]
 struct Line {
     rule: String,
@@ -25,7 +25,8 @@ struct Line {
 pub(in crate::runner) fn finding_line(finding: &Finding, end: Instant) -> String {
     let Finding { rule, at, servers, evidence, .. } = finding.clone();
     let at_us = at.filter(|at| *at != end).map(Instant::as_micros);
-    serde_json::to_string(&Line { rule, servers, facts: evidence, at_us }).expect("a finding has only text and numbers")
+    let facts = evidence.iter().map(Fact::downgraded).collect();
+    serde_json::to_string(&Line { rule, servers, facts, at_us }).expect("a finding has only text and numbers")
 }
 
 /// Returns whether a line of a trace contains a finding in JSON. People do not need it.
@@ -43,7 +44,7 @@ fn finding_in(trace: &str) -> Option<(Instant, &str)> {
 
 /// Finds the failure in a stored trace. Returns it with the lines that its evidence refers to, or none if the trace
 /// contains no failure.
-pub fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
+pub(crate) fn failure_in(trace: &str) -> Option<(Finding, Vec<String>)> {
     let finding = typed_finding(trace).or_else(|| super::migrate::finding(trace))?;
     let references = finding.references(finding.at?);
     let cited = trace.lines().filter(|line| is_cited(line, &references)).take(CITED).map(str::to_owned).collect();

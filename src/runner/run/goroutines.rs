@@ -4,7 +4,7 @@ use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::base::{Gid, Instant, Random, ServerId};
 use crate::cluster::internal::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
 use crate::scenario::Script;

@@ -8,7 +8,7 @@ use super::outcome::Finding;
 use super::referee::{Notes, Referee, Rules};
 use crate::base::{Clock, ServerId};
 use crate::cluster::{Cluster, Deadlocked, Settings};
-use crate::oracle::{Stage, Watch};
+use crate::oracle::internal::{Stage, Watch};
 use crate::sim::Sim;
 use crate::trace::internal::{Sink, Trace, Wants, server_in_run};
 
@@ -33,10 +33,7 @@ impl Member {
         wants: Wants,
         settings: Settings,
     ) -> Member {
-        let watch = Rc::new(RefCell::new(match settings.factory.library_timeout() {
-            Some(election_timeout) => Watch::of_library(rules.watching, election_timeout),
-            None => Watch::in_part(rules.watching, stage),
-        }));
+        let watch = Rc::new(RefCell::new(Watch::with_profile(rules.watching, stage, settings.factory.profile())));
         let notes = Rc::new(Notes::in_part(stage));
         let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![];
         if !rules.watching.is_empty() {

@@ -1,10 +1,10 @@
 //! How a run can end.
 
-use crate::base::{Instant, ServerId};
-use crate::cluster::{Circumstances, Failure};
-use crate::fact::{Fact, References};
+use crate::base::{Incarnation, Instant, ServerId};
+use crate::cluster::Circumstances;
+use crate::fact::internal::{Fact, References};
 use crate::lab::TestInfo;
-use crate::oracle::{Rank, Severity, Violation, rule_named, severity};
+use crate::oracle::internal::{Rank, Severity, Violation, rule_named, severity};
 
 /// The name of the finding for runs that ended at a `todo!`.
 pub const NOT_WRITTEN: &str = "not written yet";
@@ -14,7 +14,7 @@ pub(in crate::runner) const UNDECIDED: &str = "limit linearizability_search";
 
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Outcome {
+pub(crate) enum Outcome {
     /// All checks and rules passed.
     Passed,
     /// A check of the test failed.
@@ -36,30 +36,30 @@ pub enum Outcome {
 
 /// Describes a problem of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Finding {
+pub(crate) struct Finding {
     /// The broken rule or the failed check.
-    pub rule: String,
+    pub(crate) rule: String,
     /// The instant, or none if it is unknown.
-    pub at: Option<Instant>,
+    pub(crate) at: Option<Instant>,
     /// The servers that are involved.
-    pub servers: Vec<ServerId>,
+    pub(crate) servers: Vec<ServerId>,
     /// The contradicting facts.
-    pub evidence: Vec<Fact>,
+    pub(crate) evidence: Vec<Fact>,
     /// The place in the implementation's source, as `file:line:column`, if it is known.
-    pub place: Option<String>,
+    pub(crate) place: Option<String>,
     /// The circumstances, or none if they are unknown.
-    pub circumstances: Option<Circumstances>,
+    pub(crate) circumstances: Option<Circumstances>,
 }
 
 impl Finding {
     /// Creates a finding that only has a rule or check and its evidence.
-    pub fn new(rule: &str, evidence: Vec<Fact>) -> Finding {
+    pub(crate) fn new(rule: &str, evidence: Vec<Fact>) -> Finding {
         Finding { rule: rule.to_owned(), at: None, servers: vec![], evidence, place: None, circumstances: None }
     }
 
     /// Returns what the evidence refers to. If servers are involved, this includes the failure at `at`.
     pub(in crate::runner) fn references(&self, at: Instant) -> References {
-        let mut references = References::of(&self.evidence);
+        let mut references = References::in_facts(&self.evidence);
         references.servers.extend(&self.servers);
         if !references.servers.is_empty() {
             references.instants.insert(at);
@@ -73,12 +73,12 @@ impl Finding {
 
     /// Returns the severity. Findings that are not about a rule, such as failed checks and panics, have the highest
     /// severity.
-    pub fn severity(&self) -> Severity {
+    pub(crate) fn severity(&self) -> Severity {
         severity(&self.rule).unwrap_or(Severity::Safety)
     }
 
     /// Like [`Finding::severity`], but a rule is only a warning in the parts before the one that demands it.
-    pub fn severity_in(&self, test: &TestInfo) -> Severity {
+    pub(crate) fn severity_in(&self, test: &TestInfo) -> Severity {
         rule_named(&self.rule).map_or(Severity::Safety, |rule| rule.severity_in(test.stage()))
     }
 
@@ -90,7 +90,7 @@ impl Finding {
 
 impl Outcome {
     /// Returns the outcome's name in JSON.
-    pub const fn name(&self) -> &'static str {
+    pub(crate) const fn name(&self) -> &'static str {
         match self {
             Outcome::Passed => "passed",
             Outcome::Failed(_) => "failed",
@@ -104,12 +104,12 @@ impl Outcome {
     }
 
     /// Returns whether the run passed.
-    pub const fn passed(&self) -> bool {
+    pub(crate) const fn passed(&self) -> bool {
         matches!(self, Outcome::Passed)
     }
 
     /// Returns what is wrong, or none if the run passed.
-    pub const fn finding(&self) -> Option<&Finding> {
+    pub(crate) const fn finding(&self) -> Option<&Finding> {
         match self {
             Outcome::Passed => None,
             Outcome::Failed(finding)
@@ -123,7 +123,7 @@ impl Outcome {
     }
 
     /// Like [`Outcome::finding`], but mutable.
-    pub const fn finding_mut(&mut self) -> Option<&mut Finding> {
+    pub(crate) const fn finding_mut(&mut self) -> Option<&mut Finding> {
         match self {
             Outcome::Passed => None,
             Outcome::Failed(finding)
@@ -138,7 +138,7 @@ impl Outcome {
 
     /// Creates the outcome with this name. Returns none if the name is unknown, if a failure has no finding, or if
     /// `passed` has one.
-    pub fn named(name: &str, finding: Option<Finding>) -> Option<Outcome> {
+    pub(crate) fn named(name: &str, finding: Option<Finding>) -> Option<Outcome> {
         let wrong = match (name, finding) {
             ("passed", None) => return Some(Outcome::Passed),
             (_, finding) => finding?,
@@ -156,13 +156,6 @@ impl Outcome {
     }
 }
 
-impl From<&Failure> for Finding {
-    fn from(failure: &Failure) -> Finding {
-        let Failure { check, at, servers, evidence } = failure.clone();
-        Finding { at: Some(at), servers, ..Finding::new(check, evidence) }
-    }
-}
-
 impl From<&Violation> for Finding {
     fn from(violation: &Violation) -> Finding {
         let Violation { rule, at, servers, evidence } = violation.clone();
@@ -172,6 +165,5 @@ impl From<&Violation> for Finding {
 
 /// Returns the server to which a group of tasks belongs, such as `S2.1`. Returns none for the harness.
 pub(super) fn server_of_group(name: &str) -> Option<ServerId> {
-    let (server, _life) = name.strip_prefix('S')?.split_once('.')?;
-    server.parse().ok().map(ServerId::new)
+    name.parse::<Incarnation>().ok().map(|life| life.server)
 }

@@ -10,7 +10,7 @@ use super::verdict;
 use crate::base::{Clock, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
 use crate::lab::Test;
-use crate::oracle::{RuleSet, Scope, Subject, Watch};
+use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
 use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
 use crate::sim::Sim;

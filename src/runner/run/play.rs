@@ -19,7 +19,7 @@ use crate::trace::internal::{Event, Sink};
 ///
 /// `listener` receives every event after the rules. `pulse` advances with every step, so that another thread can
 /// watch the run.
-pub fn play(
+pub(crate) fn play(
     test: &Test,
     config: impl Into<RunConfig>,
     seed: Seed,

@@ -8,9 +8,9 @@ use super::outcome::Finding;
 use super::run_result::Run;
 use crate::base::Instant;
 use crate::cluster::{Circumstances, Cluster};
-use crate::fact::sentences;
+use crate::fact::internal::sentences;
 use crate::lab::TestInfo;
-use crate::oracle::{RuleSet, Severity, Stage, Violation, Watch, rule_named, severity};
+use crate::oracle::internal::{RuleSet, Severity, Stage, Violation, Watch, rule_named, severity};
 use crate::sim::Sim;
 use crate::trace::internal::{Event, Sink, Trace};
 

@@ -1,41 +1,47 @@
 //! The result of one run.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::time::Duration;
 
 use super::blocked;
 use super::outcome::{Finding, Outcome};
+use crate::base::Profile;
 use crate::cluster::Figures;
-use crate::fact::Fact;
-use crate::oracle::Shown;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Measured, Shown};
 use crate::sim::Beat;
 use crate::trace::Digest;
 
 /// The result of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Run {
+pub(crate) struct Run {
     /// How the run ended.
-    pub outcome: Outcome,
+    pub(crate) outcome: Outcome,
     /// Whether the test's own checks passed, regardless of the rules. They include linearizability where the course's
     /// tester checks it. None if that is unknown, for example because the run was stopped.
-    pub checks_met: Option<bool>,
+    pub(crate) checks_met: Option<bool>,
     /// All other findings, the most serious first: warnings, and errors after which the run continued.
-    pub also: Vec<Finding>,
+    pub(crate) also: Vec<Finding>,
     /// The digest of all events.
-    pub digest: Digest,
+    pub(crate) digest: Digest,
     /// Number of events.
-    pub events: u64,
+    pub(crate) events: u64,
     /// Virtual time, RPCs, bytes and ops.
-    pub figures: Figures,
+    pub(crate) figures: Figures,
     /// For each election, the time until a leader served again.
-    pub reelections: Vec<Duration>,
+    pub(crate) reelections: Vec<Duration>,
     /// Which information the implementation gave to the rules.
-    pub shown: Shown,
+    pub(crate) shown: Shown,
+    pub(crate) measured: Measured,
+    pub(crate) profile: Profile,
+    /// The checks that the test has left out, because the profile allows what they forbid.
+    pub(crate) not_applicable: BTreeSet<String>,
 }
 
 impl Run {
     /// The result of a run that was aborted because one step exceeded `patience`. `beat` is what the run was doing.
-    pub fn given_up(patience: Patience, beat: &Beat) -> Run {
+    pub(crate) fn given_up(patience: Patience, beat: &Beat) -> Run {
         let mut finding = blocked::endless(beat);
         let (time, is_processor_time) = match patience {
             Patience::RealTime(time) => (time, false),
@@ -46,12 +52,12 @@ impl Run {
     }
 
     /// Returns all findings, that of the outcome first.
-    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
+    pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.outcome.finding().into_iter().chain(&self.also)
     }
 
     /// The result of a run that had to be aborted. Only its outcome is known.
-    pub fn without_end(outcome: Outcome) -> Run {
+    pub(crate) fn without_end(outcome: Outcome) -> Run {
         Run {
             outcome,
             checks_met: None,
@@ -61,6 +67,9 @@ impl Run {
             figures: Figures::default(),
             reelections: vec![],
             shown: Shown::default(),
+            measured: Measured::default(),
+            profile: Profile::COURSE,
+            not_applicable: BTreeSet::new(),
         }
     }
 }

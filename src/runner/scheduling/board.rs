@@ -82,7 +82,7 @@ impl Slot {
     fn give_up(&self, patience: Patience) -> Option<(Next, Run)> {
         let mut state = self.lock();
         let State::Playing(next, watch) = &mut *state else { return None };
-        let given_up = (*next, watch.look(&[patience])?);
+        let given_up = (*next, watch.check(&[patience])?);
         *state = State::Stuck;
         Some(given_up)
     }

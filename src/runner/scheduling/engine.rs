@@ -23,7 +23,7 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(200);
 const WAITING_MAX: usize = 256;
 
 /// Threads that play items. The iterator yields their reports. It ends after the last worker has returned or is stuck.
-pub struct Workers<R> {
+pub(crate) struct Workers<R> {
     reports: Receiver<R>,
     board: Arc<Board>,
     patience: Option<Duration>,
@@ -32,7 +32,7 @@ pub struct Workers<R> {
 
 /// What the campaign's thread receives.
 #[derive(Debug)]
-pub enum Event<R> {
+pub(crate) enum Event<R> {
     /// A worker has reported this.
     Report(R),
     /// The run of this item was aborted.
@@ -47,7 +47,7 @@ impl<R: Send + 'static> Workers<R> {
     ///
     /// # Errors
     /// If the threads cannot be started.
-    pub fn start<K: Default>(
+    pub(crate) fn start<K: Default>(
         jobs: usize,
         schedule: Schedule,
         stop: &Stop,

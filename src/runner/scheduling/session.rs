@@ -54,7 +54,7 @@ pub struct Controls {
 }
 
 /// Receives the events of a campaign, in the thread that has started it.
-pub trait Listener {
+pub(crate) trait Listener {
     /// A run has finished.
     fn run_finished(&mut self, result: &RunResult, summary: &Summary);
     /// All runs that had to be played first have finished. `played` is their number, and `failed` of them did not

@@ -25,7 +25,7 @@ impl Watch {
     }
 
     /// If the current step exceeds one of the `limits`, returns the result of the run, which has to be aborted.
-    pub fn look(&mut self, limits: &[Patience]) -> Option<Run> {
+    pub(crate) fn check(&mut self, limits: &[Patience]) -> Option<Run> {
         let steps = self.pulse.steps();
         // While rules judge a run, it makes no steps. Searching a long history can take a while, and has its own
         // budget.

@@ -20,7 +20,7 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Like [`play`], but aborts the run if one step takes longer than `patience` in real time: another thread calls `stuck`
 /// with the result, and `play_watched` may never return.
-pub fn play_watched(
+pub(crate) fn play_watched(
     test: &Test,
     config: impl Into<RunConfig>,
     seed: Seed,

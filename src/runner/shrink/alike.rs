@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::cluster::LabKind;
-use crate::fact::Fact;
+use crate::cluster::{Check, LabKind};
+use crate::fact::internal::Fact;
 use crate::oracle::properties;
 use crate::runner::run::run_result::Run;
 
@@ -11,7 +11,7 @@ use crate::runner::run::run_result::Run;
 pub(super) const HANG: Duration = Duration::from_secs(20);
 
 /// Returns whether both runs have broken the same rule in the same way.
-pub fn fails_alike(run: &Run, other: &Run) -> bool {
+pub(crate) fn fails_alike(run: &Run, other: &Run) -> bool {
     let way = |run: &Run| {
         let finding = run.outcome.finding()?;
         // These only differ in whether another read has shown the write. The search is free to omit that read.
@@ -33,7 +33,7 @@ pub(super) fn repeats(run: &Run, first: &Run, lab: LabKind) -> bool {
 
 /// Returns whether the run has failed because a call does not return.
 pub(super) fn hangs(run: &Run) -> bool {
-    let is_of_call = run.outcome.finding().is_some_and(|finding| finding.rule == "completion");
+    let is_of_call = run.outcome.finding().is_some_and(|finding| finding.rule == Check::Completion.name());
     waited(run).is_some_and(|time| is_of_call || time >= HANG)
 }
 

@@ -14,10 +14,11 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-pub use alike::fails_alike;
-pub use search::FailedSteps;
+pub(crate) use alike::fails_alike;
+pub(crate) use search::FailedSteps;
 use search::Search;
-pub use story::{Milestone, Story, story};
+pub(crate) use story::story;
+pub use story::{Milestone, Story};
 
 use super::run::config::RunConfig;
 use super::run::play::play_recorded;
@@ -41,7 +42,7 @@ pub struct Effort {
 }
 
 /// The result of [`shrink`].
-pub enum Shrunk {
+pub(crate) enum Shrunk {
     /// The smallest scenario that was found, and the run from which the search began.
     Found(Box<FailedSteps>, Box<Run>),
     /// The run passes.
@@ -74,7 +75,7 @@ enum Report {
 
 /// Searches the smallest scenario that fails in the same way as this run. Calls `tell` for each better one with the
 /// number of runs played so far.
-pub fn shrink(
+pub(crate) fn shrink(
     test: Arc<Test>,
     config: impl Into<RunConfig>,
     seed: Seed,

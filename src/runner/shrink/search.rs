@@ -34,15 +34,15 @@ const MISHAPS: usize = 10;
 
 /// A failed run of a test that consists of steps.
 #[derive(Clone)]
-pub struct FailedSteps {
+pub(crate) struct FailedSteps {
     /// The test.
-    pub test: Arc<Test>,
+    pub(crate) test: Arc<Test>,
     /// Its steps.
-    pub steps: Arc<Steps>,
+    pub(crate) steps: Arc<Steps>,
     /// The seed with which it fails.
-    pub seed: Seed,
+    pub(crate) seed: Seed,
     /// The run.
-    pub run: Run,
+    pub(crate) run: Run,
 }
 
 /// A smaller scenario that may fail.

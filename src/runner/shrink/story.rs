@@ -33,7 +33,7 @@ pub enum Milestone {
 pub type Story = BTreeMap<usize, Vec<Milestone>>;
 
 /// Plays the steps again, and returns what happens until they fail.
-pub fn story(found: &FailedSteps, config: impl Into<RunConfig>) -> Story {
+pub(crate) fn story(found: &FailedSteps, config: impl Into<RunConfig>) -> Story {
     let Some(until) = found.run.outcome.finding().and_then(|finding| finding.at) else { return Story::new() };
     let narrator =
         Rc::new(RefCell::new(Narrator { until, has_groups: found.test.lab().has_groups(), ..Narrator::default() }));

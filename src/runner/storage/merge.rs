@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::manifest::Manifest;
 use super::progress::Progress;
@@ -14,18 +15,18 @@ use crate::trace::Digest;
 
 /// The merged slices of one campaign.
 #[derive(Debug)]
-pub struct Merged {
+pub(crate) struct Merged {
     /// The manifest of the whole campaign.
-    pub manifest: Manifest,
+    pub(crate) manifest: Manifest,
     /// The summary of all runs.
-    pub summary: Summary,
+    pub(crate) summary: Summary,
     /// Number of runs that are in more than one slice, with equal digests.
-    pub doubled: u64,
+    pub(crate) doubled: u64,
     /// Runs that differ between two slices.
-    pub contradictions: Vec<Contradiction>,
+    pub(crate) contradictions: Vec<Contradiction>,
     /// What is missing, in words: slices that are in no folder, and slices that were not played completely.
-    pub missing: Vec<String>,
-    slices: Vec<StoredCampaign>,
+    pub(crate) missing: Vec<String>,
+    pub(crate) slices: Arc<[StoredCampaign]>,
 }
 
 /// A run that is in two slices, but with different digests.
@@ -44,7 +45,7 @@ impl Merged {
     ///
     /// # Errors
     /// If a folder cannot be read, or its campaign differs from the first one.
-    pub fn of(folders: &[PathBuf]) -> Result<Merged, StoreError> {
+    pub(crate) fn of(folders: &[PathBuf]) -> Result<Merged, StoreError> {
         let slices: Vec<StoredCampaign> =
             folders.iter().map(|folder| StoredCampaign::open(folder)).collect::<Result<_, _>>()?;
         let first = &slices[0];
@@ -63,7 +64,7 @@ impl Merged {
         let mut missing = Vec::new();
         for (place, slice) in slices.iter().enumerate() {
             let mut played = BTreeSet::new();
-            slice.read(|result| {
+            slice.read_runs(|result| {
                 played.insert(sums.add(place, &result));
             })?;
             sums.progress.summary.locations.extend(slice.locations());
@@ -86,7 +87,7 @@ impl Merged {
             contradictions: contradictions.collect(),
             missing,
             manifest,
-            slices,
+            slices: slices.into(),
         })
     }
 
@@ -94,16 +95,16 @@ impl Merged {
     ///
     /// # Errors
     /// If the folder already contains a campaign, or those of the file system.
-    pub fn write(&self, folder: &Path) -> Result<(), StoreError> {
+    pub(crate) fn write(&self, folder: &Path) -> Result<(), StoreError> {
         let mut store = Store::create(folder, &Manifest { format: Manifest::FORMAT, ..self.manifest.clone() })?;
         let mut runs: BTreeMap<(usize, u64), RunResult> = BTreeMap::new();
-        for slice in &self.slices {
-            slice.read(|result| {
+        for slice in self.slices.iter() {
+            slice.read_runs(|result| {
                 runs.entry((self.summary.place_of(&result), result.iteration)).or_insert(result);
             })?;
         }
         for result in runs.values() {
-            store.append(result).map_err(|error| StoreError::Io { path: folder.to_owned(), error })?;
+            store.add_run(result).map_err(|error| StoreError::Io { path: folder.to_owned(), error })?;
         }
         store.add_locations(&self.summary.locations).map_err(|error| StoreError::Io { path: folder.to_owned(), error })
     }

@@ -8,11 +8,11 @@ use crate::runner::results::summary::Summary;
 
 /// The progress of a campaign, which can be played in several sessions.
 #[derive(Debug)]
-pub struct Progress {
+pub(crate) struct Progress {
     /// The summary of all runs so far.
-    pub summary: Summary,
+    pub(crate) summary: Summary,
     /// For each test, the iterations that were played.
-    done: Vec<BTreeSet<u64>>,
+    pub(crate) done: Vec<BTreeSet<u64>>,
     /// For each test, the iterations that are played before all others.
     first: Vec<BTreeSet<u64>>,
     /// For each test, the iterations with which a search begins.
@@ -47,7 +47,7 @@ impl Progress {
     }
 
     /// Adds a run. Returns false if the run was added before.
-    pub fn add(&mut self, result: &RunResult) -> bool {
+    pub(crate) fn add(&mut self, result: &RunResult) -> bool {
         let test = self.summary.place_of(result);
         let is_new = self.done[test].insert(result.iteration);
         if is_new {
@@ -58,13 +58,13 @@ impl Progress {
 
     /// Plays this iteration of the campaign's `test`-th test before all others. If a run that comes first fails, the
     /// other runs are not played.
-    pub fn put_first(&mut self, test: usize, iteration: u64) {
+    pub(crate) fn put_first(&mut self, test: usize, iteration: u64) {
         self.first[test].insert(iteration);
     }
 
     /// Lets a search begin with this iteration of the campaign's `test`-th test, and prefer that test. Unlike
     /// [`Progress::put_first`], this only changes the order.
-    pub fn suspect(&mut self, test: usize, iteration: u64) {
+    pub(crate) fn suspect(&mut self, test: usize, iteration: u64) {
         self.suspected[test].insert(iteration);
     }
 
@@ -83,7 +83,7 @@ impl Progress {
     }
 
     /// Returns the number of runs that were played.
-    pub fn played(&self) -> u64 {
+    pub(crate) fn played(&self) -> u64 {
         self.summary.played()
     }
 }

@@ -1,16 +1,17 @@
 //! The JSON form of a run.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
-use crate::base::{Instant, ServerId};
+use crate::base::{Instant, Profile, ServerId};
 use crate::cluster::{Circumstances, Figures, Phase};
-use crate::fact::{Fact, sentences};
+use crate::fact::internal::{Fact, sentences};
 use crate::lab::TestInfo;
-use crate::oracle::Shown;
+use crate::oracle::internal::{Measured, Shown};
 use crate::runner::campaign::RunResult;
 use crate::runner::run::outcome::{Finding, Outcome};
 use crate::runner::run::run_result::Run;
@@ -18,77 +19,103 @@ use crate::trace::Digest;
 
 /// One run in `results.jsonl`. Times are in microseconds.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Record {
+pub(crate) struct Record {
     /// The test's part.
-    pub part: String,
+    pub(crate) part: String,
     /// The test's name.
-    pub test: String,
+    pub(crate) test: String,
     /// The course's name for the test.
-    pub course_name: String,
+    pub(crate) course_name: String,
     /// The iteration, counted from 1.
-    pub iteration: u64,
+    pub(crate) iteration: u64,
     /// The run's seed.
-    pub seed: String,
+    pub(crate) seed: String,
     /// The outcome's name. See [`Outcome::name`].
-    pub outcome: String,
+    pub(crate) outcome: String,
     /// The digest of all events.
-    pub digest: String,
+    pub(crate) digest: String,
     /// Number of events.
-    pub events: u64,
+    pub(crate) events: u64,
     /// Virtual time that the run took.
-    pub virtual_time_us: u64,
+    pub(crate) virtual_time_us: u64,
     /// Number of RPCs, counted as in the course's tester.
-    pub rpcs: u64,
+    pub(crate) rpcs: u64,
     /// Number of bytes, counted as in the course's tester.
-    pub bytes: u64,
+    pub(crate) bytes: u64,
     /// Number of ops, counted as in the course's tester.
-    pub ops: u64,
+    pub(crate) ops: u64,
     /// For each election, the time until a leader served again.
-    pub reelections_us: Vec<u64>,
+    pub(crate) reelections_us: Vec<u64>,
     /// Processor time. Only this field differs when the run is repeated.
-    pub cpu_us: u64,
+    pub(crate) cpu_us: u64,
     /// Which information the implementation gave to the rules.
-    pub gives: Shown,
+    pub(crate) gives: Gives,
     /// Path of the trace, if the run wrote one.
-    pub trace: Option<String>,
+    pub(crate) trace: Option<String>,
     /// What is wrong, if the run did not pass.
-    pub failure: Option<FindingRecord>,
+    pub(crate) failure: Option<FindingRecord>,
     /// Whether the test's own checks passed, regardless of the rules. None if that is unknown.
     #[serde(default)]
-    pub checks_met: Option<bool>,
+    pub(crate) checks_met: Option<bool>,
     /// All other findings: warnings, and errors after which the run continued.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub also: Vec<FindingRecord>,
+    pub(crate) also: Vec<FindingRecord>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) not_applicable: BTreeSet<String>,
+}
+
+/// The parts of a run that are stored under the key `gives`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Gives {
+    #[serde(flatten)]
+    pub(crate) shown: Shown,
+    #[serde(flatten)]
+    pub(crate) measured: Measured,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    library_timeout_ms: Option<u64>,
+}
+
+impl Gives {
+    pub(crate) fn of(shown: Shown, measured: Measured, profile: Profile) -> Gives {
+        Gives { shown, measured, library_timeout_ms: profile.election_timeout.map(|time| time.as_millis() as u64) }
+    }
+
+    pub(crate) fn profile(self) -> Profile {
+        self.library_timeout_ms.map(Duration::from_millis).map_or(Profile::COURSE, Profile::library)
+    }
 }
 
 /// A finding in JSON.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct FindingRecord {
+pub(crate) struct FindingRecord {
     /// The broken rule or the failed check.
-    pub rule: String,
+    pub(crate) rule: String,
     /// `error` or `warning`.
     #[serde(default)]
-    pub severity: String,
+    pub(crate) severity: String,
     /// The instant, or none if it is unknown.
-    pub at_us: Option<u64>,
+    pub(crate) at_us: Option<u64>,
     /// The servers that are involved, such as `S0`.
-    pub servers: Vec<String>,
-    /// The evidence.
-    pub facts: Vec<Fact>,
+    pub(crate) servers: Vec<String>,
+    /// The evidence, in the kinds that all releases read.
+    pub(crate) facts: Vec<Fact>,
+    /// The same evidence, if it has later kinds.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "if_known")]
+    pub(crate) typed_facts: Option<Vec<Fact>>,
     /// The same facts as sentences. They are only for people, and no code reads them.
-    pub evidence: Vec<String>,
+    pub(crate) evidence: Vec<String>,
     /// The place in the implementation's source, if it is known.
-    pub place: Option<String>,
+    pub(crate) place: Option<String>,
     /// How far the test's faults had gone. None if that is unknown.
-    pub phase: Option<Phase>,
+    pub(crate) phase: Option<Phase>,
     /// The roles of the servers, such as `restarted follower`.
     #[serde(default)]
-    pub roles: Vec<String>,
+    pub(crate) roles: Vec<String>,
 }
 
 impl Record {
     /// Creates the record of a run.
-    pub fn of(result: &RunResult) -> Record {
+    pub(crate) fn of(result: &RunResult) -> Record {
         let RunResult { test, iteration, seed, run, cpu, trace } = result;
         Record {
             part: test.part.clone(),
@@ -105,7 +132,8 @@ impl Record {
             ops: run.figures.ops,
             reelections_us: run.reelections.iter().copied().map(micros).collect(),
             cpu_us: micros(*cpu),
-            gives: run.shown,
+            gives: Gives::of(run.shown, run.measured, run.profile),
+            not_applicable: run.not_applicable.clone(),
             trace: trace.as_ref().map(|path| path.display().to_string()),
             failure: run.outcome.finding().map(|finding| FindingRecord::of(finding, test)),
             checks_met: run.checks_met,
@@ -125,7 +153,7 @@ impl Record {
 
     /// Converts the record back into a run of `test`. The trace's path is relative to `folder`. Returns none if a
     /// field is invalid.
-    pub fn result(self, test: Arc<TestInfo>, folder: &Path) -> Option<RunResult> {
+    pub(crate) fn result(self, test: Arc<TestInfo>, folder: &Path) -> Option<RunResult> {
         let failure = match self.failure {
             Some(failure) => Some(failure.finding()?),
             None => None,
@@ -144,7 +172,10 @@ impl Record {
             events: self.events,
             figures,
             reelections: self.reelections_us.into_iter().map(Duration::from_micros).collect(),
-            shown: self.gives,
+            shown: self.gives.shown,
+            measured: self.gives.measured,
+            profile: self.gives.profile(),
+            not_applicable: self.not_applicable,
         };
         Some(RunResult {
             test,
@@ -160,12 +191,14 @@ impl Record {
 impl FindingRecord {
     fn of(finding: &Finding, test: &TestInfo) -> FindingRecord {
         let Finding { rule, at, servers, evidence, place, circumstances } = finding;
+        let facts: Vec<Fact> = evidence.iter().map(Fact::downgraded).collect();
         FindingRecord {
             rule: rule.clone(),
             severity: finding.severity_in(test).name().to_owned(),
             at_us: at.map(Instant::as_micros),
             servers: servers.iter().map(ToString::to_string).collect(),
-            facts: evidence.clone(),
+            typed_facts: (facts != *evidence).then(|| evidence.clone()),
+            facts,
             evidence: sentences(evidence),
             place: place.clone(),
             phase: circumstances.as_ref().map(|circumstances| circumstances.phase),
@@ -182,11 +215,16 @@ impl FindingRecord {
             rule: self.rule,
             at: self.at_us.map(Instant::from_micros),
             servers: self.servers.iter().map(number).collect::<Option<Vec<ServerId>>>()?,
-            evidence: self.facts,
+            evidence: self.typed_facts.unwrap_or(self.facts),
             place: self.place,
             circumstances,
         })
     }
+}
+
+/// A later release can have written kinds that this one lacks. `facts` then has their sentences.
+fn if_known<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<Fact>>, D::Error> {
+    Ok(serde_json::from_value(serde_json::Value::deserialize(deserializer)?).ok())
 }
 
 /// Saturates after more than 500 000 years.
@@ -209,7 +247,7 @@ mod tests {
             servers: vec![ServerId::new(0), ServerId::new(2)],
             evidence: vec![
                 Fact::NotWritten { text: "a \"quoted\" text, and ε".to_owned() },
-                Fact::TermsRose { rise: 3 },
+                Fact::StateNeverShrank { first_size: 3, size: 4 },
             ],
             place: Some("src/raft.rs:7:9".to_owned()),
             circumstances: Some(Circumstances {
@@ -225,7 +263,9 @@ mod tests {
             events: 7,
             figures: Figures { virtual_time: Duration::from_micros(1), rpcs: 2, bytes: 3, ops: 4 },
             reelections: vec![Duration::from_micros(300_001)],
-            shown: Shown::default(),
+            not_applicable: ["RPC count".to_owned()].into(),
+            profile: Profile::library(Duration::from_secs(1)),
+            ..Run::without_end(Outcome::Passed)
         };
         let trace = Some(PathBuf::from("runs/initial-election/000001.log"));
         RunResult { test, iteration: 1, seed: Seed(0x5eed), run, cpu: Duration::from_micros(99), trace }
@@ -240,6 +280,19 @@ mod tests {
         let moved = record.result(result.test.clone(), Path::new("elsewhere")).expect("it makes sense");
         assert_eq!(moved.trace.as_deref(), Some(Path::new("elsewhere/initial-election/000001.log")));
         assert_eq!(RunResult { trace: result.trace.clone(), ..moved }, result);
+    }
+
+    #[test]
+    fn later_kinds_are_sentences_under_the_old_key() {
+        let mut json = serde_json::to_value(Record::of(&failed())).expect("it can be written")["failure"].take();
+        assert_eq!(
+            json["facts"][1],
+            serde_json::json!({"kind": "migrated", "text": json["evidence"][1], "instants": []})
+        );
+        assert_eq!(json["typed_facts"][1]["size"], 4);
+        json["typed_facts"][1]["kind"] = "of-a-later-release".into();
+        let record: FindingRecord = serde_json::from_value(json).expect("it can be read");
+        assert_eq!(record.finding().expect("it is valid").evidence[1].kind(), "Migrated");
     }
 
     #[test]

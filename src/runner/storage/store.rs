@@ -131,7 +131,11 @@ impl Store {
     ///
     /// # Errors
     /// If the folder contains another campaign or cannot be read, or those of the file system.
-    pub fn resume(folder: &Path, manifest: &Manifest, mut each: impl FnMut(RunResult)) -> Result<Store, StoreError> {
+    pub(crate) fn reopen(
+        folder: &Path,
+        manifest: &Manifest,
+        mut each: impl FnMut(RunResult),
+    ) -> Result<Store, StoreError> {
         if !folder.join(MANIFEST).exists() {
             return Store::create(folder, manifest);
         }
@@ -154,7 +158,7 @@ impl Store {
             return Err(StoreError::Another { folder: folder.to_owned(), differences });
         }
         let is_missing = !folder.join(RESULTS).exists();
-        let results = open_results(folder, Some(if is_missing { 0 } else { stored.read(&mut each)? }))?;
+        let results = open_results(folder, Some(if is_missing { 0 } else { stored.read_runs(&mut each)? }))?;
         let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results, _lock: lock };
         store.set_ending(manifest.ending)?;
         Ok(store)
@@ -182,7 +186,7 @@ impl Store {
     ///
     /// # Errors
     /// Those of the file system. Part of the line may have been written, so do not append anything after an error.
-    pub fn append(&mut self, result: &RunResult) -> io::Result<()> {
+    pub(crate) fn add_run(&mut self, result: &RunResult) -> io::Result<()> {
         let mut line = serde_json::to_vec(&Record::within(&self.folder, result)).map_err(io::Error::other)?;
         line.push(b'\n');
         self.results.write_all(&line)
@@ -219,7 +223,7 @@ impl Store {
     ///
     /// # Errors
     /// If the results cannot be read, or those of the file system.
-    pub fn retain(&mut self, mut keep: impl FnMut(RunResult) -> bool) -> Result<(), StoreError> {
+    pub(crate) fn retain_runs(&mut self, mut keep: impl FnMut(RunResult) -> bool) -> Result<(), StoreError> {
         let stored = StoredCampaign { folder: self.folder.clone(), manifest: self.manifest.clone() };
         let path = self.folder.join(RESULTS);
         // The results can be larger than the memory, and are replaced as a whole.
@@ -303,11 +307,11 @@ impl StoredCampaign {
     ///
     /// # Errors
     /// If the file cannot be read, or a complete line is not a valid result.
-    pub fn read(&self, mut each: impl FnMut(RunResult)) -> Result<u64, StoreError> {
+    pub(crate) fn read_runs(&self, mut each: impl FnMut(RunResult)) -> Result<u64, StoreError> {
         self.read_lines(|_, result| each(result))
     }
 
-    /// Like [`read`](StoredCampaign::read), but also passes the line of each run.
+    /// Like [`read`](StoredCampaign::read_runs), but also passes the line of each run.
     fn read_lines(&self, mut each: impl FnMut(&[u8], RunResult)) -> Result<u64, StoreError> {
         let path = self.folder.join(RESULTS);
         let mut reader = BufReader::new(File::open(&path).map_err(at(&path))?);
@@ -329,9 +333,9 @@ impl StoredCampaign {
     ///
     /// # Errors
     /// If the results cannot be read, or a complete line is not a valid result.
-    pub fn progress(&self) -> Result<Progress, StoreError> {
+    pub(crate) fn read_progress(&self) -> Result<Progress, StoreError> {
         let mut progress = Progress::planned(&self.manifest);
-        self.read(|result| {
+        self.read_runs(|result| {
             progress.add(&result);
         })?;
         progress.summary.locations = self.locations();

@@ -2,8 +2,8 @@
 
 use super::checks::{also_check_kept, check_groups, check_same, check_servers, group, groups, look_at_all};
 use crate::base::{Configuration, Gid, SHARDS};
-use crate::cluster::{ControllerClient, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, ControllerClient, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// The groups that join in the fifth part, and leave in the sixth.
@@ -64,13 +64,13 @@ async fn moves(t: &Tester, client: &ControllerClient) -> Step {
         if before.shards[shard] != goal(shard) {
             let number = client.query(None).await.number;
             let evidence = || Fact::NumberNotRaised { shard, gid: goal(shard), number };
-            t.expect(number > before.number, "move", &[], evidence)?;
+            t.require(number > before.number, Check::Move, &[], evidence)?;
         }
     }
     let Configuration { number, shards, .. } = client.query(None).await;
     for (shard, gid) in shards.into_iter().enumerate() {
         let evidence = || Fact::ShardNotThere { number, shard, gid, expected: goal(shard) };
-        t.expect(gid == goal(shard), "move", &[], evidence)?;
+        t.require(gid == goal(shard), Check::Move, &[], evidence)?;
     }
     client.leave(&[low]).await;
     client.leave(&[high]).await;

@@ -1,8 +1,8 @@
 //! Lab 4A: groups of the scenarios, and checks of configurations (`lab-spec/shardkv.md` §2).
 
 use crate::base::{Configuration, Gid, Groups};
-use crate::cluster::{ControllerClient, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, ControllerClient, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 
 /// Returns groups with these servers. The servers' names are separated by spaces.
@@ -21,18 +21,22 @@ pub(super) async fn check_groups(t: &Tester, client: &ControllerClient, expected
     let newest = client.query(None).await;
     let (number, groups): (u64, Vec<Gid>) = (newest.number, newest.groups.keys().copied().collect());
     let evidence = || Fact::OtherGroups { number, groups: groups.clone(), expected: expected.to_vec() };
-    t.expect(groups == expected, "groups", &[], evidence)?;
+    t.require(groups == expected, Check::Groups, &[], evidence)?;
     if expected.is_empty() {
         return Ok(newest);
     }
     if let Some(shard) = newest.shards.iter().position(|gid| !newest.groups.contains_key(gid)) {
-        return t.fail("balance", vec![], vec![Fact::ShardWithoutGroup { number, shard, gid: newest.shards[shard] }]);
+        return t.fail_check(
+            Check::Balance,
+            vec![],
+            vec![Fact::ShardWithoutGroup { number, shard, gid: newest.shards[shard] }],
+        );
     }
     let mut loads: Vec<(usize, Gid)> = groups.iter().map(|gid| (newest.load(*gid), *gid)).collect();
     loads.sort_unstable();
     let ((fewest, emptiest), (most, fullest)) = (loads[0], loads[loads.len() - 1]);
     let evidence = || Fact::ShardsUneven { number, fullest, most, emptiest, fewest };
-    t.expect(most <= fewest + 1, "balance", &[], evidence)?;
+    t.require(most <= fewest + 1, Check::Balance, &[], evidence)?;
     Ok(newest)
 }
 
@@ -42,7 +46,7 @@ pub(super) fn check_servers(t: &Tester, configuration: &Configuration, expected:
         let servers = configuration.groups.get(gid).cloned().unwrap_or_default();
         let (number, gid) = (configuration.number, *gid);
         let evidence = || Fact::OtherServers { number, gid, servers: servers.clone(), expected: expected.clone() };
-        t.expect(servers == *expected, "groups", &[], evidence)?;
+        t.require(servers == *expected, Check::Groups, &[], evidence)?;
     }
     Ok(())
 }
@@ -51,7 +55,7 @@ pub(super) fn check_servers(t: &Tester, configuration: &Configuration, expected:
 pub(super) fn check_same(t: &Tester, configuration: &Configuration, expected: &Configuration) -> Step {
     let evidence =
         || Fact::OtherConfiguration { configuration: configuration.to_string(), expected: expected.to_string() };
-    t.expect(configuration == expected, "same configuration", &[], evidence)
+    t.require(configuration == expected, Check::SameConfiguration, &[], evidence)
 }
 
 /// Checks that all shards stayed where they were, except for those that `may_move` from one group to another.
@@ -63,7 +67,7 @@ pub(super) fn check_kept(
 ) -> Step {
     for (shard, (before, gid)) in before.shards.into_iter().zip(after.shards).enumerate() {
         let evidence = || Fact::ShardLeftGroup { shard, before, gid, number: after.number };
-        t.expect(before == gid || may_move(before, gid), "kept shards", &[], evidence)?;
+        t.require(before == gid || may_move(before, gid), Check::KeptShards, &[], evidence)?;
     }
     Ok(())
 }
@@ -89,9 +93,9 @@ pub(super) async fn look_at_all(t: &Tester, client: &ControllerClient) -> Step {
             configuration: configuration.to_string(),
             expected: format!("configuration {number}"),
         };
-        t.expect(
+        t.require(
             configuration.number == number || t.has(Variant::OnlyCourseChecks),
-            "same configuration",
+            Check::SameConfiguration,
             &[],
             evidence,
         )?;

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use super::checks::{check_groups, check_same, group, look_at_all};
 use crate::base::{Gid, ServerId};
-use crate::cluster::{ControllerClient, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, ControllerClient, Step};
+use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::steering::{elected_among, term_of};
@@ -70,5 +70,5 @@ pub(in crate::scenario) async fn deposed_queries(t: Tester) -> Step {
 
 fn unfinished(t: &Tester, client: &ControllerClient) -> Step {
     let (operation, client) = ("Query".to_owned(), client.id());
-    t.fail("completion", vec![], vec![Fact::UnfinishedWithoutFaults { operation, client, time: COMPLETION }])
+    t.fail_check(Check::Completion, vec![], vec![Fact::UnfinishedWithoutFaults { operation, client, time: COMPLETION }])
 }

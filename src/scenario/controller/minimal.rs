@@ -2,8 +2,8 @@
 
 use super::checks::{check_kept, groups, look_at_all};
 use crate::base::Configuration;
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// A third group joins two others, and then the first one leaves.
@@ -27,5 +27,5 @@ pub(in crate::scenario) async fn minimal(t: Tester) -> Step {
 fn check_moved(t: &Tester, before: &Configuration, after: &Configuration) -> Step {
     let moved = before.shards.iter().zip(&after.shards).filter(|(before, after)| before != after).count();
     let allowed = t.count("moves_max");
-    t.expect(moved <= allowed, "kept shards", &[], || Fact::ShardsMoved { moved, allowed })
+    t.require(moved <= allowed, Check::KeptShards, &[], || Fact::ShardsMoved { moved, allowed })
 }

@@ -8,8 +8,8 @@ use std::rc::Rc;
 
 use super::checks::{group, look_at_all};
 use crate::base::{Gid, Random, SHARDS};
-use crate::cluster::{ControllerClient, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, ControllerClient, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 use crate::scenario::kv::swarm::{COMPLETION, Copies};
 use crate::scenario::raft::swarm::{Faults, Mix, disturb, heal};
@@ -32,7 +32,7 @@ pub(in crate::scenario) async fn swarm(t: Tester) -> Step {
     heal(&t, faults)?;
     for client in clients {
         if t.within(COMPLETION, client).await.is_none() {
-            return t.fail("completion", vec![], vec![Fact::UnfinishedAfterFaults { time: COMPLETION }]);
+            return t.fail_check(Check::Completion, vec![], vec![Fact::UnfinishedAfterFaults { time: COMPLETION }]);
         }
     }
     look_at_all(&t, &t.cluster().controller_client()).await

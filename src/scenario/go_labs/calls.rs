@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::cluster::{Client, Step};
-use crate::fact::{Completed, Fact};
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::{Completed, Fact};
 use crate::scenario::Tester;
 use crate::sim::JoinHandle;
 use crate::trace::Answer;
@@ -16,7 +16,11 @@ impl Tester {
         if is_right {
             return Ok(());
         }
-        self.fail("answer", vec![], vec![call.fact(), Fact::ResultExpected { expected: expected.to_string() }])
+        self.fail_check(
+            Check::Answer,
+            vec![],
+            vec![call.fact(), Fact::ResultExpected { expected: expected.to_string() }],
+        )
     }
 
     pub(super) fn expect_error(&self, call: &Completed, errors: &[&str]) -> Step {
@@ -51,14 +55,14 @@ impl Tester {
             Some(result) => Ok(result),
             None => {
                 let late = Fact::NotEndedInTime { what: what.to_owned(), time };
-                self.fail("completion", vec![], [vec![late], self.unfinished_operations()].concat())
+                self.fail_check(Check::Completion, vec![], [vec![late], self.unfinished_operations()].concat())
             }
         }
     }
 
     /// Checks that a task still waits.
     pub(super) fn expect_waiting<T>(&self, task: &JoinHandle<T>, what: &str) -> Step {
-        self.expect(!task.is_finished(), "no progress", &[], || Fact::EndedTooEarly { what: what.to_owned() })
+        self.require(!task.is_finished(), Check::NoProgress, &[], || Fact::EndedTooEarly { what: what.to_owned() })
     }
 
     /// Starts a task beside the scenario. If one of its checks fails, the run ends at once.
@@ -87,7 +91,7 @@ impl Tester {
 
     pub(super) fn expect_growth(&self, [before, after]: [u64; 2], allowed: u64) -> Step {
         let bytes = after.saturating_sub(before);
-        self.expect(bytes <= allowed, "memory", &[], || Fact::HeapGrew { bytes, allowed })
+        self.require(bytes <= allowed, Check::Memory, &[], || Fact::HeapGrew { bytes, allowed })
     }
 
     pub(super) async fn clerks(&self, count: usize) -> Vec<Client> {

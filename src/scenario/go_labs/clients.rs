@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 use crate::sim::JoinHandle;
 use crate::trace::Answer;
@@ -119,5 +119,5 @@ pub(super) async fn expect_count(t: &Tester, clerk: &Client, tallies: &[Tally], 
     let (successes, maybes) = tallies.iter().fold((0, 0), |sum, one| (sum.0 + one.successes, sum.1 + one.maybes));
     let version = read.answer.number;
     let is_right = if is_exact { version == successes } else { version <= successes + maybes };
-    t.expect(is_right, "count", &[], || Fact::PutsCounted { version, successes, maybes })
+    t.require(is_right, Check::Count, &[], || Fact::PutsCounted { version, successes, maybes })
 }

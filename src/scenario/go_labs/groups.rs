@@ -8,8 +8,8 @@ use super::assignments::toggled;
 use super::calls::SECOND;
 use super::clients::keys;
 use crate::base::Gid;
-use crate::cluster::{Client, Step};
-use crate::fact::{Completed, Fact};
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::{Completed, Fact};
 use crate::scenario::Tester;
 use crate::trace::{Assignment, Invocation};
 
@@ -101,12 +101,12 @@ impl Controller {
 
     pub(super) async fn join(&self, gid: Gid) -> Step {
         let has_joined = self.try_join(gid).await?;
-        self.t.expect(has_joined, "answer", &[], || Fact::ChangeWithoutEffect { gid, joins: true })
+        self.t.require(has_joined, Check::Answer, &[], || Fact::ChangeWithoutEffect { gid, joins: true })
     }
 
     pub(super) async fn leave(&self, gid: Gid) -> Step {
         let has_left = self.try_leave(gid).await?;
-        self.t.expect(has_left, "answer", &[], || Fact::ChangeWithoutEffect { gid, joins: false })
+        self.t.require(has_left, Check::Answer, &[], || Fact::ChangeWithoutEffect { gid, joins: false })
     }
 
     /// Lets new groups join, until one fails. Returns all their numbers.
@@ -179,7 +179,7 @@ impl Filled {
             t.sleep(end - t.now()).await;
         }
         let is_some_missing = answers.take().is_some_and(|(count, _)| count < self.entries.len());
-        t.expect(is_some_missing, "served keys", &[], || Fact::AllKeysServed { gid })?;
+        t.require(is_some_missing, Check::ServedKeys, &[], || Fact::AllKeysServed { gid })?;
         deployment.restart(gid)
     }
 }

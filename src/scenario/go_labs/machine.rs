@@ -7,8 +7,8 @@ use std::time::Duration;
 use super::calls::SECOND;
 use super::replicated::expect_trimmed;
 use crate::base::ServerId;
-use crate::cluster::{Client, Step};
-use crate::fact::{Completed, Fact};
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::{Completed, Fact};
 use crate::scenario::{Tester, Variant};
 use crate::sim::JoinHandle;
 use crate::trace::{Invocation, Submitted};
@@ -61,7 +61,7 @@ impl Counter {
 
     pub(super) async fn increment(&self, avoided: &[ServerId]) -> Step<Completed> {
         let Some(call) = self.submit(Submitted::Inc, avoided).await else {
-            return self.t.fail("completion", vec![], vec![Fact::NoSubmitSucceeded { time: PATIENCE }]);
+            return self.t.fail_check(Check::Completion, vec![], vec![Fact::NoSubmitSucceeded { time: PATIENCE }]);
         };
         Ok(call)
     }
@@ -85,7 +85,7 @@ impl Counter {
             t.sleep(pause).await;
             pause *= if pause < SECOND { 2 } else { 1 };
         }
-        t.fail("count", vec![], vec![Fact::CountsDiffer { counts, expected, servers }])
+        t.fail_check(Check::Count, vec![], vec![Fact::CountsDiffer { counts, expected, servers }])
     }
 
     pub(super) async fn agree(&self, expected: u64) -> Step {

@@ -7,8 +7,8 @@ use std::time::Duration;
 use super::calls::SECOND;
 use super::clients::{expect_count, keys, writers};
 use crate::base::{Gid, ServerId};
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::kv::generic::{check_sizes, partition_at_random};
 use crate::scenario::{Tester, Variant};
@@ -28,14 +28,14 @@ impl Tester {
             true => self.deployment().group(gid).any_leader(),
             false => clerk.leader(gid).await,
         };
-        leader.map_or_else(|| self.fail("answer", vec![], vec![Fact::NoLeaderKnown { gid }]), Ok)
+        leader.map_or_else(|| self.fail_check(Check::Answer, vec![], vec![Fact::NoLeaderKnown { gid }]), Ok)
     }
 }
 
 /// Checks that Raft's saved state is at most this many times the limit.
 pub(super) fn expect_trimmed(t: &Tester, factor: usize) -> Step {
     let (bytes, allowed) = (t.log_size(), factor * t.count("max_raft_state"));
-    t.expect(bytes <= allowed, "log trimmed", &[], || Fact::StateTooLarge { bytes, allowed })
+    t.require(bytes <= allowed, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes, allowed })
 }
 
 /// `GenericTest`: clients write for a second. Then the network splits, and all servers crash.
@@ -80,7 +80,7 @@ pub(in crate::scenario) async fn speed(t: Tester) -> Step {
         t.expect_error(&put, &[Answer::OK])?;
         let time = put.returned - put.called;
         let is_in_time = time < LONGEST || t.has(Variant::OneProcess);
-        t.expect(is_in_time, "speed", &[], || Fact::TooSlow { operations: 1, time, allowed: LONGEST })?;
+        t.require(is_in_time, Check::Speed, &[], || Fact::TooSlow { operations: 1, time, allowed: LONGEST })?;
     }
     let (time, allowed) = (t.now() - began, Duration::from_millis(100) * operations as u32 / 3);
     let read = clerk.get_versioned("k").await;
@@ -89,7 +89,7 @@ pub(in crate::scenario) async fn speed(t: Tester) -> Step {
         read.answer.is_ok() && read.answer.number == operations as u64,
         format_args!("version {operations}"),
     )?;
-    t.expect(time <= allowed, "speed", &[], || Fact::TooSlow { operations, time, allowed })
+    t.require(time <= allowed, Check::Speed, &[], || Fact::TooSlow { operations, time, allowed })
 }
 
 /// `TestOnePartition4B`: the majority goes on, and the minority waits until the partition ends.
@@ -162,5 +162,5 @@ pub(in crate::scenario) async fn snapshot_size(t: Tester) -> Step {
     }
     expect_trimmed(&t, LIMIT_FACTOR)?;
     let (bytes, allowed) = (t.snapshot_size(), 500);
-    t.expect(bytes <= allowed, "snapshot size", &[], || Fact::SnapshotTooLarge { bytes, allowed })
+    t.require(bytes <= allowed, Check::SnapshotSize, &[], || Fact::SnapshotTooLarge { bytes, allowed })
 }

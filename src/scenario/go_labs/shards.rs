@@ -8,8 +8,8 @@ use super::calls::SECOND;
 use super::clients::{self, keys};
 use super::groups::{Controller, Filled, KEYS};
 use crate::base::Gid;
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 use crate::trace::{Assignment, Invocation};
 
@@ -64,7 +64,7 @@ pub(in crate::scenario) async fn delete(t: Tester) -> Step {
         keys.check().await?;
     }
     let (after, allowed) = (size(1) + size(2), 10_000);
-    t.expect(after <= before + allowed, "deleted shards", &[], || Fact::SnapshotsGrew { before, after, allowed })
+    t.require(after <= before + allowed, Check::DeletedShards, &[], || Fact::SnapshotsGrew { before, after, allowed })
 }
 
 /// `TestJoinLeaveBasic5A`: group 1 leaves, and comes back with what it has saved.
@@ -150,7 +150,7 @@ pub(in crate::scenario) async fn progress_join(t: Tester) -> Step {
         Ok(())
     };
     t.in_time(8 * SECOND, "reading the shards that stay", read).await??;
-    t.expect(reads >= 100, "speed", &[], || Fact::TooFewReads { reads, least: 100 })?;
+    t.require(reads >= 100, Check::Speed, &[], || Fact::TooFewReads { reads, least: 100 })?;
     done.set(true);
     changes.await;
     Ok(())

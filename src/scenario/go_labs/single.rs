@@ -2,8 +2,8 @@
 
 use super::calls::SECOND;
 use super::clients::{expect_count, writers};
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 use crate::trace::Answer;
 
@@ -55,5 +55,5 @@ pub(in crate::scenario) async fn unreliable(t: Tester) -> Step {
         }
         t.expect_key(&clerk, "k", "0", version + 1).await?;
     }
-    t.expect(has_had_maybe, "answer", &[], || Fact::NeverMaybe {})
+    t.require(has_had_maybe, Check::Answer, &[], || Fact::NeverMaybe {})
 }

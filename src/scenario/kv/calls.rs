@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use super::owner::Owner;
 use crate::base::ServerId;
-use crate::cluster::{Step, Tallied};
-use crate::fact::Fact;
+use crate::cluster::{Check, Step, Tallied};
+use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::steering::revive_all;
@@ -39,7 +39,7 @@ async fn steady_calls(t: &Tester, calls: &Tallied, owners: &mut [Owner]) -> Step
     let (made, done) = (calls.count() - before, operations * owners.len() as u64);
     let most = done * t.parameter("calls_per_hundred_max") / 100;
     let evidence = || Fact::CallsOfClerks { calls: made, operations: done, allowed: most };
-    t.expect(made <= most, "RPC count", &[], evidence)
+    t.require(made <= most, Check::RpcCount, &[], evidence)
 }
 
 /// All servers are up, but none can reach another, so there is no leader. The operations complete afterwards.
@@ -56,7 +56,7 @@ async fn leaderless_calls(t: &Tester, calls: &Tallied, owners: Vec<Owner>) -> St
     let made = calls.count() - before;
     let most = clients * LEADERLESS.as_secs() * t.parameter("calls_per_second_max");
     let evidence = || Fact::CallsWithoutLeader { clerks: clients, calls: made, time: LEADERLESS, allowed: most };
-    t.expect(made <= most, "RPC count", &[], evidence)?;
+    t.require(made <= most, Check::RpcCount, &[], evidence)?;
     drop(partition);
     for done in working {
         done.await?;

@@ -1,7 +1,7 @@
 //! Values that clients append to, and checks of these values (`lab-spec/kv.md` §3.7).
 
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// Returns the `number`-th element that a client appends.
@@ -13,7 +13,7 @@ pub(in crate::scenario) fn element(client: usize, number: usize) -> String {
 pub(in crate::scenario) fn check_appends(t: &Tester, value: &str, client: usize, count: usize) -> Step {
     match wrong_appends(value, client, count) {
         None => Ok(()),
-        Some(evidence) => t.fail("appends", vec![], vec![evidence]),
+        Some(evidence) => t.fail_check(Check::Appends, vec![], vec![evidence]),
     }
 }
 
@@ -66,7 +66,7 @@ pub(in crate::scenario) fn expect_value(t: &Tester, client: &Client, key: &str, 
         key: key.to_owned(),
         expected: expected.to_owned(),
     };
-    t.expect(value == expected, "value read", &[], evidence)
+    t.require(value == expected, Check::ValueRead, &[], evidence)
 }
 
 /// Writes a value, and counts the operation.

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use super::checks::{check_appends, check_value, element, put};
 use crate::base::{ServerId, Term};
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::steering::{elected_among, revive_all, term_of};
@@ -176,7 +176,7 @@ impl Reading {
         self.client.count();
         let client = self.client.id();
         let evidence = || Fact::ReadOldValue { client, value: value.clone(), expected: expected.to_owned() };
-        t.expect(value == expected, "value read", &[], evidence)
+        t.require(value == expected, Check::ValueRead, &[], evidence)
     }
 }
 
@@ -218,5 +218,5 @@ impl Writing {
 fn not_ended<T>(t: &Tester, client: &Client, what: &str) -> Step<T> {
     let unfinished =
         Fact::UnfinishedWithoutFaults { operation: what.to_owned(), client: client.id(), time: COMPLETION };
-    t.fail("completion", vec![], vec![unfinished])
+    t.fail_check(Check::Completion, vec![], vec![unfinished])
 }

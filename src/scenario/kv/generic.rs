@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use super::checks::{check_appends, element};
 use crate::base::{Random, ServerId};
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::Tester;
 
@@ -106,7 +106,7 @@ async fn client(work: Work, number: usize) -> Step<usize> {
                 let (characters, read, written) = difference(&value, &last);
                 Fact::ReadOtherThanOwn { client: client.id(), key: key.clone(), characters, read, written }
             };
-            t.expect(work.random_keys || value == last, "own value", &[], evidence)?;
+            t.require(work.random_keys || value == last, Check::OwnValue, &[], evidence)?;
         }
         client.count();
     }
@@ -137,11 +137,11 @@ pub(in crate::scenario) fn check_sizes(t: &Tester) -> Step {
     match t.count("max_raft_state") {
         0 => {
             let size = t.snapshot_size();
-            t.expect(size == 0, "no snapshot", &[], || Fact::SnapshotUnwanted { bytes: size })
+            t.require(size == 0, Check::NoSnapshot, &[], || Fact::SnapshotUnwanted { bytes: size })
         }
         limit => {
             let (size, most) = (t.log_size(), LIMIT_FACTOR * limit);
-            t.expect(size <= most, "log trimmed", &[], || Fact::StateTooLarge { bytes: size, allowed: most })
+            t.require(size <= most, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes: size, allowed: most })
         }
     }
 }

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::checks::{check_appends, check_value, element, put};
 use crate::base::{Random, ServerId};
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// A client with two keys that no other client uses. It appends to one, and puts the other.
@@ -75,7 +75,7 @@ impl Owner {
             Some(checked) => checked,
             None => {
                 let unfinished = Fact::ReadsUnfinished { client: self.client.id(), time: limit };
-                self.t.fail("completion", vec![], vec![unfinished])
+                self.t.fail_check(Check::Completion, vec![], vec![unfinished])
             }
         }
     }

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::checks::{check_value, put};
 use crate::base::ServerId;
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -41,8 +41,8 @@ pub(in crate::scenario) async fn one_partition(t: Tester) -> Step {
         minority: minority.clone(),
         majority: majority.clone(),
     };
-    t.expect(!write.is_finished(), "no progress", &minority, || evidence("Put"))?;
-    t.expect(!read.is_finished(), "no progress", &minority, || evidence("Get"))?;
+    t.require(!write.is_finished(), Check::NoProgress, &minority, || evidence("Put"))?;
+    t.require(!read.is_finished(), Check::NoProgress, &minority, || evidence("Get"))?;
     check_value(&t, &above, "1", "14").await?;
     put(&above, "1", "16").await;
     check_value(&t, &above, "1", "16").await?;
@@ -53,11 +53,11 @@ pub(in crate::scenario) async fn one_partition(t: Tester) -> Step {
     t.sleep(SECOND).await;
     let late = |what: &str| Fact::UnfinishedAfterPartition { operation: what.to_owned(), time: SECOND + HEALED };
     let wrote = t.within(HEALED, &mut write).await;
-    t.expect(wrote.is_some(), "completion", &[], || late("Put"))?;
+    t.require(wrote.is_some(), Check::Completion, &[], || late("Put"))?;
     // The course does not wait for the Get, and never checks the value that it returns. But the lab demands that it
     // completes (`lab-spec/kv.md` §8, 9).
     let got = t.within(HEALED, &mut read).await;
-    t.expect(got.is_some() || t.has(Variant::OnlyCourseChecks), "completion", &[], || late("Get"))?;
+    t.require(got.is_some() || t.has(Variant::OnlyCourseChecks), Check::Completion, &[], || late("Get"))?;
     check_value(&t, &anybody, "1", "15").await
 }
 

@@ -2,8 +2,8 @@
 
 use super::checks::{check_appends, element, put};
 use crate::base::ServerId;
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// `TestSpeed`: one operation after another. Their average time is limited (`lab-spec/kv.md` §3.9).
@@ -21,7 +21,7 @@ pub(in crate::scenario) async fn speed(t: Tester) -> Step {
     let value = client.get("x").await;
     check_appends(&t, &value, 0, operations)?;
     let most = std::time::Duration::from_micros(t.parameter("operation_us_max")) * operations as u32;
-    t.expect(time <= most, "speed", &[], || Fact::TooSlow { operations, time, allowed: most })
+    t.require(time <= most, Check::Speed, &[], || Fact::TooSlow { operations, time, allowed: most })
 }
 
 /// `TestUnreliableOneKey3A`: several clients append to one key at the same time.

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::checks::{check_value, put};
 use crate::base::ServerId;
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// `TestSnapshotRPC3B`: a server is cut off while the others compact their logs. When it reconnects, the majority
@@ -59,10 +59,10 @@ pub(in crate::scenario) async fn size(t: Tester) -> Step {
     }
     check_log_size(&t)?;
     let (size, most) = (t.snapshot_size(), t.count("snapshot_size_max"));
-    t.expect(size <= most, "snapshot size", &[], || Fact::SnapshotTooLarge { bytes: size, allowed: most })
+    t.require(size <= most, Check::SnapshotSize, &[], || Fact::SnapshotTooLarge { bytes: size, allowed: most })
 }
 
 fn check_log_size(t: &Tester) -> Step {
     let (size, most) = (t.log_size(), t.count("log_size_max"));
-    t.expect(size <= most, "log trimmed", &[], || Fact::StateTooLarge { bytes: size, allowed: most })
+    t.require(size <= most, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes: size, allowed: most })
 }

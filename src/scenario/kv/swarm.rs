@@ -9,8 +9,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::owner::Owner;
-use crate::cluster::{Held, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Held, Step};
+use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::raft::swarm::{Faults, Mix, disturb, heal};
@@ -36,7 +36,7 @@ pub(in crate::scenario) async fn swarm(t: Tester) -> Step {
     heal(&t, faults)?;
     for client in clients {
         let Some(owner) = t.within(COMPLETION, client).await else {
-            return t.fail("completion", vec![], vec![Fact::UnfinishedAfterFaults { time: COMPLETION }]);
+            return t.fail_check(Check::Completion, vec![], vec![Fact::UnfinishedAfterFaults { time: COMPLETION }]);
         };
         owner?.check_within(COMPLETION).await?;
     }

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 
 /// A1 `TestInitialElection`: a leader is elected, and stays if there are no faults.
@@ -13,7 +13,7 @@ pub(in crate::scenario) async fn initial_election(t: Tester) -> Step {
     // Followers need a moment to learn about the election.
     t.sleep(Duration::from_millis(50)).await;
     let term = t.check_terms()?;
-    t.expect(term >= 1 || t.has(Variant::AnyTerm), "term", &[], || Fact::TermTooLow { term })?;
+    t.require(term >= 1 || t.has(Variant::AnyTerm), Check::Term, &[], || Fact::TermTooLow { term })?;
 
     t.sleep_elections(2).await;
     let later = t.check_terms()?;

@@ -5,8 +5,8 @@
 use super::log::check_not_committed;
 use super::persistence::restart;
 use crate::base::{Command, ServerId};
-use crate::cluster::{Retry, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Retry, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
 /// The index of the entry that may still be replaced.
@@ -42,7 +42,7 @@ pub(in crate::scenario) async fn figure8_steps(t: Tester) -> Step {
     t.check_one_leader().await?;
     t.sleep_elections(1).await;
     // A library commits it together with an empty entry of the new term.
-    if !t.is_library() {
+    if t.applies(Check::NotCommitted, !t.profile().adds_own_entries) {
         check_not_committed(&t, CONTESTED, Fact::OnlyEarlierTermThere {})?;
     }
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 use super::log::integer_at;
 use super::persistence::{CHURN_PAUSE, restart, short_pause};
 use crate::base::{Command, Random};
-use crate::cluster::{Retry, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Retry, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 
 /// C5 `TestUnreliableAgree`: many commands at the same time on an unreliable network.
@@ -67,7 +67,7 @@ pub(in crate::scenario) async fn figure8_unreliable(t: Tester) -> Step {
 
     t.servers().for_each(|server| t.connect(server));
     // Most replies take up to nine election timeouts. A leader that checks its quorum must step down then (thesis, §6.2).
-    if t.is_library() {
+    if t.profile().checks_quorum {
         t.set_long_reordering(false);
     }
     t.one(small_command(&t), servers, Retry::Allowed).await?;
@@ -135,7 +135,7 @@ async fn check_nothing_lost(t: &Tester, confirmed: &[u64]) -> Step {
     }
     for value in confirmed {
         let lost = || Fact::CommittedCommandMissing { command: *value, commands: last };
-        t.expect(applied.contains(value), "lost value", &[], lost)?;
+        t.require(applied.contains(value), Check::LostValue, &[], lost)?;
     }
     Ok(())
 }

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use crate::api::Started;
 use crate::base::{Command, Index, ServerId, Term};
-use crate::cluster::{Retry, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Retry, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 use crate::scenario::steering::submit_many;
 
@@ -22,7 +22,7 @@ pub(in crate::scenario) fn check_not_committed(t: &Tester, index: Index, why: im
     match t.n_committed(index)? {
         (count, Some(command)) => {
             let committed = Fact::CommittedTooEarly { servers: count, command: command.to_string(), index };
-            t.fail("not committed", vec![], [committed].into_iter().chain(why.into()).collect())
+            t.fail_check(Check::NotCommitted, vec![], [committed].into_iter().chain(why.into()).collect())
         }
         (_, None) => Ok(()),
     }
@@ -31,7 +31,7 @@ pub(in crate::scenario) fn check_not_committed(t: &Tester, index: Index, why: im
 /// Checks that a command has the expected index.
 pub(in crate::scenario) fn check_index(t: &Tester, index: Index, expected: Index) -> Step {
     let expected = t.index_of_command(expected);
-    t.expect(index == expected, "index", &[], || Fact::WrongIndex { index, expected_index: expected })
+    t.require(index == expected, Check::Index, &[], || Fact::WrongIndex { index, expected_index: expected })
 }
 
 /// B1 `TestBasicAgree`: a few commands, one after another.
@@ -59,7 +59,7 @@ pub(in crate::scenario) async fn rpc_bytes(t: Tester) -> Step {
 
     let used = t.total_bytes() - before;
     let allowed = servers as u64 * commands * size as u64 + t.parameter("extra_bytes_max");
-    t.expect(used <= allowed || t.is_library(), "RPC bytes", &[], || Fact::TooManyBytes { bytes: used, allowed })
+    check_budget(&t, used <= allowed, Check::RpcBytes, &[], || Fact::TooManyBytes { bytes: used, allowed })
 }
 
 fn random_text(t: &Tester, size: usize) -> Command {
@@ -75,12 +75,14 @@ pub(in crate::scenario) fn check_started(
     expected: std::ops::RangeInclusive<Index>,
 ) -> Step<Index> {
     let Some(Started { index, .. }) = started else {
-        return t.fail("start", vec![leader], vec![Fact::CommandRejected { leader }]);
+        return t.fail_check(Check::Start, vec![leader], vec![Fact::CommandRejected { leader }]);
     };
     let (first_index, last_index) = (*expected.start(), *expected.end());
     let evidence = || Fact::AcceptedAtWrongIndex { leader, index, first_index, last_index };
     // The tester does not know which uncommitted entries of its own a library has.
-    t.expect(expected.contains(&index) || t.is_library(), "start", &[leader], evidence)?;
+    if t.applies(Check::Start, !t.profile().adds_own_entries) {
+        t.require(expected.contains(&index), Check::Start, &[leader], evidence)?;
+    }
     Ok(index)
 }
 
@@ -94,7 +96,7 @@ pub(in crate::scenario) async fn concurrent_starts(t: Tester) -> Step {
             return Ok(());
         }
     }
-    t.fail("concurrent starts", vec![], vec![Fact::TermKeptChanging { tries: t.parameter("tries") }])
+    t.fail_check(Check::ConcurrentStarts, vec![], vec![Fact::TermKeptChanging { tries: t.parameter("tries") }])
 }
 
 /// Makes one attempt. Returns false if the term has changed, because the attempt then proves nothing.
@@ -118,7 +120,7 @@ async fn try_concurrent_starts(t: &Tester) -> Step<bool> {
     let Some(seen) = collect_integers(t, indices, Some(term)).await? else { return Ok(false) };
     for command in commands {
         let missing = || Fact::AcceptedCommandMissing { command, term, applied: seen.clone() };
-        t.expect(seen.contains(&command), "concurrent starts", &[leader], missing)?;
+        t.require(seen.contains(&command), Check::ConcurrentStarts, &[leader], missing)?;
     }
     Ok(true)
 }
@@ -138,7 +140,7 @@ async fn collect_integers(t: &Tester, indices: Vec<Index>, term: Option<Term>) -
 pub(super) fn integer_at(t: &Tester, index: Index, command: &Command) -> Step<u64> {
     match command.as_integer() {
         Some(value) => Ok(value),
-        None => t.fail("value", vec![], vec![Fact::UnknownCommand { command: command.to_string(), index }]),
+        None => t.fail_check(Check::Value, vec![], vec![Fact::UnknownCommand { command: command.to_string(), index }]),
     }
 }
 
@@ -192,14 +194,14 @@ pub(in crate::scenario) async fn count(t: Tester) -> Step {
     t.check_one_leader().await?;
     let election = t.requests_received();
     let allowed = t.parameter("election_rpcs_max");
-    let is_allowed = (1..=allowed).contains(&election) || t.is_library();
-    t.expect(is_allowed, "RPC count", &[], || Fact::ElectionCalls { calls: election, allowed })?;
+    let is_allowed = (1..=allowed).contains(&election);
+    check_budget(&t, is_allowed, Check::RpcCount, &[], || Fact::ElectionCalls { calls: election, allowed })?;
 
     let after_agreement = count_agreement(&t).await?;
     t.sleep_elections(1).await;
     let idle = t.requests_received() - after_agreement;
     let allowed = t.parameter("idle_rpcs_max");
-    t.expect(idle <= allowed || t.is_library(), "RPC count", &[], || Fact::IdleCalls { calls: idle, allowed })
+    check_budget(&t, idle <= allowed, Check::RpcCount, &[], || Fact::IdleCalls { calls: idle, allowed })
 }
 
 /// Counts the RPCs for a few commands within one term. Returns the total number of RPCs at the end.
@@ -212,7 +214,7 @@ async fn count_agreement(t: &Tester) -> Step<u64> {
             return Ok(total);
         }
     }
-    t.fail("RPC count", vec![], vec![Fact::TermKeptChanging { tries: t.parameter("tries") }])
+    t.fail_check(Check::RpcCount, vec![], vec![Fact::TermKeptChanging { tries: t.parameter("tries") }])
 }
 
 /// Makes one attempt. Returns none if the term has changed, because the attempt then proves nothing.
@@ -236,7 +238,7 @@ async fn try_count_agreement(t: &Tester) -> Step<Option<u64>> {
     let indices = (first + 1..=first + awaited).collect();
     let Some(seen) = collect_integers(t, indices, Some(term)).await? else { return Ok(None) };
     let other_order = || Fact::AppliedInOtherOrder { submitted: commands.clone(), applied: seen.clone() };
-    t.expect(seen == commands[..seen.len()], "value", &[leader], other_order)?;
+    t.require(seen == commands[..seen.len()], Check::Value, &[leader], other_order)?;
 
     let total = t.requests_received();
     if t.term_moved(term) {
@@ -245,6 +247,10 @@ async fn try_count_agreement(t: &Tester) -> Step<Option<u64>> {
     let used = total - before;
     let allowed = (awaited + 1 + t.parameter("extra_commands")) * t.parameter("rpcs_per_command_max");
     let too_many = || Fact::AgreementCalls { calls: used, commands: awaited + 2, allowed };
-    t.expect(used <= allowed || t.is_library(), "RPC count", &[leader], too_many)?;
+    check_budget(t, used <= allowed, Check::RpcCount, &[leader], too_many)?;
     Ok(Some(total))
+}
+
+fn check_budget(t: &Tester, met: bool, check: Check, servers: &[ServerId], evidence: impl FnOnce() -> Fact) -> Step {
+    if t.applies(check, t.profile().has_course_budgets) { t.require(met, check, servers, evidence) } else { Ok(()) }
 }

@@ -2,8 +2,8 @@
 
 use super::persistence::restart;
 use crate::base::ServerId;
-use crate::cluster::{Retry, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Retry, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 
 /// Returns the number of commands between two agreements: 5 to 14.
@@ -26,7 +26,7 @@ async fn fill_log(t: &Tester, sender: ServerId, expected: usize) -> Step {
     }
     t.one(t.random_command(), expected, Retry::Allowed).await?;
     let (size, allowed) = (t.log_size(), t.count("log_size_max"));
-    t.expect(size < allowed, "log size", &[], || Fact::LogNotCompacted { bytes: size, limit: allowed })
+    t.require(size < allowed, Check::LogSize, &[], || Fact::LogNotCompacted { bytes: size, limit: allowed })
 }
 
 /// D1 `TestSnapshotBasic`: snapshots without faults.
@@ -92,7 +92,7 @@ pub(in crate::scenario) async fn snapshot_all_crash(t: Tester) -> Step {
         let before = t.one(t.random_command(), servers, Retry::Allowed).await?;
         restart_all(&t)?;
         let after = t.one(t.random_command(), servers, Retry::Allowed).await?;
-        t.expect(after > before, "index", &[], || Fact::IndexFellBack { before, index: after })?;
+        t.require(after > before, Check::Index, &[], || Fact::IndexFellBack { before, index: after })?;
     }
     Ok(())
 }

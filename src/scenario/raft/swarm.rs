@@ -83,7 +83,7 @@ pub(in crate::scenario) async fn swarm(t: Tester) -> Step {
     t.cluster().slow_services(SERVICE_TIME);
     let mut faults = Faults::default();
     let mut transfers = t.stream("transfers", 0);
-    let has_transfers = t.is_library() && transfers.chance(1, 2);
+    let has_transfers = t.profile().transfers_leadership && transfers.chance(1, 2);
     for _ in 0..t.parameter("rounds") {
         if has_transfers && transfers.chance(1, 4) {
             t.cluster().transfer_leadership(ServerId::new(transfers.below(t.servers().count() as u64) as usize));

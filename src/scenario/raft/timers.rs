@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use super::persistence::restart;
 use crate::base::ServerId;
-use crate::cluster::{Retry, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Retry, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 use crate::scenario::steering::{all_agree, elected_among, once_in, term_of};
 
@@ -73,7 +73,7 @@ pub(in crate::scenario) async fn unequal_logs(t: Tester) -> Step {
         short.iter().for_each(|server| t.connect(*server));
         let elected = elected_among(&t, &left, term).await?;
         let lacks = || Fact::LeadsWithoutCommands { leader: elected };
-        t.expect(!short.contains(&elected), "complete log", &[elected], lacks)?;
+        t.require(!short.contains(&elected), Check::CompleteLog, &[elected], lacks)?;
         restart(&t, leader)?;
         restart(&t, other)?;
     }

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use super::keys::Keys;
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -38,7 +38,7 @@ pub(in crate::scenario) async fn delete(t: Tester) -> Step {
         check_some(&keys).await?;
     }
     let (bytes, allowed) = (service.saved_size(), t.count("saved_max"));
-    t.expect(bytes <= allowed, "deleted shards", &[], || Fact::ShardsNotDeleted { bytes, allowed })?;
+    t.require(bytes <= allowed, Check::DeletedShards, &[], || Fact::ShardsNotDeleted { bytes, allowed })?;
     keys.check_all().await
 }
 
@@ -93,7 +93,7 @@ pub(super) async fn still_served(t: &Tester, keys: &mut Keys, wanted: &[usize]) 
         };
         match t.within(time, serve).await {
             Some(served) => served?,
-            None => return t.fail("completion", vec![], vec![Fact::ShardNotServed { key: *key, time }]),
+            None => return t.fail_check(Check::Completion, vec![], vec![Fact::ShardNotServed { key: *key, time }]),
         }
     }
     Ok(())

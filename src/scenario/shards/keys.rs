@@ -5,8 +5,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use crate::base::{Random, shard_of};
-use crate::cluster::{Client, Step};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, Step};
+use crate::fact::internal::Fact;
 use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::Tester;
 use crate::scenario::kv::checks::{check_value, expect_value, put};
@@ -153,10 +153,10 @@ pub(in crate::scenario) fn check_sizes(t: &Tester) -> Step {
         let cluster = t.sharded().group(group);
         if limit == 0 {
             let size = cluster.snapshot_size();
-            t.expect(size == 0, "no snapshot", &[], || Fact::SnapshotUnwanted { bytes: size })?;
+            t.require(size == 0, Check::NoSnapshot, &[], || Fact::SnapshotUnwanted { bytes: size })?;
         } else {
             let (size, most) = (cluster.log_size(), LIMIT_FACTOR * limit);
-            t.expect(size <= most, "log trimmed", &[], || Fact::StateTooLarge { bytes: size, allowed: most })?;
+            t.require(size <= most, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes: size, allowed: most })?;
         }
     }
     Ok(())

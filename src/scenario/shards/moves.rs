@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::keys::{Keys, check_sizes};
 use crate::base::ServerId;
-use crate::cluster::Step;
-use crate::fact::Fact;
+use crate::cluster::{Check, Step};
+use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
 use crate::sim::JoinHandle;
 
@@ -56,7 +56,7 @@ async fn half_are_served(t: &Tester, keys: &Keys, reading: Vec<JoinHandle<Step>>
         }
     }
     let evidence = || Fact::KeysServed { keys: done.clone(), expected: keys.len() / 2 };
-    t.expect(done.len() == keys.len() / 2, "served keys", &[], evidence)?;
+    t.require(done.len() == keys.len() / 2, Check::ServedKeys, &[], evidence)?;
     let (served, waiting): (Vec<_>, Vec<_>) = reading.into_iter().partition(JoinHandle::is_finished);
     for read in served {
         read.await?;

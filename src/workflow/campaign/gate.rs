@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::gate::{BaselineError, Collector, Comparison, Detailed, Thresholds, check, compare_detailed};
-use crate::runner::{Manifest, RunResult};
+use crate::runner::internal::{Manifest, RunResult};
 use crate::workflow::error::Failed;
 use crate::workflow::options::GateArgs;
 use crate::workflow::output;
@@ -56,7 +56,7 @@ impl Gate {
     }
 
     pub(crate) fn add(&mut self, result: &RunResult) {
-        self.played.add(result);
+        self.played.add_run(result);
     }
 
     /// Compares and saves the campaign. Does neither if the campaign is incomplete, because the missing runs could be

@@ -10,7 +10,7 @@ use rayon::prelude::*;
 use super::plan::Plan;
 use crate::lab::Test;
 use crate::report::first_text;
-use crate::runner::{Finding, LineFinder, Locations, RunResult, Summary};
+use crate::runner::internal::{Finding, LineFinder, Locations, RunResult, Summary};
 
 /// Maximum number of findings whose lines need another play of their run.
 const REPLAYED: usize = 16;

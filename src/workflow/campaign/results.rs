@@ -5,7 +5,7 @@ use std::path::Path;
 use super::gate::Gate;
 use super::plan::Plan;
 use crate::gate::Comparison;
-use crate::runner::{Manifest, Progress, RunResult, Store, StoreError, Summary};
+use crate::runner::internal::{Manifest, Progress, RunResult, Store, StoreError, Summary};
 use crate::workflow::error::Failed;
 
 pub(crate) struct Results {
@@ -27,7 +27,7 @@ impl Results {
             return Ok(Results { store: None, gate });
         }
         let store = if plan.resume {
-            Store::resume(&plan.traces.folder, manifest, |result| {
+            Store::reopen(&plan.traces.folder, manifest, |result| {
                 progress.add(&result);
                 if let Some(gate) = &mut gate {
                     gate.add(&result);
@@ -54,7 +54,7 @@ impl Results {
             gate.add(result);
         }
         let Some(store) = &mut self.store else { return Ok(()) };
-        let Err(error) = store.append(result) else { return Ok(()) };
+        let Err(error) = store.add_run(result) else { return Ok(()) };
         let folder = store.folder().display().to_string();
         // The file may now end with an incomplete line, so nothing must follow.
         self.store = None;

@@ -12,8 +12,8 @@ use super::gate::Gate;
 use super::locate::locate;
 use super::plan::Plan;
 use super::results::Results;
-use crate::runner::{
-    self, Controls, Ending, Listener, Manifest, Options, Progress, StoredCampaign, Summary, TraceFolder,
+use crate::runner::internal::{
+    Controls, Ending, Listener, Manifest, Options, Progress, StoredCampaign, Summary, TraceFolder, run_with,
 };
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::previous_campaign;
@@ -75,8 +75,7 @@ impl Campaign {
         let began = Instant::now();
         let controls = Controls { interrupted: self.interrupted.clone(), traces: self.traces.clone() };
         let options = Options { has_budget: plan.is_check, builder: plan.subject.builder(Some(bar)) };
-        let mut summary =
-            runner::run_with(plan.campaign(), progress, controls, options, listener).map_err(Failed::trouble)?;
+        let mut summary = run_with(plan.campaign(), progress, controls, options, listener).map_err(Failed::trouble)?;
 
         let failed_build = plan.subject.failed_build();
         if failed_build.is_some() {

@@ -130,7 +130,7 @@ impl Subject {
     ) -> Result<Vec<Arc<Test>>, Failed> {
         let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
         let mut tests = select(&lab, args, self.solution.as_ref(), names, filter)?;
-        if self.implementation.0.library_timeout().is_some() {
+        if !self.implementation.0.profile().has_course_interface {
             // The course's tester cannot run a library, so there is no verdict of the course.
             for test in &mut tests {
                 Arc::make_mut(&mut Arc::make_mut(test).info).course_name.clear();
@@ -197,7 +197,7 @@ impl Subject {
         // The sharded service may only lack its controller.
         let missing = if contents.contains(&(lab, true)) { LabKind::Controller } else { lab };
         Failed::usage(match (&self.solution, lab.service()) {
-            _ if self.implementation.0.library_timeout().is_some() => {
+            _ if !self.implementation.0.profile().has_course_interface => {
                 format!("{path} tests a {title}, and a library only runs the tests of Raft")
             }
             (Some(solution), _) if contents.contains(&(missing, false)) => {

@@ -9,9 +9,9 @@ use super::super::output;
 use super::files::{Files, at_home};
 use super::progress::Progress;
 use crate::fact::about_go;
-use crate::grade::{Artist, Details, Grade};
+use crate::grade::internal::{Artist, Details, Grade};
 use crate::report::Diagram;
-use crate::runner::{RunResult, write_whole};
+use crate::runner::internal::{RunResult, write_whole};
 
 pub(crate) struct Diagrams {
     /// By the name of the submission.

@@ -12,7 +12,7 @@ use super::files::Files;
 use super::intake::Intake;
 use super::labs::{self, Labs, Precedent};
 use super::policy;
-use crate::grade::{Class, ClassFolder, Details, Grade, read_roster};
+use crate::grade::internal::{Class, ClassFolder, Details, Grade, read_roster};
 use crate::lab::{Policy, Test};
 use crate::report::count;
 use crate::runner::Manifest;
@@ -105,7 +105,10 @@ fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy: &Policy) 
         let remedy = "so its runs do not tell the score under this policy; name its hand-in, too";
         return Err(Failed::usage(format!("{} {earlier}, {remedy}", folder.display())));
     }
-    if grade.has_short_runs() && grade.summary.broken_rules().next().is_some() && !policy.deductions().is_empty() {
+    if grade.has_short_runs()
+        && grade.summary.symptoms.broken_rules().next().is_some()
+        && !policy.deductions().is_empty()
+    {
         let remedy = "so a deduction can be missing; name its hand-in, too, to play its runs again";
         output::warning(&format!("{} {earlier}, {remedy}", folder.display()));
     }

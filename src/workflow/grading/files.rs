@@ -14,8 +14,8 @@ use super::super::output::write_one;
 use super::intake::Intake;
 use super::labs::{Labs, PUBLISHED};
 use crate::fact::about_go;
-use crate::grade::{ClassFolder, Details, Grade, Language, MODULE, diagram_of};
-use crate::report::{
+use crate::grade::internal::{ClassFolder, Details, Grade, Language, MODULE, diagram_of};
+use crate::report::internal::{
     ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_html, feedback_markdown, grade_junit,
     grade_markdown, gradescope,
 };

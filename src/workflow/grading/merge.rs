@@ -9,7 +9,7 @@ use super::super::error::{Exit, Failed};
 use super::super::output;
 use super::earlier::{Earlier, Terms};
 use super::files::{Files, write_all};
-use crate::grade::{ClassFile, ClassFolder, Details, Grade};
+use crate::grade::internal::{ClassFile, ClassFolder, Details, Grade};
 use crate::lab::Seeds;
 
 pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {

@@ -9,10 +9,10 @@ use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::intake::WorkFolder;
-use crate::fact::sentences;
-use crate::grade::{Class, Grade, Language, Listener, SubmissionFolder, grade_class};
+use crate::fact::internal::sentences;
+use crate::grade::internal::{Class, Grade, Language, Listener, Setup, SubmissionFolder, grade_with};
 use crate::lab::{Edition, Lab, LabTexts};
-use crate::runner::RunResult;
+use crate::runner::internal::RunResult;
 use crate::sandbox::Gap;
 use crate::workflow::campaign::new_go::IN_GO;
 use crate::workflow::student_crate::files::solution as reference_files;
@@ -60,7 +60,9 @@ fn graded(class: &Class, language: Language, work: &Path) -> io::Result<Grade> {
         launcher: class.launcher.clone(),
         ..*class
     };
-    let (mut grades, _) = grade_class(&Arc::new(check), &Arc::default(), &mut Silent).map_err(io::Error::other)?;
+    let setup = Setup::of_program(&check);
+    let (mut grades, _) =
+        grade_with(&Arc::new(check), &setup, &Arc::default(), &mut Silent, None).map_err(io::Error::other)?;
     Ok(grades.swap_remove(0))
 }
 

@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 use super::process::{Known, Task};
 use crate::base::Seed;
 use crate::lab::Test;
+use crate::report::internal::{Origin, ReplayCommand, scenario_file};
 use crate::report::watch::{Activity, Status, Symptom};
-use crate::report::{Origin, ReplayCommand, scenario_file};
-use crate::runner::{
-    self, Controls, Effort, Listener, Options, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
-    runs_to_confirm, shrink, story, write_whole,
+use crate::runner::internal::{
+    CampaignSpec, Controls, Effort, Listener, Options, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
+    run_with, runs_to_confirm, shrink, story, write_whole,
 };
 use crate::trace::Digest;
 use crate::workflow::campaign::locate::first_cause;
@@ -267,7 +267,7 @@ impl Round {
         first: Option<u64>,
         mut goes_on: impl FnMut(&mut Round, &RunResult, &Summary) -> bool,
     ) -> Result<Summary, Failed> {
-        let campaign = runner::CampaignSpec { max_failures: None, ..self.plan.campaign() };
+        let campaign = CampaignSpec { max_failures: None, ..self.plan.campaign() };
         let mut progress = Progress::new(&campaign);
         first.iter().for_each(|iteration| progress.put_first(0, *iteration));
         let ended = Arc::<AtomicBool>::default();
@@ -277,8 +277,7 @@ impl Round {
         let mut listener = EachRun(|result: &RunResult, summary: &Summary| {
             ended.fetch_or(!goes_on(self, result, summary), Ordering::Relaxed);
         });
-        let summary =
-            runner::run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
+        let summary = run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
         self.plan.subject.failed_build().map_or(Ok(summary), Err)
     }
 

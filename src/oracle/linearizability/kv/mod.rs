@@ -75,7 +75,7 @@ struct Key<'a> {
 ///
 /// The same history and budget always give the same verdict. A contradiction in any key takes precedence over
 /// undecided keys. If there are several contradictions, the earliest is reported.
-pub fn check_kv(history: &History<KvInput, String>, budget: &Budget) -> Verdict {
+pub(crate) fn check_kv(history: &History<KvInput, String>, budget: &Budget) -> Verdict {
     let keys: Vec<Key<'_>> = keys(history).collect();
     let (mut orders, mut suspects, mut undecided) = (Vec::new(), Vec::new(), Vec::new());
     let mut steps = budget.explain_steps;

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use crate::base::{Instant, PerServer, Term};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Description, Event};
 
 pub(crate) const RULE: &str = "campaign pace";
@@ -58,9 +58,7 @@ impl Oracle for CampaignPace {
         if series.count < ELECTIONS {
             return Ok(());
         }
-        let text =
-            format!("it started {ELECTIONS} elections from {} to {at}, the last one for term {term}", series.first);
-        let evidence = vec![Fact::sentence(text, &[series.first, at])];
+        let evidence = vec![Fact::HastyElections { elections: ELECTIONS.into(), since: series.first, at, term }];
         Err(Violation { rule: RULE, at, servers: vec![call.from.server], evidence })
     }
 }

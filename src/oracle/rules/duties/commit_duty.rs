@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use crate::base::{Index, Instant, PerServer, Term};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Description, Event, ReplyDescription, Role};
 
 pub(crate) const RULE: &str = "commit duty";
@@ -67,11 +67,8 @@ impl Oracle for CommitDuty {
             }
         } else if at.since(since) > BOUND {
             let evidence = vec![
-                Fact::sentence(
-                    format!("a majority had acknowledged index {due} of the leader's term {term} at {since}"),
-                    &[since],
-                ),
-                Fact::sentence(format!("at {at}, the leader has only committed through index {commit}"), &[at]),
+                Fact::MajorityAcknowledged { index: due, term, at: since },
+                Fact::OnlyCommitted { commit_index: commit, at },
             ];
             return Err(Violation { rule: RULE, at, servers: vec![call.from.server], evidence });
         }

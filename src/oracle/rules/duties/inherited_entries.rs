@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::base::{ClientId, Index, Instant, PerServer, ServerId};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{ClientMessage, Description, Event};
 
 pub(crate) const RULE: &str = "inherited entries";
@@ -47,9 +47,9 @@ impl InheritedEntries {
             return Ok(());
         }
         let evidence = vec![
-            Fact::sentence(format!("it has led since {since}, and its service has submitted nothing"), &[since]),
-            Fact::sentence(format!("so it has only committed through index {commit_index} of {last_index}"), &[]),
-            Fact::sentence(format!("{client} has waited since {called}, and still asks it"), &[called]),
+            Fact::NothingSubmitted { since },
+            Fact::InheritedUncommitted { commit_index, last_index },
+            Fact::ClientStillAsks { client, since: called },
         ];
         Err(Violation { rule: RULE, at, servers: vec![server], evidence })
     }

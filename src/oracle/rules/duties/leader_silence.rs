@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use crate::base::{Incarnation, Instant, PerServer, ServerId};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Event, Loss};
 
 pub(crate) const RULE: &str = "leader silence";
@@ -44,10 +44,7 @@ impl LeaderSilence {
             let link = self.links.of(leader.server).of(follower);
             let since = link.ended.max(*self.changed.of(leader.server));
             if link.open == 0 && world.calm_time(since, at) > BOUND {
-                let text = format!(
-                    "the leader has sent this follower nothing from {since} to {at}, and no call to it was open"
-                );
-                let evidence = vec![Fact::sentence(text, &[since, at])];
+                let evidence = vec![Fact::LeaderSilent { leader, follower, since, at }];
                 return Err(Violation { rule: RULE, at, servers: vec![leader.server, follower], evidence });
             }
         }

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use crate::base::{Index, Instant, PerServer};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(crate) const RULE: &str = "log compaction";
@@ -66,18 +66,8 @@ impl Oracle for LogCompaction {
                     && at.since(since) > BOUND
                 {
                     let evidence = vec![
-                        Fact::sentence(
-                            format!(
-                                "its service has taken {snapshots} snapshots since {since}, from index {first_index} on"
-                            ),
-                            &[since],
-                        ),
-                        Fact::sentence(
-                            format!(
-                                "the saved state has never become smaller, and has grown from {first_size} to {size} bytes"
-                            ),
-                            &[],
-                        ),
+                        Fact::SnapshotsSince { snapshots: u64::from(*snapshots), since, first_index },
+                        Fact::StateNeverShrank { first_size, size: *size },
                     ];
                     return Err(Violation { rule: RULE, at, servers: vec![server.server], evidence });
                 }

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::base::{ClientId, Incarnation, Instant, Term};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{ClientCall, ClientMessage, Event};
 
 pub(crate) const RULE: &str = "open call";
@@ -63,10 +63,7 @@ impl OpenCall {
                         key: String::new(),
                         called: sent,
                     },
-                    Fact::sentence(
-                        format!("its server led term {term} then, and has left this term at {left}"),
-                        &[left],
-                    ),
+                    Fact::LeftTermOfCall { server, term, at: left },
                 ];
                 return Err(Violation { rule: RULE, at, servers: vec![server.server], evidence });
             }

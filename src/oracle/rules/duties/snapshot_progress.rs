@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use crate::base::{Index, Instant, PerServer, Term};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(crate) const RULE: &str = "snapshot progress";
@@ -68,15 +68,8 @@ impl Oracle for SnapshotProgress {
                     && answered_bytes > TRANSFERS * self.largest
                     && world.calm_time(since, at) > BOUND
                 {
-                    let evidence = vec![
-                        Fact::sentence(
-                            format!(
-                                "the leader of term {term} has sent the snapshot through index {index} since {since}"
-                            ),
-                            &[since],
-                        ),
-                        Fact::sentence(format!("the follower has answered it {answers} times, last at {at}"), &[at]),
-                    ];
+                    let evidence =
+                        vec![Fact::SendsSnapshotSince { term, index, since }, Fact::SnapshotAnswers { answers, at }];
                     return Err(Violation { rule: RULE, at, servers: vec![call.from.server, call.to], evidence });
                 }
             }

@@ -14,9 +14,9 @@
 //! - A vote left over from an earlier term. `vote_reset` checks it.
 
 use crate::base::{Incarnation, Instant};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "grant rule";
@@ -67,7 +67,7 @@ fn voted(world: &World, at: Instant, server: Incarnation, voter: &Seen) -> Resul
     let is_new = match voter.before {
         Some(before) => before.voted_for != vote,
         // A crash between two writes of a library can combine a new term with an old vote.
-        None => world.is_library && (voter.left.current_term, voter.left.voted_for) != (term, vote),
+        None => world.profile.writes_asynchronously && (voter.left.current_term, voter.left.voted_for) != (term, vote),
     };
     match vote.filter(|candidate| is_new && *candidate != server.server) {
         Some(candidate) if !world.has_heard(server.server, term, candidate) => {

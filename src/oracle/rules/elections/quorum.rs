@@ -15,8 +15,8 @@
 use std::collections::BTreeSet;
 
 use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "quorum certificate";

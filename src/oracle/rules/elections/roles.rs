@@ -5,9 +5,9 @@
 //! leader of their term, the rule also needs `Rpc::describe` and `Rpc::describe_reply`.
 
 use crate::base::{Incarnation, Instant, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Event, Inspection, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "role transitions";

@@ -5,9 +5,9 @@
 //! findings of the other rules in this folder mean little.
 
 use crate::base::{Incarnation, Instant, PerServer, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::World;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Event, Inspection, Role};
 
 pub(in crate::oracle) const RULE: &str = "state truth";

@@ -12,8 +12,8 @@
 //! tester only sees the term at the end of the step. So messages with a lower term show that the step began in it.
 
 use crate::base::{Incarnation, Instant, PerServer, Term};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "term monotonicity";
@@ -95,10 +95,11 @@ impl Oracle for TermMonotonic {
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             // A library's writes and messages can lag behind its state. Only the term in its store must survive a crash.
-            Event::SavedInspected { server, saved, .. } if world.is_library => {
+            Event::SavedInspected { server, saved, .. } if world.profile.writes_asynchronously => {
                 self.terms(server).binding = Some(Report { server, term: saved.current_term, at });
             }
-            Event::Saved { .. } | Event::ReplySent { .. } | Event::RequestSent { .. } if world.is_library => {}
+            Event::Saved { .. } | Event::ReplySent { .. } | Event::RequestSent { .. }
+                if world.profile.writes_asynchronously => {}
             Event::StateChanged { server, term, .. } => return self.report(Report { server, term, at }),
             Event::Saved { server, .. } => self.spoke(at, server, None),
             Event::ReplySent { server, description, .. } => self.spoke(at, server, description.term()),

@@ -22,9 +22,9 @@
 use std::time::Duration;
 
 use crate::base::{Incarnation, Instant, PerServer, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Call, Description, Event, Inspection, ReplyDescription, Role, RpcKind};
 
 pub(in crate::oracle) const RULE: &str = "timer rule";

@@ -3,7 +3,7 @@
 //! None of them ends a run, and every other failure comes first.
 
 use crate::base::Instant;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(crate) const DATA_RACE: &str = "data race";

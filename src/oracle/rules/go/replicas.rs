@@ -4,7 +4,7 @@
 
 use super::goroutines::rule;
 use crate::base::Instant;
-use crate::oracle::{Heard, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::internal::{Heard, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(crate) const REPLICA_STATE: &str = "replica state";

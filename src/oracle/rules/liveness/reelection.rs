@@ -7,9 +7,9 @@
 use std::time::Duration;
 
 use crate::base::{Instant, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::oracle::tracking::members::{Change, Members};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(crate) const RULE: &str = "re-election";

@@ -16,9 +16,9 @@
 use std::time::Duration;
 
 use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::oracle::tracking::members::{Change, Members};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Event, RpcKind};
 
 pub(in crate::oracle) const RULE: &str = "stable leader";

@@ -12,8 +12,8 @@
 //! Commands start at index 1. Some solutions begin their log with a no-op at index 0, which the course's tester accepts.
 
 use crate::base::{Command, Incarnation, Index, Instant, PerServer};
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "apply order";

@@ -9,9 +9,9 @@
 //! its own term that a majority has, or to one that another server has already committed.
 
 use crate::base::{Incarnation, Instant, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "commit certificate";

@@ -20,9 +20,9 @@
 //! does not count itself (thesis, §10.2.1).
 
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
-use crate::fact::{self, Fact};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Disk, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "durable before visible";
@@ -89,7 +89,7 @@ impl Durability {
             _ => Says::Term,
         };
         // With asynchronous writes, a library answers heartbeats at once. No vote and no commit depends on such a reply.
-        if world.is_library && matches!(says, Says::Term | Says::Has(0, _)) {
+        if world.profile.writes_asynchronously && matches!(says, Says::Term | Says::Has(0, _)) {
             return Ok(());
         }
         // A reply with a term that the server has not entered only says that the server has seen that term.
@@ -186,9 +186,9 @@ fn is_durable(disk: &Disk, claim: &Claim) -> Option<bool> {
 fn forgettable(disk: &Disk, claim: &Claim) -> Violation {
     let Claim { at, call, server, term, says } = *claim;
     let claim = match says {
-        Says::Term => fact::Claim::Term(term),
-        Says::VotedFor(candidate) => fact::Claim::Vote(candidate, term),
-        Says::Has(index, entry) => fact::Claim::Entry(term, index, entry),
+        Says::Term => crate::fact::Claim::Term(term),
+        Says::VotedFor(candidate) => crate::fact::Claim::Vote(candidate, term),
+        Says::Has(index, entry) => crate::fact::Claim::Entry(term, index, entry),
     };
     let (base_index, last_index) = match &disk.log {
         Some(log) => (log.base_index(), Some(log.last_index())),

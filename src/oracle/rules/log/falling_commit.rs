@@ -7,9 +7,9 @@
 //! `min(leaderCommit, index of last new entry)`, which may be lower than before.
 
 use crate::base::Instant;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::World;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "falling commit index";

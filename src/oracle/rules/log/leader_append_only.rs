@@ -4,9 +4,9 @@
 //! its log.
 
 use crate::base::{Index, Instant};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::World;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Event, Role};
 
 pub(in crate::oracle) const RULE: &str = "leader append-only";

@@ -11,10 +11,10 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::tracking::term_runs::TermRuns;
 use crate::oracle::world::{Request, Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "durable acknowledgements";

@@ -12,9 +12,9 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Incarnation, Index, Instant, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Event, Role};
 
 pub(in crate::oracle) const RULE: &str = "log matching";
@@ -90,7 +90,7 @@ impl Oracle for LogMatching {
             }
             before = term;
         }
-        if world.is_library && at == Instant::START {
+        if world.profile.adds_own_entries && at == Instant::START {
             self.bootstrap = Some(seen.last_log());
         }
         if self.bootstrap == Some(seen.last_log()) { Ok(()) } else { self.check_end(world, at, server, seen) }

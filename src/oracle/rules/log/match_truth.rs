@@ -14,9 +14,9 @@
 //!   on it. To raise a match index there later is an error: the leader then never sends the snapshot again.
 
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Description, Event, Progress, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "match truth";

@@ -11,9 +11,9 @@
 
 use super::reply_truth::{Answer, Append, Reply};
 use crate::base::Instant;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "needless refusal";

@@ -10,9 +10,9 @@
 //! - Refusals. They do not endanger safety, and `refusals` checks them.
 
 use crate::base::{Incarnation, Index, Instant, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "reply truth";

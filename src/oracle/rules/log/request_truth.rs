@@ -14,9 +14,9 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::World;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Call, Description, Event, Role};
 
 pub(in crate::oracle) const RULE: &str = "request truth";
@@ -96,9 +96,8 @@ impl RequestTruth {
                 }
                 beyond(committed.last_index(), leader_commit).or_else(|| {
                     // A deposed leader must not mix its old term with what later leaders have committed.
-                    let index = world.is_library.then(|| world.committed_before(term.saturating_add(1)))?;
-                    let text = || format!("the leaders up to term {term} have only committed through index {index}");
-                    (leader_commit > index).then(|| Fact::sentence(text(), &[]))
+                    let index = world.profile.declares_steps.then(|| world.committed_before(term.saturating_add(1)))?;
+                    (leader_commit > index).then_some(Fact::CommittedUpToTerm { term, index })
                 })
             }
             Description::InstallSnapshot { last_included_index, last_included_term, .. } => {

@@ -12,9 +12,9 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Incarnation, Index, Instant, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::World;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::trace::internal::{Event, SavedState};
 
 pub(in crate::oracle) const RULE: &str = "snapshot pair";

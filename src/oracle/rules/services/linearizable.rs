@@ -16,9 +16,11 @@
 
 use super::versions::Versions;
 use crate::base::Instant;
-use crate::fact::Fact;
-use crate::oracle::linearizability::{Budget, Contradiction, ContradictionKind, KvInput, Recorder, Verdict, check_kv};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::linearizability::internal::{
+    Budget, Contradiction, ContradictionKind, KvInput, Recorder, Verdict, check_kv,
+};
 use crate::trace::internal::{Event, Operation};
 
 pub(in crate::oracle) const RULE: &str = "linearizability";
@@ -65,7 +67,7 @@ fn rule(kind: ContradictionKind) -> &'static str {
 #[cold]
 fn violation(found: Contradiction) -> Violation {
     let Contradiction { kind, key, at, evidence, .. } = found;
-    let evidence = std::iter::once(kind.fact(key)).chain(evidence).collect();
+    let evidence = std::iter::once(kind.on_key(key)).chain(evidence).collect();
     Violation { rule: rule(kind), at, servers: vec![], evidence }
 }
 

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use crate::base::{ClientId, Instant};
-use crate::fact::{Completed, Fact};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::{Completed, Fact};
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Event, Invocation};
 
 pub(in crate::oracle) const RULE: &str = "lock owner";

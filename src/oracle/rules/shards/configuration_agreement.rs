@@ -5,8 +5,8 @@
 //! newest configuration of two leaders once.
 
 use crate::base::Instant;
-use crate::fact::Fact;
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::Event;
 
 pub(in crate::oracle) const RULE: &str = "configuration agreement";

@@ -22,9 +22,9 @@
 use std::time::Duration;
 
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
+use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::oracle::tracking::window::{LIMIT, Window};
-use crate::oracle::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Computed, Description, Event, Loss, RpcKind};
 
 pub(crate) const RULE: &str = "heartbeat rate";

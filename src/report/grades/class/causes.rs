@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::grade::Grade;
+use crate::grade::internal::Grade;
 use crate::report::plain::rule_name;
 
 /// Failures of one rule in a class. Ignores circumstances and source locations, which differ between submissions.
@@ -24,7 +24,7 @@ pub(super) struct ClassCause {
 pub(super) fn causes(grades: &[&Grade]) -> Vec<ClassCause> {
     let mut causes: BTreeMap<(&str, String), ClassCause> = BTreeMap::new();
     for (place, grade) in grades.iter().enumerate() {
-        for group in grade.summary.groups() {
+        for group in grade.summary.symptoms.groups() {
             let (outcome, rule) = (group.cause.outcome, rule_name(&group.cause.rule));
             let cause = causes.entry((outcome, rule.clone())).or_insert_with(|| ClassCause {
                 outcome,

@@ -3,20 +3,13 @@
 use super::causes::most_frequent;
 use super::gradebook::{ABSENT, Gradebook, Row};
 use super::tests_of::tests_of;
-use crate::grade::{Grade, Student};
+use crate::grade::internal::Student;
 use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{arithmetic, mark};
 use crate::report::plain::{line, rule_name};
 
 /// Characters that start a formula in spreadsheets.
 const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
-
-/// Returns a table for instructors, with a row for each submission and a column for each test.
-///
-/// Each cell is a single line. Spreadsheets do not interpret any cell as a formula.
-pub fn class_csv(grades: &[Grade]) -> String {
-    Gradebook::of(grades).csv()
-}
 
 const BEFORE: [&str; 4] = ["submission", "score", "max", "state"];
 const AFTER: [&str; 5] = ["played", "passed", "failed", "cause", "remarks"];
@@ -27,6 +20,9 @@ const STUDENT: [(&str, Field); 4] =
 
 impl Gradebook<'_> {
     /// Programs count its columns from both ends, so new ones belong into [`Gradebook::students_csv`].
+    /// Returns a table for instructors, with a row for each submission and a column for each test.
+    ///
+    /// Each cell is a single line. Spreadsheets do not interpret any cell as a formula.
     pub(crate) fn csv(&self) -> String {
         let tests = self.test_paths();
         let rows = self.rows.iter().map(|row| cells(row, &tests));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::grade::{Grade, Student, find_students};
+use crate::grade::internal::{Grade, Student, find_students};
 use crate::lab::Points;
 use crate::report::grades::mark;
 use crate::report::plain::line;
@@ -38,11 +38,6 @@ pub(crate) struct Gradebook<'a> {
 pub(super) const ABSENT: &str = "no hand-in";
 
 impl<'a> Gradebook<'a> {
-    pub(super) fn of(grades: &'a [Grade]) -> Gradebook<'a> {
-        let row = |grade| Row { grade, students: vec![], is_late: false, is_go: false, diagrams: vec![] };
-        Gradebook { rows: grades.iter().map(row).collect(), absent: vec![] }
-    }
-
     /// Replaces what downloads say about the students by their entries in a roster. Returns the submissions that belong to
     /// none of them.
     pub(crate) fn identify(&mut self, roster: &[Student]) -> Vec<&'a str> {

@@ -7,13 +7,13 @@ use askama::Template;
 
 use super::gradebook::{ABSENT, Gradebook, Row, Spread};
 use super::tests_of::tests_of;
-use crate::grade::{Cost, Grade, Mark, State};
+use crate::grade::internal::{Cost, Grade, Mark, State};
 use crate::lab::{Points, Preset};
 use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{mark, names};
 use crate::report::link;
 use crate::report::plain::{line, rule_name};
-use crate::runner::TestSummary;
+use crate::runner::internal::TestSummary;
 
 /// Number of ranges in the distribution of the scores. Full marks have one more.
 const RANGES: u64 = 10;

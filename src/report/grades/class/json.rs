@@ -6,20 +6,16 @@ use super::causes::causes;
 use super::gradebook::{Gradebook, Row};
 use super::tests_of::tests_of;
 use crate::fact::about_go;
-use crate::grade::{Grade, Mark};
+use crate::grade::internal::{Grade, Mark};
 use crate::lab::Preset;
 use crate::report::ReplayCommand;
 use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{feedback, mark};
-use crate::runner::{Ending, Record, RunResult, TestSummary};
-
-/// Returns a class for programs of instructors. Points are numbers. Times are virtual, in microseconds. `replay`
-/// returns the command with which instructors repeat runs of a submission.
-pub fn class_json(grades: &[Grade], replay: impl Fn(&Grade) -> ReplayCommand) -> String {
-    Gradebook::of(grades).json(replay)
-}
+use crate::runner::internal::{Ending, Record, RunResult, TestSummary};
 
 impl Gradebook<'_> {
+    /// Returns a class for programs of instructors. Points are numbers. Times are virtual, in microseconds. `replay`
+    /// returns the command with which instructors repeat runs of a submission.
     pub(crate) fn json(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> String {
         let submissions = self.rows.iter().map(|row| about_go(row.is_go, || submission(row, &replay(row.grade))));
         let class = json!({
@@ -97,7 +93,7 @@ fn failed(result: &RunResult, replay: &ReplayCommand) -> Value {
         "virtual_time_us": virtual_time_us,
         "trace": trace,
         "failure": failure,
-        "replay": replay.of(result),
+        "replay": replay.of_run(result),
     })
 }
 

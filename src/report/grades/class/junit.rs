@@ -4,21 +4,14 @@ use quick_junit::{SerializeError, TestCase};
 
 use super::gradebook::Gradebook;
 use crate::fact::about_go;
-use crate::grade::Grade;
+use crate::grade::internal::Grade;
 use crate::report::ReplayCommand;
 use crate::report::grades::junit::{cases, report, suite};
 use crate::report::plain::line;
 
-/// Returns a class for instructors, with a suite for each submission and a case for each test. `replay` returns the
-/// command with which instructors repeat runs of a submission.
-///
-/// # Errors
-/// If the report cannot be written as XML. No input is known to cause this.
-pub fn class_junit(grades: &[Grade], replay: impl Fn(&Grade) -> ReplayCommand) -> Result<String, SerializeError> {
-    Gradebook::of(grades).junit(replay)
-}
-
 impl Gradebook<'_> {
+    /// Returns a class for instructors, with a suite for each submission and a case for each test. `replay` returns the
+    /// command with which instructors repeat runs of a submission.
     pub(crate) fn junit(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> Result<String, SerializeError> {
         let suites = self.rows.iter().map(|row| {
             let grade = row.grade;

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use super::causes::{ClassCause, causes, most_frequent};
 use super::gradebook::{Gradebook, Row};
 use super::tests_of::{ClassTest, tests_of};
-use crate::grade::Grade;
+use crate::grade::internal::Grade;
 use crate::report::formats::markdown::{escaped, table};
 use crate::report::grades::verdicts::Verdicts;
 use crate::report::grades::{arithmetic, mark};
@@ -30,12 +30,8 @@ const CAUSES_HEAD: &str = "\
 |---|--:|--:|---|
 ";
 
-/// Returns a class for instructors.
-pub fn class_markdown(grades: &[Grade]) -> String {
-    Gradebook::of(grades).markdown()
-}
-
 impl Gradebook<'_> {
+    /// Returns a class for instructors.
     pub(crate) fn markdown(&self) -> String {
         let (grades, overview) = (&self.grades(), self.overview().map_or_else(String::new, |overview| overview + "\n"));
         let mut page = format!("## Grades of {}\n\n{overview}\n", count(grades.len() as u64, "submission"));

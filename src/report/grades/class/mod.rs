@@ -10,8 +10,4 @@ mod junit;
 mod markdown;
 mod tests_of;
 
-pub use csv::class_csv;
 pub(crate) use gradebook::{Gradebook, Row};
-pub use json::class_json;
-pub use junit::class_junit;
-pub use markdown::class_markdown;

@@ -6,7 +6,7 @@ use super::ServiceRecord;
 use super::calls::{Ending, Operation, Tries};
 use crate::base::{ClientId, Gid, Instant, ServerId, shard_of};
 use crate::cluster::{LabKind, Wait, Waiter};
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::runner::explain::reading::Reading;
 use crate::trace::Assignment;
 

@@ -3,7 +3,7 @@
 use super::calls::IgnoredRefusal;
 use crate::base::{Instant, ServerId};
 use crate::cluster::LabKind;
-use crate::fact::{ClientOperation, Fact};
+use crate::fact::internal::{ClientOperation, Fact};
 use crate::oracle::EXACTLY_ONCE;
 use crate::runner::explain::reading::Reading;
 use crate::runner::explain::steps::{Shown, Step};
@@ -72,9 +72,9 @@ impl<'a> Reading<'a> {
     }
 
     fn different_replicas(&mut self, difference: &Difference<'_>) -> Option<()> {
-        self.notes.push(difference.to_string());
-        for (statement, at, says) in difference.statements() {
-            self.add(statement, at, &says);
+        self.notes.push(difference.fact().to_string());
+        for (statement, at, effect) in difference.statements() {
+            self.add(statement, at, &effect.to_string());
         }
         Some(())
     }
@@ -87,7 +87,7 @@ impl<'a> Reading<'a> {
             change.server == answer.server && change.at <= answer.at && change.field.path.contains(&key)
         };
         let change = self.service?.states.changes.iter().rfind(is_write)?;
-        self.add(&change.statement, change.at, &change.describe())
+        self.add(&change.statement, change.at, &change.fact().to_string())
     }
 
     pub(in crate::runner::explain) fn of_services(&mut self, fact: &Fact) -> Option<()> {

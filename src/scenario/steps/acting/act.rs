@@ -37,7 +37,9 @@ impl Player {
             Step::Restart { servers, apart } => self.restart(servers, apart.is_none()).await?,
             Step::Pause { servers } => self.each(servers, |server| faults.pause(t, server)).await?,
             Step::Resume { servers } => self.each(servers, |server| faults.resume(t, server)).await?,
-            Step::Transfer { server } if t.is_library() => t.cluster().transfer_leadership(self.server(server).await?),
+            Step::Transfer { server } if t.profile().transfers_leadership => {
+                t.cluster().transfer_leadership(self.server(server).await?)
+            }
             Step::Elect { server } | Step::Transfer { server } => drop(prefer(t, self.server(server).await?).await),
             Step::SlowServices { time } => t.slow_services(self.draw(|random| time.draw(random))),
             Step::SlowService { servers, time, name } => {

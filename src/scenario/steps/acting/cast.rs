@@ -2,8 +2,9 @@
 
 use super::play::Player;
 use crate::base::{ServerId, Term};
+use crate::cluster::Check;
 use crate::cluster::Step as Outcome;
-use crate::fact::Fact;
+use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::steering::term_of;
 use crate::scenario::steps::messages::{Filter, Side};
@@ -81,7 +82,7 @@ impl Player {
                 return Ok(self.found(leader));
             }
         }
-        self.t.fail("one leader", vec![], vec![Fact::NoLaterLeader { term: self.term(), looks: LOOKS }])
+        self.t.fail_check(Check::OneLeader, vec![], vec![Fact::NoLaterLeader { term: self.term(), looks: LOOKS }])
     }
 
     fn term(&self) -> Term {

@@ -8,8 +8,8 @@ use std::time::Duration;
 use super::load::LOAD_CLIENTS;
 use super::play::Player;
 use crate::base::{ClientId, ServerId};
-use crate::cluster::{Client, ControllerClient, LabKind, Step as Outcome};
-use crate::fact::Fact;
+use crate::cluster::{Check, Client, ControllerClient, LabKind, Step as Outcome};
+use crate::fact::internal::Fact;
 use crate::scenario::kv::checks::{element, expect_value};
 use crate::scenario::steps::block::Block;
 use crate::scenario::steps::servers::Servers;
@@ -191,8 +191,8 @@ impl Player {
             return Ok(read);
         }
         let (client, key) = (operator.client.id(), operation.key().to_owned());
-        t.fail(
-            "completion",
+        t.fail_check(
+            Check::Completion,
             vec![],
             vec![Fact::CallNotReturned { client, operation: operation.name().to_owned(), key, called }],
         )

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::play::Player;
 use crate::base::{Command, Index};
-use crate::cluster::{Retry, Step as Outcome};
-use crate::fact::Fact;
+use crate::cluster::{Check, Retry, Step as Outcome};
+use crate::fact::internal::Fact;
 use crate::scenario::raft::log::{check_index, check_not_committed, check_started};
 use crate::scenario::steering::until;
 use crate::scenario::steps::servers::{Count, Servers};
@@ -80,13 +80,13 @@ impl Player {
     ) -> Outcome {
         let (t, expected) = (&self.t, self.count(count));
         let mut index = t.index_of_command(number);
-        let applied = if limit.is_some() || t.is_library() {
+        let applied = if limit.is_some() || t.profile().adds_own_entries {
             // If servers have applied different commands, this ends the wait, and the next line fails.
             let is_applied = || t.n_committed(t.index_of_command(number)).map_or(true, |(count, _)| count >= expected);
             until(t, self.time(limit, WAIT), is_applied).await;
             index = t.index_of_command(number);
             let (servers, applied) = t.n_committed(index)?;
-            t.expect(servers >= expected, "wait", &[], || Fact::AppliedByTooFew { servers, index, expected })?;
+            t.require(servers >= expected, Check::Wait, &[], || Fact::AppliedByTooFew { servers, index, expected })?;
             applied
         } else {
             t.wait(index, expected, None).await?
@@ -94,6 +94,6 @@ impl Player {
         let (Content::This(value), Some(applied)) = (content, applied) else { return Ok(()) };
         let wanted = value.command();
         let other = || Fact::OtherCommandApplied { command: applied.to_string(), index, expected: wanted.to_string() };
-        t.expect(applied == wanted, "value", &[], other)
+        t.require(applied == wanted, Check::Value, &[], other)
     }
 }

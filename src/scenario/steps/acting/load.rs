@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use super::play::Player;
 use crate::base::{ClientId, ControllerRequest};
-use crate::cluster::{LabKind, Step as Outcome};
-use crate::fact::Fact;
+use crate::cluster::{Check, LabKind, Step as Outcome};
+use crate::fact::internal::Fact;
 use crate::scenario::kv::checks::element;
 use crate::scenario::kv::swarm::COMPLETION;
 use crate::scenario::steering::until;
@@ -127,6 +127,6 @@ impl Player {
         }
         let mut evidence = vec![Fact::UnfinishedAfterFaults { time: COMPLETION }];
         evidence.extend(self.t.unfinished_operations());
-        self.t.fail("completion", vec![], evidence)
+        self.t.fail_check(Check::Completion, vec![], evidence)
     }
 }

@@ -13,8 +13,8 @@ use super::clients::{Clients, Queue};
 use super::faults::Faults;
 use super::load::Load;
 use crate::base::{Gid, Random, ServerId, Term};
-use crate::cluster::{Failure, LabKind, Step as Outcome};
-use crate::fact::Fact;
+use crate::cluster::{Check, Failure, LabKind, Step as Outcome};
+use crate::fact::internal::Fact;
 use crate::scenario::steering::until;
 use crate::scenario::steps::block::{Block, Line};
 use crate::scenario::steps::table::Step;
@@ -128,7 +128,7 @@ impl Player {
                 self.t.announce_step(line.at.line, format_args!("{line}"));
                 self.leader.set(None);
                 self.act_in_group(line).await.map_err(|mut failure| {
-                    failure.evidence.push(Fact::InStep { line: line.at.line, step: line.to_string() });
+                    failure.evidence.push(Fact::InStep { line: line.at.line, step: line.to_string() }.into());
                     failure
                 })?;
             }
@@ -142,11 +142,14 @@ impl Player {
             return self.act(&line.step).await;
         }
         let player = Player { t: self.tester_of(line.gid)?, ..self.clone() };
-        player.act(&line.step).await.map_err(|mut failure| {
+        player.act(&line.step).await.map_err(|failure| {
             let first = player.t.number_in_run(ServerId::new(0)).number();
-            failure.servers.iter_mut().for_each(|server| *server = player.t.number_in_run(*server));
-            failure.evidence.iter_mut().for_each(|fact| fact.renumber(first));
-            failure
+            let servers = failure.servers.iter().map(|server| player.t.number_in_run(*server)).collect();
+            let mut evidence = self.t.evidence_of(&failure);
+            for fact in &mut evidence {
+                fact.renumber(first);
+            }
+            Failure { at: failure.at, ..self.t.failure(failure.check, servers, evidence) }
         })
     }
 
@@ -180,6 +183,6 @@ impl Player {
         }
         let mut evidence = vec![Fact::BackgroundNotEnded { time: limit }];
         evidence.extend(self.t.unfinished_operations());
-        self.t.fail("completion", vec![], evidence)
+        self.t.fail_check(Check::Completion, vec![], evidence)
     }
 }

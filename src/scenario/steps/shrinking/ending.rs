@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use super::recorded::Writer;
 use crate::base::{Index, Instant, ServerId};
-use crate::cluster::internal::{Action, LabKind, Recorded};
-use crate::fact::Fact;
+use crate::cluster::internal::{Action, Check, LabKind, Recorded};
+use crate::fact::internal::Fact;
 use crate::scenario::steps::Steps;
 use crate::scenario::steps::servers::{Count, Role, Server, Servers};
 use crate::scenario::steps::table::Step;
@@ -36,14 +36,14 @@ pub(crate) enum Ending {
 impl Ending {
     /// Returns the check that failed with this name and evidence. Returns none if no step does the same.
     pub(crate) fn of(name: &str, evidence: &[Fact]) -> Option<Ending> {
-        match (name, evidence.first()) {
-            ("one", _) => Some(Ending::Agreement),
-            ("one leader", _) => Some(Ending::Leader),
-            ("no leader", _) => Some(Ending::NoLeader),
-            ("same term", _) => Some(Ending::SameTerm),
-            ("time limit", _) => Some(Ending::TimeLimit),
-            ("completion", _) => Some(Ending::Completion),
-            ("index", Some(Fact::WrongIndex { expected_index, .. })) => Some(Ending::Index(*expected_index)),
+        match (Check::named(name)?, evidence.first()) {
+            (Check::One, _) => Some(Ending::Agreement),
+            (Check::OneLeader, _) => Some(Ending::Leader),
+            (Check::NoLeader, _) => Some(Ending::NoLeader),
+            (Check::SameTerm, _) => Some(Ending::SameTerm),
+            (Check::TimeLimit, _) => Some(Ending::TimeLimit),
+            (Check::Completion, _) => Some(Ending::Completion),
+            (Check::Index, Some(Fact::WrongIndex { expected_index, .. })) => Some(Ending::Index(*expected_index)),
             _ => None,
         }
     }
