@@ -48,7 +48,7 @@ pub(super) fn stored(name: &str) -> Result<Diagram, Failed> {
     });
     read.map_err(|error| Failed::trouble(format!("cannot read {name}: {error}")))?;
     let first = trace.split(|byte| *byte == b'\n').next().unwrap_or_default();
-    if Line::read(first).is_none() {
+    if Line::parse(&String::from_utf8_lossy(first)).is_none() {
         return Err(Failed::usage(format!(
             "{name} is not a trace: its first line does not start with a time and a topic"
         )));
