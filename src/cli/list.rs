@@ -5,28 +5,32 @@ use std::path::PathBuf;
 
 use super::args::ListArgs;
 use crate::cluster::LabKind;
+use crate::fact::Terms;
 use crate::golang::Solution;
-use crate::lab::{Lab, Points, Year};
+use crate::lab::{Lab, Points, Wording, Year};
 use crate::oracle::{self, Rule};
-use crate::workflow::campaign::subject::{Own, lab_of, select};
+use crate::workflow::campaign::subject::{Own, lab_of, labs_of, select};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
 pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
+    let solution = Solution::find(".".as_ref());
     if args.rules {
-        return output::print(rules().as_bytes());
+        let terms = if solution.is_some() { Terms::go(&[]) } else { Terms::Rust };
+        let wording = Wording { terms, labs: Some(labs_of(&args.lab, solution.as_ref())) };
+        return output::print(rules(&wording).as_bytes());
     }
     let is_file = |name: &&PathBuf| name.is_file() || name.extension().is_some();
     let (files, names): (Vec<&PathBuf>, Vec<&PathBuf>) = args.files.iter().partition(is_file);
     let mut options = args.lab.clone();
     options.labs.extend(files.into_iter().cloned());
-    let (services, solution) = (options.edition.map(Year::services).unwrap_or_default(), Solution::find(".".as_ref()));
+    let services = options.edition.map(Year::services).unwrap_or_default();
     let mut lab = lab_of(&options, solution.as_ref(), services)?;
     if !names.is_empty() {
         let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
         lab.keep(&select(&lab, &options, solution.as_ref(), &names, None)?);
     } else if !own.implementation.0.profile().has_course_interface
-        || solution.as_ref().is_some_and(Solution::is_library)
+        || solution.as_ref().is_some_and(Solution::has_adapter)
     {
         let of_raft: Vec<_> = lab.tests().filter(|test| test.lab() == LabKind::Raft).cloned().collect();
         lab.keep(&of_raft);
@@ -34,14 +38,14 @@ pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
     output::print(tests(&lab).as_bytes())
 }
 
-fn rules() -> String {
+fn rules(wording: &Wording) -> String {
     let width = oracle::rules().map(|rule| rule.name.len()).max().unwrap_or(0);
     let mut text = String::new();
     for Rule { name, says, source, needs, severity, of_course } in oracle::rules() {
         let course = if of_course { " (required by the course)" } else { "" };
         let _ = writeln!(text, "{name:width$}  {says}");
-        let _ = write!(text, "{:width$}  {}{course}; source: {source}", "", severity.name());
-        if let Some(needs) = needs.in_words() {
+        let _ = write!(text, "{:width$}  {}{course}; source: {}", "", severity.name(), wording.cite(source));
+        if let Some(needs) = needs.in_terms(&wording.terms) {
             let _ = write!(text, "; needs {needs}");
         }
         text.push('\n');

@@ -92,6 +92,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         note = (!suspected.is_empty()).then(|| "what has failed in the last campaign comes first".to_owned());
     }
     Ok(Plan {
+        labs: subject.labs(&args.lab),
         subject,
         title,
         first,

@@ -62,7 +62,7 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
     progress.finish_and_clear();
     let is_out_of_time = began.elapsed() >= effort.time_budget;
     let (found, original) = found(shrunk)?;
-    let origin = Origin { test: &test.info, seed: *seed, run: &original };
+    let origin = Origin { test: &test.info, seed: *seed, run: &original, wording: config.wording() };
     let path = write(destination, &found, &scenario_file(&found, &story(&found, config), &origin))?;
     check(&path, config, &found)?;
     let shown = quoted(&path.display().to_string());

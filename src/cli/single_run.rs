@@ -47,7 +47,7 @@ impl SingleRun {
         subject.build(&test)?;
         let iteration = args.iteration.unwrap_or(0);
         Ok(SingleRun {
-            config: RunConfig::new(subject.implementation.clone(), args.rules.into()),
+            config: RunConfig::new(subject.implementation.clone(), args.rules.into()).in_year(subject.labs(&args.lab)),
             seed: args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration)),
             iteration,
             listing: subject.listing(),
@@ -91,7 +91,7 @@ impl SingleRun {
     /// Adds to a result which run it belongs to.
     pub(super) fn result(&self, run: Run) -> RunResult {
         let (test, iteration, seed) = (self.test.info.clone(), self.iteration, self.seed);
-        RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None }
+        RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None, wording: self.config.wording() }
     }
 }
 

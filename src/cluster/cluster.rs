@@ -16,6 +16,7 @@ use super::{Failure, library};
 use crate::api::{KvServer, Life};
 use crate::base::{Command, Gid, Instant, Random, ServerId};
 use crate::disk::Disk;
+use crate::fact::internal::Fact;
 use crate::net::{Dice, Network, RuleGuard, rules};
 use crate::sim::{self, GroupId, JoinHandle, Place, Sim, Sleep};
 use crate::trace::internal::{Event, Listening, Trace, server_in_run};
@@ -149,6 +150,11 @@ impl Cluster {
     pub(crate) fn lab(&self) -> LabKind {
         let deployment = self.place.get().and_then(|(deployment, _)| deployment.upgrade());
         deployment.map_or(self.settings.lab, |deployment| deployment.lab)
+    }
+
+    /// Describes a finding for the trace.
+    pub(crate) fn describe(&self, rule: &str, evidence: &[Fact]) -> String {
+        format!("{rule}: {}", self.settings.factory.terms().sentences(evidence).join("; "))
     }
 
     /// Returns the identity of this group.

@@ -6,7 +6,7 @@ use std::rc::{Rc, Weak};
 use super::internal::{Action, Cluster};
 use super::stalls::{Stall, StallPlan, Stalling};
 use crate::base::{ClientId, Incarnation, Instant, ServerId};
-use crate::fact::internal::{Fact, race_in, sentences};
+use crate::fact::internal::{Fact, race_in};
 use crate::trace::internal::{Event, Stack};
 
 /// A rule about goroutines is broken.
@@ -107,9 +107,10 @@ impl Concurrency {
         let mut all = self.observations.borrow_mut();
         let is_known = all.iter().any(|old| old.rule == new.rule && race_in(&old.evidence) == race_in(&new.evidence));
         let Some(level) = self.level(new.rule).filter(|_| !is_known && all.len() < OBSERVATIONS) else { return };
-        let text = format!("{}: {}", new.rule, sentences(&new.evidence).join("; "));
         // The rules ignore log lines, so a run is the same with and without this one.
-        log::log!(level, "{text}");
+        if let Some(cluster) = self.clusters.borrow().first().and_then(Weak::upgrade) {
+            log::log!(level, "{}", cluster.describe(new.rule, &new.evidence));
+        }
         all.push(new);
     }
 

@@ -13,6 +13,7 @@ use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
 };
 use crate::base::{Gid, Profile, ServerId};
+use crate::fact::Terms;
 use crate::net::TypeMeter;
 
 /// An implementation in any language. It owns its program, and all workers of a campaign share it.
@@ -30,6 +31,11 @@ pub(crate) trait Factory: Send + Sync {
             Maker::Course(_) => Profile::COURSE,
             Maker::Library(_, election_timeout) => Profile::library(election_timeout),
         }
+    }
+
+    /// Returns its language and its names. A solution in Go only knows these names once it is loaded.
+    fn terms(&self) -> Terms {
+        Terms::Rust
     }
 
     /// Returns what measures the descriptions of types in its messages, if its encoding sends any.

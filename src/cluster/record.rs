@@ -227,7 +227,7 @@ mod tests {
         let mut record = Record::new(2);
         record.apply(S0, 1, &number(17)).expect("the first command at an index is always legal");
         let (evidence, servers) = record.apply(S1, 1, &number(41)).expect_err("S0 applied 17 there");
-        assert_eq!(evidence[0].to_string(), "S1 applied 41 at index 1, where S0 had applied 17");
+        assert_eq!(evidence[0].text(&Default::default()), "S1 applied 41 at index 1, where S0 had applied 17");
         assert_eq!(servers, [S1, S0]);
     }
 

@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::labs::Target;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot, Submission};
 use crate::cluster::{Factory, Implementation, LabKind, MakeServers, Maker, ServerBoot};
+use crate::fact::Terms;
 use crate::golang::{Loaded, Loader, Mapping, Programs, Solution, Trouble, compile_lab, default_runs, load_lab};
 use crate::sources::Listing;
 
@@ -90,6 +91,10 @@ impl Factory for AllLabs {
         self.0.has_snapshots
     }
 
+    fn terms(&self) -> Terms {
+        super::wording::terms()
+    }
+
     fn maker(&self) -> Maker<'_> {
         Maker::Course(self)
     }
@@ -138,7 +143,7 @@ impl Solution {
         Submission {
             controller: all.controller.filter(|_| self.has(LabKind::Controller)),
             shards: all.shards.filter(|_| self.has(LabKind::Sharded)),
-            has_snapshots: self.year().has_snapshots(),
+            has_snapshots: self.has_snapshots(),
             ..all
         }
     }

@@ -28,6 +28,7 @@ pub(crate) mod steps;
 pub(crate) mod trace;
 mod variants;
 mod view;
+mod wording;
 
 pub use edition::Edition;
 #[cfg(feature = "go")]
@@ -38,3 +39,4 @@ pub use labs::{GoLab, Part, SCENARIOS, Target};
 pub use player::{Attempt, Campaign, Locator, Player, run};
 pub use rule_lists::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
 pub use setup::{KvSetup, MakeAnyClerk, MakeAnyServer, Setup};
+pub use wording::handout;

@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::fact::Fact;
 use super::trace::{Event, Sink};
 use super::view::{View, view};
+use super::wording::terms;
 use crate::base::{Instant, Profile, ServerId};
 use crate::oracle::{Needs, Rule, RuleSet, Severity, internal as own};
 use crate::runner::Gives;
@@ -83,12 +84,12 @@ impl Shown {
 
     /// Returns what a rule lacks, in words, or none if it could be checked.
     pub fn lack_of(self, rule: &Rule) -> Option<String> {
-        self.own.shown.lack_of(rule, self.own.profile())
+        self.own.shown.lack_of(rule, self.own.profile(), &terms())
     }
 
     /// Returns what a rule with these needs lacks, in words, or none if it could be checked.
     pub fn lacks(self, needs: Needs) -> Option<&'static str> {
-        self.own.shown.lacks(needs)
+        self.own.shown.lacks(needs, &terms())
     }
 
     /// Combines what was shown in different runs.

@@ -2,6 +2,7 @@
 
 use super::field::{References, Value};
 use super::table::Fact;
+use super::terms::Terms;
 
 impl Fact {
     /// Returns the kinds that programs of all releases can read. The table ends them with `Migrated`.
@@ -15,7 +16,11 @@ impl Fact {
         if Fact::released_kinds().any(|kind| kind == self.kind()) {
             return self.clone();
         }
-        Fact::Migrated { text: self.to_string(), instants: References::in_facts([self]).instants.into_iter().collect() }
+        // The digest of a failed run contains this sentence, so it must not depend on the reader.
+        Fact::Migrated {
+            text: self.text(&Terms::Rust),
+            instants: References::in_facts([self]).instants.into_iter().collect(),
+        }
     }
 
     /// Returns the value of a field, such as `term`, or of a part of a field, such as `server.life`.
@@ -79,9 +84,15 @@ impl References {
     }
 }
 
-/// Returns the sentence of each fact.
+impl Terms {
+    pub(crate) fn sentences(&self, facts: &[Fact]) -> Vec<String> {
+        facts.iter().map(|fact| fact.text(self)).collect()
+    }
+}
+
+#[cfg(test)]
 pub(crate) fn sentences(facts: &[Fact]) -> Vec<String> {
-    facts.iter().map(Fact::to_string).collect()
+    Terms::Rust.sentences(facts)
 }
 
 /// Returns the two lines of a data race in a fixed order, if that is what this evidence describes.

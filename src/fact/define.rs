@@ -1,27 +1,29 @@
 //! The macro that creates `Fact` from a table.
 
 /// Creates `Fact` with one variant per line of the table. A line contains the name of the kind, its fields, and its
-/// sentence, which is a format string that can use the fields.
+/// sentence, which is a format string that can use the fields, and the reader's terms at the start of the table.
 macro_rules! facts {
-    ($($(#[$comment:meta])* $kind:ident { $($field:ident: $type:ty),* } => $text:literal $(, $value:expr)*;)*) => {
-        /// A statement about a run, with typed fields. Its `Display` form is a sentence for people.
+    (
+        |$terms:ident| { $(let $term:ident = $meaning:expr;)* }
+        $($(#[$comment:meta])* $kind:ident { $($field:ident: $type:ty),* } => $text:literal $(, $value:expr)*;)*
+    ) => {
+        /// A statement about a run, with typed fields.
         #[derive(Clone, PartialEq, Eq, Debug, serde::Serialize)]
         #[serde(tag = "kind", rename_all = "kebab-case")]
         pub(crate) enum Fact {
             $($(#[$comment])* $kind { $($field: $type),* },)*
         }
 
-        /// Not every sentence contains every field.
-        #[allow(unused_variables, reason = "some sentences do not contain all fields")]
-        impl std::fmt::Display for Fact {
-            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        impl Fact {
+            /// Returns the sentence for people.
+            #[allow(unused_variables, reason = "some sentences do not contain all fields")]
+            pub(crate) fn text(&self, $terms: &Terms) -> String {
+                $(let $term = $meaning;)*
                 match self {
-                    $(Fact::$kind { $($field),* } => write!(f, $text $(, $value)*),)*
+                    $(Fact::$kind { $($field),* } => format!($text $(, $value)*),)*
                 }
             }
-        }
 
-        impl Fact {
             /// Every kind of fact, with the names of its fields and of their parts.
             pub(crate) const KINDS: &'static [(&'static str, &'static [(&'static str, &'static [&'static str])])] =
                 &[$((stringify!($kind), &[$((stringify!($field), <$type as crate::fact::field::Parts>::PARTS)),*])),*];

@@ -30,14 +30,14 @@ pub use call::{CallId, Claim};
 pub use field::{Field, References, Value};
 pub use operation::ClientOperation;
 pub(crate) use operation::Completed;
-#[cfg(feature = "grade")]
-pub(crate) use terms::about_go;
-pub use terms::{Text, in_language, speak_go};
+pub(crate) use terms::Terms;
+pub use terms::Text;
 
 pub use crate::compat::fact::*;
 
 /// This module with the harness's own types instead of their released views.
 pub(crate) mod internal {
+    #[cfg(test)]
     pub(crate) use super::access::sentences;
     pub(crate) use super::table::Fact;
     pub(crate) use super::*;

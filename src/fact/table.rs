@@ -7,12 +7,22 @@
 use std::time::Duration;
 
 use super::field::Field;
-use super::terms::{COMMIT_INDEX, MATCH_INDEX, NEXT_INDEX, REPORTED_STATE, SHOWN_STATE, TASK, VOTED_FOR, how_to_add};
+use super::terms::Terms;
 use super::{CallId, Claim, ClientOperation, words};
 use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, Term};
 use crate::trace::{Description, Role, RpcKind};
 
 facts! {
+    |terms| {
+        let task = terms.choose("task", "goroutine");
+        let reported_state = terms.choose("`Raft::state`", "`GetState`");
+        let shown_state = terms.choose("`Raft::inspect` showed", "its memory contained");
+        let vote_name = terms.variable("voted_for");
+        let commit_name = terms.variable("commit_index");
+        let next_name = terms.variable("next_index");
+        let match_name = terms.variable("match_index");
+    }
+
     // Terms and leaders
 
     BecameLeader { leader: Incarnation, term: Term, at: Instant }
@@ -69,10 +79,10 @@ facts! {
     WasInTerm { term: Term }
         => "it was in term {term} when that request reached it";
     ReportedState { at: Instant, server: Incarnation, term: Term, leads: bool }
-        => "at {at} {REPORTED_STATE} of {server} returned that it is in term {term} and {}",
+        => "at {at} {reported_state} of {server} returned that it is in term {term} and {}",
             if *leads { "leads" } else { "does not lead" };
     ShowedState { term: Term, role: Role }
-        => "but {SHOWN_STATE} term {term} and the role {role:?}";
+        => "but {shown_state} term {term} and the role {role:?}";
 
     // Roles
 
@@ -114,7 +124,7 @@ facts! {
     GaveVote { at: Instant, server: Incarnation, candidate: ServerId, term: Term }
         => "at {at} {server} gave {candidate} its vote in term {term}";
     VotedForIs { voted_for: Option<ServerId> }
-        => "its {VOTED_FOR} is {}", voted_for.map_or_else(|| "none".to_owned(), |other| other.to_string());
+        => "its {vote_name} is {}", voted_for.map_or_else(|| "none".to_owned(), |other| other.to_string());
     CandidateLogIsOlder { candidate: ServerId, term: Term, index: Index, own_term: Term, own_index: Index }
         => "the log of {candidate} ends with term {term} at index {index}, its own with term {own_term} at index \
             {own_index}";
@@ -235,7 +245,7 @@ facts! {
     LeaderBelieves {
         at: Instant, leader: Incarnation, term: Term, match_index: Index, next_index: Index, follower: ServerId
     }
-        => "at {at} {leader}, leader of term {term}, has {MATCH_INDEX} {match_index} and {NEXT_INDEX} {next_index} \
+        => "at {at} {leader}, leader of term {term}, has {match_name} {match_index} and {next_name} {next_index} \
             for {follower}";
     LeaderLogEnds { index: Index }
         => "its own log ends at index {index}";
@@ -274,11 +284,11 @@ facts! {
     EntryHeldBy { servers: usize, holders: Vec<ServerId> }
         => "{}", words::holders(*servers, holders);
     HasCommitIndex { at: Instant, server: Incarnation, commit_index: Index }
-        => "at {at} {server} has {COMMIT_INDEX} {commit_index}";
+        => "at {at} {server} has {commit_name} {commit_index}";
     CommitIndexWas { index: Index }
         => "it was {index} before";
     CommitIndexIs { commit_index: Index }
-        => "its {COMMIT_INDEX} is {commit_index}";
+        => "its {commit_name} is {commit_index}";
     AppliedUncommitted { index: Index }
         => "it applied index {index}";
     HasAppliedUncommitted { index: Index }
@@ -412,7 +422,7 @@ facts! {
     StartReturnedNoIndex { server: ServerId, returned: String }
         => "{server} claims to lead, but its Start returns the index {returned} instead of appending the command";
     CommittedButNotApplied { index: Index, servers: Vec<ServerId> }
-        => "index {index} is committed, by their own {COMMIT_INDEX}, and not applied on {servers:?}";
+        => "index {index} is committed, by their own {commit_name}, and not applied on {servers:?}";
     AppliedDifferently { server: ServerId, command: String, index: Index, other: ServerId, other_command: String }
         => "{server} has applied {command} at index {index}, where {other} has applied {other_command}";
     AppliedByTooFew { servers: usize, index: Index, expected: usize }
@@ -656,7 +666,7 @@ facts! {
     WriteThis { place: String }
         => "write this at {place}";
     TaskAtWork { spawned: String }
-        => "the {TASK} that was spawned at {spawned} was running";
+        => "the {task} that was spawned at {spawned} was running";
     BorrowHeld { place: String }
         => "the RefCell that is needed at {place} is held by a task that waits: a borrow lives across an `.await`, \
             which with locks would be a deadlock; it is one of these";
@@ -669,28 +679,28 @@ facts! {
     ClippyNamesBorrows {}
         => "`cargo clippy` names each borrow that lives across an `.await` (await_holding_refcell_ref)";
     TaskIsReady { groups: Vec<(String, usize)>, spawned: String }
-        => "{}: the {TASK} spawned at {spawned} is ready to continue", words::groups(groups);
+        => "{}: the {task} spawned at {spawned} is ready to continue", words::groups(groups);
     TaskWaits { groups: Vec<(String, usize)>, spawned: String, waits_for: Option<String>, place: Option<String> }
-        => "{}: the {TASK} spawned at {spawned} {}",
+        => "{}: the {task} spawned at {spawned} {}",
             words::groups(groups), words::waits(waits_for.as_ref(), place.as_ref());
     MoreLeftOut { count: usize }
         => "and {count} more";
     ServersDeadlocked { servers: Vec<Incarnation> }
-        => "every {TASK} of {} waits for another one: none is ready, sleeps, or waits for a reply, and no timer runs \
+        => "every {task} of {} waits for another one: none is ready, sleeps, or waits for a reply, and no timer runs \
             that could start an election", words::list(servers);
     Blocked { server: Incarnation, task: String, place: String }
         => "{server}: {task} at {place}";
     NoticedBy { rule: String }
         => "noticed by: {rule}";
     NothingCanHappen { scenario: String }
-        => "the scenario `{scenario}` waits, but nothing can ever happen again: no {TASK} is ready and no timer runs";
+        => "the scenario `{scenario}` waits, but nothing can ever happen again: no {task} is ready and no timer runs";
     TaskSpins { spawned: String, waits_for: Option<String>, place: Option<String> }
-        => "it is the {TASK} spawned at {spawned}, which {} and lets no time pass",
+        => "it is the {task} spawned at {spawned}, which {} and lets no time pass",
             words::spins(waits_for.as_ref(), place.as_ref());
     LimitReached { limit: String, who: String }
         => "{} (limit {limit}, reached while {who} was running)", words::limit(limit);
     TasksSpawned { count: usize, place: String }
-        => "{count} {TASK}s were spawned at {place}";
+        => "{count} {task}s were spawned at {place}";
     CallsInFlight { count: usize, place: String }
         => "{count} calls in flight were made at {place}";
     StepTooLong { seconds: u64, is_processor_time: bool }
@@ -698,8 +708,8 @@ facts! {
             without `.await`, or a wait that blocks the thread", if *is_processor_time { "processor" } else { "real" };
     AtWork { who: Option<String>, spawned: Option<String>, steps: u64 }
         => "{} was running, {}, after {steps} steps", who.as_deref().unwrap_or("raftlab itself"),
-            spawned.as_ref().map_or_else(|| format!("in a call from outside of any {TASK}"),
-                |place| format!("in the {TASK} spawned at {place}"));
+            spawned.as_ref().map_or_else(|| format!("in a call from outside of any {task}"),
+                |place| format!("in the {task} spawned at {place}"));
 
     // Goroutines
 
@@ -789,12 +799,12 @@ facts! {
         => "all runs of this submission together have used {limit} of processor time; the remaining runs were not \
             played";
     ServiceMissing {}
-        => "this test needs a key/value service, but the submission has none: {}", how_to_add(".with_kv(…)");
+        => "this test needs a key/value service, but the submission has none: {}", terms.how_to_add(".with_kv(…)");
     ControllerMissing {}
-        => "this test needs a shard controller, but the submission has none: {}", how_to_add(".with_controller(…)");
+        => "this test needs a shard controller, but the submission has none: {}", terms.how_to_add(".with_controller(…)");
     ShardedServiceMissing {}
         => "this is a test of a sharded key/value service, and the submission has none: {}",
-            how_to_add(".with_controller(…).with_shards(…)");
+            terms.how_to_add(".with_controller(…).with_shards(…)");
     SnapshotsMissing {}
         => "this test needs snapshots, but the submission is for an edition without them";
     LabMissing { name: String }

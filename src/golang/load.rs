@@ -202,7 +202,7 @@ fn start(
 ) -> Result<Loaded, Trouble> {
     let mut program = Program::load(solution, part, &compiled, cache, usage, measured).map_err(Trouble::Engine)?;
     // An adapter says itself what its state and its messages mean.
-    if part.has_raft() && !solution.is_library() {
+    if part.has_raft() && !solution.has_adapter() {
         let record = calibrate(&program, compiled.names);
         let unused = record.catalogue.unused_names();
         if !unused.is_empty() {

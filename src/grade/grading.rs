@@ -29,7 +29,7 @@ use crate::sandbox::{Confinement, Gap};
 /// The most submissions for each worker that are built before they run. Workers wait for each other after each batch.
 const BATCH: usize = 8;
 
-/// Like [`grade_class`], with what the command line knows.
+/// Grades a class. Returns all grades, in the order of the submissions, and why grading ended.
 pub(crate) fn grade_with(
     class: &Arc<Class>,
     setup: &Setup,

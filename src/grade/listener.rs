@@ -7,7 +7,7 @@ use super::scores::score::Grade;
 use crate::runner::internal::{RunResult, StoreError};
 use crate::sandbox::Gap;
 
-/// Receives the progress of [`grade_class`](super::grade_class).
+/// Receives the progress of a grading.
 pub(crate) trait Listener {
     /// A build has finished. If it failed, `error` contains the reason.
     fn built(&mut self, name: &str, error: Option<&str>);

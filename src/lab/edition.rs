@@ -44,7 +44,6 @@ impl Services {
     }
 
     /// Returns how the labs are numbered with these services.
-    #[cfg(feature = "grade")]
     pub(crate) fn numbering(self) -> Edition {
         if self == Services::Of2023 { Edition::To2023 } else { Edition::From2024 }
     }

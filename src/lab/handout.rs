@@ -5,7 +5,7 @@
 //! brackets. A paragraph that begins with `*Go:*` or `*Rust:*` is only for readers of that language.
 
 use super::{Edition, Lab, Part, Services, Test};
-use crate::fact::in_language;
+use crate::fact::Terms;
 
 const EMBEDDED: [&str; 14] = [
     include_str!("../../labs/handout/2A.md"),
@@ -55,13 +55,13 @@ pub struct Section {
 }
 
 /// Returns all chapters, in the numbering of `edition`.
-pub fn handout(edition: Edition) -> Vec<Chapter> {
-    EMBEDDED.iter().map(|text| chapter(&edition.renumber(&for_reader(text.trim_start_matches("# "))))).collect()
+pub(crate) fn chapters_for(edition: Edition, terms: &Terms) -> Vec<Chapter> {
+    EMBEDDED.iter().map(|text| chapter(&edition.renumber(&for_reader(text.trim_start_matches("# "), terms)))).collect()
 }
 
 /// Returns all chapters for a lab that has these services.
-pub(crate) fn handout_of(edition: Edition, services: Services) -> Vec<Chapter> {
-    let (mut usual, texts) = (handout(edition), chapter(GO_LABS).sections);
+pub(crate) fn handout_of(edition: Edition, services: Services, terms: &Terms) -> Vec<Chapter> {
+    let (mut usual, texts) = (chapters_for(edition, terms), chapter(GO_LABS).sections);
     let last = usual.split_off(Lab::built_in(edition, Services::Of2023).parts.len());
     let of_part = |part: &Part| match part.tests.iter().any(|test| test.lab().is_go_only()) {
         true => Some(in_go(part, &texts)),
@@ -94,8 +94,8 @@ fn in_go(part: &Part, texts: &[Section]) -> Chapter {
     Chapter { name: part.name.clone(), title: part.title.clone(), text: introductions.join("\n\n"), sections }
 }
 
-fn for_reader(text: &str) -> String {
-    let (own, other) = (in_language("*Rust:* ", "*Go:* "), in_language("*Go:* ", "*Rust:* "));
+fn for_reader(text: &str, terms: &Terms) -> String {
+    let (own, other) = terms.choose(("*Rust:* ", "*Go:* "), ("*Go:* ", "*Rust:* "));
     let paragraphs = text.split("\n\n").filter(|paragraph| !paragraph.starts_with(other));
     paragraphs.map(|paragraph| paragraph.trim_start_matches(own)).collect::<Vec<_>>().join("\n\n")
 }
@@ -125,7 +125,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::lab::{Lab, Test, mistakes};
+    use crate::lab::{Lab, Test, handout, mistakes};
     use crate::oracle;
 
     /// Returns the labels that each section of a chapter must contain, once and in this order.

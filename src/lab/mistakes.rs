@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use super::{Edition, Lab, Services, Sign, TestInfo};
-use crate::fact::{Text, in_language};
+use crate::fact::{Terms, Text};
 
 /// A common mistake, and how to recognise it.
 #[derive(Debug, Deserialize)]
@@ -37,10 +37,10 @@ pub fn mistakes() -> &'static [Mistake] {
 }
 
 /// Returns the mistakes that a student can make in the lab and the edition of a test.
-pub(crate) fn mistakes_in(test: &TestInfo) -> impl Iterator<Item = &'static Mistake> {
+pub(crate) fn mistakes_in(test: &TestInfo, terms: &Terms) -> impl Iterator<Item = &'static Mistake> {
     let subject = subject_of(test);
     let (all, scopes) = &*MISTAKES;
-    all.iter().zip(scopes).filter(move |(_, scope)| scope.includes(subject)).map(|(mistake, _)| mistake)
+    all.iter().zip(scopes).filter(move |(_, scope)| scope.includes(subject, terms)).map(|(mistake, _)| mistake)
 }
 
 static MISTAKES: LazyLock<(Vec<Mistake>, Vec<Scope>)> = LazyLock::new(|| match toml::from_str(EMBEDDED) {
@@ -107,8 +107,8 @@ enum Editions {
 }
 
 impl Scope {
-    fn includes(&self, subject: Option<(LabKind, Editions)>) -> bool {
-        if self.language.as_ref().is_some_and(|language| language != in_language("rust", "go")) {
+    fn includes(&self, subject: Option<(LabKind, Editions)>, terms: &Terms) -> bool {
+        if self.language.as_ref().is_some_and(|language| language != terms.choose("rust", "go")) {
             return false;
         }
         let Some((lab, editions)) = subject else { return true };
@@ -149,7 +149,7 @@ mod tests {
     fn mistakes_belong_to_the_lab_and_the_edition() {
         let has = |services, name: &str, id: &str| {
             let test = Lab::built_in(Edition::From2024, services).tests().find(|test| test.info.name == name);
-            mistakes_in(&test.expect("the edition has this test").info).any(|mistake| mistake.id == id)
+            mistakes_in(&test.expect("the edition has this test").info, &Terms::Rust).any(|mistake| mistake.id == id)
         };
         assert!(has(Services::Of2024, "kv-basic", "no-duplicate-detection"));
         assert!(!has(Services::Since2025, "kv-basic", "no-duplicate-detection"));

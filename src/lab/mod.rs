@@ -9,6 +9,7 @@
 //! | `encoding` | Byte order marks |
 //! | `literal` | Where the characters of a string are in its file |
 //! | `texts` | Labs as text, for other processes |
+//! | `wording` | The language and the year of a report's reader |
 //! | `year` | The editions of the course, and their differences |
 //! | `edition` | Two of these differences: the numbering, and the labs around Raft |
 //! | `grading` | How tests are graded |
@@ -38,6 +39,7 @@ mod sign;
 mod test;
 mod texts;
 #[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only builds of Go need some differences"))]
+mod wording;
 mod year;
 
 pub use edition::Edition;
@@ -46,8 +48,8 @@ pub(crate) use encoding::{read_text, utf8};
 pub use file::LabError;
 pub(crate) use file::Source;
 pub use grading::{Conditions, Credit, Grading, Inspection, Points, Seeds, UnsafeCode, Visibility};
-pub(crate) use handout::handout_of;
-pub use handout::{Chapter, Section, handout};
+pub use handout::{Chapter, Section};
+pub(crate) use handout::{chapters_for, handout_of};
 pub(crate) use mistakes::mistakes_in;
 pub use mistakes::{Mistake, mistakes};
 #[cfg(feature = "grade")]
@@ -57,4 +59,7 @@ pub use select::SelectError;
 pub use sign::Sign;
 pub use test::{Lab, Part, Test, TestInfo};
 pub use texts::LabTexts;
+pub(crate) use wording::Wording;
 pub(crate) use year::{Change, Mark, Year};
+
+pub use crate::compat::handout;

@@ -459,6 +459,6 @@ impl<O: Oracle> History<O> {
 /// Asserts that one sentence of the evidence contains `text`.
 #[track_caller]
 pub(super) fn assert_says(violation: &Violation, text: &str) {
-    let sentences: Vec<String> = violation.evidence.iter().map(ToString::to_string).collect();
+    let sentences = crate::fact::internal::sentences(&violation.evidence);
     assert!(sentences.iter().any(|sentence| sentence.contains(text)), "{}", format_args!("{sentences:#?}"));
 }

@@ -1,6 +1,6 @@
 //! The description of a rule: its name, source, needs and severity.
 
-use crate::fact::in_language;
+use crate::fact::Terms;
 
 /// A rule that can be checked in every run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -65,7 +65,7 @@ impl Needs {
     }
 
     /// Returns what an implementation must provide, in words, or none if the rule needs nothing.
-    pub fn in_words(self) -> Option<&'static str> {
+    pub(crate) fn in_terms(self, terms: &Terms) -> Option<&'static str> {
         let (rust, go) = match self {
             Needs::Nothing => return None,
             Needs::Descriptions => {
@@ -77,6 +77,6 @@ impl Needs {
                 ("`Raft::inspect` with `Inspect::saved`, and descriptions", "saved state that raftlab recognises")
             }
         };
-        Some(in_language(rust, go))
+        Some(terms.choose(rust, go))
     }
 }

@@ -3,6 +3,7 @@
 use super::rules::go::goroutines::LOOP_AFTER_KILL;
 use super::{Needs, Rule};
 use crate::base::Profile;
+use crate::fact::Terms;
 use crate::trace::internal::{Description, Event, ReplyDescription, Variables};
 
 /// What an implementation has shown, in one run or in many runs.
@@ -108,18 +109,20 @@ impl Shown {
     }
 
     /// Returns what a rule lacks, in words, or none if it could be checked.
-    pub(crate) fn lack_of(self, rule: &Rule, profile: Profile) -> Option<String> {
+    pub(crate) fn lack_of(self, rule: &Rule, profile: Profile, terms: &Terms) -> Option<String> {
         let is_for_students = super::properties(rule.name).is_some_and(|properties| properties.is_for_students);
         if !profile.has_course_interface && (is_for_students || rule.name == LOOP_AFTER_KILL) {
             return Some("the course's interface and budgets".to_owned());
         }
         let reads = super::properties(rule.name).map_or(Variables::NONE, |properties| properties.reads);
         let unknown = self.unknown.among(reads).names();
-        self.lacks(rule.needs).map(str::to_owned).or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
+        self.lacks(rule.needs, terms)
+            .map(str::to_owned)
+            .or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }
 
     /// Returns what a rule with these needs lacks, in words, or none if it could be checked.
-    pub(crate) fn lacks(self, needs: Needs) -> Option<&'static str> {
+    pub(crate) fn lacks(self, needs: Needs, terms: &Terms) -> Option<&'static str> {
         if self.meets(needs) {
             return None;
         }
@@ -128,7 +131,7 @@ impl Shown {
             Needs::SavedState if self.meets(Needs::Inspection) && !self.saves => {
                 Some("saved state, which the labs require from part C on")
             }
-            _ => needs.in_words(),
+            _ => needs.in_terms(terms),
         }
     }
 }
@@ -139,25 +142,26 @@ mod tests {
 
     #[test]
     fn rules_apply_if_their_needs_are_met() {
+        let (rust, course) = (&Terms::Rust, Profile::COURSE);
         let given = Shown { requests: true, replies: true, inspection: true, ..Shown::watched() };
         assert!(given.meets(Needs::Nothing) && given.meets(Needs::Descriptions) && given.meets(Needs::Inspection));
         assert!(!given.meets(Needs::SavedState));
-        assert_eq!(given.lacks(Needs::Inspection), None);
-        assert!(given.lacks(Needs::SavedState).is_some_and(|lack| lack.contains("part C")), "nothing was saved");
-        assert_eq!(Shown { saves: true, ..given }.lacks(Needs::SavedState), Needs::SavedState.in_words());
-        assert_eq!(Shown::watched().lacks(Needs::SavedState), Needs::SavedState.in_words(), "more is missing");
-        assert!(given.or(Shown { saved: true, ..Shown::watched() }, Profile::COURSE).meets(Needs::SavedState));
+        assert_eq!(given.lacks(Needs::Inspection, rust), None);
+        assert!(given.lacks(Needs::SavedState, rust).is_some_and(|lack| lack.contains("part C")), "nothing was saved");
+        assert_eq!(Shown { saves: true, ..given }.lacks(Needs::SavedState, rust), Needs::SavedState.in_words());
+        assert_eq!(Shown::watched().lacks(Needs::SavedState, rust), Needs::SavedState.in_words(), "more is missing");
+        assert!(given.or(Shown { saved: true, ..Shown::watched() }, course).meets(Needs::SavedState));
         assert!(!Shown { replies: false, ..given }.meets(Needs::Inspection), "inspection alone shows no messages");
         assert!(!Shown::default().meets(Needs::Nothing), "nobody watched");
         assert!(
-            Shown::default().or(Shown::without_raft(), Profile::COURSE).meets(Needs::SavedState),
+            Shown::default().or(Shown::without_raft(), course).meets(Needs::SavedState),
             "there was nothing to show"
         );
         assert!(
-            !Shown::watched().or(Shown::without_raft(), Profile::COURSE).meets(Needs::Inspection),
+            !Shown::watched().or(Shown::without_raft(), course).meets(Needs::Inspection),
             "another run has had a Raft"
         );
         assert!(given.meets(Needs::Shards), "there was no sharded service");
-        assert_eq!(given.or(given.in_groups(true), Profile::COURSE).lacks(Needs::Shards), Needs::Shards.in_words());
+        assert_eq!(given.or(given.in_groups(true), course).lacks(Needs::Shards, rust), Needs::Shards.in_words());
     }
 }

@@ -9,8 +9,8 @@ use super::likely::supported;
 use super::snippet::{other_location, position, snippet};
 use super::units::{count, percent};
 use crate::cluster::Circumstances;
-use crate::fact::internal::{Fact, sentences};
-use crate::lab::{Edition, Mistake};
+use crate::fact::internal::Fact;
+use crate::lab::{Mistake, Wording};
 use crate::oracle::rule_named;
 use crate::runner::internal::{
     Explanation, Finding, Found, Location, RunResult, Search, failure_rate_upper_95, loss_behind,
@@ -67,8 +67,6 @@ pub(crate) struct Description<'a> {
     pub(crate) mistakes: Vec<&'a Mistake>,
     /// Whether the reader must not learn the run's seed.
     pub(crate) is_secret: bool,
-    /// How the reader numbers the labs.
-    pub(crate) numbering: Edition,
 }
 
 impl<'a> Description<'a> {
@@ -88,7 +86,6 @@ impl<'a> Description<'a> {
             explanation: None,
             mistakes: vec![],
             is_secret: false,
-            numbering: Edition::To2023,
         }
     }
 
@@ -167,19 +164,19 @@ impl<'a> Description<'a> {
         lines.labelled(Need::First, "causes", self.leads_to.clone());
         lines.labelled(Need::OnlyFull, "rate", self.rate());
         lines.labelled(Need::First, "note", self.not_demanded_yet());
-        self.others.iter().for_each(|other| lines.add(Need::OnlyFull, &beside(other)));
+        self.others.iter().for_each(|other| lines.add(Need::OnlyFull, &beside(other, &result.wording.terms)));
         if let Some(explanation) = self.explanation {
-            lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations));
+            lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations, &result.wording.terms));
         }
         // The usual mistakes are those of students with the course's interface.
         if result.run.profile.has_course_interface {
             lines.labelled(Need::Second, "hint", self.hint(detail));
-            lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes));
+            lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes, &result.wording));
         }
         lines.labelled(
             Need::Third,
             "paper",
-            rule_named(&finding.rule).map(|rule| format!("{}: {}", self.numbering.renumber(rule.source), rule.says)),
+            rule_named(&finding.rule).map(|rule| format!("{}: {}", result.wording.cite(rule.source), rule.says)),
         );
         lines.labelled(Need::Third, "trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
         lines.labelled(Need::Always, "repeat", (!self.is_secret).then(|| replay.of_run(result)));
@@ -212,15 +209,16 @@ impl<'a> Description<'a> {
 
     /// Adds the evidence. A short description leaves out what the locations say, and most of a long text.
     fn add_evidence(&self, lines: &mut Lines, detail: Detail) {
+        let terms = &self.result.wording.terms;
         let is_said = |fact: &&Fact| {
             self.locations.iter().take(2).any(|shown| match fact {
                 Fact::DataRace { .. } => true,
                 Fact::Accessed { place, encodes: false, .. } => shown.place() == *place,
-                _ => shown.says == fact.to_string(),
+                _ => shown.says == fact.text(terms),
             })
         };
         let facts = self.finding.evidence.iter().filter(|fact| detail == Detail::Full || !is_said(fact));
-        let text = sentences(&facts.cloned().collect::<Vec<Fact>>()).join("\n");
+        let text = facts.map(|fact| fact.text(terms)).collect::<Vec<_>>().join("\n");
         let needs =
             [Need::First, Need::First, Need::Second, Need::Second].into_iter().chain(std::iter::repeat(Need::Third));
         let labels = std::iter::once("seen").chain(std::iter::repeat(""));
@@ -252,13 +250,15 @@ impl<'a> Description<'a> {
     }
 
     fn hint(&self, detail: Detail) -> Option<String> {
+        let terms = &self.result.wording.terms;
         let is_error = self.finding.severity_in(&self.result.test).is_error();
         let behind = loss_behind(&self.result.run, self.finding).filter(|_| is_error).unwrap_or(self.finding);
         // A line of the student says more than a guess among several mistakes.
-        let is_needed = self.locations.is_empty() || super::internal::likely(behind, &self.result.test).len() == 1;
-        let Mistake { title, id, look, .. } = supported(behind, &self.result.test).filter(|_| is_needed)?;
+        let is_needed =
+            self.locations.is_empty() || super::internal::likely(behind, &self.result.test, terms).len() == 1;
+        let Mistake { title, id, look, .. } = supported(behind, &self.result.test, terms).filter(|_| is_needed)?;
         let is_listed = detail == Detail::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
-        (!is_listed).then(|| format!("{title} ({id}); look {look}"))
+        (!is_listed).then(|| format!("{} ({id}); look {}", terms.fill(title), terms.fill(look)))
     }
 }
 
@@ -277,13 +277,16 @@ impl Lines {
     }
 }
 
-pub(crate) fn usual_mistakes(mistakes: &[&Mistake]) -> String {
+pub(crate) fn usual_mistakes(mistakes: &[&Mistake], wording: &Wording) -> String {
     let mut text = String::new();
     if !mistakes.is_empty() {
         text += &format!("  {}\n", "usually this is".cyan());
     }
     for Mistake { id, title, paper, look, .. } in mistakes.iter().take(MISTAKES) {
-        text += &format!("    {} ({id})\n      look    {look}\n      paper   {paper}\n", title.to_string().bold());
+        let title = wording.terms.fill(title).bold();
+        let look = wording.cite(&wording.terms.fill(look));
+        let paper = wording.cite(paper);
+        text += &format!("    {title} ({id})\n      look    {look}\n      paper   {paper}\n");
     }
     text
 }

@@ -6,11 +6,17 @@ use colored::Colorize as _;
 
 use super::finding::beside;
 use super::units::count;
+use crate::fact::Terms;
 use crate::runner::internal::{Explanation, Finding, Inevitable, LastLines, Later, Location};
 
 /// Formats an explanation: the contradicting events, the state of every server, and the last events of each. The
 /// lines are indented like those of a failure's block.
-pub(super) fn explanation_text(explanation: &Explanation, finding: &Finding, locations: &[Location]) -> String {
+pub(super) fn explanation_text(
+    explanation: &Explanation,
+    finding: &Finding,
+    locations: &[Location],
+    terms: &Terms,
+) -> String {
     let Explanation { cited, scene, tester, servers, otherwise, later, inevitable } = explanation;
     let mut text = String::new();
     if let Some(outcome) = otherwise {
@@ -32,18 +38,18 @@ pub(super) fn explanation_text(explanation: &Explanation, finding: &Finding, loc
     }
     section(&mut text, "in the trace", cited.iter().map(String::as_str));
     let at = scene.instant();
-    let takes_part = |line: &str| finding.servers.iter().any(|server| line.starts_with(&format!("{server}.")));
-    let standings = scene.to_string();
-    let standings: Vec<String> = standings
-        .lines()
-        .map(|line| if takes_part(line) { line.bold().to_string() } else { line.to_owned() })
-        .collect();
+    let mut standings: Vec<String> = scene.to_string().lines().map(str::to_owned).collect();
+    for (line, state) in standings.iter_mut().zip(scene.servers()) {
+        if finding.servers.contains(&state.server.server) {
+            *line = line.bold().to_string();
+        }
+    }
     section(&mut text, &format!("servers at {at}"), standings.iter().map(String::as_str));
     last_lines(&mut text, "the tester", tester, cited);
     for (server, lines) in servers {
         last_lines(&mut text, &server.to_string(), lines, cited);
     }
-    text + &later.as_ref().map_or_else(String::new, played_on)
+    text + &later.as_ref().map_or_else(String::new, |later| played_on(later, terms))
 }
 
 /// Says since when the run had to fail.
@@ -57,13 +63,14 @@ pub(super) fn inevitable_text(inevitable: &Inevitable) -> String {
 }
 
 /// Describes how the run would have continued.
-fn played_on(later: &Later) -> String {
+fn played_on(later: &Later, terms: &Terms) -> String {
     let checks = match later.checks_met {
         Some(true) => "the test's own checks pass",
         Some(false) => "the test's own checks fail",
         None => "the test does not end",
     };
-    let findings: String = later.findings.iter().filter(|finding| !finding.is_race()).map(beside).collect();
+    let findings: String =
+        later.findings.iter().filter(|finding| !finding.is_race()).map(|finding| beside(finding, terms)).collect();
     format!("  {} {checks}\n{findings}", "played on,".cyan())
 }
 
@@ -110,7 +117,7 @@ mod tests {
             inevitable: Some(Inevitable::Since { at: Instant::START, lines: vec!["one".to_owned()] }),
         };
         let outcome = Outcome::named("failed", Some(finding())).expect("there is such an outcome");
-        let text = explanation_text(&explanation, outcome.finding().expect("it failed"), &[]);
+        let text = explanation_text(&explanation, outcome.finding().expect("it failed"), &[], &Terms::Rust);
         let text = crate::report::plain::plain(&text);
         let expected = "  inevitable since 000.000000\n    one\n  in the trace\n    two\n  servers at 000.005000\n    S0.0  not started yet\n    \
                         S1.1  unknown    cut off  applied 0\n  last of S1\n    one\n    … and 3 lines about heartbeats\n";

@@ -26,7 +26,8 @@ pub(crate) fn located_block(
     replay: &ReplayCommand,
 ) -> String {
     let Some(run) = of_run(result, locations) else { return String::new() };
-    Description { explanation, mistakes: likely(run.finding, &result.test), ..run }.text(Detail::Full, replay)
+    Description { explanation, mistakes: likely(run.finding, &result.test, &result.wording.terms), ..run }
+        .text(Detail::Full, replay)
 }
 
 /// Describes a failed run in one line.

@@ -4,21 +4,21 @@ use std::fmt::Write as _;
 
 use colored::Colorize as _;
 
-use crate::fact::internal::{Fact, sentences};
+use crate::fact::internal::{Fact, Terms};
 use crate::runner::internal::Finding;
 
 /// Returns the rule, the time and the servers, followed by the evidence.
-pub(super) fn contradiction(finding: &Finding) -> String {
+pub(super) fn contradiction(finding: &Finding, terms: &Terms) -> String {
     let mut text = format!("  {}\n", rule_line(finding));
-    for sentence in sentences(&finding.evidence) {
+    for sentence in terms.sentences(&finding.evidence) {
         let _ = writeln!(text, "    {}", sentence);
     }
     text
 }
 
 /// Describes a finding that is not the reason why the run failed.
-pub(crate) fn beside(finding: &Finding) -> String {
-    let text = contradiction(finding);
+pub(crate) fn beside(finding: &Finding, terms: &Terms) -> String {
+    let text = contradiction(finding, terms);
     format!("  {} {}", format!("{}:", finding.severity().name()).yellow(), text.trim_start())
 }
 

@@ -103,12 +103,20 @@ mod tests {
         let lab = Lab::course(Edition::To2023);
         let test = lab.tests().next().expect("there are tests").info.clone();
         let run = Run::given_up(Patience::RealTime(Duration::from_secs(1)), &Beat::default());
-        let result = RunResult { test, iteration: 1, seed: Seed(0x5eed), run, cpu: Duration::ZERO, trace: None };
+        let result = RunResult {
+            test,
+            iteration: 1,
+            seed: Seed(0x5eed),
+            run,
+            cpu: Duration::ZERO,
+            trace: None,
+            wording: Default::default(),
+        };
         let command = ReplayCommand::new("raftlab", &["--lab".to_owned(), "my lab's.toml".to_owned()]);
         assert_eq!(
-            command.of(&result),
+            command.of_run(&result),
             r"raftlab replay --lab 'my lab'\''s.toml' 2A/initial-election --seed 0x0000000000005eed"
         );
-        assert_eq!(command.view_of_run(&result), command.of(&result).replacen("replay", "view", 1));
+        assert_eq!(command.view_of_run(&result), command.of_run(&result).replacen("replay", "view", 1));
     }
 }

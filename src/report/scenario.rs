@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use super::likely::likely;
 use super::units::count;
 use crate::base::Seed;
-use crate::fact::internal::{Fact, sentences};
-use crate::lab::{Test, TestInfo};
+use crate::fact::internal::Fact;
+use crate::lab::{Test, TestInfo, Wording};
 use crate::oracle::rules;
 use crate::runner::internal::{FailedSteps, Finding, Milestone, Run, Story};
 
@@ -31,6 +31,7 @@ pub(crate) struct Origin<'a> {
     pub(crate) seed: Seed,
     /// The run itself.
     pub(crate) run: &'a Run,
+    pub(crate) wording: Wording,
 }
 
 /// Returns the name of the test for a finding: that of the rule, with hyphens.
@@ -43,7 +44,7 @@ pub(crate) fn scenario_name(finding: &Finding) -> String {
 pub(crate) fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) -> String {
     let Some(finding) = found.run.outcome.finding() else { return String::new() };
     let mut text = explained(finding, origin);
-    let Origin { test, seed, run } = origin;
+    let Origin { test, seed, run, .. } = origin;
     let (before, after) = (count(run.events, "event"), found.run.events);
     comment(&mut text, &format!("Shrunk from {}, seed {seed}: {before} before, {after} now.", test.path()), "");
     if !finding.severity().is_error() {
@@ -96,15 +97,19 @@ fn explained(finding: &Finding, origin: &Origin<'_>) -> String {
     comment(&mut text, &format!("This fails: {}.{demand}", finding.rule), "");
     let facts = finding.evidence.iter().filter(|fact| !matches!(fact, Fact::InStep { .. }));
     let facts: Vec<Fact> = facts.take(FACTS).cloned().collect();
-    for sentence in sentences(&facts) {
+    for sentence in origin.wording.terms.sentences(&facts) {
         comment(&mut text, &sentence, "  ");
     }
-    let mistakes = if origin.run.profile.has_course_interface { likely(finding, origin.test) } else { vec![] };
+    let mistakes = if origin.run.profile.has_course_interface {
+        likely(finding, origin.test, &origin.wording.terms)
+    } else {
+        vec![]
+    };
     if !mistakes.is_empty() {
         comment(&mut text, "Usual causes, which `raftlab explain` describes:", "");
     }
     for mistake in mistakes.into_iter().take(MISTAKES) {
-        comment(&mut text, &format!("{} ({})", mistake.title, mistake.id), "  ");
+        comment(&mut text, &format!("{} ({})", origin.wording.terms.fill(&mistake.title), mistake.id), "  ");
     }
     text.push_str("#\n");
     text

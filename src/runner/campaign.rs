@@ -8,7 +8,7 @@ use super::run::config::RunConfig;
 use super::run::run_result::Run;
 use super::slice::Slice;
 use crate::base::Seed;
-use crate::lab::{Test, TestInfo};
+use crate::lab::{Test, TestInfo, Wording};
 
 /// What to play, and how.
 pub(crate) struct CampaignSpec {
@@ -63,4 +63,6 @@ pub(crate) struct RunResult {
     pub(crate) cpu: Duration,
     /// Path of its trace, if it wrote one.
     pub(crate) trace: Option<PathBuf>,
+    /// How reports speak about it.
+    pub(crate) wording: Wording,
 }

@@ -47,6 +47,18 @@ const WITHOUT_CIRCLES: &[&str] = &[
     "cluster/services/",
     "cluster/slowdown.rs",
     "cluster/stalls.rs",
+    "cluster/checking.rs",
+    "cluster/checks.rs",
+    "cluster/factory.rs",
+    "cluster/failure.rs",
+    "cluster/faults.rs",
+    "fact/",
+    "oracle/measured.rs",
+    "oracle/shown.rs",
+    "oracle/watch.rs",
+    "runner/results/",
+    "runner/storage/",
+    "trace/",
     "workflow/campaign/",
 ];
 
@@ -85,9 +97,10 @@ fn listed_files_form_no_circle() {
 
 #[test]
 fn compat_is_only_exported() {
-    // The released field `Solution::edition` has this type.
+    // The released fields `Solution::edition` and `Failure::evidence` have these types.
     let is_released_field = |mention: &Mention| {
-        mention.file == "golang/find/solution.rs" && mention.path.last().is_some_and(|name| name == "Edition")
+        let name = mention.path.last().map_or("", String::as_str);
+        matches!((&*mention.file, name), ("golang/find/solution.rs", "Edition") | ("cluster/failure.rs", "Fact"))
     };
     assert_none("uses of compat", uses_of_compat(&RAFTLAB).filter(|mention| !is_released_field(mention)));
 }

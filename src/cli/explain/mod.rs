@@ -7,7 +7,7 @@ mod topic;
 use std::io::{self, IsTerminal as _};
 
 use super::args::{ColorChoice, ExplainArgs};
-use crate::fact::speak_go;
+use crate::fact::Terms;
 use crate::golang::Solution;
 use crate::lab::Year;
 use crate::workflow::campaign::solution::solution;
@@ -24,15 +24,12 @@ const WIDTH_MAX: usize = 100;
 
 pub(super) fn run(args: &ExplainArgs, color: ColorChoice) -> Result<Exit, Failed> {
     let solution = solution(&SubjectArgs::default()).ok().flatten();
-    if solution.is_some() {
-        speak_go(&[]);
-    }
+    let terms = if solution.is_some() { Terms::go(&[]) } else { Terms::Rust };
     let page = Page { width: width(), styled: crate::cli::colour::colours_stdout(color) };
     let services =
         solution.as_ref().map(Solution::surroundings).or(args.edition.map(Year::services)).unwrap_or_default();
-    let year =
-        args.edition.or_else(|| solution.or_else(|| Solution::find(".".as_ref())).map(|solution| solution.year()));
-    let topics = Topics::of(year.map(Year::numbering).unwrap_or_default(), services);
+    let own = || solution.or_else(|| Solution::find(".".as_ref())).map(|solution| solution.numbering());
+    let topics = Topics::of(args.edition.map(Year::numbering).or_else(own).unwrap_or_default(), services, terms);
     let markdown = match &args.name[..] {
         [] => index::markdown(&topics),
         words => topics.named(&words.join(" ")).map_err(Failed::usage)?,

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use crate::lab::{Chapter, Edition, Lab, Mistake, Section, Services, handout_of, mistakes};
+use crate::fact::Terms;
+use crate::lab::{Chapter, Edition, Lab, Mistake, Section, Services, Wording, handout_of, mistakes};
 use crate::scenario::{Script, guide};
 
 /// Minimum similarity of a known name that is suggested for an unknown one.
@@ -12,7 +13,7 @@ const SUGGESTIONS: usize = 3;
 
 /// All topics. Their parts are numbered as in one edition.
 pub(super) struct Topics {
-    edition: Edition,
+    wording: Wording,
     pub(super) chapters: Vec<Chapter>,
     lab: Lab,
 }
@@ -26,8 +27,10 @@ enum Topic<'a> {
 
 impl Topics {
     /// Returns the handout and the mistakes. Parts are numbered as in `edition`.
-    pub(super) fn of(edition: Edition, services: Services) -> Topics {
-        Topics { edition, chapters: handout_of(edition, services), lab: Lab::built_in(edition, services).clone() }
+    pub(super) fn of(edition: Edition, services: Services, terms: Terms) -> Topics {
+        let chapters = handout_of(edition, services, &terms);
+        let wording = Wording { terms, labs: Some(services.numbered(edition)) };
+        Topics { wording, chapters, lab: Lab::built_in(edition, services).clone() }
     }
 
     /// Returns the texts of all topics with this name, in Markdown. There can be several, such as a rule and a test.
@@ -37,7 +40,7 @@ impl Topics {
     pub(super) fn named(&self, name: &str) -> Result<String, String> {
         let wanted = plain(name);
         match wanted.as_str() {
-            "mistakes" => return Ok(all_mistakes()),
+            "mistakes" => return Ok(all_mistakes(&self.wording.terms)),
             "steps" => return Ok(guide()),
             _ => {}
         }
@@ -78,7 +81,7 @@ impl Topics {
             Topic::Section(chapter, Section { name, text, .. }) => {
                 format!("### {}{name}\n\n{text}{}", kind(chapter), self.steps(name))
             }
-            Topic::Mistake(mistake) => self.edition.renumber(&mistake_text(mistake)).into_owned(),
+            Topic::Mistake(mistake) => self.wording.cite(&mistake_text(mistake, &self.wording.terms)),
         }
     }
 
@@ -126,10 +129,10 @@ fn kind(chapter: &Chapter) -> &'static str {
 }
 
 /// Returns all mistakes with their titles.
-fn all_mistakes() -> String {
+fn all_mistakes(terms: &Terms) -> String {
     let mut markdown = "## Mistakes\n\nThe most frequent ones come first.\n".to_owned();
     for Mistake { id, title, .. } in mistakes() {
-        let _ = write!(markdown, "\n- `{id}`: {title}");
+        let _ = write!(markdown, "\n- `{id}`: {}", terms.fill(title));
     }
     markdown
 }
@@ -146,8 +149,9 @@ fn chapter_text(chapter: &Chapter) -> String {
     markdown
 }
 
-fn mistake_text(mistake: &Mistake) -> String {
+fn mistake_text(mistake: &Mistake, terms: &Terms) -> String {
     let Mistake { id, title, wrong, paper, look, signs } = mistake;
+    let [title, wrong, look] = [title, wrong, look].map(|text| terms.fill(text));
     let mut rules: Vec<&str> = Vec::new();
     for sign in signs {
         if !rules.contains(&sign.rule.as_str()) {
@@ -158,8 +162,8 @@ fn mistake_text(mistake: &Mistake) -> String {
     format!(
         "### mistake: {id}\n\n**{}.** {wrong}\n\n**To read again.** {paper}.\n\n**Where to look.** {}.\n\n\
          **Usually found by.** {}.",
-        sentence(&title.to_string()),
-        sentence(&look.to_string()),
+        sentence(&title),
+        sentence(&look),
         rules.join(", ")
     )
 }
@@ -175,7 +179,9 @@ mod tests {
     use super::*;
 
     fn explained(name: &str) -> String {
-        Topics::of(Edition::To2023, Services::Of2023).named(name).expect("it can be explained")
+        Topics::of(Edition::To2023, Services::Of2023, crate::fact::Terms::Rust)
+            .named(name)
+            .expect("it can be explained")
     }
 
     #[test]
@@ -209,7 +215,7 @@ mod tests {
 
     #[test]
     fn every_rule_of_a_known_mistake_can_be_explained() {
-        let topics = Topics::of(Edition::To2023, Services::Of2023);
+        let topics = Topics::of(Edition::To2023, Services::Of2023, crate::fact::Terms::Rust);
         for rule in mistakes().iter().flat_map(|mistake| &mistake.signs).map(|sign| &sign.rule) {
             assert!(topics.named(rule).is_ok(), "{rule}");
         }
@@ -217,7 +223,7 @@ mod tests {
 
     #[test]
     fn edition_determines_the_lab_numbers() {
-        let topics = Topics::of(Edition::From2024, Services::Of2023);
+        let topics = Topics::of(Edition::From2024, Services::Of2023, crate::fact::Terms::Rust);
         for name in ["3C/persist1", "persist1", "TestPersist13C"] {
             assert!(topics.named(name).expect("it is there").starts_with("### 3C/persist1\n"), "{name}");
         }
@@ -227,8 +233,11 @@ mod tests {
 
     #[test]
     fn an_unknown_name_suggests_the_nearest() {
-        let error =
-            |name| Topics::of(Edition::To2023, Services::Of2023).named(name).expect_err("there is no such thing");
+        let error = |name| {
+            Topics::of(Edition::To2023, Services::Of2023, crate::fact::Terms::Rust)
+                .named(name)
+                .expect_err("there is no such thing")
+        };
         assert!(
             error("vote-not-persistd").contains("did you mean `vote-not-persisted`"),
             "{}",

@@ -6,7 +6,6 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::args::MergeArgs;
-use crate::fact::speak_go;
 use crate::grade::internal::{Grade, GradeError, grade_with};
 use crate::runner::{Ending, StoreError};
 use crate::workflow::error::{Exit, Failed};
@@ -46,9 +45,6 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut files = Files::of_class(args, folder, &labs, &intake, earlier.grades, earlier.is_rescored)?;
     let _lease = place::lease(args)?;
     tools::provide(args, &mut class, &mut intake)?;
-    if class.library.is_none() {
-        speak_go(&[]);
-    }
     files.begin(&intake)?;
     let (class, interrupted) = (Arc::new(class), stop_on_ctrl_c()?);
     let diagrams = diagrams::Diagrams::new(&files, Progress::wanted_by(args));

@@ -4,7 +4,7 @@ use super::puppet::{S0, S1, S2, accept, apply, deliver, follow, lead, millis, no
 use crate::api::ApplyMsg;
 use crate::base::{Command, ServerId};
 use crate::cluster::Retry;
-use crate::fact::internal::sentences;
+use crate::fact::sentences;
 
 fn number(value: u64) -> Command {
     Command::integer(value)

@@ -7,7 +7,7 @@ use super::puppet::{
 use crate::api::{ApplyMsg, Bytes};
 use crate::base::{Command, Index, ServerId};
 use crate::cluster::{Cluster, Setup};
-use crate::fact::internal::sentences;
+use crate::fact::sentences;
 
 /// Waits for 100 ms. A run with a wrong apply must end within this time.
 async fn must_end(t: &Cluster) {

@@ -8,7 +8,7 @@ use super::puppet_kv::{seen, setup, setup_without_raft, take_snapshot};
 use crate::api::ApplyMsg;
 use crate::base::{Alive, Incarnation, Seed, ServerId};
 use crate::cluster::{Client, Cluster, Setup};
-use crate::fact::internal::sentences;
+use crate::fact::sentences;
 use crate::net::Messages;
 
 const ALL: [ServerId; 3] = [S0, S1, S2];

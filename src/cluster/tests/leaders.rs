@@ -2,7 +2,7 @@
 
 use super::puppet::{S0, S1, S2, follow, lead, millis, now, play, setup};
 use crate::base::ServerId;
-use crate::fact::internal::sentences;
+use crate::fact::sentences;
 
 #[test]
 fn first_leader_check_is_after_450_to_549_ms() {

@@ -8,6 +8,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::kinds::Fact;
 use super::view::{View, owned};
+use super::wording::terms;
+pub use super::wording::{in_language, speak_go};
 use crate::base::ServerId;
 use crate::cluster::{Cluster, Step};
 use crate::fact::{References, Value, internal as own};
@@ -59,7 +61,7 @@ impl Fact {
 
 impl fmt::Display for Fact {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(&self.own(), f)
+        f.write_str(&self.own().text(&terms()))
     }
 }
 

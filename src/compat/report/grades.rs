@@ -7,7 +7,7 @@ use crate::grade::{self, Grade};
 use crate::report::{ClassroomContext, Gradebook, ReplayCommand, Row, internal as own};
 
 fn gradebook(grades: &[grade::internal::Grade]) -> Gradebook<'_> {
-    let row = |grade| Row { grade, students: vec![], is_late: false, is_go: false, diagrams: vec![] };
+    let row = |grade| Row { grade, students: vec![], is_late: false, diagrams: vec![] };
     Gradebook { rows: grades.iter().map(row).collect(), absent: vec![] }
 }
 

@@ -4,6 +4,7 @@ use colored::Colorize as _;
 
 use crate::base::Seed;
 use crate::compat::view::View;
+use crate::compat::wording::{terms, wording};
 use crate::lab::{Mistake, TestInfo};
 use crate::report::description::{Description, Detail, Frequency, circumstances};
 use crate::report::failure::{frequency, of_run};
@@ -42,7 +43,7 @@ pub fn group_block(
     let shortest = group.shortest.own();
     let Some(run) = of_run(&shortest, summary.locations_of(&group.shortest)) else { return String::new() };
     let frequency = Some(frequency(group.count, &group.tests, &summary.own()));
-    let mistakes = own::likely(run.finding, &shortest.test);
+    let mistakes = own::likely(run.finding, &shortest.test, &shortest.wording.terms);
     let explanation = explanation.map(Explanation::own);
     Description { frequency, explanation: explanation.as_ref(), mistakes, ..run }.text(Detail::Full, replay)
 }
@@ -54,7 +55,7 @@ pub fn warning_block(broken: &BrokenRule, summary: &Summary, replay: &ReplayComm
     let finding = broken.finding.own();
     let rule = Description::of(&first, &finding, summary.locations_for(&first, &finding));
     let frequency = Some(frequency(broken.runs, &broken.tests, &summary));
-    Description { frequency, mistakes: own::likely(&finding, &first.test), ..rule }.text(Detail::Full, replay)
+    Description { frequency, mistakes: own::likely(&finding, &first.test, &terms()), ..rule }.text(Detail::Full, replay)
 }
 
 /// Like [`failure_block`], but also explains the failure and names likely mistakes.
@@ -73,19 +74,19 @@ pub fn group_line(group: &Group, summary: &Summary) -> String {
 
 /// Describes a finding that is not the reason why the run failed.
 pub fn beside(finding: &Finding) -> String {
-    own::beside(&finding.own())
+    own::beside(&finding.own(), &terms())
 }
 
 /// Returns the mistakes that usually cause this finding in this test. The most likely one comes first. Equally likely
 /// ones are in the order of `labs/mistakes.toml`.
 pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
-    own::likely(&finding.own(), test)
+    own::likely(&finding.own(), test, &terms())
 }
 
 /// Returns the most likely mistake if it is the only one that causes this finding, or if the facts of the evidence
 /// indicate it clearly more than any other.
 pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
-    own::supported(&finding.own(), test)
+    own::supported(&finding.own(), test, &terms())
 }
 
 /// The run from which a search began.
@@ -103,7 +104,7 @@ pub fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) ->
     own::scenario_file(
         &found.own(),
         story,
-        &own::Origin { test: origin.test, seed: origin.seed, run: &origin.run.own() },
+        &own::Origin { test: origin.test, seed: origin.seed, run: &origin.run.own(), wording: wording(origin.test) },
     )
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 use crate::base::{Instant, Seed, ServerId};
 use crate::cluster::{Circumstances, Failure, Figures};
 use crate::compat::view::{View, view};
+use crate::compat::wording::wording;
 use crate::fact::Fact;
 use crate::lab::TestInfo;
 use crate::oracle::{Severity, Shown, Violation};
@@ -258,8 +259,16 @@ pub struct RunResult {
     pub trace: Option<PathBuf>,
 }
 
-view! {
-    RunResult
-    same: test, iteration, seed, cpu, trace;
-    viewed: run;
+impl View for RunResult {
+    type Own = own::RunResult;
+
+    fn of(own: &own::RunResult) -> RunResult {
+        let own::RunResult { iteration, seed, cpu, .. } = *own;
+        RunResult { test: own.test.clone(), iteration, seed, run: Run::of(&own.run), cpu, trace: own.trace.clone() }
+    }
+
+    fn own(&self) -> own::RunResult {
+        let RunResult { test, iteration, seed, run, cpu, trace } = self.clone();
+        own::RunResult { wording: wording(&test), test, iteration, seed, run: run.own(), cpu, trace }
+    }
 }

@@ -9,7 +9,7 @@ use super::outcome::RunResult;
 use crate::cluster::Phase;
 use crate::compat::view::{View, view};
 use crate::fact::Fact;
-use crate::lab::TestInfo;
+use crate::lab::{TestInfo, Wording};
 use crate::oracle::Shown;
 use crate::runner::internal as own;
 
@@ -107,6 +107,6 @@ impl Record {
     /// Converts the record back into a run of `test`. The trace's path is relative to `folder`. Returns none if a
     /// field is invalid.
     pub fn result(self, test: Arc<TestInfo>, folder: &Path) -> Option<RunResult> {
-        View::of(&self.own().result(test, folder))
+        View::of(&self.own().result(test, folder, Wording::default()))
     }
 }

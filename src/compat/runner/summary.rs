@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::outcome::{Finding, RunResult};
 use crate::base::Seed;
 use crate::compat::view::{View, view};
+use crate::compat::wording::terms;
 use crate::fact::race_in;
 use crate::lab::TestInfo;
 use crate::oracle::{Rule, Severity, Shown};
@@ -89,6 +90,7 @@ impl View for Summary {
             shown: gives.shown,
             measured: gives.measured,
             profile: gives.profile(),
+            terms: terms(),
             ending: self.ending,
             obstacle: self.obstacle.clone(),
             locations: self.locations.clone(),

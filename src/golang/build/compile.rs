@@ -21,6 +21,7 @@ use crate::golang::coverage::blocks::{Block, blocks};
 use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::find::tester;
+use crate::lab::Year;
 
 /// A compiled solution.
 #[derive(Serialize, Deserialize)]
@@ -70,7 +71,7 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
         .iter()
         .any(|(file, source)| tester::contains(file, source) && source.code.contains(".CondInstallSnapshot("));
     let own = [asks.then_some("asks-before-installing"), solution.interface.has_plain_index.then_some("plain-index")];
-    solution.year().guest_traits().into_iter().chain(own.into_iter().flatten()).collect()
+    solution.year().into_iter().flat_map(Year::guest_traits).chain(own.into_iter().flatten()).collect()
 }
 
 impl Solution {
@@ -265,7 +266,7 @@ impl Build {
     }
 
     fn assume_language(&self, tell: &mut dyn FnMut(String)) -> String {
-        let (language, reason) = match self.solution.year().language() {
+        let (language, reason) = match self.solution.year().and_then(Year::language) {
             Some(language) => {
                 (language.to_owned(), "all iterations of a loop share their variables, as in this edition")
             }
@@ -389,7 +390,7 @@ impl Build {
         let mut build = self.go.command(&self.folder, &self.folder);
         build.args(["build", "-o", "guest.wasm"]);
         // That module has no stand-in for TinyKV.
-        let program = if self.solution.is_library() { "./raftlab/cmd/library".to_owned() } else { self.program() };
+        let program = if self.solution.has_adapter() { "./raftlab/cmd/library".to_owned() } else { self.program() };
         errors_of(self.for_wasm(build, &mut overlay)?.arg(program))
     }
 }

@@ -39,7 +39,7 @@ impl<'a> Paths<'a> {
 
     /// Returns the folder of a package that used to be a part of Raft.
     fn since_2025(&self, name: &str) -> PathBuf {
-        self.solution.root.join(if self.solution.year().has_tester_package() { name } else { &self.solution.package })
+        self.solution.root.join(if self.solution.has_tester_package() { name } else { &self.solution.package })
     }
 
     /// Returns the folder of a package that a file in the folder `from` imports, if it belongs to the solution. This

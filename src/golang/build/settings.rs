@@ -125,7 +125,7 @@ impl Settings {
         let source = Source { name: file.display().to_string(), text };
         let settings: Settings = source.toml().map_err(|error| WrongSettings(error.to_string()))?;
         settings.check().map_err(wrong)?;
-        if settings.library.is_some() && !solution.is_library() {
+        if settings.library.is_some() && !solution.has_adapter() {
             return Err(wrong("`[library]` needs an `adapter.go` that imports \"raftlab/library\"".to_owned()));
         }
         Ok(settings)
@@ -133,7 +133,7 @@ impl Settings {
 
     fn file(solution: &Solution) -> PathBuf {
         let beside_adapter = solution.root.join(&solution.package).join("raftlab.toml");
-        if solution.is_library() && beside_adapter.exists() {
+        if solution.has_adapter() && beside_adapter.exists() {
             return beside_adapter;
         }
         let module = solution.module().map(|module| module.file);

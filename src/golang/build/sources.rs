@@ -38,7 +38,7 @@ impl Sources {
         go: &Toolchain,
         tell: &mut dyn FnMut(String),
     ) -> Result<Sources, Trouble> {
-        if paths.solution.is_library() {
+        if paths.solution.has_adapter() {
             return Ok(Sources::of_adapter(paths));
         }
         let root = &paths.solution.root;
@@ -87,7 +87,7 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
     let mut open = solution.packages(lab);
     let tested = open[0].clone();
     open.extend([root.join("labgob"), root.join("labrpc"), paths.persister()]);
-    if lab.is_go_only() && solution.year().has_tester_package() {
+    if lab.is_go_only() && solution.has_tester_package() {
         open.extend([root.join("kvtest1"), root.join("kvsrv1/rpc")]);
     }
 
@@ -109,7 +109,7 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
         if !folder.ends_with("labgob") && !folder.ends_with("labrpc") {
             package.hooks = Some(Hooks {
                 is_below_service: lab != LabKind::Raft && folder == root.join(&solution.package),
-                has_snapshots: solution.year().has_snapshots(),
+                has_snapshots: solution.has_snapshots(),
                 is_controller: solution.controller_folder().is_some_and(|name| folder.ends_with(name)),
             });
         }
@@ -151,7 +151,7 @@ fn read(paths: &Paths<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<Pa
 /// Returns a file from `guest` as a part of the student's module.
 fn guest_file(paths: &Paths<'_>, name: String, text: &str) -> File {
     let mut text = text.to_owned();
-    if paths.solution.year().has_processes() && name.ends_with("main.go") {
+    if paths.solution.year().is_some_and(|year| year.has_processes()) && name.ends_with("main.go") {
         text = text.replace("kvraft.StartKVServer, boot", "kvraft.NewServer, boot");
         text = text.replace("shardgrp.StartServerShardGrp", "shardgrp.NewServer");
     }

@@ -42,7 +42,7 @@ pub(crate) struct Coverage {
     /// The import path of the solution's packages.
     pub(crate) module: String,
     /// Whether it can have files of other modules.
-    pub(crate) is_library: bool,
+    pub(crate) includes_modules: bool,
     blocks: BTreeMap<String, Vec<Block>>,
     lines: BTreeMap<(String, u32), Evidence>,
 }
@@ -50,7 +50,7 @@ pub(crate) struct Coverage {
 impl Coverage {
     /// Returns the name of a file in a cover profile. That of another module already begins with its host.
     pub(crate) fn import_path(&self, file: &str) -> String {
-        let has_host = self.is_library && file.split_once('/').is_some_and(|(first, _)| first.contains('.'));
+        let has_host = self.includes_modules && file.split_once('/').is_some_and(|(first, _)| first.contains('.'));
         if has_host { file.to_owned() } else { format!("{}/{file}", self.module) }
     }
 

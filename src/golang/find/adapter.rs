@@ -10,6 +10,9 @@ use crate::lab::Year;
 /// The import path under which adapters get `guest/raftlab/library`.
 pub(in crate::golang) const IMPORT: &str = "raftlab/library";
 
+/// The year whose variants of the tests libraries run. Their stored baselines depend on it.
+pub(super) const LIBRARY_TESTS: u32 = 2024;
+
 impl Solution {
     /// Returns the library whose adapter is in this folder, or the solution of TinyKV whose Raft is.
     pub(super) fn of_library(folder: &Path) -> Option<Solution> {
@@ -24,12 +27,11 @@ impl Solution {
             };
         // raftlab's own packages go below the root, and must be inside of the module.
         let root = if folder.join("go.mod").is_file() { folder } else { folder.parent()? };
-        let year = Year::of(2024);
         Some(Solution {
             package: folder.strip_prefix(root).ok()?.to_str()?.to_owned(),
             root: root.to_owned(),
-            edition: year.into(),
-            detected: year,
+            edition: Year::of(LIBRARY_TESTS).into(),
+            detected: None,
             interface,
             is_started,
             services: vec![],
@@ -37,8 +39,8 @@ impl Solution {
         })
     }
 
-    /// Returns whether it runs behind an adapter.
-    pub(crate) fn is_library(&self) -> bool {
+    /// Returns whether it is built with an adapter, instead of the course's packages.
+    pub(crate) fn has_adapter(&self) -> bool {
         [&ADAPTER, &TINYKV].contains(&self.interface)
     }
 }

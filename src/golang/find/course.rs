@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::adapter::LIBRARY_TESTS;
 use super::solution::Solution;
 use crate::lab::{Change, Lab, LabTexts, Test, Year};
 use crate::scenario::{REJECTION, Script, Variant};
@@ -53,8 +54,9 @@ impl Solution {
     pub(crate) fn tester(&self) -> Tester {
         // The course revised the tests of 2021 during the term, and renamed this one at the same time.
         let shards = std::fs::read_to_string(self.root.join("shardkv/test_test.go")).unwrap_or_default();
-        let is_first_revision = self.year().number() == 2021 && shards.contains("TestChallenge1Concurrent");
-        Tester { edition: self.year(), is_first_revision }
+        let edition = self.year().unwrap_or(Year::of(LIBRARY_TESTS));
+        let is_first_revision = edition.number() == 2021 && shards.contains("TestChallenge1Concurrent");
+        Tester { edition, is_first_revision }
     }
 }
 
@@ -119,7 +121,7 @@ mod tests {
                 root: root.path().into(),
                 package: "raft".into(),
                 edition,
-                detected: edition.into(),
+                detected: Some(edition.into()),
                 interface: &super::super::interface::USUAL,
                 is_started: true,
                 services: vec![],

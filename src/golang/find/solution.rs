@@ -20,8 +20,8 @@ pub struct Solution {
     pub(in crate::golang) package: String,
     /// The edition of the tester that it was written for.
     pub edition: Edition,
-    /// The edition that raftlab has recognised. It can be newer than all variants of `edition`.
-    pub(super) detected: Year,
+    /// The edition that raftlab has recognised. It can be newer than all variants of `edition`. A library has none.
+    pub(super) detected: Option<Year>,
     pub(in crate::golang) interface: &'static Interface,
     /// Whether the student has started Raft.
     pub is_started: bool,
@@ -104,17 +104,44 @@ impl Solution {
             vec![]
         };
         let labs = if is_usual { labs_in(&root, year) } else { vec![] };
-        Some(Solution { root, package, edition: year.into(), detected: year, interface, is_started, services, labs })
+        Some(Solution {
+            root,
+            package,
+            edition: year.into(),
+            detected: Some(year),
+            interface,
+            is_started,
+            services,
+            labs,
+        })
     }
 
     /// Returns its edition. A program can have replaced the one that raftlab has recognised.
-    pub(crate) fn year(&self) -> Year {
-        if self.edition == self.detected.into() { self.detected } else { self.edition.into() }
+    pub(crate) fn year(&self) -> Option<Year> {
+        let detected = self.detected?;
+        Some(if self.edition == detected.into() { detected } else { self.edition.into() })
+    }
+
+    /// Returns how its tests are numbered. Libraries in Go have the course's current numbers.
+    pub(crate) fn numbering(&self) -> crate::lab::Edition {
+        self.year().unwrap_or(Year::NEWEST).numbering()
+    }
+
+    #[cfg(feature = "go")]
+    pub(crate) fn has_snapshots(&self) -> bool {
+        self.year().is_none_or(Year::has_snapshots)
+    }
+
+    pub(crate) fn has_tester_package(&self) -> bool {
+        self.year().is_some_and(Year::has_tester_package)
     }
 
     /// Says which tester the solution was written for, such as `2024 edition`.
     pub fn origin(&self) -> String {
-        if self.interface.title.is_empty() { self.year().to_string() } else { self.interface.title.to_owned() }
+        match self.year() {
+            Some(year) if self.interface.title.is_empty() => year.to_string(),
+            _ => self.interface.title.to_owned(),
+        }
     }
 
     /// Returns the service of this kind, if there is one.
@@ -146,10 +173,10 @@ impl Solution {
     /// Returns which labs surround its Raft.
     pub(crate) fn surroundings(&self) -> Services {
         // Other courses use the tester of 2024 without its lab 2.
-        if self.labs.is_empty() && !self.year().has_tester_package() {
+        if self.labs.is_empty() && !self.has_tester_package() {
             return Services::Of2023;
         }
-        self.year().services()
+        self.year().map(Year::services).unwrap_or_default()
     }
 
     /// Returns the name of the shard controller's folder, if it has one.

@@ -36,7 +36,7 @@ impl Solution {
         let tests = files.iter().filter(|(file, _)| is_test(file)).flat_map(|(_, source)| source.names());
         let names: Vec<&str> =
             tests.filter(|name| name.starts_with("Test") && !name.contains('.') && *name != "TestMain").collect();
-        let mut syllabus = Syllabus::of(&names, self.year().numbering());
+        let mut syllabus = Syllabus::of(&names, self.numbering());
         syllabus.is_foreign |= *self.interface != USUAL;
         Syllabus { has_persister: self.interface.has_persister, ..syllabus }
     }

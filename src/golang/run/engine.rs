@@ -8,6 +8,7 @@ use wasmtime::{Instance, InstancePre, ResourceLimiter, Store, Val};
 use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
+use crate::api::SnapshotFormat;
 use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::build::compile::Compiled;
@@ -29,7 +30,7 @@ const SLICE: u64 = 10_000_000;
 #[derive(Clone)]
 pub(in crate::golang) struct Program {
     pub(in crate::golang) part: LabKind,
-    pub(super) edition: Year,
+    pub(super) snapshot_format: Option<SnapshotFormat>,
     /// The import path of the solution's packages, and their folders.
     pub(super) name: String,
     pub(super) packages: Vec<PathBuf>,
@@ -72,8 +73,8 @@ impl Program {
         };
         Ok(Program {
             part,
-            edition: solution.year(),
-            has_processes: solution.year().has_processes() || solution.is_library(),
+            snapshot_format: solution.year().and_then(Year::snapshot_format),
+            has_processes: solution.year().is_none_or(Year::has_processes),
             name: compiled.module.clone(),
             packages: solution.packages(part),
             glass: Arc::default(),

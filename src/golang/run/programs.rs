@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use super::engine::Program;
@@ -12,6 +12,7 @@ use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
 use crate::cluster::library::{Env, Node};
 use crate::cluster::{Factory, Implementation, LabKind, MakeNode, MakeServers, Maker, ServerBoot};
+use crate::fact::Terms;
 use crate::golang::build::settings::Settings;
 use crate::golang::inspect::{Glass, Mapping, type_bytes};
 use crate::golang::{Coverage, Solution};
@@ -26,6 +27,8 @@ pub struct Programs {
     loaded: Arc<Mutex<BTreeMap<LabKind, Arc<Program>>>>,
     pub(crate) measures_coverage: bool,
     library_timeout: Option<Duration>,
+    /// Those of the first program with a Raft.
+    terms: Arc<OnceLock<Terms>>,
 }
 
 impl Programs {
@@ -33,8 +36,14 @@ impl Programs {
     pub(crate) fn new(solution: &Solution) -> Programs {
         // The build reports invalid settings.
         let settings = || Settings::of(solution).ok().and_then(|settings| settings.library).unwrap_or_default();
-        let library_timeout = solution.is_library().then(|| settings().election_timeout());
-        Programs { solution: solution.clone(), library_timeout, loaded: Arc::default(), measures_coverage: false }
+        let library_timeout = solution.has_adapter().then(|| settings().election_timeout());
+        Programs {
+            solution: solution.clone(),
+            library_timeout,
+            loaded: Arc::default(),
+            terms: Arc::default(),
+            measures_coverage: false,
+        }
     }
 
     /// Returns the student's files of all loaded labs, as they were compiled.
@@ -45,7 +54,7 @@ impl Programs {
     /// Returns which statements the finished runs have executed.
     pub(crate) fn coverage(&self) -> Coverage {
         let mut coverage = Coverage::default();
-        coverage.is_library = self.solution.is_library();
+        coverage.includes_modules = self.solution.has_adapter();
         for program in self.loaded().values() {
             coverage.module.clone_from(&program.name);
             program.measurement.iter().for_each(|measurement| coverage.add(measurement));
@@ -64,6 +73,13 @@ impl Programs {
         let mut program = Program::clone(&self.get(lab));
         program.glass = glass;
         self.set(program);
+    }
+
+    /// Lets texts use a lab's names for the paper's variables.
+    pub(crate) fn learn_names(&self, lab: LabKind, names: &[(String, String)]) {
+        if lab.has_raft() {
+            self.terms.get_or_init(|| Terms::go(names));
+        }
     }
 
     /// Adds or replaces a program. Running instances keep theirs.
@@ -92,11 +108,15 @@ impl Factory for Programs {
     }
 
     fn has_snapshots(&self) -> bool {
-        self.solution.year().has_snapshots()
+        self.solution.has_snapshots()
     }
 
     fn maker(&self) -> Maker<'_> {
         self.library_timeout.map_or(Maker::Course(self), |timeout| Maker::Library(self, timeout))
+    }
+
+    fn terms(&self) -> Terms {
+        self.terms.get().cloned().unwrap_or_else(|| Terms::go(&[]))
     }
 
     fn type_meter(&self) -> Option<TypeMeter> {

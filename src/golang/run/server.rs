@@ -202,7 +202,7 @@ impl Server {
 
     /// Returns the snapshots that the tester of its edition makes.
     pub(super) fn snapshot_format(&self) -> SnapshotFormat {
-        self.instance.program.edition.snapshot_format().unwrap_or(SnapshotFormat::GobLog)
+        self.instance.program.snapshot_format.unwrap_or(SnapshotFormat::GobLog)
     }
 
     /// Tells `above` from now on what passes between the service and Raft.
@@ -266,7 +266,7 @@ impl Server {
         self.instance.guest.open().monitor.kill(self.boot.ctx.now());
         ask(self, Frame::new(Kind::Kill));
         // A server that is still starting has not heard of it.
-        if !self.instance.program.edition.has_processes() && self.is_ready() {
+        if !self.instance.program.has_processes && self.is_ready() {
             self.instance.run_out(&self.calls);
         } else {
             self.calls.end_all();

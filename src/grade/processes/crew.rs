@@ -16,14 +16,14 @@ use super::quota::Quota;
 use super::task::Language;
 use crate::base::Seed;
 use crate::cluster::LabKind;
-use crate::fact::internal::Fact;
+use crate::fact::internal::{Fact, Terms};
 use crate::grade::scores::cut::Cut;
 use crate::grade::scores::iterations::Iterations;
 use crate::grade::scores::ledger::Attached;
 use crate::grade::scores::ledger::TRACES;
 use crate::grade::scores::score::NOT_STARTED;
 use crate::grade::shown::shown;
-use crate::lab::{Policy, Seeds, Test};
+use crate::lab::{Policy, Seeds, Test, Wording};
 use crate::runner::internal::{
     Finding, Found, Next, Order, Outcome, Record, Run, RunResult, Schedule, Stop, Todo, Worker,
 };
@@ -216,7 +216,8 @@ impl Turn<'_> {
         self.part.quota.add(running.used().saturating_sub(before));
         match answered {
             Ok(Answered { record, is_last, .. }) => {
-                let Some(result) = record.result(self.test().info.clone(), &self.part.folder) else {
+                let Some(result) = record.result(self.test().info.clone(), &self.part.folder, Wording::default())
+                else {
                     return Some(self.result(Death::invalid("an invalid run").run()));
                 };
                 if !is_last {
@@ -294,7 +295,7 @@ impl Turn<'_> {
     fn result(&self, run: Run) -> RunResult {
         let seed = self.crew.seed_of(self.test, self.iteration);
         let (test, iteration) = (self.test().info.clone(), self.iteration);
-        RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None }
+        RunResult { test, iteration, seed, run, cpu: Duration::ZERO, trace: None, wording: Wording::default() }
     }
 }
 
@@ -350,7 +351,7 @@ fn clip(text: &mut String) {
 /// Shortens the texts of a fact. A forged fact can also have a list of any length. Only its sentence is kept.
 fn clip_fact(fact: &mut Fact) {
     fact.change_texts(clip);
-    let mut text = fact.to_string();
+    let mut text = fact.text(&Terms::Rust);
     if text.chars().nth(2 * TEXT_MAX).is_some() {
         clip(&mut text);
         *fact = Fact::Shortened { text };

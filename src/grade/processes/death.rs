@@ -6,7 +6,7 @@ use std::process::ExitStatus;
 
 use rustix::process::Signal;
 
-use crate::fact::internal::{Fact, sentences};
+use crate::fact::internal::{Fact, Terms};
 use crate::grade::scores::score::NOT_STARTED;
 use crate::runner::internal::{Finding, Outcome, Run};
 
@@ -81,7 +81,7 @@ impl Death {
     }
 
     pub(in crate::grade) fn text(&self) -> String {
-        sentences(&self.evidence).join("; ")
+        Terms::Rust.sentences(&self.evidence).join("; ")
     }
 
     /// Adapts the description to a process that has not played any run.
@@ -144,6 +144,7 @@ fn without_numbers_of_threads(line: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fact::internal::sentences;
 
     #[test]
     fn exit_codes_and_signals_are_reported() {

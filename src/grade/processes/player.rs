@@ -154,7 +154,9 @@ fn work(
                 (record(test, &request, run, cpu), None, None)
             }
             Wish::Lines(record, attachment) => {
-                let Some(RunResult { run, .. }) = record.clone().result(test.info.clone(), Path::new("")) else {
+                let Some(RunResult { run, .. }) =
+                    record.clone().result(test.info.clone(), Path::new(""), config.wording())
+                else {
                     return;
                 };
                 let attachment = match attachment {
@@ -192,5 +194,5 @@ fn find<'a>(lab: &'a Lab, request: &Request) -> Option<&'a Arc<Test>> {
 
 fn record(test: &Test, request: &Request, run: Run, cpu: Duration) -> Record {
     let (test, iteration, seed) = (test.info.clone(), request.iteration, request.seed);
-    Record::of(&RunResult { test, iteration, seed, run, cpu, trace: None })
+    Record::of(&RunResult { test, iteration, seed, run, cpu, trace: None, wording: Default::default() })
 }

@@ -159,6 +159,8 @@ impl Ledger {
         // A stored run is never played again, so its locations must be stored first.
         self.store.add_locations(&locations).map_err(io)?;
         grade.summary.locations.extend(locations);
+        // The process of a submission does not choose the words of its feedback.
+        let result = RunResult { wording: grade.manifest.wording(), ..result };
         self.store.add_run(&result).map_err(io)?;
         if self.pages[place].add(&result) {
             grade.summary.add_graded(&timeless(result));
@@ -336,7 +338,7 @@ mod tests {
         let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
         let finding = rule.map(|rule| Outcome::Stuck(Finding::new(rule, vec![])));
         let run = Run::without_end(finding.unwrap_or(Outcome::Passed));
-        RunResult { test, iteration, seed: Seed(1), run, cpu: Duration::ZERO, trace: None }
+        RunResult { test, iteration, seed: Seed(1), run, cpu: Duration::ZERO, trace: None, wording: Default::default() }
     }
 
     #[test]

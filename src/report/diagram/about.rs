@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::Serialize;
 
 use crate::base::{Seed, ServerId};
-use crate::fact::internal::{Fact, References};
+use crate::fact::internal::{Fact, References, Terms};
 use crate::report::explanation::inevitable_text;
 use crate::report::internal::{ReplayCommand, located_block};
 use crate::report::plain::plain;
@@ -79,9 +79,9 @@ struct Evidence {
 }
 
 impl Evidence {
-    fn of(fact: &Fact) -> Evidence {
+    fn of(fact: &Fact, terms: &Terms) -> Evidence {
         let instants = References::in_facts([fact]).instants.iter().map(|at| at.as_micros()).collect();
-        Evidence { text: plain(&fact.to_string()), instants, is_snapshot: fact.is_about_snapshot() }
+        Evidence { text: plain(&fact.text(terms)), instants, is_snapshot: fact.is_about_snapshot() }
     }
 }
 
@@ -100,7 +100,7 @@ impl About {
         let failure = |finding| Failure {
             inevitable,
             began_us: beginning_of_hang(finding, locations),
-            ..Failure::of(finding, block, lines)
+            ..Failure::of(finding, block, lines, &result.wording.terms)
         };
         About {
             test: result.test.path(),
@@ -135,20 +135,22 @@ impl About {
             servers: servers_in(trace),
             outcome: if has_failed { "failed" } else { "passed" },
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
-            failure: failure
-                .map(|(finding, lines)| Failure { inevitable, ..Failure::of(&finding, String::new(), lines) }),
+            failure: failure.map(|(finding, lines)| Failure {
+                inevitable,
+                ..Failure::of(&finding, String::new(), lines, &Terms::default())
+            }),
         }
     }
 }
 
 impl Failure {
-    fn of(finding: &Finding, block: String, lines: Vec<String>) -> Failure {
+    fn of(finding: &Finding, block: String, lines: Vec<String>, terms: &Terms) -> Failure {
         Failure {
             rule: plain(&finding.rule),
             at_us: finding.at.map(|at| at.as_micros()),
             began_us: beginning_of_hang(finding, &[]),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),
-            evidence: finding.evidence.iter().map(Evidence::of).collect(),
+            evidence: finding.evidence.iter().map(|fact| Evidence::of(fact, terms)).collect(),
             block,
             lines,
             indices: References::in_facts(&finding.evidence).indices.into_iter().collect(),

@@ -56,10 +56,10 @@ pub(super) fn advice(grade: &Grade, replay: &ReplayCommand) -> Vec<Advice> {
     let problems = summary.problems();
     let mut all = Vec::new();
     for (place, cost) in grade.mistakes(&problems).into_iter().take(SHOWN) {
-        let (problem, numbering) = (&problems[place], grade.manifest.numbering());
+        let problem = &problems[place];
         let lead = problem.lead();
         let is_secret = grade.marks[summary.place_of(&lead.result)].grading.seeds == Seeds::Secret;
-        let description = Description { priority: None, is_secret, numbering, ..describe(&problems, place, &summary) };
+        let description = Description { priority: None, is_secret, ..describe(&problems, place, &summary) };
         let text = plain(&description.text(Detail::Lines(2 * MOST_LINES), replay));
         all.push(Advice {
             title: names::title(&lead.finding.rule),

@@ -13,7 +13,7 @@ use super::verdicts::Verdicts;
 use super::{arithmetic, mark};
 use crate::grade::auto::{FIRST_RUNS, MOST_RUNS};
 use crate::grade::internal::{Cost, Grade, Mark, State};
-use crate::lab::{Edition, Points, Seeds};
+use crate::lab::{Points, Seeds};
 use crate::report::ReplayCommand;
 use crate::report::account::BLOCK_MAX;
 use crate::report::description::{Description, usual_mistakes};
@@ -43,7 +43,6 @@ fn first_of_each_cause(test: &TestSummary) -> impl Iterator<Item = &RunResult> {
 pub(super) struct Feedback<'a> {
     replay: &'a ReplayCommand,
     summary: &'a Summary,
-    numbering: Edition,
     mistakes: Mistakes,
     /// The visible test that has described each cause.
     described: BTreeMap<Key, String>,
@@ -51,13 +50,7 @@ pub(super) struct Feedback<'a> {
 
 impl<'a> Feedback<'a> {
     pub(super) fn new(grade: &'a Grade, replay: &'a ReplayCommand) -> Feedback<'a> {
-        Feedback {
-            replay,
-            summary: &grade.summary,
-            numbering: grade.manifest.numbering(),
-            mistakes: Mistakes::default(),
-            described: BTreeMap::new(),
-        }
+        Feedback { replay, summary: &grade.summary, mistakes: Mistakes::default(), described: BTreeMap::new() }
     }
 
     /// Returns the feedback on a test, as plain text. `net` is its score after the deductions.
@@ -91,7 +84,7 @@ impl<'a> Feedback<'a> {
         self.described.extend(key(result).map(|key| (key, result.test.path())));
         let description = Description::of(result, finding, self.summary.locations_of(result));
         let mut told = clipped(&plain(&description.body()), BLOCK_MAX);
-        told.push_str(&self.numbering.renumber(&usual_mistakes(&self.mistakes.new_ones(result))));
+        told.push_str(&usual_mistakes(&self.mistakes.new_ones(result), &result.wording));
         self.framed(result, mark, &told)
     }
 

@@ -15,7 +15,7 @@ impl<'a> Reading<'a> {
         match (finding.rule.as_str(), &finding.servers[..]) {
             (campaign_pace::RULE, &[server]) => {
                 let step = self.of(server).find(|step| step.wrote(Variable::Term).is_some());
-                self.decided(step, |_| "started the next election at once".to_owned())
+                self.decided(step, |_, _| "started the next election at once".to_owned())
             }
             (snapshot_progress::RULE, &[leader, follower]) => {
                 self.statement(

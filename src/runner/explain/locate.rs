@@ -82,7 +82,8 @@ impl LineFinder<'_> {
 
     /// Returns the lines that the evidence names, or else those that it selects among the steps.
     fn read(&self, finding: &Finding, steps: &[Step], service: Option<&ServiceRecord>) -> Found {
-        let mut reading = Reading { steps, listing: self.listing, service, found: vec![], notes: vec![] };
+        let terms = &self.config.factory.terms();
+        let mut reading = Reading { steps, terms, listing: self.listing, service, found: vec![], notes: vec![] };
         named(&mut reading, finding);
         if let Some(at) = finding.at.filter(|_| reading.found.is_empty()) {
             if self.config.factory.profile().declares_steps {
@@ -136,7 +137,7 @@ fn named(reading: &mut Reading<'_>, finding: &Finding) {
                 let holding = if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
                 format!("{}, holding {holding}", if *writes { "wrote it" } else { "read it" })
             }
-            _ => fact.to_string(),
+            _ => fact.text(reading.terms),
         };
         reading.add_place(&place, finding.at, &says);
     }

@@ -15,21 +15,22 @@ impl<'a> Reading<'a> {
     pub(super) fn unsaved(&mut self, server: Incarnation, variable: Variable, until: Instant) -> Option<()> {
         let write = self.write(server, variable, until)?;
         match self.save_after(write, until) {
-            None => self.statement(Some(write), &format!("{}, and no save followed", write.change())),
+            None => self.statement(Some(write), &format!("{}, and no save followed", write.change(self.terms))),
             // The save is right, but the server has taken its vote back.
             Some(_)
                 if variable == Variable::Vote
                     && write.wrote(variable).is_some_and(|[before, after]| before.is_some() && after.is_none()) =>
             {
-                self.with_caller(write, &write.change())
+                self.with_caller(write, &write.change(self.terms))
             }
             // The save is right, but the log has lost the entry before it.
             Some(_) if variable == Variable::Log && self.shortening(server.server, until).is_some() => {
                 self.cut(server.server, until)
             }
-            Some(save) => {
-                self.with_caller(save, &format!("saved another value of {} than the server has", name(variable)))
-            }
+            Some(save) => self.with_caller(
+                save,
+                &format!("saved another value of {} than the server has", name(variable, self.terms)),
+            ),
         }
     }
 
@@ -42,9 +43,10 @@ impl<'a> Reading<'a> {
         let restored = self
             .of(life.server)
             .find(|step| step.server.life > life.life && matches!(step.act.effect, Effect::Restores));
-        let says = format!("read the saved state, and {} did not come back", name(variable));
-        self.statement(restored, &says)
-            .or_else(|| self.declaration("Make", &format!("started the server again without {}", name(variable))));
+        let says = format!("read the saved state, and {} did not come back", name(variable, self.terms));
+        self.statement(restored, &says).or_else(|| {
+            self.declaration("Make", &format!("started the server again without {}", name(variable, self.terms)))
+        });
         self.statement(
             self.of(life.server).find(|step| step.server == life && step.saves()),
             "was the last save before the crash",
@@ -72,7 +74,9 @@ impl<'a> Reading<'a> {
         match self.of(voter.server).find(forgets) {
             // The second vote itself has replaced it.
             Some(step) if step.at == second && step.wrote(Variable::Vote)?[1].is_some() => None,
-            Some(step) => self.with_caller(step, &format!("{}, and the term stayed {}", step.change(), step.term)),
+            Some(step) => {
+                self.with_caller(step, &format!("{}, and the term stayed {}", step.change(self.terms), step.term))
+            }
             None => {
                 let given = self
                     .of(voter.server)
@@ -80,7 +84,7 @@ impl<'a> Reading<'a> {
                     .filter(|_| self.write(voter, Variable::Vote, second).is_some())?;
                 self.statement(
                     Some(given),
-                    &format!("gave the first vote, and {} does not say so", name(Variable::Vote)),
+                    &format!("gave the first vote, and {} does not say so", name(Variable::Vote, self.terms)),
                 )
             }
         }

@@ -65,7 +65,7 @@ impl<'a> Reading<'a> {
                 self.decided(Some(step), Step::change)
             }
             Fact::GaveUpLeadership { server, at } => {
-                self.decided(self.write(server, Variable::Role, at), |_| format!("{server} gave up its leadership"))
+                self.decided(self.write(server, Variable::Role, at), |_, _| format!("{server} gave up its leadership"))
             }
             _ => None,
         }
@@ -180,7 +180,7 @@ impl<'a> Reading<'a> {
         let commit = self.write(life, Variable::Commit, end);
         let committed = commit.and_then(|step| step.wrote(Variable::Commit)?[1]);
         if committed > index {
-            self.statement(commit, &format!("{}, and the service got nothing more", commit?.change()));
+            self.statement(commit, &format!("{}, and the service got nothing more", commit?.change(self.terms)));
             return self.statement(applied, "gave it the last message").or(Some(()));
         }
         let reply =
@@ -196,7 +196,7 @@ impl<'a> Reading<'a> {
                         &format!(
                             "accepted {}, and {} stayed behind the leader's",
                             crate::fact::CallId::from(call),
-                            name(Variable::Commit)
+                            name(Variable::Commit, self.terms)
                         ),
                     ),
                     (true, false) => self.uncommitted(call.from.server),
@@ -230,7 +230,9 @@ impl<'a> Reading<'a> {
         match self.write(call.from, Variable::Next(follower), refusal.at).filter(|step| {
             step.act.history.heard.is_some_and(|heard| heard.is_reply && heard.kind == RpcKind::AppendEntries)
         }) {
-            Some(step) => self.statement(Some(step), &format!("{}, and {follower} still refuses", step.change())),
+            Some(step) => {
+                self.statement(Some(step), &format!("{}, and {follower} still refuses", step.change(self.terms)))
+            }
             None => self.statement(
                 self.request(&call.into()),
                 &format!("sent a request that {follower} refuses, and did not go further back"),
@@ -243,11 +245,14 @@ impl<'a> Reading<'a> {
     pub(super) fn uncommitted(&mut self, leader: ServerId) -> Option<()> {
         let is_progress = |step: &&Step| matches!(step.act.effect, Effect::Writes { variable: Variable::Match(_), values: [before, after] } if after > before);
         let step = self.of(leader).find(is_progress);
-        self.statement(step, &format!("{}, and no commit followed", step.map(Step::change).unwrap_or_default()))
-            .or_else(|| {
-                let request = self.of(leader).find(|step| matches!(step.shown, Shown::Request(..)));
-                self.statement(request, "sent requests that were accepted, and no commit followed")
-            })
+        self.statement(
+            step,
+            &format!("{}, and no commit followed", step.map(|step| step.change(self.terms)).unwrap_or_default()),
+        )
+        .or_else(|| {
+            let request = self.of(leader).find(|step| matches!(step.shown, Shown::Request(..)));
+            self.statement(request, "sent requests that were accepted, and no commit followed")
+        })
     }
 
     /// Adds where a server takes the terms of candidates that it refuses, if it never becomes a candidate itself. Its log

@@ -3,7 +3,7 @@
 use super::services::ServiceRecord;
 use super::steps::{Shown, Step};
 use crate::base::{Incarnation, Instant, ServerId};
-use crate::fact::{CallId, Text};
+use crate::fact::{CallId, Terms};
 use crate::runner::results::location::Location;
 use crate::sources::Listing;
 use crate::trace::{Argument, Effect, Heard, RpcKind, Stack, Variable};
@@ -16,6 +16,7 @@ const RECENT: usize = 200;
 pub(super) struct Reading<'a> {
     pub(super) steps: &'a [Step],
     pub(super) listing: &'a Listing,
+    pub(super) terms: &'a Terms,
     /// None for a test of Raft alone, and without a replay.
     pub(super) service: Option<&'a ServiceRecord>,
     pub(super) found: Vec<Location>,
@@ -48,9 +49,9 @@ impl Step {
     }
 
     /// Says what the step has done.
-    fn describe(&self) -> String {
+    fn describe(&self, terms: &Terms) -> String {
         match (&self.act.effect, self.shown) {
-            (Effect::Writes { .. }, _) => self.change(),
+            (Effect::Writes { .. }, _) => self.change(terms),
             (_, Shown::Request(call, _)) => format!("{} sent {} to {}", self.server, CallId::from(call), call.to),
             (_, Shown::Reply(call, _)) => format!("{} answered {}", self.server, CallId::from(call)),
             (_, Shown::Result(client)) => format!("{} answered {client}", self.server),
@@ -64,7 +65,7 @@ impl Step {
     }
 
     /// Says what the step has written, such as `commitIndex changed from 3 to 5`.
-    pub(super) fn change(&self) -> String {
+    pub(super) fn change(&self, terms: &Terms) -> String {
         let Effect::Writes { variable, values } = self.act.effect else { return String::new() };
         let [before, after] = values.map(|value| match (variable, value) {
             (Variable::Vote, Some(server)) => format!("S{server}"),
@@ -75,24 +76,23 @@ impl Step {
             Variable::Role => format!("{} changed its role", self.server),
             Variable::Log if before == after => format!("{} replaced entries of its log", self.server),
             Variable::Log => format!("the log of {} changed from {before} to {after} elements", self.server),
-            _ => format!("{} of {} changed from {before} to {after}", name(variable), self.server),
+            _ => format!("{} of {} changed from {before} to {after}", name(variable, terms), self.server),
         }
     }
 }
 
 /// Returns the reader's name of a variable.
-pub(super) fn name(variable: Variable) -> String {
-    let marked = |text: &str| Text::try_from(text.to_owned()).map(|text| text.to_string()).unwrap_or_default();
+pub(super) fn name(variable: Variable, terms: &Terms) -> String {
     match variable {
-        Variable::Term => marked("{current_term}"),
-        Variable::Vote => marked("{voted_for}"),
+        Variable::Term => terms.variable("current_term"),
+        Variable::Vote => terms.variable("voted_for"),
         Variable::Role => "the role".to_owned(),
         Variable::Log => "the log".to_owned(),
-        Variable::Base => marked("{last_included_index}"),
-        Variable::Commit => marked("{commit_index}"),
-        Variable::Applied => marked("{last_applied}"),
-        Variable::Next(server) => format!("{}[{server}]", marked("{next_index}")),
-        Variable::Match(server) => format!("{}[{server}]", marked("{match_index}")),
+        Variable::Base => terms.variable("last_included_index"),
+        Variable::Commit => terms.variable("commit_index"),
+        Variable::Applied => terms.variable("last_applied"),
+        Variable::Next(server) => format!("{}[{server}]", terms.variable("next_index")),
+        Variable::Match(server) => format!("{}[{server}]", terms.variable("match_index")),
     }
 }
 
@@ -165,11 +165,11 @@ impl<'a> Reading<'a> {
     }
 
     /// Adds the decision for a write, and says so if it follows from a reply of an earlier term.
-    pub(super) fn decided(&mut self, step: Option<&Step>, says: impl FnOnce(&Step) -> String) -> Option<()> {
+    pub(super) fn decided(&mut self, step: Option<&Step>, says: impl FnOnce(&Step, &Terms) -> String) -> Option<()> {
         let step = step?;
         let Some(Heard { term: Some(term), .. }) = step.stale_reply() else {
             self.stale_source(step);
-            return self.decision(step, &step.act.stack, &says(step));
+            return self.decision(step, &step.act.stack, &says(step, self.terms));
         };
         // The check before the first write has let the reply pass. Later ones are about something else.
         let first = self
@@ -179,11 +179,11 @@ impl<'a> Reading<'a> {
             .last();
         let passed = format!("let a reply to a request of term {term} pass in term {}", step.term);
         match self.add(&first?.act.history.read_turn, step.at, &passed) {
-            Some(()) => self.statement(Some(step), &says(step)),
+            Some(()) => self.statement(Some(step), &says(step, self.terms)),
             None => self.decision(
                 step,
                 &step.act.stack,
-                &format!("{} in term {}, for a reply to a request of term {term}", says(step), step.term),
+                &format!("{} in term {}, for a reply to a request of term {term}", says(step, self.terms), step.term),
             ),
         }
     }
@@ -207,7 +207,7 @@ impl<'a> Reading<'a> {
         let takes_part = |step: &&Step| servers.is_empty() || servers.contains(&step.server.server);
         for step in self.steps.iter().rev().filter(takes_part).take(RECENT) {
             if self.found.len() < LAST_STEPS {
-                self.statement(Some(step), &step.describe());
+                self.statement(Some(step), &step.describe(self.terms));
             }
         }
     }

@@ -34,7 +34,7 @@ impl<'a> Reading<'a> {
                     .write(leader, Variable::Term, at)
                     .filter(|step| step.at == at && step.act.history.heard.is_some_and(|heard| heard.is_reply));
                 self.changed(raised);
-                self.decided(self.write(leader, Variable::Role, at), |_| {
+                self.decided(self.write(leader, Variable::Role, at), |_, _| {
                     format!("{leader} became the leader of term {term}")
                 })
             }
@@ -43,20 +43,23 @@ impl<'a> Reading<'a> {
                     return self.lost_in_crash(server, Variable::Term, at);
                 }
                 let step = self.write(server, Variable::Term, later)?;
-                self.with_caller(step, &step.change())
+                self.with_caller(step, &step.change(self.terms))
             }
             [Fact::GaveVote { at, server, candidate, .. }, ref reason, ..] => {
                 let grant = self.reply_at(server.server, at)?;
                 let says = match reason {
                     Fact::CandidateLogIsOlder { .. } => format!("{server} voted for {candidate}, whose log is older"),
-                    _ => format!("{server} voted for {candidate}, and {} does not say so", name(Variable::Vote)),
+                    _ => format!(
+                        "{server} voted for {candidate}, and {} does not say so",
+                        name(Variable::Vote, self.terms)
+                    ),
                 };
                 let taken_back = self.write(server, Variable::Vote, at).filter(|vote| {
                     let before = vote.wrote(Variable::Vote).and_then(|[before, _]| before);
                     vote.at == grant.at && before == Some(candidate.number() as u64)
                 });
                 if let (Some(vote), Fact::VotedForIs { .. }) = (taken_back, reason) {
-                    self.with_caller(vote, &vote.change());
+                    self.with_caller(vote, &vote.change(self.terms));
                 }
                 self.decision(grant, grant.filled(Argument::Verdict).unwrap_or(&grant.act.stack), &says)?;
                 if matches!(reason, Fact::CandidateLogIsOlder { .. }) {
@@ -70,7 +73,10 @@ impl<'a> Reading<'a> {
             [Fact::VoteIsGiven { at, server, .. }, ..] => self.changed(self.write(server, Variable::Vote, at)),
             [Fact::WentToTerm { at, server, .. }, Fact::VoteKept { .. }, ..] => {
                 let step = self.write(server, Variable::Term, at)?;
-                self.with_caller(step, &format!("{}, and {} stayed", step.change(), name(Variable::Vote)))
+                self.with_caller(
+                    step,
+                    &format!("{}, and {} stayed", step.change(self.terms), name(Variable::Vote, self.terms)),
+                )
             }
             [
                 Fact::WasInRole { server, .. },
@@ -86,7 +92,7 @@ impl<'a> Reading<'a> {
                     .flatten()
                     .max_by_key(|step| step.at)?;
                 if step.wrote(Variable::Vote).is_some() {
-                    self.with_caller(step, &step.change())
+                    self.with_caller(step, &step.change(self.terms))
                 } else {
                     self.decided(Some(step), Step::change)
                 }
@@ -160,7 +166,9 @@ impl<'a> Reading<'a> {
             ] => {
                 if matches!(reason, Fact::ChangedLogInTerm { .. }) {
                     let step = self.last_write(server, [Variable::Log, Variable::Commit], at);
-                    self.decided(step, |step| format!("{}, for a request of an earlier term", step.change()));
+                    self.decided(step, |step, terms| {
+                        format!("{}, for a request of an earlier term", step.change(terms))
+                    });
                 }
                 self.statement(self.reply(call), &format!("answered {call}"))
             }
@@ -207,7 +215,7 @@ impl<'a> Reading<'a> {
                 match elected.filter(|elected| write.is_none_or(|write| write.at < elected.at)) {
                     Some(elected) => self.statement(
                         Some(elected),
-                        &format!("{leader} became the leader, and {} stayed", name(variable)),
+                        &format!("{leader} became the leader, and {} stayed", name(variable, self.terms)),
                     ),
                     None => self.decided(write, Step::change),
                 }
@@ -220,7 +228,7 @@ impl<'a> Reading<'a> {
                             .is_some_and(|[before, after]| before < Some(index) && after >= Some(index))
                 };
                 self.decided(self.steps.iter().find(commits), Step::change);
-                self.decided(self.write(leader, Variable::Role, at.min(end)), |_| {
+                self.decided(self.write(leader, Variable::Role, at.min(end)), |_, _| {
                     format!("{leader} became the leader of term {term} without that entry")
                 })
             }
@@ -266,7 +274,7 @@ impl<'a> Reading<'a> {
 
     /// Adds a write, with the values that it has changed.
     fn changed(&mut self, step: Option<&Step>) -> Option<()> {
-        self.statement(step, &step?.change())
+        self.statement(step, &step?.change(self.terms))
     }
 
     /// Returns the write that has removed entries in the last change of a log. An append usually follows it.
@@ -318,7 +326,7 @@ impl<'a> Reading<'a> {
         if before == 0 {
             self.statement(
                 restored,
-                &format!("read the saved state, and {} does not fit the snapshot", name(Variable::Applied)),
+                &format!("read the saved state, and {} does not fit the snapshot", name(Variable::Applied, self.terms)),
             );
         }
         let index = if let Shown::Applied(index) = applied.shown { format!("index {index}") } else { "it".to_owned() };

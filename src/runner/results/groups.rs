@@ -83,7 +83,7 @@ mod tests {
 
     use super::*;
     use crate::base::{Seed, ServerId};
-    use crate::cluster::Phase;
+    use crate::cluster::{Circumstances, Phase};
     use crate::lab::{Edition, Lab};
     use crate::runner::internal::{Outcome, Patience, Run};
     use crate::sim::Beat;
@@ -95,7 +95,15 @@ mod tests {
         let circumstances = Some(Circumstances { phase, roles: vec!["leader".to_owned()] });
         let servers = vec![ServerId::new(0)];
         run.outcome = Outcome::Violated(Finding { servers, circumstances, ..Finding::new(rule, vec![]) });
-        RunResult { test, iteration, seed: Seed(iteration), run, cpu: Duration::ZERO, trace: None }
+        RunResult {
+            test,
+            iteration,
+            seed: Seed(iteration),
+            run,
+            cpu: Duration::ZERO,
+            trace: None,
+            wording: Default::default(),
+        }
     }
 
     fn add(symptoms: &mut Symptoms, test: usize, result: &RunResult) {

@@ -157,7 +157,15 @@ mod tests {
         let test = lab.tests().find(|known| known.info.name == test).expect("the course has it").info.clone();
         let run =
             Run { checks_met, also: also.iter().map(|rule| finding(rule)).collect(), ..Run::without_end(outcome) };
-        RunResult { test, iteration: 1, seed: Seed(1), run, cpu: Duration::ZERO, trace: None }
+        RunResult {
+            test,
+            iteration: 1,
+            seed: Seed(1),
+            run,
+            cpu: Duration::ZERO,
+            trace: None,
+            wording: Default::default(),
+        }
     }
 
     /// Returns the rule that fails the run under the standard and the strict policy.

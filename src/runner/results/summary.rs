@@ -9,6 +9,7 @@ use super::location::{Location, Locations};
 use super::rate::failure_rate_upper_95;
 use super::symptoms::Symptoms;
 use crate::base::{Profile, Seed};
+use crate::fact::Terms;
 use crate::lab::TestInfo;
 use crate::oracle::internal::{Measured, Rule, Shown, rules, severity};
 use crate::runner::campaign::RunResult;
@@ -30,6 +31,7 @@ pub(crate) struct Summary {
     pub(crate) shown: Shown,
     pub(crate) measured: Measured,
     pub(crate) profile: Profile,
+    pub(crate) terms: Terms,
     /// Why the campaign ended, or none if that is unknown.
     pub(crate) ending: Option<Ending>,
     /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
@@ -93,6 +95,7 @@ impl Summary {
             shown: Shown::default(),
             measured: Measured::default(),
             profile: Profile::COURSE,
+            terms: Terms::Rust,
             ending: None,
             obstacle: None,
             locations: Locations::default(),
@@ -116,6 +119,7 @@ impl Summary {
             self.profile = result.run.profile;
         }
         self.shown = self.shown.or(result.run.shown, self.profile);
+        self.terms = result.wording.terms.clone();
         self.measured = self.measured.or(result.run.measured);
         self.tests[place].add(result);
     }
@@ -208,7 +212,7 @@ impl Summary {
 
     /// Returns what a rule lacks, in words, or none if it could be checked.
     pub(crate) fn lack_of(&self, rule: &Rule) -> Option<String> {
-        self.shown.lack_of(rule, self.profile)
+        self.shown.lack_of(rule, self.profile, &self.terms)
     }
 
     /// Returns one digest for all runs. It is always the same for the same tests, seed and implementation, regardless

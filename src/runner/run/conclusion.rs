@@ -13,7 +13,7 @@ use super::run_result::Run;
 use super::{blocked, goroutines, verdict};
 use crate::base::{Incarnation, ServerId};
 use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase};
-use crate::fact::internal::{Fact, sentences};
+use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::internal::{Measured, Shown, Subject, Watch, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
@@ -58,7 +58,7 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     }
     goroutines::conclude(&parts.sim.shared(), test, parts.rules, &mut outcome, &mut also);
     if let Some(finding) = outcome.finding() {
-        let text = format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; "));
+        let text = parts.deployment.first().describe(&finding.rule, &finding.evidence);
         tell(&trace, &Event::RunFailed { text: &text, finding: &finding_line(finding, parts.sim.now()) });
     }
     let members = parts.members();

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::referee::Rules;
 use crate::cluster::{Factory, Implementation};
+use crate::lab::{Services, Wording};
 
 /// An implementation, and the rules that check it. Cheap to clone.
 #[derive(Clone)]
@@ -13,12 +14,22 @@ pub struct RunConfig {
     pub rules: Rules,
     /// How many values of its service's fields each server in Go may read. With 0, it reports no changes of fields.
     pub(super) field_budget: u64,
+    /// The labs of the user's year, if that is known.
+    labs: Option<Services>,
 }
 
 impl RunConfig {
     /// Creates the configuration in which `rules` check an implementation.
     pub fn new(implementation: impl Into<Implementation>, rules: Rules) -> RunConfig {
-        RunConfig { factory: implementation.into().0, rules, field_budget: 0 }
+        RunConfig { factory: implementation.into().0, rules, field_budget: 0, labs: None }
+    }
+
+    pub(crate) fn in_year(self, labs: Services) -> RunConfig {
+        RunConfig { labs: Some(labs), ..self }
+    }
+
+    pub(crate) fn wording(&self) -> Wording {
+        Wording { terms: self.factory.terms(), labs: self.labs }
     }
 
     pub(in crate::runner) fn with_rules(&self, rules: Rules) -> RunConfig {

@@ -8,7 +8,6 @@ use super::outcome::Finding;
 use super::run_result::Run;
 use crate::base::Instant;
 use crate::cluster::{Circumstances, Cluster};
-use crate::fact::internal::sentences;
 use crate::lab::TestInfo;
 use crate::oracle::internal::{RuleSet, Severity, Stage, Violation, Watch, rule_named, severity};
 use crate::sim::Sim;
@@ -135,10 +134,7 @@ impl Notes {
             if self.of(rule).is_none() {
                 self.taken.borrow_mut().push((rule, cluster.circumstances(servers)));
                 let severity = rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_in(self.stage)).name();
-                trace.annotate(&Event::RuleBroken {
-                    severity,
-                    text: &format!("{rule}: {}", sentences(evidence).join("; ")),
-                });
+                trace.annotate(&Event::RuleBroken { severity, text: &cluster.describe(rule, evidence) });
             }
         }
     }

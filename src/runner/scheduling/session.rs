@@ -273,7 +273,15 @@ impl Session {
             self.stop.count_failure();
         }
         let test = self.campaign.tests[next.list].test.info.clone();
-        RunResult { test, iteration: next.item, seed: self.seed_of(next), run, cpu, trace: None }
+        RunResult {
+            test,
+            iteration: next.item,
+            seed: self.seed_of(next),
+            run,
+            cpu,
+            trace: None,
+            wording: self.campaign.config.wording(),
+        }
     }
 
     fn seed_of(&self, next: Next) -> Seed {

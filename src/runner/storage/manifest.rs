@@ -7,9 +7,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::base::Seed;
-use crate::lab::TestInfo;
-#[cfg(feature = "grade")]
-use crate::lab::{Edition, Services, Year};
+use crate::fact::Terms;
+use crate::lab::{Services, TestInfo, Wording, Year};
 use crate::oracle::RuleSet;
 use crate::runner::campaign::CampaignSpec;
 use crate::runner::ending::Ending;
@@ -133,20 +132,35 @@ impl Manifest {
 
     /// Returns the version of Go that compiled the solution, if it is known.
     pub(crate) fn go_version(&self) -> Option<&str> {
-        self.options.iter().skip_while(|option| *option != "--go-version").nth(1).map(String::as_str)
+        self.option("--go-version")
+    }
+
+    fn option(&self, name: &str) -> Option<&str> {
+        self.options.iter().skip_while(|option| *option != name).nth(1).map(String::as_str)
+    }
+
+    fn year(&self) -> Option<Year> {
+        self.option("--edition")?.parse().ok().map(Year::of)
+    }
+
+    /// Returns how reports speak about the stored runs. The options do not name a year that raftlab has recognised itself.
+    pub(crate) fn wording(&self) -> Wording {
+        let terms = if self.go_version().is_some() { Terms::go(&[]) } else { Terms::Rust };
+        let of_tests = || self.tests.iter().filter_map(|test| Services::of_test(&test.info)).max();
+        let of_year = |year: Year| terms.choose(Services::Of2023, year.services()).numbered(year.numbering());
+        Wording { labs: self.year().map(of_year).or_else(of_tests), terms }
     }
 
     /// Returns how the parts are numbered, as far as the options say.
     #[cfg(feature = "grade")]
-    pub(crate) fn numbering(&self) -> Edition {
+    pub(crate) fn numbering(&self) -> crate::lab::Edition {
         self.services().numbering()
     }
 
     /// Returns the labs around Raft of the year that the options name.
     #[cfg(feature = "grade")]
     pub(crate) fn services(&self) -> Services {
-        let year = self.options.windows(2).find(|pair| pair[0] == "--edition").and_then(|pair| pair[1].parse().ok());
-        year.map(|year| Year::of(year).services()).unwrap_or_default()
+        self.year().map(Year::services).unwrap_or_default()
     }
 
     /// Returns the differences between two campaigns, one clause each, with the value of `self` first. Ignores the

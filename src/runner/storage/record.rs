@@ -9,8 +9,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::base::{Instant, Profile, ServerId};
 use crate::cluster::{Circumstances, Figures, Phase};
-use crate::fact::internal::{Fact, sentences};
-use crate::lab::TestInfo;
+use crate::fact::internal::Fact;
+use crate::lab::{TestInfo, Wording};
 use crate::oracle::internal::{Measured, Shown};
 use crate::runner::campaign::RunResult;
 use crate::runner::run::outcome::{Finding, Outcome};
@@ -116,7 +116,7 @@ pub(crate) struct FindingRecord {
 impl Record {
     /// Creates the record of a run.
     pub(crate) fn of(result: &RunResult) -> Record {
-        let RunResult { test, iteration, seed, run, cpu, trace } = result;
+        let RunResult { test, iteration, seed, run, cpu, trace, .. } = result;
         Record {
             part: test.part.clone(),
             test: test.name.clone(),
@@ -135,9 +135,9 @@ impl Record {
             gives: Gives::of(run.shown, run.measured, run.profile),
             not_applicable: run.not_applicable.clone(),
             trace: trace.as_ref().map(|path| path.display().to_string()),
-            failure: run.outcome.finding().map(|finding| FindingRecord::of(finding, test)),
+            failure: run.outcome.finding().map(|finding| FindingRecord::of(finding, result)),
             checks_met: run.checks_met,
-            also: run.also.iter().map(|finding| FindingRecord::of(finding, test)).collect(),
+            also: run.also.iter().map(|finding| FindingRecord::of(finding, result)).collect(),
         }
     }
 
@@ -153,7 +153,7 @@ impl Record {
 
     /// Converts the record back into a run of `test`. The trace's path is relative to `folder`. Returns none if a
     /// field is invalid.
-    pub(crate) fn result(self, test: Arc<TestInfo>, folder: &Path) -> Option<RunResult> {
+    pub(crate) fn result(self, test: Arc<TestInfo>, folder: &Path, wording: Wording) -> Option<RunResult> {
         let failure = match self.failure {
             Some(failure) => Some(failure.finding()?),
             None => None,
@@ -184,22 +184,23 @@ impl Record {
             run,
             cpu: Duration::from_micros(self.cpu_us),
             trace: self.trace.map(|path| folder.join(PathBuf::from(path))),
+            wording,
         })
     }
 }
 
 impl FindingRecord {
-    fn of(finding: &Finding, test: &TestInfo) -> FindingRecord {
+    fn of(finding: &Finding, result: &RunResult) -> FindingRecord {
         let Finding { rule, at, servers, evidence, place, circumstances } = finding;
         let facts: Vec<Fact> = evidence.iter().map(Fact::downgraded).collect();
         FindingRecord {
             rule: rule.clone(),
-            severity: finding.severity_in(test).name().to_owned(),
+            severity: finding.severity_in(&result.test).name().to_owned(),
             at_us: at.map(Instant::as_micros),
             servers: servers.iter().map(ToString::to_string).collect(),
             typed_facts: (facts != *evidence).then(|| evidence.clone()),
             facts,
-            evidence: sentences(evidence),
+            evidence: result.wording.terms.sentences(evidence),
             place: place.clone(),
             phase: circumstances.as_ref().map(|circumstances| circumstances.phase),
             roles: circumstances.as_ref().map_or_else(Vec::new, |circumstances| circumstances.roles.clone()),
@@ -268,7 +269,15 @@ mod tests {
             ..Run::without_end(Outcome::Passed)
         };
         let trace = Some(PathBuf::from("runs/initial-election/000001.log"));
-        RunResult { test, iteration: 1, seed: Seed(0x5eed), run, cpu: Duration::from_micros(99), trace }
+        RunResult {
+            test,
+            iteration: 1,
+            seed: Seed(0x5eed),
+            run,
+            cpu: Duration::from_micros(99),
+            trace,
+            wording: Wording::default(),
+        }
     }
 
     #[test]
@@ -277,7 +286,8 @@ mod tests {
         let line = serde_json::to_string(&Record::within(folder, &result)).expect("it can be written");
         assert!(line.contains(r#""trace":"initial-election/000001.log""#), "{line}");
         let record: Record = serde_json::from_str(&line).expect("it can be read");
-        let moved = record.result(result.test.clone(), Path::new("elsewhere")).expect("it makes sense");
+        let moved =
+            record.result(result.test.clone(), Path::new("elsewhere"), Wording::default()).expect("it makes sense");
         assert_eq!(moved.trace.as_deref(), Some(Path::new("elsewhere/initial-election/000001.log")));
         assert_eq!(RunResult { trace: result.trace.clone(), ..moved }, result);
     }
@@ -301,7 +311,7 @@ mod tests {
         let read = |change: fn(&mut Record)| {
             let mut record = Record::of(&result);
             change(&mut record);
-            record.result(result.test.clone(), Path::new(""))
+            record.result(result.test.clone(), Path::new(""), Wording::default())
         };
         assert!(read(|_| ()).is_some());
         assert!(read(|record| record.outcome = "passed".to_owned()).is_none(), "a passed run has no failure");

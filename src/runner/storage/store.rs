@@ -13,7 +13,7 @@ use super::files::{remove_unfinished, write_whole};
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
-use crate::lab::{TestInfo, read_text, utf8};
+use crate::lab::{TestInfo, Wording, read_text, utf8};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
 use crate::runner::results::location::Locations;
@@ -311,17 +311,18 @@ impl StoredCampaign {
         self.read_lines(|_, result| each(result))
     }
 
-    /// Like [`read`](StoredCampaign::read_runs), but also passes the line of each run.
+    /// Like [`StoredCampaign::read_runs`], but also passes the line of each run.
     fn read_lines(&self, mut each: impl FnMut(&[u8], RunResult)) -> Result<u64, StoreError> {
         let path = self.folder.join(RESULTS);
         let mut reader = BufReader::new(File::open(&path).map_err(at(&path))?);
+        let wording = self.manifest.wording();
         let (mut whole, mut line, mut number) = (0, Vec::new(), 0);
         while reader.read_until(b'\n', &mut line).map_err(at(&path))? > 0 {
             number += 1;
             // The last line is incomplete. Its run counts as not played.
             let Some(text) = line.strip_suffix(b"\n") else { break };
             if !text.trim_ascii().is_empty() {
-                each(&line, self.result(text).map_err(|text| unreadable(&path, Some(number), text))?);
+                each(&line, self.result(text, wording.clone()).map_err(|text| unreadable(&path, Some(number), text))?);
             }
             whole += line.len() as u64;
             line.clear();
@@ -342,7 +343,7 @@ impl StoredCampaign {
         Ok(progress)
     }
 
-    fn result(&self, line: &[u8]) -> Result<RunResult, String> {
+    fn result(&self, line: &[u8], wording: Wording) -> Result<RunResult, String> {
         let line = utf8(line);
         let record = match self.manifest.format {
             Manifest::FORMAT => serde_json::from_slice(&line),
@@ -352,7 +353,9 @@ impl StoredCampaign {
         let record: Record = record.map_err(|error| format!("this is not a result: {error}"))?;
         let (test, iteration) = (self.test(&record)?, record.iteration);
         let path = test.path();
-        record.result(test, &self.folder).ok_or_else(|| format!("iteration {iteration} of {path} makes no sense"))
+        record
+            .result(test, &self.folder, wording)
+            .ok_or_else(|| format!("iteration {iteration} of {path} makes no sense"))
     }
 
     fn test(&self, record: &Record) -> Result<Arc<TestInfo>, String> {

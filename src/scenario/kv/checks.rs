@@ -84,7 +84,7 @@ mod tests {
     }
 
     fn wrong(elements: &[(usize, usize)], client: usize, count: usize) -> Option<String> {
-        wrong_appends(&value(elements), client, count).map(|fact| fact.to_string())
+        wrong_appends(&value(elements), client, count).map(|fact| fact.text(&Default::default()))
     }
 
     #[test]

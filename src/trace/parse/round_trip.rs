@@ -4,8 +4,8 @@ use super::record::{CallStage, Lifecycle, LossKind, SnapshotAction, Tail};
 use super::{Line, Record};
 use crate::base::{ClientId, Command, ControllerRequest, Incarnation, Instant, Party, Random, ServerId};
 use crate::trace::internal::{
-    Call, ClientCall, ClientMessage, Computed, Description, Event, Invocation, Loss, Operation, ReplyDescription, Sink,
-    TextSink, Topic,
+    Call, ClientCall, ClientMessage, Computed, Deployed, Description, EntryOrigin, Event, Invocation, Loss, Operation,
+    ReplyDescription, ServerFault, Sink, TextSink, Topic,
 };
 
 /// Payloads and log lines. Most of them resemble a part of raftlab's lines.
@@ -71,6 +71,11 @@ fn tester(case: &Case) {
     case.check(Event::Resumed { server }, changed(Lifecycle::Resumed));
     case.check(Event::Connected { server: server.server }, changed(Lifecycle::Connected));
     case.check(Event::Disconnected { server: server.server }, changed(Lifecycle::Cut));
+    let (first, last) = (ServerId::new(0), server.server);
+    case.check(Event::Deployed(Deployed::SingleServer), Record::NoRaft);
+    case.check(Event::Deployed(Deployed::Controller { first, last }), Record::Group { gid: 0, first, last });
+    case.check(Event::Deployed(Deployed::Group { gid: 7, first, last }), Record::Group { gid: 7, first, last });
+    case.check(Event::Fault { server: last, kind: ServerFault::Pause, is_over: false }, Record::Other);
     case.check(Event::RunFailed { text, finding: "{}" }, Record::CheckFailed { text });
 }
 
@@ -80,6 +85,11 @@ fn server(case: &mut Case) {
     case.check(Event::StateChanged { server, term, is_leader: true }, Record::Leads);
     case.check(Event::StateChanged { server, term, is_leader: false }, Record::Follows);
 
+    let origin = EntryOrigin { client: case.client, name: "KVServer.Put", number: value, index };
+    case.check(
+        Event::RequestSubmitted { server, origin },
+        Record::Submitted { number: value, client: Some(case.client) },
+    );
     let command = &Command::integer(value);
     let shown = Tail(&value.to_string());
     let accepted = Record::Accepted { index, term, command: shown };

@@ -89,10 +89,7 @@ impl Builds {
             self.above_progress(|| output::say(&part.title));
         }
         let Loaded { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
-        // The first names stay, and a program without Raft has none.
-        if target.has_raft() || !self.parts.keys().any(|other| other.has_raft()) {
-            crate::fact::speak_go(&names);
-        }
+        self.programs.learn_names(target, &names);
         if !missing.is_empty() {
             let advice = "rules that need these do not watch, and `raftlab doctor` says why";
             self.tell(format!("not recognised: {}; {advice}", missing.join(", ")));

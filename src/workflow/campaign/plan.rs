@@ -10,7 +10,7 @@ use rand::rngs::SysRng;
 
 use super::subject::Subject;
 use crate::base::Seed;
-use crate::lab::Test;
+use crate::lab::{Services, Test};
 use crate::report::ReplayCommand;
 use crate::runner::{CampaignSpec, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
@@ -25,6 +25,8 @@ pub(crate) const SEED: Seed = Seed(0x5eed);
 pub(crate) struct Plan {
     /// The implementation under test.
     pub(crate) subject: Subject,
+    /// The labs of the user's year.
+    pub(crate) labs: Services,
     pub(crate) title: String,
     pub(crate) tests: Vec<Planned>,
     /// Runs that are played before all others. Each is a test's index in `tests`, and an iteration.
@@ -74,7 +76,7 @@ pub(crate) struct Plan {
 
 impl Plan {
     pub(crate) fn config(&self) -> RunConfig {
-        RunConfig::new(self.subject.implementation.clone(), self.rules)
+        RunConfig::new(self.subject.implementation.clone(), self.rules).in_year(self.labs)
     }
 
     pub(crate) fn campaign(&self) -> CampaignSpec {

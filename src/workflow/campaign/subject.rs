@@ -139,9 +139,14 @@ impl Subject {
         Ok(tests)
     }
 
+    /// Returns the labs whose numbers its tests have.
+    pub(crate) fn labs(&self, args: &LabArgs) -> Services {
+        labs_of(args, self.solution.as_ref())
+    }
+
     /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
     pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
-        let Some(solution) = self.solution.as_ref().filter(|solution| !solution.is_library()) else { return };
+        let Some(solution) = self.solution.as_ref().filter(|solution| !solution.has_adapter()) else { return };
         let syllabus = solution.syllabus();
         let has_raft =
             |name: &str| tests.iter().any(|test| test.service().is_none() && test.info.part.eq_ignore_ascii_case(name));
@@ -164,7 +169,7 @@ impl Subject {
             tests.retain(|test| !is_foreign(test));
             crate::workflow::output::say(&format!(
                 "not in the {}, so only played by name: {}",
-                if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.year().to_string() },
+                if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.origin() },
                 foreign.join(" ")
             ));
         }
@@ -217,7 +222,7 @@ impl Subject {
                  `raftlab::cli::main_of(name, Submission::raft(make).{}(…))`",
                 service.expect("only a test of a service can lack one").method()
             ),
-            (Some(solution), _) if solution.year().has_tester_package() => {
+            (Some(solution), _) if solution.has_tester_package() => {
                 format!(
                     "{path} tests a {title}, which the course only had until 2024; `raftlab list` shows its tests now"
                 )
@@ -230,11 +235,18 @@ impl Subject {
     }
 }
 
+pub(crate) fn labs_of(args: &LabArgs, solution: Option<&Solution>) -> Services {
+    solution.map(Solution::surroundings).unwrap_or_default().numbered(numbering(args, solution))
+}
+
+fn numbering(args: &LabArgs, solution: Option<&Solution>) -> Edition {
+    args.edition.map(Year::numbering).or(solution.map(Solution::numbering)).unwrap_or_default()
+}
+
 /// Loads the labs that the user selects. A solution decides the numbering, and which tests the course has. Without one,
 /// Raft has these `services` around it.
 pub(crate) fn lab_of(args: &LabArgs, solution: Option<&Solution>, services: Services) -> Result<Lab, Failed> {
-    let numbering = args.edition.map(Year::numbering).or(solution.map(|solution| solution.year().numbering()));
-    let texts = LabTexts::read(&args.labs, numbering.unwrap_or_default()).map_err(Failed::usage)?;
+    let texts = LabTexts::read(&args.labs, numbering(args, solution)).map_err(Failed::usage)?;
     let texts = texts.with(solution.map_or(services, Solution::surroundings));
     let mut lab = texts.lab().map_err(Failed::usage)?;
     if let Some(solution) = solution {
@@ -280,7 +292,7 @@ fn later_name(name: &str) -> Option<String> {
 
 /// Explains a name that only exists in the numbering that the solution does not use.
 fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
-    let own = solution.year().numbering();
+    let own = solution.numbering();
     let (other, year) = if own == Edition::To2023 { (Edition::From2024, 2024) } else { (Edition::To2023, 2023) };
     let meant = Lab::course(other).select(&[name.to_owned()], None).ok()?;
     let same = Lab::course(own).tests().find(|test| test.info.name == meant[0].info.name)?.clone();
@@ -288,7 +300,7 @@ fn other_numbering(solution: &Solution, name: &str) -> Option<String> {
         "there is no part or test `{name}`: the Go solution in {} is of the {}, where this is `{}`. Use that name or \
          `--edition {year}`, or test raftlab's own Raft with `--reference`",
         solution.place().display(),
-        solution.year(),
+        solution.year()?,
         if meant.len() == 1 { same.path() } else { same.info.part.clone() },
     ))
 }
@@ -349,7 +361,7 @@ impl Subject {
         if !solution.is_started && has_raft {
             return Err(Failed::usage(format!(
                 "Raft is not started: {} in {} is still empty",
-                if solution.is_library() { "`NewRawNode`" } else { "the handler `RequestVote`" },
+                if solution.has_adapter() { "`NewRawNode`" } else { "the handler `RequestVote`" },
                 solution.place().display()
             )));
         }

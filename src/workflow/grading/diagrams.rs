@@ -8,7 +8,6 @@ use std::sync::OnceLock;
 use super::super::output;
 use super::files::{Files, at_home};
 use super::progress::Progress;
-use crate::fact::about_go;
 use crate::grade::internal::{Artist, Details, Grade};
 use crate::report::Diagram;
 use crate::runner::internal::{RunResult, write_whole};
@@ -35,9 +34,7 @@ impl Artist for Diagrams {
         let details = &self.details[&grade.name];
         let (replay, locations) = (at_home(grade, details), grade.summary.locations_of(failure));
         // The grade is complete without a diagram.
-        let Some(page) =
-            about_go(details.is_go, || Some(Diagram::of_drawing(failure, drawing, locations, &replay)?.html()))
-        else {
+        let Some(page) = Diagram::of_drawing(failure, drawing, locations, &replay).map(|diagram| diagram.html()) else {
             return;
         };
         let written =

@@ -13,7 +13,6 @@ use super::super::output;
 use super::super::output::write_one;
 use super::intake::Intake;
 use super::labs::{Labs, PUBLISHED};
-use crate::fact::about_go;
 use crate::grade::internal::{ClassFolder, Details, Grade, Language, MODULE, diagram_of};
 use crate::report::internal::{
     ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_html, feedback_markdown, grade_junit,
@@ -126,23 +125,20 @@ impl Files {
             let file = folder.join(path);
             file.metadata().ok().filter(|found| found.len() <= EMBEDDED_MAX).and_then(|_| fs::read_to_string(file).ok())
         };
-        let mut errors = about_go(details.is_go, || {
-            let results = gradescope(grade, &home);
-            let own = [
-                ("results.json", Ok(results.clone())),
-                ("junit.xml", grade_junit(grade, &here).map_err(|error| error.to_string())),
-                ("grade.md", Ok(grade_markdown(grade, &here))),
-                ("feedback.md", Ok(feedback_markdown(grade, &home))),
-                ("feedback.html", feedback_html(grade, &home, diagram).map_err(|error| error.to_string())),
-            ];
-            let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
-            let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
-            // This format cannot say that there is no score.
-            let result = self.classroom.as_ref().filter(|_| grade.not_graded().is_none());
-            all(own
-                .chain(gradescope)
-                .chain(result.map(|(path, context)| (path.clone(), Ok(classroom(grade, context, &home))))))
-        });
+        let results = gradescope(grade, &home);
+        let own = [
+            ("results.json", Ok(results.clone())),
+            ("junit.xml", grade_junit(grade, &here).map_err(|error| error.to_string())),
+            ("grade.md", Ok(grade_markdown(grade, &here))),
+            ("feedback.md", Ok(feedback_markdown(grade, &home))),
+            ("feedback.html", feedback_html(grade, &home, diagram).map_err(|error| error.to_string())),
+        ];
+        let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
+        let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
+        // This format cannot say that there is no score.
+        let result = self.classroom.as_ref().filter(|_| grade.not_graded().is_none());
+        let result = result.map(|(path, context)| (path.clone(), Ok(classroom(grade, context, &home))));
+        let mut errors = all(own.chain(gradescope).chain(result));
         errors.extend(grade.save(details, &folder).err().map(|error| error.to_string()));
         errors
     }
@@ -212,7 +208,7 @@ impl Files {
     }
 
     fn row<'a>(&self, grade: &'a Grade) -> Row<'a> {
-        let (Details { is_go, origin, .. }, folder) = (&self.details[&grade.name], self.folder.path.join(&grade.name));
+        let (Details { origin, .. }, folder) = (&self.details[&grade.name], self.folder.path.join(&grade.name));
         // Earlier releases drew the stored traces.
         let link = |problem: &Problem<'_>| {
             let earlier = problem.lead().result.trace.as_ref().map(|trace| trace.with_extension("html"));
@@ -225,7 +221,6 @@ impl Files {
             grade,
             students: origin.students.clone(),
             is_late: origin.is_late,
-            is_go: *is_go,
             diagrams: grade.mistakes(&problems).iter().filter_map(|(place, _)| link(&problems[*place])).collect(),
         }
     }

@@ -45,7 +45,7 @@ pub(crate) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: &Preced
     }
     let count = |services: Services| of_hand_ins.iter().filter(|own| **own == services).count();
     let here = of_hand_ins.is_empty().then(|| Solution::find(Path::new("."))).flatten();
-    let here = here.map(|solution| solution.year().services());
+    let here = here.and_then(|solution| solution.year()).map(Year::services);
     let mut editions = Services::ALL;
     editions.sort_by_key(|services| (Some(*services) != here, std::cmp::Reverse(count(*services))));
     let mut fitting = editions.into_iter().filter_map(|services| Labs::of(args, services, stored).ok());

@@ -9,7 +9,6 @@ use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::intake::WorkFolder;
-use crate::fact::internal::sentences;
 use crate::grade::internal::{Class, Grade, Language, Listener, Setup, SubmissionFolder, grade_with};
 use crate::lab::{Edition, Lab, LabTexts};
 use crate::runner::internal::RunResult;
@@ -69,7 +68,8 @@ fn graded(class: &Class, language: Language, work: &Path) -> io::Result<Grade> {
 fn problem(grade: &Grade) -> Option<String> {
     let failure =
         grade.summary.tests.iter().flat_map(|test| &test.failures).find_map(|failure| failure.run.outcome.finding());
-    let failure = failure.map(|finding| format!("{}: {}", finding.rule, sentences(&finding.evidence).join("; ")));
+    let failure = failure
+        .map(|finding| format!("{}: {}", finding.rule, grade.summary.terms.sentences(&finding.evidence).join("; ")));
     grade.not_graded().or(grade.build_error.as_deref()).map(str::to_owned).or(failure)
 }
 

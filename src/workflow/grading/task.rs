@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::cluster::{Implementation, LabKind};
-use crate::fact::speak_go;
 use crate::golang::{Programs, Solution, Tester, Trouble, compile_lab, is_compiled, is_confirmed, load_lab};
 use crate::grade::{Job, Language, MODULE, Supervised, Task, own_files};
 use crate::sources::{Listing, Package};
@@ -29,7 +28,7 @@ fn solution() -> Result<Solution, Failed> {
     // `find` also searches the folders around `src`, which do not belong to the submission.
     let solution = Solution::find(Path::new("src")).filter(|solution| solution.place().starts_with("src"));
     // A library has none of the course's budgets, and the rules believe its adapter.
-    if solution.as_ref().is_some_and(Solution::is_library) {
+    if solution.as_ref().is_some_and(Solution::has_adapter) {
         return Err(Failed::usage(
             "it has a library's `adapter.go` or TinyKV's `rawnode.go`, which raftlab does not grade",
         ));
@@ -100,9 +99,7 @@ fn load(language: Language) -> Result<Loaded, Failed> {
     let programs = Programs::new(&solution);
     for part in &parts {
         let names = load_lab(&solution, &programs, *part, &out)?.names;
-        if part.has_raft() || parts.iter().all(|part| !part.has_raft()) {
-            speak_go(&names);
-        }
+        programs.learn_names(*part, &names);
     }
     Ok(Loaded { listing: programs.listing(), implementation: programs.into(), tester: Some(solution.tester()) })
 }

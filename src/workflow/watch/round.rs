@@ -215,7 +215,7 @@ impl Round {
         let mut name = Digest::EMPTY;
         name.bytes(format!("{} {}", symptom.test, symptom.rule).as_bytes());
         let file = self.task.folder.join(format!("shrunk-{name}.toml"));
-        let origin = Origin { test: &result.test, seed: result.seed, run: &run };
+        let origin = Origin { test: &result.test, seed: result.seed, run: &run, wording: result.wording.clone() };
         write_whole(&file, scenario_file(&found, &story(&found, config), &origin).as_bytes())
             .map_err(Failed::trouble)?;
         self.task.failures[0].shrunk = Some(file);

@@ -139,8 +139,7 @@ impl<'a> Cluster<'a> {
     pub(super) fn compact(&mut self) {
         for server in self.connected() {
             let index = self.known[server].applied;
-            let (Some(format), Some(commands)) =
-                (self.program.edition.snapshot_format(), self.commands.get(..=index as usize))
+            let (Some(format), Some(commands)) = (self.program.snapshot_format, self.commands.get(..=index as usize))
             else {
                 continue;
             };

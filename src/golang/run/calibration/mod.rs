@@ -24,7 +24,7 @@ const QUIET: Duration = Duration::from_millis(10);
 /// Plays the run. `names` are those of `raftlab.toml`.
 pub(in crate::golang) fn calibrate(program: &Program, names: BTreeMap<String, String>) -> Record {
     let mut cluster = Cluster::new(program, names);
-    let trouble = play(&mut cluster, program.edition.has_snapshots()).err();
+    let trouble = play(&mut cluster, program.snapshot_format.is_some()).err();
     cluster.finish(trouble)
 }
 

@@ -13,7 +13,6 @@ pub(crate) struct Row<'a> {
     /// A team has several. There is none if nothing says whose it is.
     pub(crate) students: Vec<Student>,
     pub(crate) is_late: bool,
-    pub(crate) is_go: bool,
     /// The paths of its diagrams, below the submission's folder.
     pub(crate) diagrams: Vec<String>,
 }

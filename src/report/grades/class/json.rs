@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 use super::causes::causes;
 use super::gradebook::{Gradebook, Row};
 use super::tests_of::tests_of;
-use crate::fact::about_go;
 use crate::grade::internal::{Grade, Mark};
 use crate::lab::Preset;
 use crate::report::ReplayCommand;
@@ -17,7 +16,7 @@ impl Gradebook<'_> {
     /// Returns a class for programs of instructors. Points are numbers. Times are virtual, in microseconds. `replay`
     /// returns the command with which instructors repeat runs of a submission.
     pub(crate) fn json(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> String {
-        let submissions = self.rows.iter().map(|row| about_go(row.is_go, || submission(row, &replay(row.grade))));
+        let submissions = self.rows.iter().map(|row| submission(row, &replay(row.grade)));
         let class = json!({
             "format": 1,
             "submissions": submissions.collect::<Vec<Value>>(),

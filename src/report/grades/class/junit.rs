@@ -3,7 +3,6 @@
 use quick_junit::{SerializeError, TestCase};
 
 use super::gradebook::Gradebook;
-use crate::fact::about_go;
 use crate::grade::internal::Grade;
 use crate::report::ReplayCommand;
 use crate::report::grades::junit::{cases, report, suite};
@@ -15,8 +14,7 @@ impl Gradebook<'_> {
     pub(crate) fn junit(&self, replay: impl Fn(&Grade) -> ReplayCommand) -> Result<String, SerializeError> {
         let suites = self.rows.iter().map(|row| {
             let grade = row.grade;
-            let cases =
-                grade.tests().map(|(test, _)| &test.test).zip(about_go(row.is_go, || cases(grade, &replay(grade))));
+            let cases = grade.tests().map(|(test, _)| &test.test).zip(cases(grade, &replay(grade)));
             // Viewers group cases by class name, so the class name includes the submission.
             let named = cases.map(|(test, case)| named(case, &test.path(), &line(&grade.name), &test.part));
             suite(&grade.name, grade, named)

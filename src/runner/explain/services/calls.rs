@@ -1,16 +1,13 @@
 //! Records what each client has tried during its current operation.
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
-
-use regex::Regex;
 
 use crate::base::{ClientId, Instant, ServerId, shortened};
 use crate::trace::internal::{Assignment, ClientCall, ClientMessage, Event, Invocation, Loss, Sink};
 
 /// Maximum number of different results of one operation, and of characters of a message.
 const RESULTS: usize = 256;
-const SHOWN: usize = 110;
+pub(super) const SHOWN: usize = 110;
 
 /// How a request has ended.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -43,31 +40,13 @@ pub(super) struct Operation {
     pub(super) arguments: BTreeMap<&'static str, String>,
     /// When it has last sent a request, or heard how one has ended.
     pub(super) last_message: Option<Instant>,
-    /// The last reply that has reached it, and those that may follow, by their calls.
-    last_reply: Option<String>,
-    replies: BTreeMap<u64, String>,
 }
-
-pub(super) struct IgnoredRefusal {
-    pub(super) at: Instant,
-    pub(super) client: ClientId,
-    pub(super) operation: &'static str,
-    pub(super) reply: String,
-}
-
-/// The errors with which solutions say that a request may not have been executed.
-static REFUSAL: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"(?i)WrongLeader:true|Err:"[^"]*(leader|wrong ?group|time|not?appl|not?commit|notready)"#)
-        .expect("it is valid")
-});
 
 #[derive(Default)]
 pub(super) struct Calls {
     pub(super) operations: BTreeMap<ClientId, Operation>,
     /// The servers that are down, and since when.
     pub(super) down: BTreeMap<ServerId, Instant>,
-    /// The first operation that has returned although its last reply was a refusal.
-    pub(super) ignored_refusal: Option<IgnoredRefusal>,
     /// The newest configuration that a controller has returned or begun with.
     pub(super) assignment: Option<Assignment>,
     /// The last function of each controller that should have changed the configuration.
@@ -86,14 +65,7 @@ impl Operation {
             ClientMessage::Delivered(_) if self.unanswered.len() < RESULTS => {
                 self.unanswered.push(Unanswered { call, since: at });
             }
-            ClientMessage::Answered { reply, .. } => {
-                self.replies.insert(call.number, text(reply));
-                self.ended(at, call, Ending::Answered(text(reply)));
-            }
-            ClientMessage::ReplyDelivered | ClientMessage::Failed => {
-                self.last_reply =
-                    self.replies.remove(&call.number).filter(|_| matches!(message, ClientMessage::ReplyDelivered));
-            }
+            ClientMessage::Answered { reply, .. } => self.ended(at, call, Ending::Answered(text(reply))),
             ClientMessage::Lost(Loss::Unreachable { .. }) => self.ended(at, call, Ending::Unreachable),
             // An unreliable network only delays an operation.
             _ => {}
@@ -115,13 +87,6 @@ impl Operation {
 }
 
 impl Calls {
-    fn returned(&mut self, at: Instant, client: ClientId, operation: &'static str) {
-        let reply = self.operations.get_mut(&client).and_then(|open| open.last_reply.take());
-        if let Some(reply) = reply.filter(|reply| self.ignored_refusal.is_none() && REFUSAL.is_match(reply)) {
-            self.ignored_refusal = Some(IgnoredRefusal { at, client, operation, reply });
-        }
-    }
-
     fn learn(&mut self, assignment: &Assignment) {
         if self.assignment.as_ref().is_none_or(|known| known.number < assignment.number) {
             self.assignment = Some(assignment.clone());
@@ -144,8 +109,6 @@ impl Sink for Calls {
                     self.last_change.insert(client, invocation.name());
                 }
             }
-            Event::OperationEnded { client, operation, .. } => self.returned(at, client, operation.name()),
-            Event::ControllerReturned { client, request, .. } => self.returned(at, client, request.name()),
             Event::Client { call, message } => {
                 if let Some(operation) = self.operations.get_mut(&call.from) {
                     operation.message(at, call, message);

@@ -4,14 +4,16 @@
 //! |---|---|
 //! | `calls` | Records what the clients have tried |
 //! | `hang` | Why a call does not return |
+//! | `refusals` | A write that has returned after a refusal |
 //! | `results` | The lines behind a wrong result |
 
 mod calls;
 mod hang;
-
+mod refusals;
 mod results;
 
 use self::calls::Calls;
+use self::refusals::Refusals;
 use crate::base::Instant;
 use crate::cluster::LabKind;
 use crate::lab::Test;
@@ -25,6 +27,7 @@ pub(super) struct ServiceRecord {
     /// Number of servers in a group.
     servers: usize,
     calls: Calls,
+    refusals: Refusals,
     states: States,
     pub(super) final_state: FinalState,
 }
@@ -37,6 +40,7 @@ impl ServiceRecord {
             lab: test.lab(),
             servers: test.servers,
             calls: Calls::default(),
+            refusals: Refusals::default(),
             states: States::new(test.servers),
             final_state: FinalState::default(),
         })
@@ -46,6 +50,7 @@ impl ServiceRecord {
 impl Sink for ServiceRecord {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         self.calls.event(at, event);
+        self.refusals.event(at, event);
         self.states.event(at, event);
     }
 }

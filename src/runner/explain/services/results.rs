@@ -1,6 +1,6 @@
 //! Which lines explain a wrong result of a service.
 
-use super::calls::IgnoredRefusal;
+use super::refusals::{IgnoredRefusal, Reply};
 use crate::base::{Instant, ServerId};
 use crate::cluster::LabKind;
 use crate::fact::internal::{ClientOperation, Fact};
@@ -30,13 +30,15 @@ impl<'a> Reading<'a> {
     /// Adds the function of a clerk that has taken a refusal for a result.
     fn ignored_refusal(&mut self, until: Instant) -> Option<()> {
         let record = self.service?;
-        let IgnoredRefusal { at, client, operation, reply } =
-            record.calls.ignored_refusal.as_ref().filter(|refusal| refusal.at <= until)?;
-        self.notes.push(format!("{client}'s {operation} returned at {at}, after the reply {reply}"));
-        let is_of_keys = matches!(*operation, "Get" | "Put" | "Append");
+        let IgnoredRefusal { at, client, operation, reply: Reply { server, text, .. } } =
+            record.refusals.ignored().filter(|refusal| refusal.at <= until)?;
+        self.notes.push(format!("{client}'s {operation} returned at {at}, although no Raft had accepted it"));
+        self.notes.push(format!("its last reply was {text}, from {server}, which did not lead"));
+        let is_of_keys = matches!(*operation, "Put" | "Append");
         let file = format!("{}/client", if is_of_keys { record.lab } else { LabKind::Controller }.name());
-        let function = if matches!(*operation, "Put" | "Append") { "PutAppend" } else { operation };
-        self.declared(&file, function, "returned after a reply with an error, and did not try again")
+        let says = "returned after the reply of a server that did not lead, and did not try again";
+        // In the course's skeleton, `Put` and `Append` only call `PutAppend`.
+        self.declared(&file, "PutAppend", says).or_else(|| self.declared(&file, operation, says))
     }
 
     /// Adds the statement with which a shard controller has stored a badly balanced configuration.
@@ -72,9 +74,9 @@ impl<'a> Reading<'a> {
     }
 
     fn different_replicas(&mut self, difference: &Difference<'_>) -> Option<()> {
-        self.notes.push(difference.fact().to_string());
+        self.notes.push(difference.fact().text(self.terms));
         for (statement, at, effect) in difference.statements() {
-            self.add(statement, at, &effect.to_string());
+            self.add(statement, at, &effect.text(self.terms));
         }
         Some(())
     }
@@ -87,7 +89,7 @@ impl<'a> Reading<'a> {
             change.server == answer.server && change.at <= answer.at && change.field.path.contains(&key)
         };
         let change = self.service?.states.changes.iter().rfind(is_write)?;
-        self.add(&change.statement, change.at, &change.fact().to_string())
+        self.add(&change.statement, change.at, &change.fact().text(self.terms))
     }
 
     pub(in crate::runner::explain) fn of_services(&mut self, fact: &Fact) -> Option<()> {

@@ -1,0 +1,100 @@
+//! Finds a write that a clerk has ended after a refusal.
+//!
+//! Solutions name their errors as they like, so this does not read replies. A refusal is the answer of a server that does not
+//! lead, to a write that no Raft has accepted.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::calls::SHOWN;
+use crate::base::{ClientId, ControllerRequest, Incarnation, Instant, shortened};
+use crate::trace::internal::{ClientMessage, Digest, Event, Sink};
+
+pub(super) struct Reply {
+    pub(super) server: Incarnation,
+    pub(super) text: String,
+    digest: u64,
+    is_of_leader: bool,
+}
+
+pub(super) struct IgnoredRefusal {
+    pub(super) at: Instant,
+    pub(super) client: ClientId,
+    pub(super) operation: &'static str,
+    pub(super) reply: Reply,
+}
+
+/// A write that has not returned.
+#[derive(Default)]
+struct Write {
+    may_be_accepted: bool,
+    /// The replies that are under way, by their calls.
+    replies: BTreeMap<u64, Reply>,
+    last_reply: Option<Reply>,
+}
+
+#[derive(Default)]
+pub(super) struct Refusals {
+    writes: BTreeMap<ClientId, Write>,
+    /// The servers that have reported that they do not lead.
+    followers: BTreeSet<Incarnation>,
+    /// The client of the command that is about to be accepted, if it is known.
+    origin: Option<ClientId>,
+    /// The replies with which leaders have ended writes.
+    successes: BTreeSet<u64>,
+    first: Option<IgnoredRefusal>,
+}
+
+impl Refusals {
+    /// Returns the first one. If a follower has answered like a leader that has succeeded, the clerk could not know better.
+    pub(super) fn ignored(&self) -> Option<&IgnoredRefusal> {
+        self.first.as_ref().filter(|first| !self.successes.contains(&first.reply.digest))
+    }
+
+    fn returned(&mut self, at: Instant, client: ClientId, operation: &'static str) {
+        let Some(Write { may_be_accepted, last_reply: Some(reply), .. }) = self.writes.remove(&client) else { return };
+        if reply.is_of_leader {
+            self.successes.insert(reply.digest);
+        } else if !may_be_accepted {
+            self.first.get_or_insert(IgnoredRefusal { at, client, operation, reply });
+        }
+    }
+}
+
+impl Sink for Refusals {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        match *event {
+            Event::OperationBegan { client, operation } if operation.value().is_some() => {
+                self.writes.insert(client, Write::default());
+            }
+            Event::ControllerCalled { client, request } if !matches!(request, ControllerRequest::Query(_)) => {
+                self.writes.insert(client, Write::default());
+            }
+            Event::StateChanged { server, is_leader: true, .. } => _ = self.followers.remove(&server),
+            Event::StateChanged { server, .. } => _ = self.followers.insert(server),
+            Event::RequestSubmitted { origin, .. } => self.origin = Some(origin.client),
+            Event::CommandAccepted { .. } => {
+                let origin = self.origin.take();
+                for (client, write) in &mut self.writes {
+                    write.may_be_accepted |= origin.is_none_or(|origin| origin == *client);
+                }
+            }
+            Event::Client { call, message } => {
+                let Some(write) = self.writes.get_mut(&call.from) else { return };
+                match message {
+                    ClientMessage::Answered { server, reply, bytes } => {
+                        let text = shortened(&format!("{reply:?}"), SHOWN).into_owned();
+                        let digest = Digest::of_many(bytes).bits();
+                        let is_of_leader = !self.followers.contains(&server);
+                        write.replies.insert(call.number, Reply { server, text, digest, is_of_leader });
+                    }
+                    ClientMessage::ReplyDelivered => write.last_reply = write.replies.remove(&call.number),
+                    ClientMessage::Lost(_) => write.last_reply = None,
+                    _ => {}
+                }
+            }
+            Event::OperationEnded { client, operation, .. } => self.returned(at, client, operation.name()),
+            Event::ControllerReturned { client, request, .. } => self.returned(at, client, request.name()),
+            _ => {}
+        }
+    }
+}
