@@ -24,11 +24,8 @@ pub(crate) enum Action {
     Start(ServerId),
     /// Crashes and disconnects a server.
     Crash(ServerId),
-    /// Connects a server.
     Connect(ServerId),
-    /// Disconnects a server.
     Disconnect(ServerId),
-    /// Pauses a server.
     Pause(ServerId),
     /// Lets a paused server continue.
     Resume(ServerId),

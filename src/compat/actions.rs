@@ -118,7 +118,7 @@ impl Action {
         match own {
             own::Action::Begin(number, fault) => Some(Action::Begin(number, Fault::of(fault)?)),
             own::Action::Drawn(fault) => Some(Action::Drawn(Fault::of(fault)?)),
-            other => Action::of_same(other).ok(),
+            other => Action::of_same(other),
         }
     }
 

@@ -1,6 +1,7 @@
 //! The released verdicts on histories.
 
 use super::fact::Fact;
+pub use super::register::{Register, RegisterInput, RegisterOutput};
 use super::view::{View, view};
 use crate::base::{Configuration, ControllerRequest, Instant};
 use crate::oracle::linearizability::{

@@ -1,11 +1,15 @@
 //! Public items that only exist for programs written against earlier releases.
 //!
-//! Each is an adapter to the current design, so this module is above all layers. The module that had an item exports it again
-//! under its old path. Nothing else in raftlab uses these items, except the public field `Solution::edition`.
+//! Each is a view of a private type, or an adapter to the current design, so this module is above all layers. The module that
+//! had an item exports it again under its old path. Nothing else in raftlab uses these items, except the public fields
+//! `Solution::edition` and `Failure::evidence`.
+//!
+//! `view` and `variants` contain the conversions. The other files are named after what they keep.
 
 pub(crate) mod actions;
 mod edition;
 pub(crate) mod fact;
+mod gate;
 #[cfg(feature = "go")]
 mod go_check;
 #[cfg(feature = "go")]
@@ -14,12 +18,14 @@ mod go_programs;
 pub(crate) mod grade;
 #[cfg(all(unix, feature = "grade"))]
 mod grading;
+mod lab;
 mod labs;
 pub(crate) mod linearizability;
 pub(crate) mod mishaps;
 pub(crate) mod net;
 pub(crate) mod oracle;
 mod player;
+mod register;
 pub(crate) mod report;
 mod rule_lists;
 pub(crate) mod runner;
@@ -31,6 +37,7 @@ mod view;
 mod wording;
 
 pub use edition::Edition;
+pub use gate::compare;
 #[cfg(feature = "go")]
 pub use go_check::{Check, conclude};
 #[cfg(feature = "go")]

@@ -46,7 +46,7 @@ same_variants! {
 impl Fault {
     /// Returns none for a fault that no release has had.
     pub(super) fn of(own: own::Fault) -> Option<Fault> {
-        Fault::of_same(own).ok()
+        Fault::of_same(own)
     }
 
     pub(super) fn own(self) -> own::Fault {

@@ -1,6 +1,7 @@
 //! Reads and changes the fields of any fact, whatever its kind.
 
 use super::field::{References, Value};
+use super::operation::{ClientOperation, Completed};
 use super::table::Fact;
 use super::terms::Terms;
 
@@ -47,7 +48,7 @@ impl Fact {
     }
 
     /// Returns the read of a key that the fact describes.
-    pub(crate) fn read_operation(&self) -> Option<&super::ClientOperation> {
+    pub(crate) fn read_operation(&self) -> Option<&ClientOperation> {
         match self {
             Fact::Read { read }
             | Fact::ReadWithoutPut { read, .. }
@@ -67,6 +68,15 @@ impl Fact {
     /// Calls `change` for each text in the fact. Implementations control some of them.
     pub(crate) fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
         self.fields_mut().into_iter().for_each(|field| field.change_texts(&mut change));
+    }
+}
+
+impl Completed {
+    pub(crate) fn fact(&self) -> Fact {
+        let Completed { client, invocation, called, returned, answer } = self;
+        let ([key, value], name) = (invocation.arguments(), invocation.name().to_owned());
+        let call = ClientOperation { client: *client, name, key, value, called: *called, returned: Some(*returned) };
+        Fact::CallReturned { call, result: invocation.result(answer) }
     }
 }
 

@@ -5,7 +5,6 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::field::{Field, Parts, References, Value};
-use super::internal::Fact;
 use crate::base::{ClientId, Instant};
 use crate::trace::{Answer, Invocation};
 
@@ -55,15 +54,6 @@ pub(crate) struct Completed {
     pub(crate) called: Instant,
     pub(crate) returned: Instant,
     pub(crate) answer: Answer,
-}
-
-impl Completed {
-    pub(crate) fn fact(&self) -> Fact {
-        let Completed { client, invocation, called, returned, answer } = self;
-        let ([key, value], name) = (invocation.arguments(), invocation.name().to_owned());
-        let call = ClientOperation { client: *client, name, key, value, called: *called, returned: Some(*returned) };
-        Fact::CallReturned { call, result: invocation.result(answer) }
-    }
 }
 
 /// Writes a client and its request, such as `C1's Append(4, "x")`.

@@ -1,8 +1,8 @@
 //! All kinds of facts, and their sentences.
 //!
 //! Each entry has the name of the kind, its fields, and its sentence. The sentences are only for people. JSON and
-//! `labs/mistakes.toml` contain the kinds and fields, in `kebab-case` and `snake_case`. If you rename or remove one of
-//! them, increase `Manifest::FORMAT`, because earlier campaigns cannot be read any more.
+//! `labs/mistakes.toml` contain the kinds and fields, in `kebab-case` and `snake_case`. Stored results and `compat` depend on
+//! them, so add a kind instead of changing one.
 
 use std::time::Duration;
 

@@ -117,14 +117,10 @@ pub enum BaselineError {
 pub(crate) struct Detailed {
     pub(crate) baseline: Baseline,
     /// For each test, in the manifest's order. None if they were not stored.
-    pub(super) details: Option<Vec<Details>>,
+    pub(crate) details: Option<Vec<Details>>,
 }
 
 impl Detailed {
-    pub(super) fn plain(baseline: &Baseline) -> Detailed {
-        Detailed { baseline: baseline.clone(), details: None }
-    }
-
     pub(super) fn detail(&self, test: usize, iteration: u64) -> &Detail {
         self.details.as_ref().and_then(|details| details[test].get(&iteration)).unwrap_or(Detail::NONE)
     }
@@ -139,7 +135,7 @@ impl Detailed {
         Ok(collector.detailed())
     }
 
-    fn read(path: &Path) -> Result<Detailed, BaselineError> {
+    pub(crate) fn read(path: &Path) -> Result<Detailed, BaselineError> {
         let at = |error| BaselineError::Io { path: path.to_owned(), error };
         let bytes = fs::read(path).map_err(at)?;
         let text = if bytes.starts_with(&zstd::zstd_safe::MAGICNUMBER.to_le_bytes()) {
@@ -193,32 +189,6 @@ fn detail_lines(details: &Details) -> serde_json::Result<String> {
 }
 
 impl Baseline {
-    /// Opens a campaign's folder or a baseline file.
-    ///
-    /// # Errors
-    /// If it cannot be read.
-    pub fn open(path: &Path) -> Result<Baseline, BaselineError> {
-        Ok(Detailed::open(path)?.baseline)
-    }
-
-    /// Reads a baseline file.
-    ///
-    /// # Errors
-    /// If it cannot be read.
-    pub fn read(path: &Path) -> Result<Baseline, BaselineError> {
-        Ok(Detailed::read(path)?.baseline)
-    }
-
-    /// Writes the baseline atomically. After an error, the old file is unchanged.
-    ///
-    /// A `Baseline` has no field for the `details` that `--save-baseline` stores. To keep them, copy the file instead.
-    ///
-    /// # Errors
-    /// Those of the file system.
-    pub fn write(&self, path: &Path) -> Result<(), BaselineError> {
-        Detailed::plain(self).write(path)
-    }
-
     /// Returns the number of runs.
     pub fn runs(&self) -> u64 {
         self.tests.iter().map(|test| test.runs.len() as u64).sum()

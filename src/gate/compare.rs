@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::baseline::{Baseline, Detailed, Played};
+use super::baseline::{Detailed, Played};
 use super::figure::Figure;
 use super::pairing::{Failures, Incomparable, Paired, bytes_agree, pair, seeds_agree};
 use super::problems::{Occurrences, occurrences};
@@ -135,19 +135,6 @@ impl Comparison {
     fn rows_mut(&mut self) -> impl Iterator<Item = &mut Row> {
         self.overall.iter_mut().chain(self.tests.iter_mut().flat_map(|test| &mut test.rows))
     }
-}
-
-/// Compares `campaign` with `baseline`. `names` are their names, the baseline first.
-///
-/// # Errors
-/// If the campaigns did not play the same runs.
-pub fn compare(
-    baseline: &Baseline,
-    campaign: &Baseline,
-    names: [&str; 2],
-    thresholds: &Thresholds,
-) -> Result<Comparison, Incomparable> {
-    compare_detailed([&Detailed::plain(baseline), &Detailed::plain(campaign)], names, thresholds, false)
 }
 
 /// Like [`compare`]. With `allows_known`, a problem is only worse if it is new or more frequent.

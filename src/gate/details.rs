@@ -12,7 +12,7 @@ pub(super) type Details = BTreeMap<u64, Detail>;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Detail {
+pub(crate) struct Detail {
     /// How many of the run's bytes were gob's descriptions of types.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) type_bytes: Option<u64>,

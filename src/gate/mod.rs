@@ -57,8 +57,10 @@ mod thresholds;
 mod unpaired;
 
 pub use baseline::{Baseline, BaselineError, Collector, Played, TestRuns};
-pub use compare::{Comparison, Row, TestComparison, Verdict, compare};
+pub use compare::{Comparison, Row, TestComparison, Verdict};
 pub use figure::Figure;
 pub use pairing::{FailedRun, Failures, Incomparable, check};
 pub use thresholds::{Thresholds, ThresholdsError};
 pub(crate) use {baseline::Detailed, compare::compare_detailed};
+
+pub use crate::compat::compare;

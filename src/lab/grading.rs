@@ -173,18 +173,6 @@ impl Credit {
         };
         if is_earned && of > 0 { all } else { Points::default() }
     }
-
-    /// Returns how many of `of` runs must fail for a test to lose all its points. None if each passed run earns some.
-    pub fn failures_to_lose(self, of: u64) -> Option<u64> {
-        match self {
-            Credit::All => Some(1),
-            Credit::Least { passed: least, of: whole } => {
-                let needed = (u128::from(least) * u128::from(of)).div_ceil(u128::from(whole));
-                Some(of + 1 - u64::try_from(needed).expect("at most all runs are needed"))
-            }
-            Credit::Share => None,
-        }
-    }
 }
 
 /// Writes the credit in the form of a lab file.

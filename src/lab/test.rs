@@ -163,11 +163,6 @@ impl Test {
         variant.set(Arc::make_mut(&mut self.parameters));
     }
 
-    /// Returns whether the test needs a key/value service without shards.
-    pub fn needs_kv(&self) -> bool {
-        self.service() == Some(ServiceKind::KeyValue)
-    }
-
     /// Returns whether Raft must support snapshots: those of the tester's service, or of the implementation's own.
     pub fn needs_snapshots(&self) -> bool {
         self.snapshots || self.parameters.get("max_raft_state").is_some_and(|limit| *limit > 0)

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 use super::file::{self, Author, LabError, Source, Stated};
 use super::{Edition, Lab, Services};
-use crate::oracle::RuleSet;
 
 /// The texts of lab files.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -48,15 +47,6 @@ impl LabTexts {
             return Ok(Lab::built_in(self.edition, self.services).clone());
         }
         Lab::from_sources(self.sources().collect(), Author::User(self.services), self.edition)
-    }
-
-    /// Returns the rules that the files let cost points, each with the name of its file.
-    ///
-    /// # Errors
-    /// If a text is invalid.
-    pub fn rules(&self) -> Result<Vec<(String, RuleSet)>, LabError> {
-        let named = |stated: Stated| Some((stated.file, stated.statement.rules?.0));
-        Ok(self.stated()?.into_iter().filter_map(named).collect())
     }
 
     /// Returns what each file says about grading.

@@ -10,9 +10,7 @@ use crate::trace::internal::Event;
 pub(crate) struct Violation {
     /// The rule's name, such as `election safety`.
     pub(crate) rule: &'static str,
-    /// When the rule was broken.
     pub(crate) at: Instant,
-    /// The servers involved.
     pub(crate) servers: Vec<ServerId>,
     /// The facts that contradict each other.
     pub(crate) evidence: Vec<Fact>,

@@ -24,9 +24,7 @@ const LINE_MAX: usize = 500;
 /// The input of a report: a campaign and its results.
 #[derive(Clone, Copy)]
 pub(crate) struct Account<'a> {
-    /// Describes the campaign.
     pub(crate) manifest: &'a Manifest,
-    /// The campaign's results.
     pub(crate) summary: &'a Summary,
     /// Creates the commands that repeat runs.
     pub(crate) replay: &'a ReplayCommand,

@@ -29,7 +29,6 @@ pub(crate) struct Origin<'a> {
     pub(crate) test: &'a TestInfo,
     /// Its seed.
     pub(crate) seed: Seed,
-    /// The run itself.
     pub(crate) run: &'a Run,
     pub(crate) wording: Wording,
 }

@@ -51,13 +51,10 @@ pub struct Planned {
 /// The result of one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RunResult {
-    /// The test.
     pub(crate) test: Arc<TestInfo>,
     /// The iteration, counted from 1.
     pub(crate) iteration: u64,
-    /// The run's seed.
     pub(crate) seed: Seed,
-    /// The run itself.
     pub(crate) run: Run,
     /// Processor time that it used.
     pub(crate) cpu: Duration,

@@ -117,3 +117,13 @@ fn crashed_server_has_no_state() {
         assert_eq!(t.servers().collect::<Vec<ServerId>>(), [S0, S1, S2]);
     });
 }
+
+#[test]
+fn failure_keeps_facts_of_later_kinds() {
+    play(setup(), |t| async move {
+        let evidence = vec![crate::fact::internal::Fact::StateNeverShrank { first_size: 3, size: 4 }];
+        let failure = t.failure("log size", vec![], evidence.clone());
+        assert_eq!(failure.evidence[0].kind(), "Migrated");
+        assert_eq!(t.evidence_of(&failure), evidence);
+    });
+}

@@ -428,13 +428,15 @@ impl<'a> Event<'a> {
 
     /// Calls `receive` with the released form of an event, if it has one.
     pub(super) fn with_view(event: &own::Event<'_>, receive: impl FnOnce(&Event<'_>)) {
-        match Event::of_same(*event) {
-            Ok(event) => receive(&event),
-            Err(own::Event::CalmChanged { faultless, reordering }) => {
+        if let Some(event) = Event::of_same(*event) {
+            return receive(&event);
+        }
+        match *event {
+            own::Event::CalmChanged { faultless, reordering } => {
                 receive(&Event::NetworkChanged { reliable: faultless, reordering });
             }
-            Err(own::Event::Deployed(group)) => receive(&Event::Step { text: format_args!("{group}") }),
-            Err(own::Event::RequestSubmitted { server, origin }) => {
+            own::Event::Deployed(group) => receive(&Event::Step { text: format_args!("{group}") }),
+            own::Event::RequestSubmitted { server, origin } => {
                 let text = format_args!("{origin}");
                 receive(&Event::Log {
                     server: Some(server),
@@ -444,7 +446,7 @@ impl<'a> Event<'a> {
                 });
             }
             // No release has had anything in the place of the other events.
-            Err(_) => {}
+            _ => {}
         }
     }
 

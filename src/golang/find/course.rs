@@ -43,14 +43,6 @@ pub(crate) struct Tester {
 }
 
 impl Solution {
-    /// Turns the course's labs into those of this solution's tester.
-    pub fn adapt(&self, lab: &mut Lab) {
-        self.tester().adapt(lab, &LabTexts::default());
-        let syllabus = self.syllabus();
-        syllabus.restrict(lab);
-        syllabus.rename(lab);
-    }
-
     pub(crate) fn tester(&self) -> Tester {
         // The course revised the tests of 2021 during the term, and renamed this one at the same time.
         let shards = std::fs::read_to_string(self.root.join("shardkv/test_test.go")).unwrap_or_default();

@@ -12,7 +12,7 @@
 //! | `search`, `entries`, `configurations`, `budget` | The search, its list, its memory, and its limits |
 //! | `window` | The smallest part of a history that cannot be ordered |
 //! | `verdict` | The result of a check |
-//! | `kv`, `controller`, `register`, `versioned` | The models |
+//! | `kv`, `controller`, `versioned` | The models |
 
 #[cfg(test)]
 mod brute;
@@ -24,7 +24,6 @@ mod history;
 mod kv;
 mod model;
 mod recorder;
-mod register;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -37,7 +36,6 @@ pub use history::{History, Moment, Operation, OperationId, Returned};
 pub use kv::KvInput;
 pub use model::Model;
 pub use recorder::Recorder;
-pub use register::{Register, RegisterInput, RegisterOutput};
 pub use search::{Answer, search};
 pub use verdict::{ContradictionKind, Order, Undecided};
 

@@ -9,7 +9,6 @@ use crate::fact::internal::Fact;
 pub(crate) enum Verdict {
     /// It is linearizable. There is a legal order for each key.
     Linearizable(Vec<Order>),
-    /// It is not linearizable.
     Contradicted(Box<Contradiction>),
     /// Some keys could not be decided, and there is no contradiction in the others. This is not a pass.
     Undecided(Vec<Undecided>),
@@ -39,9 +38,7 @@ pub struct Undecided {
 /// Operations on one key that cannot be ordered. The set is as small as the search could make it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Contradiction {
-    /// The kind of contradiction.
     pub(crate) kind: ContradictionKind,
-    /// The key.
     pub(crate) key: String,
     /// The instant of the first return after which the history had no legal order.
     pub(crate) at: Instant,

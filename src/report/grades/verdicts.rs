@@ -23,7 +23,7 @@ impl Verdicts {
         Verdicts {
             passed: tests().map(|test| test.checks_met).sum(),
             played: tests().map(|test| test.played).sum(),
-            broken: broken.map(|rule| rule_name(&rule.rule)).collect(),
+            broken: broken.map(|rule| rule_name(rule.rule)).collect(),
             is_of_course: tests().all(|test| test.test.is_of_course()),
         }
     }

@@ -2,7 +2,6 @@
 #![cfg(feature = "grade")]
 #![cfg_attr(not(unix), expect(dead_code, reason = "only Unix grades submissions"))]
 
-use super::summary::Summary;
 use crate::fact::internal::Fact;
 use crate::lab::{Charge, Grading, Policy, Preset, Seeds, TestInfo, Visibility};
 use crate::oracle::{Rule, RuleSet, VERSION_ORDER, rule_named};
@@ -58,8 +57,12 @@ impl Scoring {
         policy.charge(counted.fold(RuleSet::NONE, |all, (_, tally)| all.and(tally.broken)))
     }
 
+    pub(super) fn secrecy(&self, test: usize) -> u8 {
+        self.tests[test].secrecy
+    }
+
     /// Counts a run, and returns it with the outcome that the policy gives it.
-    fn add(&mut self, test: usize, result: &RunResult) -> RunResult {
+    pub(super) fn add(&mut self, test: usize, result: &RunResult) -> RunResult {
         let tally = &mut self.tests[test];
         for preset in Preset::ALL {
             tally.passed[preset as usize] += u64::from(Policy::named(preset).passes(result));
@@ -68,18 +71,6 @@ impl Scoring {
             tally.broken = tally.broken.and(RuleSet::ALL.only(&[rule.name]));
         }
         if self.is_judged { result.clone() } else { self.policy.judge(result) }
-    }
-}
-
-impl Summary {
-    /// Adds a run of a graded submission. It counts as passed if it earns points.
-    pub(crate) fn add_graded(&mut self, played: &RunResult) {
-        let place = self.place_of(played);
-        let Some(scoring) = &mut self.scoring else { return self.add(played) };
-        let (judged, secrecy) = (scoring.add(place, played), scoring.tests[place].secrecy);
-        self.count(place, &judged);
-        // A mistake is the same under every policy.
-        self.symptoms.add(place, if played.run.outcome.passed() { &judged } else { played }, &judged, secrecy);
     }
 }
 

@@ -23,7 +23,6 @@ const KEPT: usize = 10;
 /// The summary of a campaign.
 #[derive(Clone, Debug)]
 pub(crate) struct Summary {
-    /// The campaign's seed.
     pub(crate) seed: Seed,
     /// One summary per test, in the order of the plan.
     pub(crate) tests: Vec<TestSummary>,
@@ -47,13 +46,10 @@ pub(crate) struct Summary {
 /// The summary of one test.
 #[derive(Clone, Debug)]
 pub(crate) struct TestSummary {
-    /// The test.
     pub(crate) test: Arc<TestInfo>,
     /// Number of planned runs, or none if there is no limit.
     pub(crate) planned: Option<u64>,
-    /// Number of runs that were played.
     pub(crate) played: u64,
-    /// Number of runs that passed.
     pub(crate) passed: u64,
     /// Number of runs in which the test's own checks passed, regardless of the rules.
     pub(crate) checks_met: u64,
@@ -61,19 +57,12 @@ pub(crate) struct TestSummary {
     pub(crate) cut_short: u64,
     /// The failures with the lowest iterations, in order.
     pub(crate) failures: Vec<RunResult>,
-    /// Sum of virtual time.
     pub(crate) virtual_time: Duration,
-    /// Sum of processor time.
     pub(crate) cpu: Duration,
-    /// Sum of RPCs.
     pub(crate) rpcs: u64,
-    /// Sum of bytes.
     pub(crate) bytes: u64,
-    /// RPCs per run.
     pub(crate) rpcs_per_run: Histogram,
-    /// Bytes per run.
     pub(crate) bytes_per_run: Histogram,
-    /// Sum of ops.
     pub(crate) ops: u64,
     /// For each election, the time until a leader served again, in milliseconds.
     pub(crate) reelections: Histogram,
@@ -112,8 +101,20 @@ impl Summary {
         self.symptoms.add(place, result, result, 0);
     }
 
+    /// Adds a run of a graded submission. It counts as passed if it earns points.
+    #[cfg(feature = "grade")]
+    pub(crate) fn add_graded(&mut self, played: &RunResult) {
+        let place = self.place_of(played);
+        let Some(scoring) = &mut self.scoring else { return self.add(played) };
+        let judged = scoring.add(place, played);
+        let secrecy = scoring.secrecy(place);
+        self.count(place, &judged);
+        // A mistake is the same under every policy.
+        self.symptoms.add(place, if played.run.outcome.passed() { &judged } else { played }, &judged, secrecy);
+    }
+
     /// Adds a run to everything except the symptoms.
-    pub(in crate::runner) fn count(&mut self, place: usize, result: &RunResult) {
+    fn count(&mut self, place: usize, result: &RunResult) {
         // A run that was aborted does not know its profile.
         if result.run.profile != Profile::COURSE {
             self.profile = result.run.profile;
@@ -195,7 +196,6 @@ impl Summary {
         self.tests.iter().map(|test| test.planned).sum()
     }
 
-    /// Returns the number of runs that were played.
     pub(crate) fn played(&self) -> u64 {
         self.tests.iter().map(|test| test.played).sum()
     }

@@ -19,11 +19,9 @@ use crate::trace::{Folded, TextSink};
 
 /// A run to play.
 pub(crate) struct PreparedRun<'a> {
-    /// The test.
     pub(crate) test: &'a Test,
     /// The implementation, and the rules that watch it.
     pub(crate) config: &'a RunConfig,
-    /// The run's seed.
     pub(crate) seed: Seed,
     /// Advances with every step of the run.
     pub(crate) pulse: Pulse,
@@ -33,7 +31,6 @@ pub(crate) struct PreparedRun<'a> {
 
 /// The result of a run, with its cost and its trace.
 pub(crate) struct Played {
-    /// The run.
     pub(crate) run: Run,
     /// Processor time, in whole microseconds.
     pub(crate) cpu: Duration,

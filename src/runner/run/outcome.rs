@@ -21,11 +21,9 @@ pub(crate) enum Outcome {
     Failed(Finding),
     /// A rule was broken.
     Violated(Finding),
-    /// The implementation panicked.
     Panicked(Finding),
     /// The run is deadlocked, or one of its steps did not end.
     Stuck(Finding),
-    /// A limit was reached.
     OverLimit(Finding),
     /// The same seed gave two different runs.
     Nondeterministic(Finding),
@@ -41,7 +39,6 @@ pub(crate) struct Finding {
     pub(crate) rule: String,
     /// The instant, or none if it is unknown.
     pub(crate) at: Option<Instant>,
-    /// The servers that are involved.
     pub(crate) servers: Vec<ServerId>,
     /// The contradicting facts.
     pub(crate) evidence: Vec<Fact>,
@@ -103,7 +100,6 @@ impl Outcome {
         }
     }
 
-    /// Returns whether the run passed.
     pub(crate) const fn passed(&self) -> bool {
         matches!(self, Outcome::Passed)
     }
@@ -122,7 +118,6 @@ impl Outcome {
         }
     }
 
-    /// Like [`Outcome::finding`], but mutable.
     pub(crate) const fn finding_mut(&mut self) -> Option<&mut Finding> {
         match self {
             Outcome::Passed => None,

@@ -16,16 +16,13 @@ use crate::trace::Digest;
 /// The result of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Run {
-    /// How the run ended.
     pub(crate) outcome: Outcome,
     /// Whether the test's own checks passed, regardless of the rules. They include linearizability where the course's
     /// tester checks it. None if that is unknown, for example because the run was stopped.
     pub(crate) checks_met: Option<bool>,
     /// All other findings, the most serious first: warnings, and errors after which the run continued.
     pub(crate) also: Vec<Finding>,
-    /// The digest of all events.
     pub(crate) digest: Digest,
-    /// Number of events.
     pub(crate) events: u64,
     /// Virtual time, RPCs, bytes and ops.
     pub(crate) figures: Figures,

@@ -35,13 +35,11 @@ const MISHAPS: usize = 10;
 /// A failed run of a test that consists of steps.
 #[derive(Clone)]
 pub(crate) struct FailedSteps {
-    /// The test.
     pub(crate) test: Arc<Test>,
     /// Its steps.
     pub(crate) steps: Arc<Steps>,
     /// The seed with which it fails.
     pub(crate) seed: Seed,
-    /// The run.
     pub(crate) run: Run,
 }
 

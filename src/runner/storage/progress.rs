@@ -82,7 +82,6 @@ impl Progress {
         std::mem::take(&mut self.done)
     }
 
-    /// Returns the number of runs that were played.
     pub(crate) fn played(&self) -> u64 {
         self.summary.played()
     }

@@ -20,23 +20,16 @@ use crate::trace::Digest;
 /// One run in `results.jsonl`. Times are in microseconds.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Record {
-    /// The test's part.
     pub(crate) part: String,
-    /// The test's name.
     pub(crate) test: String,
-    /// The course's name for the test.
     pub(crate) course_name: String,
     /// The iteration, counted from 1.
     pub(crate) iteration: u64,
-    /// The run's seed.
     pub(crate) seed: String,
     /// The outcome's name. See [`Outcome::name`].
     pub(crate) outcome: String,
-    /// The digest of all events.
     pub(crate) digest: String,
-    /// Number of events.
     pub(crate) events: u64,
-    /// Virtual time that the run took.
     pub(crate) virtual_time_us: u64,
     /// Number of RPCs, counted as in the course's tester.
     pub(crate) rpcs: u64,
@@ -114,7 +107,6 @@ pub(crate) struct FindingRecord {
 }
 
 impl Record {
-    /// Creates the record of a run.
     pub(crate) fn of(result: &RunResult) -> Record {
         let RunResult { test, iteration, seed, run, cpu, trace, .. } = result;
         Record {

@@ -5,9 +5,12 @@
 
 use serde::{Serialize, Serializer};
 
-use super::{INEVITABLE, Line, client, first_word, instant};
-use crate::base::{ClientId, Gid, Incarnation, Index, Party, ServerId, Term};
+use super::line::{Line, client, first_word, instant};
+use crate::base::{ClientId, Gid, Incarnation, Index, Instant, Party, ServerId, Term};
 use crate::trace::{Description, FINDING, ReplyDescription, Topic};
+
+/// The first word of the line after which a run had to fail.
+pub(crate) const INEVITABLE: &str = "inevitable:";
 
 /// What a line says. The diagram's scripts read this as JSON, so they depend on the names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
@@ -85,6 +88,12 @@ impl Serialize for Tail<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.0.encode_utf16().count().serialize(serializer)
     }
+}
+
+/// Returns the records of all `TEST` lines. It skips the others unparsed, because `raftlab grep` reads millions of them.
+pub(crate) fn tester_records(trace: &str) -> impl DoubleEndedIterator<Item = (Instant, Record<'_>)> {
+    let lines = trace.lines().filter(|line| first_word(line).1.starts_with(Topic::Test.name()));
+    lines.filter_map(Line::parse).map(|line| (line.at, line.record()))
 }
 
 impl<'l> Line<'l> {

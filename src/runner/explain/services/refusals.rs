@@ -98,3 +98,39 @@ impl Sink for Refusals {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::{Command, ServerId};
+    use crate::trace::{ClientCall, Operation};
+
+    /// Each write has: whether its server leads, whether a Raft accepts a command meanwhile, and the reply.
+    fn blames_clerk(writes: &[(bool, bool, &str)]) -> bool {
+        let server = Incarnation { server: ServerId::new(0), life: 1 };
+        let client = ClientId::new(1);
+        let call = ClientCall { number: 1, name: "Put", from: client, to: server.server };
+        let operation = Operation::Put { key: "k", value: "v" };
+        let mut refusals = Refusals::default();
+        let mut tell = |event: Event<'_>| refusals.event(Instant::START, &event);
+        for (is_leader, is_accepted, reply) in writes {
+            tell(Event::StateChanged { server, term: 1, is_leader: *is_leader });
+            tell(Event::OperationBegan { client, operation });
+            if *is_accepted {
+                tell(Event::CommandAccepted { server, index: 1, term: 1, command: &Command::integer(1) });
+            }
+            tell(Event::Client { call, message: ClientMessage::Answered { server, reply, bytes: reply.as_bytes() } });
+            tell(Event::Client { call, message: ClientMessage::ReplyDelivered });
+            tell(Event::OperationEnded { client, operation, value: None });
+        }
+        refusals.ignored().is_some()
+    }
+
+    #[test]
+    fn clerk_is_only_blamed_for_what_it_could_know() {
+        assert!(blames_clerk(&[(false, false, "ErrRetry"), (true, true, "OK")]));
+        assert!(!blames_clerk(&[(false, false, "OK"), (true, true, "OK")]), "the follower has claimed success");
+        assert!(!blames_clerk(&[(true, false, "OK")]), "the leader has taken it for a duplicate");
+        assert!(!blames_clerk(&[(false, true, "OK")]), "it may have been executed");
+    }
+}

@@ -1,6 +1,6 @@
 //! A register with read, write, and compare-and-set.
 
-use super::model::Model;
+use crate::oracle::linearizability::Model;
 
 /// A register that holds an integer, or `None` before the first write.
 #[derive(Clone, Copy, Debug, Default)]
