@@ -1,5 +1,8 @@
 //! Programs that were written against earlier releases. The other tests use `Player` and `Campaign`.
 
+mod sink;
+mod types;
+
 use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;

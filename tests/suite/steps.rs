@@ -365,3 +365,15 @@ fn operation_that_times_out_while_it_waits_does_not_block_others() {
     let steps = "background { get \"k\" }\nsleep 1 ms\nbackground { get \"k\" within 5 ms }\nsleep 1 ms\nget \"k\"";
     play(steps, &["-n", "1"]).says(1, &["completion at 000.006000"]);
 }
+
+#[test]
+fn trace_tells_faults_of_servers_from_those_of_the_network() {
+    let trace = trace("slow clock on S1 by 1 ms\nlose the 2nd request\nsleep 1 s", &[]);
+    let lines = trace.lines().skip_while(|line| !line.ends_with("scenario begins"));
+    let texts = lines.filter_map(|line| Some(line.split_once(" TEST ")?.1));
+    let faults: Vec<&str> = texts.filter(|text| text.starts_with("fault on") || text.starts_with("network")).collect();
+    assert_eq!(
+        faults,
+        ["fault on S1 begins: slow clock", "network unreliable", "network reliable", "fault on S1 ends: slow clock"]
+    );
+}
