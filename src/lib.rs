@@ -13,9 +13,8 @@
 //!
 //! # The other modules
 //!
-//! They are the harness itself, and are public for programs that embed it. For example, [`runner::play`] runs one test of a
-//! [`lab::Lab`], and [`golang`] loads a solution in Go. What a release has made public stays usable. `ARCHITECTURE.md` describes
-//! their layers.
+//! They are the harness itself. What a release has made public there stays usable, but they gain nothing new.
+//! `cargo doc --features harness-docs` shows them.
 //!
 //! For submissions that `raftlab grade` compiles to WebAssembly, this crate only contains `api` and the layers below it.
 
@@ -26,8 +25,10 @@
 
 // The parts that submissions also need in WebAssembly.
 pub mod api;
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod base;
 mod guest;
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod trace;
 
 #[cfg(target_family = "wasm")]
@@ -54,32 +55,45 @@ pub use cluster::library;
 #[cfg(not(target_family = "wasm"))]
 mod compat;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod disk;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod fact;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod gate;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod golang;
 #[cfg(all(not(target_family = "wasm"), feature = "grade"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod grade;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod lab;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod net;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod oracle;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod report;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod runner;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod sandbox;
 #[cfg(not(target_family = "wasm"))]
 pub mod scenario;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod sim;
 #[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod sources;
 #[cfg(all(not(target_family = "wasm"), feature = "grade"))]
 mod wasm;
