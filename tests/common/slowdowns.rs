@@ -20,7 +20,7 @@ pub(crate) fn take_their_time(bench: &Bench, run: impl Fn(&[&str]) -> Ended) {
         (format!("slow service on S1 to 200 ms\n{puts}"), ["S1.1", "applied index"], 200.0),
         (format!("slow saves on S0 to 30 ms\n{puts}"), ["S0.1", "applied index"], 31.0),
         ("keep submitting every 40 ms for 1 s".to_owned(), ["S0.1", "accepted index"], 40.0),
-        ("stall S1 for 2 s".to_owned(), ["TEST", "network"], 2_000.0),
+        ("stall S1 for 2 s".to_owned(), ["TEST fault on S1", "long stall"], 2_000.0),
     ] {
         let gap = last_gap_ms(instants(&steps, &texts));
         assert!((gap - expected).abs() < 2.0, "{steps}: {gap} ms");

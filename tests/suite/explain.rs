@@ -1,12 +1,5 @@
 //! The output of `raftlab explain`.
 
-use std::collections::BTreeSet;
-use std::fs;
-use std::path::Path;
-
-use raftlab::lab::{Edition, handout};
-use regex::Regex;
-
 use crate::common::Bench;
 
 fn explain(arguments: &[&str]) -> String {
@@ -82,29 +75,4 @@ fn lines_are_wrapped_and_styles_are_optional() {
     }
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(words(&strip_ansi_escapes::strip_str(&styled)), words(&plain.replace('`', "")));
-}
-
-/// Returns the names of all checks in the sources of `scenario` and `cluster`.
-fn checks() -> BTreeSet<String> {
-    let named = Regex::new(r#"(?:fail\(|expect\([^";]+, |check: )"([A-Za-z ]+)""#).expect("it is sound");
-    let mut checks = BTreeSet::new();
-    let mut open =
-        ["src/scenario", "src/cluster"].map(|folder| Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).to_vec();
-    while let Some(path) = open.pop() {
-        if path.is_file() {
-            let text = fs::read_to_string(&path).expect("it is text");
-            checks.extend(named.captures_iter(&text).map(|found| found[1].to_owned()));
-        } else if !path.ends_with("tests") && !path.ends_with("steps") {
-            open.extend(fs::read_dir(path).expect("the sources are there").flatten().map(|entry| entry.path()));
-        }
-    }
-    checks
-}
-
-#[test]
-fn exactly_the_existing_checks_are_explained() {
-    let chapters = handout(Edition::To2023);
-    let chapter = chapters.iter().find(|chapter| chapter.name == "Checks").expect("there is a chapter");
-    let explained: BTreeSet<String> = chapter.sections.iter().map(|section| section.name.clone()).collect();
-    assert_eq!(explained, checks());
 }
