@@ -22,6 +22,7 @@
 //! - `world`, `tracking`: what the servers have shown
 //! - `heard`: sets of events, by which each rule says what it needs
 //! - `findings`: the first violation of each rule
+//! - `shown`, `measured`: what the rules could see of a run, and its worst timings
 //! - `properties`: the subjects, the rank and the first part of a rule
 //!
 //! [`rules()`] returns the descriptions of all rules, for help texts.

@@ -138,10 +138,12 @@ impl Symptoms {
     /// `judged` is the same run with the outcome that counts. A grading policy can choose another finding, or add one.
     pub(crate) fn add(&mut self, test: usize, result: &RunResult, judged: &RunResult, secrecy: u8) {
         let mut findings: Vec<&Finding> = result.run.findings().collect();
+        let of_result = findings.len();
         let outcome = judged.run.outcome.finding();
         findings.extend(outcome.filter(|outcome| !findings.contains(outcome)));
         let has_failed = result.test.is_of_course() && result.run.checks_met == Some(false);
         for (place, finding) in findings.iter().copied().enumerate() {
+            let result = if place < of_result { result } else { judged };
             let parent = parent(&findings, place, &result.test).map(|parent| Kind::of(findings[parent], result));
             let fails_course = has_failed && properties(&finding.rule).is_none_or(|rule| rule.is_linearizability);
             let clarity = || Clarity {

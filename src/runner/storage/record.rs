@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::base::{Instant, Profile, ServerId};
-use crate::cluster::{Circumstances, Figures, Phase};
+use crate::cluster::{Check, Circumstances, Figures, Phase};
 use crate::fact::internal::Fact;
 use crate::lab::{TestInfo, Wording};
 use crate::oracle::internal::{Measured, Shown};
@@ -167,7 +167,8 @@ impl Record {
             shown: self.gives.shown,
             measured: self.gives.measured,
             profile: self.gives.profile(),
-            not_applicable: self.not_applicable,
+            // Reports print these names, and the process of a submission can send any.
+            not_applicable: self.not_applicable.into_iter().filter(|name| Check::named(name).is_some()).collect(),
         };
         Some(RunResult {
             test,
