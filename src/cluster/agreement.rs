@@ -9,6 +9,7 @@ use super::{Check, Step};
 use crate::api::{Started, Submitted};
 use crate::base::{Command, Incarnation, Index, Instant, ServerId, Term};
 use crate::fact::internal::Fact;
+use crate::trace::internal::Event;
 
 /// How long [`Cluster::one`] keeps submitting.
 const AGREEMENT_TIME: Duration = Duration::from_secs(10);
@@ -26,12 +27,7 @@ impl Cluster {
         };
         let Started { index, term } = started;
         self.record(|| Action::Submit(server, command.clone()));
-        self.trace.record(&crate::trace::internal::Event::CommandAccepted {
-            server: running.life.incarnation,
-            index,
-            term,
-            command: &command,
-        });
+        self.trace.record(&Event::CommandAccepted { server: running.life.incarnation, index, term, command: &command });
         Some(started)
     }
 

@@ -43,7 +43,7 @@ impl Cluster {
 
     /// Creates a failure at the current time.
     pub(crate) fn failure(&self, check: &'static str, servers: Vec<ServerId>, evidence: Vec<Fact>) -> Failure {
-        let later = evidence.iter().filter(|fact| fact.downgraded() != **fact).cloned();
+        let later = evidence.iter().filter(|fact| !fact.is_released()).cloned();
         self.sim.shared::<Checked>().later_facts.borrow_mut().extend(later);
         Failure { check, at: self.now(), servers, evidence: evidence.into_iter().map(Into::into).collect() }
     }

@@ -6,15 +6,15 @@ use super::table::Fact;
 use super::terms::Terms;
 
 impl Fact {
-    /// Returns the kinds that programs of all releases can read. The table ends them with `Migrated`.
-    fn released_kinds() -> impl Iterator<Item = &'static str> {
-        let kinds = Fact::KINDS.iter().map(|(kind, _)| *kind);
-        kinds.take_while(|kind| *kind != "Migrated").chain(["Migrated"])
+    /// Returns whether programs of all releases know its kind. In the table, the later kinds follow `Migrated`.
+    pub(crate) fn is_released(&self) -> bool {
+        let mut later = Fact::KINDS.iter().rev().take_while(|(kind, _)| *kind != "Migrated");
+        later.all(|(kind, _)| *kind != self.kind())
     }
 
     /// Returns the fact for readers that only know the released kinds. One of a later kind becomes its sentence.
     pub(crate) fn downgraded(&self) -> Fact {
-        if Fact::released_kinds().any(|kind| kind == self.kind()) {
+        if self.is_released() {
             return self.clone();
         }
         // The digest of a failed run contains this sentence, so it must not depend on the reader.

@@ -43,7 +43,7 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     }
     let mut skipped = Vec::new();
     for test in &summary.tests {
-        skipped.extend(test.not_applicable.iter().map(|check| format!("{check} in {}", test.test.path())));
+        skipped.extend(test.not_applicable.iter().map(|check| format!("`{check}` in {}", test.test.path())));
     }
     if !skipped.is_empty() {
         lines.push(format!("checks that do not apply to this implementation: {}", skipped.join(", ")));

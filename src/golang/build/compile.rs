@@ -71,7 +71,9 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
         .iter()
         .any(|(file, source)| tester::contains(file, source) && source.code.contains(".CondInstallSnapshot("));
     let own = [asks.then_some("asks-before-installing"), solution.interface.has_plain_index.then_some("plain-index")];
-    solution.year().into_iter().flat_map(Year::guest_traits).chain(own.into_iter().flatten()).collect()
+    // A library has snapshots. Go's runtime reads this text, so any other one would change the runs of its seeds.
+    let of_year = solution.year().map_or(vec!["snapshots"], Year::guest_traits);
+    of_year.into_iter().chain(own.into_iter().flatten()).collect()
 }
 
 impl Solution {
@@ -392,5 +394,16 @@ impl Build {
         // That module has no stand-in for TinyKV.
         let program = if self.solution.has_adapter() { "./raftlab/cmd/library".to_owned() } else { self.program() };
         errors_of(self.for_wasm(build, &mut overlay)?.arg(program))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn library_has_no_year_and_keeps_its_environment() {
+        let library = Solution::find(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golang/tinykv/raft")).unwrap();
+        assert_eq!((library.year(), guest_traits(&library)), (None, vec!["snapshots"]));
     }
 }
