@@ -38,8 +38,8 @@ mod select;
 mod sign;
 mod test;
 mod texts;
-#[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only builds of Go need some differences"))]
 mod wording;
+#[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only builds of Go need some differences"))]
 mod year;
 
 pub use edition::Edition;

@@ -46,8 +46,11 @@ mod variables;
 pub use act::{Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
+#[cfg(any(test, feature = "go"))]
+pub(crate) use event::EntryOrigin;
 pub use event::{Call, ClientCall, ClientMessage, Computed, Loss, Operation};
-pub(crate) use event::{Deployed, EntryOrigin, ServerFault, Slow};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use event::{Deployed, ServerFault, Slow};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use folded::Folded;
 pub use forward::{Disturbed, Forward, server_in_run};

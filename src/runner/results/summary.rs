@@ -161,6 +161,7 @@ impl Summary {
     }
 
     /// Removes the histograms, which need most of the memory. Sums and counts stay.
+    #[cfg(feature = "grade")]
     pub(crate) fn forget_histograms(&mut self) {
         for test in &mut self.tests {
             (test.rpcs_per_run, test.bytes_per_run, test.reelections) = Default::default();
