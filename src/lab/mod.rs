@@ -20,8 +20,8 @@
 //! | `mistakes`, `sign` | Common mistakes, and the findings that they cause |
 //!
 //! The course's labs are embedded, and others can be read from files. A file is checked completely when it is read.
-//! Errors contain the file, the line and the key. The [`handout`], which explains the labs, and the common
-//! [`mistakes`] are embedded, too.
+//! Errors contain the file, the line and the key. The `handout`, which explains the labs, and the common
+//! `mistakes` are embedded, too.
 
 mod course;
 mod edition;

@@ -2,7 +2,7 @@
 //!
 //! Source: Herlihy and Wing 1990; labs 3A and 3B, `lab-spec/kv.md` §3.10 and §7. The input is a [`History`] of
 //! operations on a sequential [`Model`]. It contains the calls and outputs of clients, and nothing about servers.
-//! [`search`] looks for a legal order within a [`Budget`], which never depends on wall time. [`check_kv`] does this
+//! `search` looks for a legal order within a [`Budget`], which never depends on wall time. [`check_kv`] does this
 //! for each key of the key/value service, and explains contradictions in words. [`check_controller`] does it for the
 //! configurations of the shard controller.
 //!
