@@ -130,7 +130,21 @@ impl Heard {
             }
             Event::Client { message: ClientMessage::Sent { .. } | ClientMessage::ReplyDelivered, .. } => Heard::CLIENT,
             Event::Client { .. } => Heard::HANDLED,
-            _ => Heard::NOTHING,
+            // Without `_`, whoever adds an event must decide which rules receive it.
+            Event::Stalled { .. }
+            | Event::StallEnded { .. }
+            | Event::Unread { .. }
+            | Event::Executed { .. }
+            | Event::Obscured { .. }
+            | Event::Log { .. }
+            | Event::Step { .. }
+            | Event::StepBegan { .. }
+            | Event::RuleBroken { .. }
+            | Event::RunFailed { .. }
+            | Event::NetworkChanged { .. }
+            | Event::Fault { .. }
+            | Event::RequestSubmitted { .. }
+            | Event::Deployed(_) => Heard::NOTHING,
         }
     }
 
