@@ -55,16 +55,16 @@ impl Grade {
 
     /// Returns the points that all tests earned.
     pub fn earned(&self) -> Points {
-        self.own().earned()
+        self.marks.iter().map(|mark| mark.score).sum()
     }
 
     /// Returns the maximum number of points for all tests.
     pub fn max(&self) -> Points {
-        self.own().max()
+        self.marks.iter().map(|mark| mark.max).sum()
     }
 
     /// Returns whether no score can change any more.
     pub fn is_final(&self) -> bool {
-        self.own().is_final()
+        self.marks.iter().all(Mark::is_final)
     }
 }
