@@ -3,7 +3,7 @@
 #
 #   ci/night.sh                      all stages
 #   ci/night.sh bugs                 all known bugs in Rust
-#   ci/night.sh go                   all tests of both references in Go, all their known bugs, and the fairness of grades over those
+#   ci/night.sh go                   all tests of both references in Go, all their known bugs with all habits, and the fairness of grades over those
 #   ci/night.sh libraries            the adapters in Rust, with each run played twice
 #   ci/night.sh platforms            ci/platforms.sh
 #   ci/night.sh fuzz                 ci/fuzz.sh
@@ -54,7 +54,7 @@ case "$*" in
         source ci/tools.sh
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go2026
-        TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test golang --test grade -- planted_bugs fairness::
+        TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test golang --test grade -- planted_bugs habits:: fairness::
         ;;
     seeds) set -- all -n 2000 ;;
 esac

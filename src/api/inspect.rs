@@ -27,6 +27,12 @@ pub trait Inspect {
         Variables::NONE
     }
 
+    /// Returns the variables that raftlab's reader for Go has only found by their names and types.
+    #[doc(hidden)]
+    fn unconfirmed_variables(&self) -> Variables {
+        Variables::NONE
+    }
+
     /// Decodes saved state. Use only `state`, because an earlier incarnation may have saved it. Returns none if the
     /// server does not support this, or if nothing has been saved yet.
     fn saved(&self, state: &[u8]) -> Option<SavedState> {

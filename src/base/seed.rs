@@ -21,7 +21,19 @@ impl Seed {
     pub(super) fn of_stream(self, name: &str, number: u64) -> u64 {
         mix(self.0 ^ mix(name_hash(name).wrapping_add(number)))
     }
+
+    /// Returns the seed with which the same iteration runs on the slow machine.
+    pub(crate) fn on_slow_machine(self) -> Seed {
+        Seed(SLOW_MACHINE << 32 | self.0 & u64::from(u32::MAX))
+    }
+
+    pub(crate) fn is_of_slow_machine(self) -> bool {
+        self.0 >> 32 == SLOW_MACHINE
+    }
 }
+
+/// The upper half of the seeds of the slow machine.
+const SLOW_MACHINE: u64 = 0x5105_1051;
 
 /// The finaliser of SplitMix64. Every bit of the input affects every bit of the output.
 fn mix(value: u64) -> u64 {

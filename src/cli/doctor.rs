@@ -2,13 +2,19 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use std::time::Duration;
 
 use comfy_table::{Table, presets};
 
 use super::args::DoctorArgs;
+use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::golang::{Loader, Mapping, Programs, Solution, go_root};
+use crate::lab::{Edition, Lab};
+use crate::oracle::{Needs, RuleSet, rules};
+use crate::report::blindness::blind_rules;
 use crate::report::vet_text;
+use crate::runner::internal::{Rules, RunConfig, RunResult, Summary, play};
 use crate::workflow::campaign::subject::located;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::cache::{self, Lease};
@@ -39,6 +45,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     }
     loader.prepare(output::setting_up_go)?;
     let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
+    let mut is_complete = true;
     let programs = Programs::new(&solution);
     for part in targets {
         let tell = &mut |note| notes.push(format!("note: {note}\n"));
@@ -61,6 +68,19 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
                 if part == LabKind::Raft { "Raft".to_owned() } else { format!("Raft below the {}", part.title()) }
             ))?;
         }
+        if part == LabKind::Raft {
+            let summary = sample(&programs);
+            print(&format!(
+                "\nHow many messages and states each rule has judged in a few runs:\n{}\n",
+                counts(&summary)
+            ))?;
+            notes.extend(blind_rules(&summary, RuleSet::ALL).into_iter().map(|line| line + "\n"));
+            // The table of fields explains all other blind rules.
+            for rule in summary.not_watched().filter(|rule| summary.known_lack(rule).is_none()) {
+                is_complete = false;
+                is_well &= !rule.severity.is_error();
+            }
+        }
         match prepared.vet(&mut BTreeSet::new()) {
             Ok(remarks) => notes.push(vet_text(&located(&programs, &remarks))),
             Err(trouble) => notes.push(format!("note: {trouble}\n")),
@@ -68,13 +88,62 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     }
     let mut told = BTreeSet::new();
     notes.retain(|note| !note.is_empty() && told.insert(note.clone()));
-    let end = if is_well {
+    let end = if is_well && is_complete {
         "raftlab can read all that is written"
     } else {
         "some tests or rules cannot work; the lines above say why"
     };
     print(&format!("\n{}{end}\n", notes.concat()))?;
     Ok(if is_well { Exit::Passed } else { Exit::Failed })
+}
+
+/// Plays tests with elections, commands and restarts, and one with snapshots if the solution has them.
+fn sample(programs: &Programs) -> Summary {
+    let mut names = vec!["re-election", "persist1"];
+    let is_base = |mapping: &Mapping| mapping.owner == "Raft" && mapping.variable == "lastIncludedIndex";
+    if programs.mappings(LabKind::Raft).iter().any(|mapping| is_base(mapping) && mapping.field.is_ok()) {
+        names.push("snapshot-install");
+    }
+    let lab = Lab::course(Edition::default());
+    let tests = || lab.tests().filter(|test| names.contains(&test.info.name.as_str()));
+    let config = RunConfig::new(programs.clone(), Rules { keep_going: true, ..Rules::ALL });
+    let seed = Seed(1);
+    let mut summary = Summary::new(seed, tests().map(|test| (test.info.clone(), Some(1))));
+    for test in tests() {
+        let run = play(test, &config, seed, None, None);
+        let has_failed = run.checks_met != Some(true);
+        let test = test.info.clone();
+        summary.add(&RunResult {
+            test,
+            iteration: 1,
+            seed,
+            run,
+            cpu: Duration::ZERO,
+            trace: None,
+            wording: config.wording(),
+        });
+        // The later tests build on this one.
+        if has_failed {
+            break;
+        }
+    }
+    summary
+}
+
+/// Lists the rules that depend on how raftlab reads the solution.
+fn counts(summary: &Summary) -> String {
+    let mut table = Table::new();
+    table.load_style(presets::NOTHING);
+    for rule in rules().filter(|rule| !matches!(rule.needs, Needs::Nothing | Needs::Shards)) {
+        let text = match summary.judged.of(rule.name) {
+            _ if summary.lack_of(&rule).is_some() => "blind".to_owned(),
+            Some(count) if count.blind_us > 0 => format!("{}, but blind at times", count.judged),
+            Some(count) => count.judged.to_string(),
+            None => "no occasion".to_owned(),
+        };
+        table.add_row([rule.name, &text]);
+    }
+    table.trim_fmt()
 }
 
 fn parts(solution: &Solution) -> String {

@@ -33,6 +33,11 @@ pub(crate) trait Factory: Send + Sync {
         }
     }
 
+    /// Returns whether the course's tester can run it, too.
+    fn predicts_go_test(&self) -> bool {
+        false
+    }
+
     /// Returns its language and its names. A solution in Go only knows these names once it is loaded.
     fn terms(&self) -> Terms {
         Terms::Rust

@@ -112,6 +112,11 @@ impl GlassBox {
             inspection.election_deadline = None;
         }
         let first = self.saves.is_none();
+        if first && !shown.unconfirmed_variables().is_empty() {
+            viewer
+                .trace
+                .annotate(&Event::Unconfirmed { server: viewer.server, variables: shown.unconfirmed_variables() });
+        }
         let saved = self.was_saved(viewer.disk);
         let news = first || is_news(&self.inspection, &inspection);
         let ends_otherwise = ends(&self.inspection) != ends(&inspection) || self.log.ends_otherwise(shown);

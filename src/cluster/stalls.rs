@@ -65,6 +65,8 @@ pub(crate) struct StallPlan(Arc<Mutex<Plan>>);
 #[derive(Default)]
 struct Plan {
     stalling: Stalling,
+    /// Whether the run is only played for its stalls, so that it needs many.
+    is_dense: bool,
     random: Option<Random>,
     /// The bits that choose the rate, the length and the places of this run, and those that choose the stalls.
     profile: u64,
@@ -73,7 +75,8 @@ struct Plan {
     passes: FxHashMap<(ServerId, u64), u64>,
     /// When each server will have earned the time of its stalls so far.
     earned: PerServer<Instant>,
-    drawn: Vec<Stall>,
+    /// The random stalls, each with its beginning.
+    drawn: Vec<(Instant, Stall)>,
     chosen: Vec<Stall>,
     /// The chosen stalls that have ended, and for those without a line, that instant. A run can have dozens of these, so
     /// a report only names one that has just ended.
@@ -85,9 +88,9 @@ impl StallPlan {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn begin(&self, stalling: Stalling, mut random: Random) {
+    pub(crate) fn begin(&self, stalling: Stalling, is_dense: bool, mut random: Random) {
         let (profile, salt) = (random.bits(), random.bits());
-        *self.open() = Plan { stalling, profile, salt, random: Some(random), ..Plan::default() };
+        *self.open() = Plan { stalling, is_dense, profile, salt, random: Some(random), ..Plan::default() };
     }
 
     pub(super) fn set(&self, stalling: Stalling) {
@@ -100,7 +103,24 @@ impl StallPlan {
 
     /// Returns the random stalls so far.
     pub(crate) fn drawn(&self) -> Vec<Stall> {
-        self.open().drawn.clone()
+        self.open().drawn.iter().map(|(_, stall)| stall.clone()).collect()
+    }
+
+    /// Returns the number of random stalls up to an instant.
+    pub(crate) fn count_until(&self, at: Instant) -> usize {
+        self.open().drawn.iter().filter(|(began, _)| *began <= at).count()
+    }
+
+    /// Describes the last random stall of a server, if it was shortly before `at`.
+    pub(crate) fn last(&self, server: ServerId, at: Instant) -> Option<Fact> {
+        let plan = self.open();
+        let (began, stall) = plan.drawn.iter().rfind(|(began, stall)| stall.server == server && *began <= at)?;
+        (at <= *began + SHORT_STALL).then(|| Fact::LastStall {
+            server,
+            at: *began,
+            time: stall.time,
+            line: stall.place.clone(),
+        })
     }
 
     /// Describes the chosen stalls that can have led to a finding at this instant.
@@ -128,7 +148,7 @@ impl StallPlan {
     pub(crate) fn ended(&self, drawn: &Drawn, now: Instant, time: Duration, fact: impl FnOnce() -> Fact) {
         let mut plan = self.open();
         match drawn.number {
-            Some(number) if drawn.awaits_message => plan.drawn[number].time = time.min(drawn.time),
+            Some(number) if drawn.awaits_message => plan.drawn[number].1.time = time.min(drawn.time),
             None => plan.facts.push((drawn.is_anywhere.then_some(now), fact())),
             _ => {}
         }
@@ -159,7 +179,8 @@ impl Plan {
         is_locked: impl Fn() -> bool,
     ) -> Option<Drawn> {
         let [rate, length, places, aim, ..] = self.profile.to_le_bytes().map(usize::from);
-        let one_in = [None, Some(3), Some(10), Some(50)][rate % 4].filter(|_| self.stalling != Stalling::None)?;
+        let rates = if self.is_dense { [2, 3, 3, 10].map(Some) } else { [None, Some(3), Some(10), Some(50)] };
+        let one_in = rates[rate % 4].filter(|_| self.stalling != Stalling::None)?;
         let line = Seed(self.profile).of_run(place, 0).0;
         // With fewer places, each gets more of the time.
         if !line.is_multiple_of([1, 1, 2, 4][places % 4]) {
@@ -171,7 +192,7 @@ impl Plan {
         let pass = *self.passes.entry((server, line)).and_modify(|pass| *pass += 1).or_insert(1);
         let bits = Seed(self.salt ^ line).of_run("", pass << 8 | server.number() as u64).0;
         let (is_harsh, earned) = (self.stalling == Stalling::Harsh, self.earned.of(server));
-        // While Raft's lock is held, the rules cannot read its state, and stop looking inside for the rest of the run.
+        // While Raft's lock is held, the rules cannot read its state.
         if !bits.is_multiple_of(one_in) || *earned > now + BURST * SHARE || !(is_harsh && aim % 8 == 1) && is_locked() {
             return None;
         }
@@ -179,7 +200,7 @@ impl Plan {
         let awaits_message = is_harsh && aim % 2 == 0;
         let time = Duration::from_micros(if awaits_message { 10_000 } else { 50 + (bits >> 32) % (longest - 50) });
         *earned = now.max(*earned) + time * SHARE;
-        self.drawn.push(Stall { server, place: place.to_owned(), pass, time });
+        self.drawn.push((now, Stall { server, place: place.to_owned(), pass, time }));
         Some(Drawn { time, awaits_message, number: Some(self.drawn.len() - 1), is_anywhere: false })
     }
 }
@@ -192,7 +213,7 @@ mod tests {
     fn stalls_of_the_course_are_short_and_vary() {
         let totals = (0..40).map(|seed| {
             let plan = StallPlan::default();
-            plan.begin(Stalling::Short, Random::new(seed));
+            plan.begin(Stalling::Short, false, Random::new(seed));
             let draw = |step: u64| {
                 plan.draw(ServerId::new(0), &format!("a.go:{}", step % 20), Instant::from_micros(step * 200), || {
                     step % 2 == 1

@@ -42,3 +42,14 @@ pub(crate) mod internal {
     pub(crate) use super::table::Fact;
     pub(crate) use super::*;
 }
+
+impl table::Fact {
+    pub(crate) fn is_of_slow_machine(&self) -> bool {
+        matches!(self, Self::SlowMachine { .. } | Self::LastStall { .. })
+    }
+
+    /// Returns whether it says how to take a finding, and not what has happened.
+    pub(crate) fn is_note(&self) -> bool {
+        self.is_of_slow_machine() || matches!(self, Self::Unconfirmed { .. })
+    }
+}

@@ -861,4 +861,17 @@ facts! {
         => "{server} {}{}",
             value.as_ref().map_or_else(|| format!("removed {path}"), |value| format!("set {path} to {value}")),
             index.map(|index| format!(" at index {index}")).unwrap_or_default();
+    Unconfirmed { variables: Vec<String> }
+        => "this is only a warning: raftlab has found {} by name, and could not confirm that; see `raftlab doctor`",
+            variables.join(" and ");
+    TimerRestarted { at: Instant, server: Incarnation }
+        => "at {at} {server} restarted its election timer";
+    TimerKeptRunning {}
+        => "it did not restart its election timer";
+    SlowMachine { stalls: usize, latency: Duration }
+        => "this run imitates a slow machine: messages take up to {latency:?}{}",
+            if *stalls > 0 { format!(", and goroutines stall ({stalls} so far)") } else { String::new() };
+    LastStall { server: ServerId, at: Instant, time: Duration, line: String }
+        => "the last stall on {server} began at {at}: a goroutine lost the processor for {:.1} ms at {line}",
+            time.as_secs_f64() * 1e3;
 }

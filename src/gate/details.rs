@@ -22,16 +22,22 @@ pub(crate) struct Detail {
     /// Whether it failed although it passed its test's own checks. Its figures are then those of a whole run.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) only_breaks_rules: bool,
+    /// Whether it ran on the slow machine, so that it has another seed, and its figures cannot be compared.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_slow: bool,
 }
 
 impl Detail {
-    pub(super) const NONE: &Detail = &Detail { type_bytes: None, problems: BTreeSet::new(), only_breaks_rules: false };
+    pub(super) const NONE: &Detail =
+        &Detail { type_bytes: None, problems: BTreeSet::new(), only_breaks_rules: false, is_slow: false };
 
     pub(super) fn of(run: &Run) -> Detail {
+        let is_slow = run.measured.slow_runs > 0;
         Detail {
             type_bytes: run.measured.type_bytes,
             problems: run.findings().map(problem).collect(),
-            only_breaks_rules: !run.outcome.passed() && run.checks_met == Some(true),
+            only_breaks_rules: !run.outcome.passed() && run.checks_met == Some(true) && !is_slow,
+            is_slow,
         }
     }
 }

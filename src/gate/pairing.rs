@@ -23,6 +23,8 @@ pub(super) struct Paired<'a> {
     pub(super) runs: Vec<(&'a Played, &'a Played)>,
     /// The pairs whose figures can be compared. Those of a run that has ended early mean nothing.
     pub(super) measured: Vec<(Played, Played)>,
+    /// The iterations whose latest failure was on the slow machine.
+    slow: Vec<u64>,
     /// The index of the test in each campaign.
     pub(super) places: [usize; 2],
     /// Mean processor time per run in each campaign, in microseconds.
@@ -236,8 +238,12 @@ fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Pair
     let is_whole = |run: &Played, detail: &Detail| run.failure.is_none() || allows_known && detail.only_breaks_rules;
     let less = |run: &Played, bytes: u64| Played { bytes: run.bytes.saturating_sub(bytes), ..run.clone() };
     let mut measured = Vec::new();
+    let mut slow = Vec::new();
     for (one, other) in &runs {
         let [before, now] = [0, 1].map(|side| sides[side].detail(places[side], one.iteration));
+        if now.is_slow || other.failure.is_none() && before.is_slow {
+            slow.push(one.iteration);
+        }
         if is_whole(one, before) && is_whole(other, now) {
             // Descriptions of types can only be left out if both runs have counted them.
             let (types_before, types_now) = before.type_bytes.zip(now.type_bytes).unwrap_or_default();
@@ -245,7 +251,7 @@ fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Pair
         }
     }
     let test = sides[0].baseline.manifest.tests[places[0]].info.clone();
-    Paired { test, runs, measured, places, cpu_us: (baseline.cpu_us as f64, campaign.cpu_us as f64) }
+    Paired { test, runs, measured, slow, places, cpu_us: (baseline.cpu_us as f64, campaign.cpu_us as f64) }
 }
 
 impl Failures {
@@ -259,8 +265,12 @@ impl Failures {
                     (Some(failure), None) => (&mut failures.gone, failure),
                     (Some(_), Some(failure)) => (&mut failures.shared, failure),
                 };
+                let mut seed = test.test.seed_of_run(seed, one.iteration);
+                if test.slow.contains(&one.iteration) {
+                    seed = seed.on_slow_machine();
+                }
                 let (test, iteration, failure) = (test.test.clone(), one.iteration, failure.clone());
-                list.push(FailedRun { seed: test.seed_of_run(seed, iteration), test, iteration, failure });
+                list.push(FailedRun { seed, test, iteration, failure });
             }
         }
         failures

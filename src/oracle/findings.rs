@@ -1,10 +1,13 @@
 //! The violations found so far, and which oracles are still checking.
 
+use std::time::Duration;
+
 use super::internal::{Oracle, RuleSet, Severity, Stage, Violation, World, properties};
-use super::rule::Rule;
+use super::measured::Count;
+use super::rule::{Needs, Rule};
 use super::rules::traffic::heartbeats;
 use crate::base::Instant;
-use crate::fact::internal::Fact;
+use crate::fact::internal::{Claim, Fact};
 use crate::trace::internal::{Event, RpcKind, Variables};
 
 /// The first violation of every broken rule, and the severity of the rule.
@@ -26,7 +29,7 @@ impl Findings {
         if self.turned_off.has(rule.name) || self.silenced.iter().any(|known| restates(&violation, known)) {
             self.silenced.push(violation);
         } else {
-            self.reported.push((rule.severity_in(self.stage), violation));
+            self.reported.push((rule.severity_with(&violation.evidence, self.stage), violation));
         }
     }
 
@@ -60,6 +63,17 @@ fn restates(later: &Violation, earlier: &Violation) -> bool {
     own.is_at_once && is_same_step && shares_subject
 }
 
+/// Returns the variables on which a violation rests, although its rule also watches without them.
+fn optional_variables(violation: &Violation) -> Variables {
+    match violation.evidence[..] {
+        [Fact::MessageSaid { claim: Claim::Vote(..), .. }, ..] => Variables::VOTE,
+        [Fact::MessageSaid { claim: Claim::Entry(..), .. }, ..] | [_, Fact::CandidateLogIsOlder { .. }] => {
+            Variables::LOG
+        }
+        _ => Variables::NONE,
+    }
+}
+
 /// An oracle that stops after its first finding. It never starts if its rule was not chosen.
 #[derive(Debug)]
 pub(super) struct Watched<O> {
@@ -67,12 +81,15 @@ pub(super) struct Watched<O> {
     is_on: bool,
     /// The variables that its rule needs.
     reads: Variables,
+    /// None if its rule was not chosen.
+    judged: Option<u64>,
 }
 
 impl<O: Oracle + Default> Watched<O> {
     /// Creates the oracle. It only checks events if one of its rules was chosen.
     pub(super) fn new(is_chosen: impl Fn(&Rule) -> bool) -> Watched<O> {
-        Watched { oracle: O::default(), is_on: O::RULES.iter().any(is_chosen), reads: O::RULES[0].properties().reads }
+        let is_on = O::RULES.iter().any(is_chosen);
+        Watched { oracle: O::default(), is_on, reads: O::RULES[0].properties().reads, judged: is_on.then_some(0) }
     }
 }
 
@@ -80,10 +97,25 @@ impl<O: Oracle> Watched<O> {
     /// Whether the rule needs the internal state of servers.
     const LOOKS_INSIDE: bool = O::RULES[0].needs.is_inspection();
 
-    /// Returns whether the oracle checks anything. If only some servers show their state, no rule looks inside them.
+    /// Whether the rule counts by itself what it has judged.
+    const COUNTS: bool = !matches!(O::RULES[0].needs, Needs::Nothing | Needs::Shards);
+
+    /// Returns whether the oracle receives events. It also does while it is blind, so that it can recover.
     #[inline]
     fn is_watching(&self, world: &World) -> bool {
-        self.is_on && !(Self::LOOKS_INSIDE && (world.is_half_lit() || world.lacks(self.reads)))
+        self.is_on && !(Self::LOOKS_INSIDE && world.lacks(self.reads))
+    }
+
+    #[inline]
+    fn is_blind(world: &World) -> bool {
+        Self::LOOKS_INSIDE && world.sight.is_blind()
+    }
+
+    /// Returns the count of each of its rules at the end of a run.
+    pub(super) fn counts(&self, world: &World, is_due: bool, end: Instant) -> impl Iterator<Item = Option<Count>> {
+        let blind = if Self::LOOKS_INSIDE { world.sight.blind_time(self.reads, end) } else { Duration::ZERO };
+        let judged = self.judged.filter(|judged| *judged > 0 || is_due);
+        std::iter::repeat_n(judged.map(|judged| Count { judged, blind_us: blind.as_micros() as u64 }), O::RULES.len())
     }
 
     #[inline]
@@ -92,17 +124,22 @@ impl<O: Oracle> Watched<O> {
             && self.is_watching(world)
             && let Err(violation) = self.oracle.check_clock(world, at)
         {
-            self.keep(findings, violation);
+            self.keep(findings, world, violation);
         }
     }
 
     /// Passes an event to the oracle.
     #[inline]
     pub(super) fn observe(&mut self, findings: &mut Findings, world: &World, at: Instant, event: &Event<'_>) {
-        if (O::MEASURES || self.is_watching(world))
-            && let Err(violation) = self.oracle.observe(world, at, event)
-        {
-            self.keep(findings, violation);
+        if !O::MEASURES && !self.is_watching(world) {
+            return;
+        }
+        if let Err(violation) = self.oracle.observe(world, at, event) {
+            self.keep(findings, world, violation);
+        }
+        let judged = if Self::COUNTS { world.take_judged() } else { 1 };
+        if let Some(sum) = self.judged.as_mut().filter(|_| !Self::is_blind(world)) {
+            *sum += judged;
         }
     }
 
@@ -110,18 +147,27 @@ impl<O: Oracle> Watched<O> {
         if self.is_watching(world)
             && let Err(violation) = self.oracle.finish(world, at)
         {
-            self.keep(findings, violation);
+            self.keep(findings, world, violation);
         }
     }
 
     /// Records the first violation. Other oracles continue.
     #[cold]
-    fn keep(&mut self, findings: &mut Findings, violation: Violation) {
-        if self.is_on {
-            self.is_on = false;
-            let rule = O::RULES.iter().find(|rule| rule.name == violation.rule);
-            let rule = rule.expect("oracles only report violations of their own rules");
-            findings.add(rule, violation);
+    fn keep(&mut self, findings: &mut Findings, world: &World, mut violation: Violation) {
+        if !self.is_on || Self::is_blind(world) {
+            return;
         }
+        self.is_on = false;
+        self.judged = self.judged.max(Some(1));
+        let rule = O::RULES.iter().find(|rule| rule.name == violation.rule);
+        let rule = rule.expect("oracles only report violations of their own rules");
+        let used = self.reads.and(Variables::TERM).and(optional_variables(&violation));
+        let unconfirmed = world.sight.unconfirmed.among(used).names();
+        if Self::LOOKS_INSIDE && !unconfirmed.is_empty() {
+            violation
+                .evidence
+                .push(Fact::Unconfirmed { variables: unconfirmed.into_iter().map(str::to_owned).collect() });
+        }
+        findings.add(rule, violation);
     }
 }

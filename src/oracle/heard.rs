@@ -134,6 +134,7 @@ impl Heard {
             Event::Stalled { .. }
             | Event::StallEnded { .. }
             | Event::Unread { .. }
+            | Event::Unconfirmed { .. }
             | Event::Executed { .. }
             | Event::Obscured { .. }
             | Event::Log { .. }

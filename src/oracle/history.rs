@@ -93,8 +93,12 @@ impl<O: Oracle> History<O> {
         self.oracle.check_clock(&self.world, self.now)?;
         self.world.observe(self.now, event);
         self.oracle.observe(&self.world, self.now, event)?;
-        self.world.settle(event);
+        self.world.settle(self.now, event);
         Ok(())
+    }
+
+    pub(super) fn oracle(&self) -> &O {
+        &self.oracle
     }
 
     /// Returns what rules know of the history.

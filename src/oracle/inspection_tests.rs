@@ -1,8 +1,9 @@
 //! Histories that all rules which look inside servers check together.
 
-use crate::base::Instant;
-use crate::oracle::history::{History, Look, candidate, follower, leader};
+use crate::base::{Incarnation, Instant};
+use crate::oracle::history::{History, Look, candidate, follower, leader, server};
 use crate::oracle::internal::{Heard, Oracle, Rule, RuleSet, Violation, Watch, World, rules};
+use crate::oracle::measured::Count;
 use crate::trace::internal::{Event, Sink as _};
 
 /// All rules.
@@ -117,4 +118,53 @@ fn legal_history_with_two_leaders_breaks_no_rule() {
     first_leader(&mut history);
     second_leader(&mut history);
     history.legal();
+}
+
+fn life(number: usize) -> Incarnation {
+    Incarnation { server: server(number), life: 1 }
+}
+
+fn count(history: &History<All>, rule: &str, millis: u64) -> Count {
+    history.oracle().0.judged(Instant::from_millis(millis)).of(rule).expect("it has had an occasion")
+}
+
+#[test]
+fn request_before_the_first_inspection_blinds_no_rule() {
+    let mut history = History::new(All::default(), 3);
+    history.ask(0, 1, 1).seen_as(0, candidate(1)).seen_as(1, follower(0)).seen_as(2, follower(0));
+    history.at(1).delivered().seen_as(1, follower(1)).vote(1, true);
+    assert_eq!(history.violation().rule, "grant rule");
+    assert_eq!(count(&history, "grant rule", 1).blind_us, 0);
+}
+
+#[test]
+fn rules_see_again_after_a_hidden_change() {
+    let mut history = History::new(All::default(), 3);
+    first_leader(&mut history);
+    // The leader commits an entry that nobody has seen in its log.
+    history.at(410).event(&Event::Obscured { server: life(0) });
+    history.seen_as(2, follower(1).vote(0).log(&[1, 1, 1]).commit(3));
+    history.at(415).seen_as(0, leader(1).log(&[1, 1, 1]).commit(3));
+    history.seen_as(1, follower(1).vote(0).base(2, 1).log(&[1]).commit(3)).legal();
+    assert_eq!(count(&history, "commit rule", 500).blind_us, 5_000);
+    history.at(420).seen_as(2, follower(1).vote(0).log(&[1, 1, 1]).commit(4));
+    assert_eq!(history.violation().rule, "commit rule");
+}
+
+#[test]
+fn only_rules_about_logs_stay_blind_after_a_hidden_leader_has_crashed() {
+    let mut history = History::new(All::default(), 3);
+    first_leader(&mut history);
+    history.at(410).event(&Event::Obscured { server: life(0) }).at(415).crash(0);
+    history.seen_as(2, follower(1).vote(0).log(&[1, 1, 1]).commit(3)).legal();
+    assert_eq!(count(&history, "commit rule", 500).blind_us, 90_000);
+    assert_eq!(count(&history, "grant rule", 500).blind_us, 5_000);
+}
+
+#[test]
+fn vote_counts_without_the_term_of_its_reply() {
+    let mut history = History::new(All::default(), 3);
+    history.seen_as(0, candidate(1)).seen_as(1, follower(0)).disk(1, 1, None, NONE, &[], b"");
+    history.ask(0, 1, 1).delivered().seen_as(1, follower(1).vote(0)).vote(0, true);
+    assert_eq!(history.violation().rule, "durable before visible");
 }

@@ -16,6 +16,19 @@ pub(crate) struct Measured {
     /// How many of a single run's bytes were gob's descriptions of types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) type_bytes: Option<u64>,
+    /// Number of AppendEntries that no rule could judge, although others were readable.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub(crate) unread_appends: u64,
+    /// Whether a single run was on the normal machine, so that a slow one can follow.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) on_normal_machine: bool,
+    /// Number of runs on the slow machine. A campaign only keeps those that have a new error.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub(crate) slow_runs: u64,
+}
+
+fn is_zero(number: &u64) -> bool {
+    *number == 0
 }
 
 impl Measured {
@@ -26,6 +39,18 @@ impl Measured {
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
             pairs: self.pairs.or(other.pairs),
             type_bytes: None,
+            unread_appends: self.unread_appends.saturating_add(other.unread_appends),
+            on_normal_machine: false,
+            slow_runs: self.slow_runs.saturating_add(other.slow_runs),
         }
     }
+}
+
+/// What one rule has judged, in one run or in many.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Count {
+    /// Number of messages, states or other events.
+    pub(crate) judged: u64,
+    /// Virtual time in which it could not look inside of the servers.
+    pub(crate) blind_us: u64,
 }

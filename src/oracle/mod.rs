@@ -12,7 +12,7 @@
 //! demand, only causes a warning. Each rule's file contains its severity.
 //!
 //! Some rules look inside servers (`Raft::inspect`). `World` stores the last known state of each server, and they compare events
-//! with it. They check nothing in a cluster where only some servers can be inspected.
+//! with it. They are blind while a server acts without showing its state.
 //!
 //! [`linearizability`] judges what clients see of a service. It takes a history of calls instead of events.
 //! `linearizable` collects this history from a run's events. `versions` does so for keys with versions.
@@ -22,7 +22,8 @@
 //! - `world`, `tracking`: what the servers have shown
 //! - `heard`: sets of events, by which each rule says what it needs
 //! - `findings`: the first violation of each rule
-//! - `shown`, `measured`: what the rules could see of a run, and its worst timings
+//! - `judged`, `shown`: how much each rule has judged, and what it has lacked
+//! - `measured`: the worst timings of a run
 //! - `properties`: the subjects, the rank and the first part of a rule
 //!
 //! [`rules()`] returns the descriptions of all rules, for help texts.
@@ -35,6 +36,7 @@ mod heard;
 mod history;
 #[cfg(test)]
 mod inspection_tests;
+mod judged;
 pub mod linearizability;
 mod measured;
 mod properties;
@@ -48,10 +50,12 @@ mod watch;
 mod world;
 
 pub use crate::compat::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
+pub(crate) use judged::Judged;
 pub(crate) use measured::Measured;
 pub(crate) use properties::{Properties, Rank, Scope, Stage, Subject};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};
+pub(crate) use rules::elections::timer_rule::RULE as TIMER_RULE;
 #[cfg(feature = "go")]
 pub(crate) use rules::go::encoding;
 pub use rules::go::encoding::OF_GOB;

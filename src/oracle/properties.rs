@@ -1,5 +1,6 @@
 //! What the runner and the reports need to know about a rule. Each row of the table in `rules` states these properties.
 
+use super::tracking::occasions::Occasion;
 use crate::trace::Variables;
 
 /// The parts of the Raft lab, in the order in which the course asks for them. The services need all of them.
@@ -78,6 +79,10 @@ pub(crate) struct Properties {
     pub(crate) is_for_students: bool,
     /// The variables of a server without which it cannot judge, besides the term.
     pub(crate) reads: Variables,
+    /// The variables that only some of its checks need.
+    pub(crate) also_reads: Variables,
+    /// After this, the rule must have judged something. Otherwise, it was blind.
+    pub(crate) occasion: Option<Occasion>,
 }
 
 /// Returns the properties of a rule with these subjects that applies to one group from the first part on.
@@ -91,6 +96,8 @@ pub(super) const fn about(subjects: &'static [Subject]) -> Properties {
         is_linearizability: false,
         is_for_students: false,
         reads: Variables::NONE,
+        also_reads: Variables::NONE,
+        occasion: None,
     }
 }
 
@@ -105,6 +112,14 @@ impl Properties {
 
     pub(super) const fn reads(self, reads: Variables) -> Properties {
         Properties { reads, ..self }
+    }
+
+    pub(super) const fn also_reads(self, also_reads: Variables) -> Properties {
+        Properties { also_reads, ..self }
+    }
+
+    pub(super) const fn judges(self, occasion: Occasion) -> Properties {
+        Properties { occasion: Some(occasion), ..self }
     }
 
     pub(super) const fn at_once(self) -> Properties {

@@ -1,4 +1,4 @@
-//! What an implementation has shown to the rules. Summaries use this to say which rules were checked.
+//! What an implementation has shown to the rules. Summaries use this to say why a rule has judged nothing.
 
 use super::rules::go::goroutines::LOOP_AFTER_KILL;
 use super::{Needs, Rule};
@@ -104,7 +104,7 @@ impl Shown {
 
     /// Returns whether the servers have shown all variables. Without commands, only those of elections count.
     pub(crate) fn has_whole_state(self, has_commands: bool) -> bool {
-        let lacks = if has_commands { !self.unknown.is_empty() } else { self.unknown.has(Variables::VOTE) };
+        let lacks = self.unknown.has(if has_commands { Variables::IN_MEMORY } else { Variables::VOTE });
         self.meets(Needs::Inspection) && !lacks
     }
 
@@ -119,6 +119,11 @@ impl Shown {
         self.lacks(rule.needs, terms)
             .map(str::to_owned)
             .or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
+    }
+
+    /// Returns the unknown variables that only some checks of a rule need.
+    pub(crate) fn unchecked_by(self, rule: &Rule) -> Vec<&'static str> {
+        self.unknown.among(rule.properties().also_reads).names()
     }
 
     /// Returns what a rule with these needs lacks, in words, or none if it could be checked.

@@ -43,11 +43,16 @@ pub(super) trait Oracle {
         Ok(())
     }
 
-    /// Processes an event, which `world` has already recorded.
+    /// Processes an event, which `world` has already recorded. A rule that needs descriptions or inspections calls
+    /// [`World::count_judged`] where it has them. All other rules judge every event that they receive.
     ///
     /// # Errors
     /// The violation that the event completes.
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation>;
+
+    /// Drops all that it has concluded from the state of servers. Called while one of them is hidden, and when it shows
+    /// its state again.
+    fn forget_states(&mut self) {}
 
     /// Called once, when the run has ended at `at`.
     ///

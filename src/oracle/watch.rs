@@ -6,8 +6,9 @@
 use std::time::Duration;
 
 use super::findings::Findings;
-use super::internal::{Measured, RuleSet, Severity, Shown, Stage, Violation, World};
+use super::internal::{Judged, Measured, RuleSet, Severity, Shown, Stage, Violation, World};
 use super::rules::Rules;
+use super::tracking::occasions::Occasions;
 use crate::base::{Instant, Profile};
 use crate::fact::internal::Fact;
 use crate::trace::internal::{Event, Sink};
@@ -17,6 +18,7 @@ use crate::trace::internal::{Event, Sink};
 pub(crate) struct Watch {
     findings: Findings,
     shown: Shown,
+    occasions: Occasions,
     world: World,
     rules: Rules,
 }
@@ -36,6 +38,7 @@ impl Watch {
         Watch {
             findings: Findings::new(stage, turned_off),
             shown,
+            occasions: Occasions::default(),
             world: World::new(checked.looks_inside()),
             rules: Rules::new(|rule| checked.has(rule.name)),
         }
@@ -58,12 +61,19 @@ impl Watch {
         self.shown
     }
 
+    /// Returns what each rule has judged in a run that has ended at `end`.
+    pub(crate) fn judged(&self, end: Instant) -> Judged {
+        Judged(self.rules.counts(&self.world, &self.occasions, end))
+    }
+
     /// Returns the worst values of the handout's two limits.
     pub(crate) fn measured(&self) -> Measured {
         let limited_election_us = self.rules.reelection.oracle.longest().map(|time| time.as_micros() as u64);
         Measured {
             heartbeats_per_second: self.rules.heartbeats.oracle.most(),
             limited_election_us,
+            // A library sends all kinds of messages with one method.
+            unread_appends: if self.world.profile.has_course_interface { self.occasions.unread_appends } else { 0 },
             ..Measured::default()
         }
     }
@@ -116,10 +126,14 @@ impl Sink for Watch {
             return;
         }
         self.shown.observe(event);
+        self.occasions.observe(event);
         self.rules.check_clocks(&mut self.findings, &self.world, at);
         self.world.observe(at, event);
         self.rules.observe(&mut self.findings, &self.world, at, event);
-        self.world.settle(event);
+        if self.world.sight.is_blind() {
+            self.rules.forget_states();
+        }
+        self.world.settle(at, event);
     }
 }
 

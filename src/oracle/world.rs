@@ -3,6 +3,7 @@
 //!
 //! All rules share this bookkeeping. It checks nothing itself.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -10,6 +11,7 @@ use super::tracking::calm::Calm;
 use super::tracking::configurations::Configurations;
 use super::tracking::groups::ShardGroups;
 use super::tracking::members::Members;
+use super::tracking::sight::Sight;
 use super::tracking::stalls::Stalls;
 use super::tracking::term_runs::TermRuns;
 use super::tracking::unanswered::Unanswered;
@@ -44,10 +46,9 @@ pub(super) struct World {
     heard_undescribed: PerServer<PerServer<bool>>,
     /// Claims from a leader's requests that go beyond its last inspection.
     told: Option<Told>,
-    /// Whether a server has sent a message without being inspected, or can no longer be inspected.
-    half_lit: bool,
-    /// The variables that some server does not show.
-    unknown: Variables,
+    pub(super) sight: Sight,
+    /// What the current rule has judged at the current event.
+    judged: Cell<u64>,
 }
 
 /// Number of senders remembered for each server.
@@ -239,7 +240,7 @@ impl World {
         match *event {
             Event::RequestDelivered { call, server, description } => self.delivered(at, call, server, description),
             Event::ReplySent { call, server, .. } => {
-                self.half_lit |= self.life(server).is_none();
+                self.acts(at, server);
                 self.answered = self.in_hand.answered(server.server, call.number);
                 let bustle = self.bustle(server.server);
                 bustle.in_hand = bustle.in_hand.saturating_sub(1);
@@ -254,14 +255,24 @@ impl World {
                 description: &Description::AppendEntries { term, prev_log_index, entries, leader_commit, .. },
                 ..
             } => {
-                self.half_lit |= self.life(call.from).is_none();
+                self.sight.leads(at, call.from.server, Some(term));
                 let last_index = prev_log_index + entries as Index;
                 self.tells(Told { leader: call.from, term, last_index, commit_index: leader_commit });
             }
-            Event::Obscured { .. } => self.half_lit = true,
-            Event::Unread { variables, .. } => self.unknown = self.unknown.and(variables),
-            Event::RequestSent { call, .. } => self.half_lit |= self.life(call.from).is_none(),
+            Event::Obscured { server } => {
+                let led = self.life(server).and_then(|seen| led_term(&seen.now));
+                self.sight.hide(at, server.server, led);
+            }
+            Event::StateChanged { server, term, is_leader } => {
+                self.sight.leads(at, server.server, is_leader.then_some(term))
+            }
+            Event::Unread { variables, .. } => self.sight.lose(at, variables),
+            Event::Unconfirmed { variables, .. } => self.sight.unconfirmed = self.sight.unconfirmed.and(variables),
             Event::Started { server } | Event::Crashed { server } => {
+                if self.sight.is_hidden(server.server) {
+                    self.sight.lose(at, Variables::LOG);
+                    self.sight.reveal(at, server.server);
+                }
                 self.in_hand.forget(server.server);
                 self.bustle(server.server).in_hand = 0;
                 self.dies(server);
@@ -287,9 +298,15 @@ impl World {
 
     /// Records the consequences of an event, after the rules have checked it.
     #[inline]
-    pub(super) fn settle(&mut self, event: &Event<'_>) {
+    pub(super) fn settle(&mut self, at: Instant, event: &Event<'_>) {
         let Event::Inspected { server, .. } = *event else { return };
-        if self.is_outside_only || self.half_lit || self.lacks(Variables::LOG) {
+        if self.sight.is_hidden(server.server) {
+            self.sight.leads(at, server.server, led_term(&self.servers[server.server].now));
+            self.sight.reveal(at, server.server);
+            // Its pending requests have arrived in a state that nobody has seen.
+            self.bustle(server.server).changes += 1;
+        }
+        if self.is_outside_only || self.lacks(Variables::LOG) {
             return;
         }
         let seen = &self.servers[server.server];
@@ -298,11 +315,21 @@ impl World {
         }
     }
 
+    /// Notes that a server takes part in the run. It is hidden if its life has never been inspected.
+    #[inline]
+    fn acts(&mut self, at: Instant, server: Incarnation) {
+        if self.life(server).is_none() && self.members.runs(server) {
+            self.sight.hide(at, server.server, None);
+        }
+    }
+
     /// Records that a leader has committed its log through `index`.
     fn commit(&mut self, leader: ServerId, in_term: Term, index: Index) {
         let log = &self.servers[leader].log;
         for index in self.committed.last_index() + 1..=index {
-            self.committed.push(log.term(index).unwrap_or_default());
+            // A hidden leader can commit and compact an entry between two inspections.
+            let term = log.term(index).or_else(|| self.leaders.get(&in_term)?.term(index));
+            self.committed.push(term.unwrap_or_default());
         }
         let known = self.committed_in.entry(in_term).or_default();
         *known = index.max(*known);
@@ -338,6 +365,8 @@ impl World {
     /// Records a request that has reached its handler. Its description is only kept if the request describes itself
     /// and the server can be inspected.
     fn delivered(&mut self, at: Instant, call: Call, server: Incarnation, what: &Description) {
+        // A server can send requests in its first step, just before its first inspection. So their arrival counts.
+        self.acts(at, call.from);
         self.hears(server.server, call.from.server, what);
         let bustle = self.bustle(server.server);
         bustle.changes += 1;
@@ -401,7 +430,7 @@ impl World {
     fn finds(&mut self, server: ServerId, left: Inspection) {
         let seen = &self.servers[server];
         let (term, index) = seen.last_log();
-        let had_won = left.role == Role::Candidate && left.current_term == term && seen.now.current_term == term;
+        let had_won = left.role == Role::Candidate && left.current_term == term && seen.restored_term() == term;
         if had_won && !self.leaders.contains_key(&term) {
             let mut at_election = seen.log.clone();
             at_election.truncate(seen.log.run_of(index).map_or(index, |(first, _)| first - 1));
@@ -481,17 +510,21 @@ impl World {
         self.servers.iter()
     }
 
-    /// Returns whether a server takes part that cannot be inspected. Then no server can be compared with the others.
-    /// Every life is inspected before it can send messages.
+    /// Counts that the calling rule has all it needs to judge the current event.
     #[inline]
-    pub(super) fn is_half_lit(&self) -> bool {
-        self.half_lit
+    pub(super) fn count_judged(&self) {
+        self.judged.set(self.judged.get() + 1);
+    }
+
+    #[inline]
+    pub(super) fn take_judged(&self) -> u64 {
+        self.judged.take()
     }
 
     /// Returns whether some server does not show one of these variables.
     #[inline]
     pub(super) fn lacks(&self, variables: Variables) -> bool {
-        self.unknown.has(variables)
+        self.sight.lacks(variables)
     }
 
     /// Returns the request that the current reply answers, or none if that request did not describe itself.
@@ -548,7 +581,24 @@ impl World {
     }
 }
 
+fn led_term(state: &Inspection) -> Option<Term> {
+    (state.role == Role::Leader).then_some(state.current_term)
+}
+
+impl Request {
+    /// Returns whether a server has answered it in the request's own term. Many solutions leave out the term of some
+    /// replies, or set it before they adopt a new one. So only a higher term in the reply speaks against this.
+    pub(super) fn is_answered_in_term(&self, server: &Seen, reply_term: Term) -> bool {
+        server.now.current_term == self.term && reply_term <= self.term
+    }
+}
+
 impl Seen {
+    /// Returns the term with which a life began that has just been inspected for the first time. It may campaign at once.
+    pub(super) fn restored_term(&self) -> Term {
+        self.now.current_term.saturating_sub(Term::from(self.now.role == Role::Candidate))
+    }
+
     /// Returns the term and the index of the last log entry.
     pub(super) fn last_log(&self) -> (Term, Index) {
         (self.log.last_term(), self.log.last_index())

@@ -217,13 +217,17 @@ impl<'a> Description<'a> {
                 _ => shown.says == fact.text(terms),
             })
         };
-        let facts = self.finding.evidence.iter().filter(|fact| detail == Detail::Full || !is_said(fact));
+        let (notes, facts): (Vec<&Fact>, Vec<&Fact>) = self.finding.evidence.iter().partition(|fact| fact.is_note());
+        let facts = facts.into_iter().filter(|fact| detail == Detail::Full || !is_said(fact));
         let text = facts.map(|fact| fact.text(terms)).collect::<Vec<_>>().join("\n");
         let needs =
             [Need::First, Need::First, Need::Second, Need::Second].into_iter().chain(std::iter::repeat(Need::Third));
         let labels = std::iter::once("seen").chain(std::iter::repeat(""));
         for (place, ((line, need), label)) in text.lines().zip(needs).zip(labels).enumerate() {
             lines.labelled(if place < 8 { need } else { Need::OnlyFull }, label, Some(line.to_owned()));
+        }
+        for note in notes {
+            lines.labelled(Need::Always, "note", Some(note.text(terms)));
         }
     }
 
@@ -245,7 +249,7 @@ impl<'a> Description<'a> {
 
     fn not_demanded_yet(&self) -> Option<String> {
         let rule = rule_named(&self.finding.rule)?;
-        let is_early = rule.severity != self.finding.severity_in(&self.result.test);
+        let is_early = self.finding.severity() != self.finding.severity_in(&self.result.test);
         is_early.then(|| format!("this is an error from part {} on", rule.properties().first_part.letter()))
     }
 

@@ -1,7 +1,6 @@
 //! Says what the rules have checked: the worst values of the handout's two limits, and which rules were disabled.
 
-use std::collections::BTreeMap;
-
+use super::blindness::blind_rules;
 use super::units::count;
 use crate::cluster::library::ELECTION_TIMEOUT;
 use crate::oracle::{ELECTION_BOUND, HEARTBEAT_BOUND, HEARTBEAT_RATE, REELECTION, RuleSet, rules};
@@ -41,6 +40,12 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     if !parts.is_empty() {
         lines.push(format!("re-election: {}", parts.join("; ")));
     }
+    if summary.measured.slow_runs > 0 {
+        let runs = count(summary.measured.slow_runs, "run");
+        lines.push(format!(
+            "slow machine: {runs} had an error only with stalls and slow messages, as on a busy computer"
+        ));
+    }
     let mut skipped = Vec::new();
     for test in &summary.tests {
         skipped.extend(test.not_applicable.iter().map(|check| format!("`{check}` in {}", test.test.path())));
@@ -69,13 +74,6 @@ pub(super) fn disabled_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> 
     if !summary.shown.is_watched() || unwritten.map(|group| group.count).sum::<u64>() == summary.played() {
         return lines;
     }
-    let mut blind: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-    for rule in summary.not_watched().filter(|rule| chosen.has(rule.name)) {
-        blind.entry(summary.lack_of(&rule).unwrap_or_default()).or_default().push(rule.name);
-    }
-    for (lack, names) in blind {
-        let rules = count(names.len() as u64, "rule");
-        lines.push(format!("{rules} could not check anything without {lack}: {}", names.join(", ")));
-    }
+    lines.extend(blind_rules(summary, chosen));
     lines
 }

@@ -15,6 +15,7 @@
 //! | `failure` | single runs and broken rules |
 //! | `fixes` | what has changed since the last campaign |
 //! | `limits` | the handout's two limits, and the rules that were not checked |
+//! | `blindness` | where the rules were blind |
 //! | `snippet` | lines of a submission |
 //! | `fields` | the fields of a service during a run |
 //! | `pairs`, `coverage` | the aimed faults and the code that a campaign has reached |
@@ -28,6 +29,7 @@
 //! | `diagram` | a run as an interactive page |
 
 mod account;
+pub(crate) mod blindness;
 mod checklist;
 mod comparison;
 #[cfg(feature = "go")]

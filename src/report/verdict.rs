@@ -30,7 +30,11 @@ pub(super) fn verdict(summary: &Summary) -> String {
         (failed_test, "failed their test"),
         (
             only_rules,
-            if is_random { "passed their test, but had an error" } else { "passed their test, but broke a rule" },
+            if is_random || summary.measured.slow_runs > 0 {
+                "passed their test, but had an error"
+            } else {
+                "passed their test, but broke a rule"
+            },
         ),
         (failed.saturating_sub(failed_test + only_rules), "ended early with an error"),
     ] {

@@ -378,6 +378,8 @@ pub(crate) enum Event<'a> {
     StallEnded { server: Incarnation },
     /// From now on, the inspections of a server do not contain these variables. Not part of the digest.
     Unread { server: Incarnation, variables: Variables },
+    /// The inspections of a server contain these variables, but only names and types speak for them. Not part of the digest.
+    Unconfirmed { server: Incarnation, variables: Variables },
     /// A statement of the implementation has had an effect. Only for sinks that [want](super::stream::Sink::wants_acts) this, and not
     /// part of the digest.
     Executed { server: Incarnation, act: &'a Act },
@@ -493,7 +495,11 @@ impl Event<'_> {
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
             Event::NetworkChanged { .. } | Event::Fault { .. } | Event::RequestSubmitted { .. } => {}
             Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
-            Event::Stalled { .. } | Event::StallEnded { .. } | Event::Unread { .. } | Event::Executed { .. } => {}
+            Event::Stalled { .. }
+            | Event::StallEnded { .. }
+            | Event::Unread { .. }
+            | Event::Unconfirmed { .. }
+            | Event::Executed { .. } => {}
         }
     }
 }

@@ -76,6 +76,7 @@ impl Sink for Forward {
             | Event::Stalled { .. }
             | Event::StallEnded { .. }
             | Event::Unread { .. }
+            | Event::Unconfirmed { .. }
             | Event::Executed { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. }

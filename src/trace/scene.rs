@@ -227,7 +227,7 @@ impl ShownState {
 
     /// Writes the next election timeout, or the leader's state for the other servers.
     fn outlook(&self, me: ServerId, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(deadline) = self.inspection.election_deadline {
+        if let Some(deadline) = self.inspection.election_deadline.filter(|_| !self.unknown.has(Variables::TIMEOUT)) {
             write!(f, "  election at {deadline}")?;
         }
         let others = self.progress(me).filter(|(number, _)| *number != me.number());

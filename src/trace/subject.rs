@@ -54,6 +54,7 @@ impl Event<'_> {
             | Event::Stalled { server, .. }
             | Event::StallEnded { server }
             | Event::Unread { server, .. }
+            | Event::Unconfirmed { server, .. }
             | Event::Executed { server, .. }
             | Event::SavedInspected { server, .. }
             | Event::ShardsShown { server, .. }

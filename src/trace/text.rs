@@ -410,6 +410,7 @@ impl<D: Destination> Sink for TextSink<D> {
             | Event::Obscured { .. }
             | Event::StallEnded { .. }
             | Event::Unread { .. }
+            | Event::Unconfirmed { .. }
             | Event::Executed { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. } => return,

@@ -43,6 +43,17 @@ impl Variables {
     pub const COMMIT: Variables = Variables(4);
     /// Both `nextIndex` and `matchIndex`.
     pub const PROGRESS: Variables = Variables(8);
+    /// The vote in the saved state.
+    pub(crate) const SAVED_VOTE: Variables = Variables(16);
+    /// The entries in the saved state.
+    pub(crate) const SAVED_LOG: Variables = Variables(32);
+    /// The length of the election timeout. The deadline then only tells when the timer restarts.
+    pub(crate) const TIMEOUT: Variables = Variables(64);
+    /// `currentTerm`. Without it, a server shows nothing, so it can only be unconfirmed.
+    pub(crate) const TERM: Variables = Variables(128);
+
+    /// The four public sets together.
+    pub(crate) const IN_MEMORY: Variables = Self::VOTE.and(Self::LOG).and(Self::COMMIT).and(Self::PROGRESS);
 
     /// Returns the union of both sets.
     #[must_use]
@@ -69,10 +80,14 @@ impl Variables {
     /// Returns the paper's names.
     pub fn names(self) -> Vec<&'static str> {
         let all = [
+            (Self::TERM, "currentTerm"),
             (Self::VOTE, "votedFor"),
             (Self::LOG, "the log"),
             (Self::COMMIT, "commitIndex"),
             (Self::PROGRESS, "matchIndex"),
+            (Self::SAVED_VOTE, "the saved vote"),
+            (Self::SAVED_LOG, "the saved log"),
+            (Self::TIMEOUT, "the election timeout"),
         ];
         all.into_iter().filter(|(one, _)| self.has(*one)).map(|(_, name)| name).collect()
     }

@@ -52,9 +52,11 @@ fn shrinking_names_the_stall_that_matters() {
     let runs = solution
         .run(&["test", "concurrent-starts", "-n", "2000", "--fail-fast", "-j", "1", "--message-format", "json"])
         .json_of("run");
-    let seed =
-        runs.iter().find(|run| run["failure"].is_object()).and_then(|run| run["seed"].as_str()).expect("one fails");
+    let failed = runs.iter().find(|run| run["failure"].is_object()).expect("one fails");
+    assert_eq!(failed["checks_met"], true, "the normal machine gives the course's verdict");
+    let seed = failed["seed"].as_str().expect("it has one");
     let trace = solution.run(&["replay", "concurrent-starts", "--seed", seed]);
+    trace.says(1, &["imitates a slow machine"]);
     assert!(trace.text().contains("stalls at raft/raft.go:"), "{}", trace.text());
     solution
         .run(&["shrink", "concurrent-starts", "--seed", seed, "--out", "small.toml", "--time-budget", "10m"])

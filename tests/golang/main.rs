@@ -8,6 +8,7 @@ mod concurrency;
 mod courses;
 mod coverage;
 mod explained;
+mod habits;
 mod library;
 mod lines;
 mod search;
@@ -63,10 +64,13 @@ impl Solution {
 
     /// Replaces a name in all files.
     fn renamed(self, from: &str, to: &str) -> Solution {
+        let mut is_found = false;
         for entry in std::fs::read_dir(self.0.path("src/raft")).expect("it is there").flatten() {
             let text = std::fs::read_to_string(entry.path()).expect("it is text");
+            is_found |= text.contains(from);
             std::fs::write(entry.path(), text.replace(from, to)).expect("it can be written");
         }
+        assert!(is_found, "no file says {from}");
         self
     }
 
@@ -236,37 +240,57 @@ fn own_tests_can_be_played_and_replayed() {
 
 #[test]
 fn planted_bugs_are_caught() {
-    catches_bugs(&reference().join("bugs"), || Solution::new().with_services());
+    catches_bugs(&reference().join("bugs"), || Solution::new().with_services(), habits::groups_for);
 }
 
-/// Adds each patch in a folder to a correct solution, and plays the tests that it names. Of the patches that the same
-/// rules find, it only plays the first. `ci/night.sh` sets `TEST_WHOLE_GALLERY`, and so plays all.
-fn catches_bugs(folder: &Path, correct: fn() -> Solution) {
+fn is_whole_gallery() -> bool {
+    std::env::var_os("TEST_WHOLE_GALLERY").is_some()
+}
+
+/// Adds each patch in a folder to a correct solution, with the first of its groups of habits. Of the patches that the same
+/// rules find, it only plays the first. `ci/night.sh` sets `TEST_WHOLE_GALLERY`, and so plays all patches with all groups.
+fn catches_bugs(folder: &Path, correct: fn() -> Solution, groups_for: fn(&str) -> Vec<habits::Habits>) {
     let mut missed = Vec::new();
     let mut covered = BTreeSet::new();
     let mut entries: Vec<_> = std::fs::read_dir(folder).expect("there are bugs").flatten().collect();
     entries.sort_by_key(std::fs::DirEntry::file_name);
     for entry in entries {
         let patch = std::fs::read_to_string(entry.path()).expect("it is text");
-        let solution = correct().with_bug(&patch);
-        let rules = patch.lines().find_map(|line| line.strip_prefix("found by: ")).expect("it names the findings");
-        let is_first = covered.insert(rules.to_owned());
-        if !is_first && std::env::var_os("TEST_WHOLE_GALLERY").is_none() {
-            continue;
-        }
-        let places = patch.lines().find_map(|line| line.strip_prefix("where: ")).expect("it says where");
-        let places: Vec<&str> = places.split(' ').collect();
-        let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
-        let play =
-            ["-n", iterations, "--fail-fast", "--traces", "none", "--stuck-after", "10s", "--message-format", "json"];
-        let ended = solution.run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
-        let found: Vec<Value> =
-            ended.json_of("run").iter().map(|run| run["failure"]["rule"].clone()).filter(Value::is_string).collect();
-        if ended.code != Some(1) || !rules.split(", ").any(|rule| found.contains(&rule.into())) {
-            missed.push((entry.file_name(), ended.code, found));
+        let name = entry.file_name().to_string_lossy().replace(".patch", "");
+        let header = |key: &str| patch.lines().find_map(|line| line.strip_prefix(key)).expect("it has this header");
+        let rules = header("found by: ");
+        for habits in groups_for(&name) {
+            // Even a solution that is not played shows that its edits apply.
+            let solution = correct().with_bug(&patch).with_habits(&habits);
+            if !covered.insert(rules.to_owned()) && !is_whole_gallery() {
+                continue;
+            }
+            let places: Vec<&str> = header("where: ").split(' ').collect();
+            let iterations = if places.len() == 1 && places[0].contains('/') { "200" } else { "20" };
+            let play = [
+                "-n",
+                iterations,
+                "--fail-fast",
+                "--traces",
+                "none",
+                "--stuck-after",
+                "10s",
+                "--message-format",
+                "json",
+            ];
+            let ended = solution.run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
+            let found: Vec<Value> = ended
+                .json_of("run")
+                .iter()
+                .map(|run| run["failure"]["rule"].clone())
+                .filter(Value::is_string)
+                .collect();
+            if ended.code != Some(1) || !rules.split(", ").any(|rule| found.contains(&rule.into())) {
+                missed.push(format!("{name} with {:?}: exit code {:?}, {found:?}", habits.keys(), ended.code));
+            }
         }
     }
-    assert!(missed.is_empty(), "{missed:?}");
+    assert!(missed.is_empty(), "{}", missed.join("\n"));
 }
 
 const SKELETON: &str = "package kvraft

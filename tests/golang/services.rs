@@ -65,7 +65,7 @@ fn single_server_of_2024_passes_and_may_keep_no_reads() {
 
 #[test]
 fn planted_bugs_are_caught() {
-    catches_bugs(&folder().join("bugs"), of_2026);
+    catches_bugs(&folder().join("bugs"), of_2026, |_| vec![Default::default()]);
 }
 
 #[test]

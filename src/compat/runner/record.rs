@@ -63,7 +63,7 @@ view! {
     same: part, test, course_name, iteration, seed, outcome, digest, events, virtual_time_us, rpcs, bytes, ops,
         reelections_us, cpu_us, trace, checks_met;
     viewed: gives, failure, also;
-    others: not_applicable = Default::default();
+    others: not_applicable = Default::default(), judged = Default::default();
 }
 
 /// A finding in JSON.

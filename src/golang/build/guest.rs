@@ -56,6 +56,7 @@ const FILES: &[(&str, &str)] = embed![
     "raftlab/inspect/fields.go",
     "raftlab/inspect/inspect.go",
     "raftlab/inspect/maps.go",
+    "raftlab/inspect/timers.go",
     "raftlab/library/env.go",
     "raftlab/library/network.go",
     "raftlab/library/state.go",

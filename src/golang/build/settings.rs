@@ -19,7 +19,7 @@ use crate::golang::Solution;
 use crate::lab::{Source, read_text};
 
 /// The variables in Figure 2, and the arguments and results of the RPCs.
-const PAPER: [&str; 22] = [
+const PAPER: [&str; 23] = [
     "currentTerm",
     "votedFor",
     "state",
@@ -30,6 +30,7 @@ const PAPER: [&str; 22] = [
     "matchIndex",
     "lastIncludedIndex",
     "lastIncludedTerm",
+    "electionTimer",
     "term",
     "candidateId",
     "lastLogIndex",

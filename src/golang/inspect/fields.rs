@@ -37,6 +37,12 @@ pub(super) enum Kind {
     Length,
     /// 1 while a mutex is locked.
     Lock,
+    /// A `time.Time`, in nanoseconds since 1970.
+    Time,
+    /// When a `time.Timer` or `time.Ticker` ends, on the monotonic clock. Up to Go 1.22, the runtime moves timers lazily.
+    Timer {
+        is_lazy: bool,
+    },
 }
 
 /// A value below a struct, or one value in each element of a list.
@@ -86,6 +92,9 @@ impl Field {
             "bytes" => Kind::Bytes,
             "length" => Kind::Length,
             "lock" => Kind::Lock,
+            "time" => Kind::Time,
+            "timer" => Kind::Timer { is_lazy: false },
+            "lazy-timer" => Kind::Timer { is_lazy: true },
             other => Kind::Integer(other.strip_prefix("int")?.parse().ok()?),
         };
         let name = written.join(".");

@@ -45,7 +45,8 @@ pub(super) struct Plan {
     pub(super) type_address: u32,
     pub(super) is_reply: bool,
     pub(super) kind: RpcKind,
-    pub(super) term: Field,
+    /// None for a reply without such a field.
+    pub(super) term: Option<Field>,
     pub(super) candidate: Option<Number>,
     /// `lastLogIndex`, `prevLogIndex` or `lastIncludedIndex`, and the term of this entry.
     pub(super) entry: Option<(Number, Field)>,
@@ -91,7 +92,7 @@ impl Messages {
     pub(in crate::golang) fn addresses(&self, bytes: &[u8], place: &Place<'_>, is_reply: bool) -> Vec<(Argument, u32)> {
         let Some(plan) = self.plan(place, is_reply) else { return vec![] };
         let fields = [
-            (Argument::Term, Some(&plan.term)),
+            (Argument::Term, plan.term.as_ref()),
             (Argument::Index, plan.entry.as_ref().map(|(index, _)| &index.field)),
             (Argument::EntryTerm, plan.entry.as_ref().map(|(_, term)| term)),
             (Argument::Entries, plan.amount.as_ref()),
@@ -104,29 +105,44 @@ impl Messages {
 }
 
 impl Plan {
+    /// Returns the sender's term. A reply without one has the term 0, as if nobody had set its field.
+    pub(super) fn term(&self, values: &impl Values) -> Option<Term> {
+        let term = self.term.as_ref().and_then(|term| Term::try_from(values.number(term)?).ok());
+        term.or(self.is_reply.then_some(0))
+    }
+
+    /// Returns the entry that a request names, or none if its values mean nothing in the paper.
+    fn entry(&self, values: &impl Values, amount: Option<usize>) -> Option<(Index, Term)> {
+        let (number, term) = self.entry.as_ref()?;
+        let (value, term) = (values.number(&number.field)?, values.number(term)?);
+        let index = value.checked_add(number.offset)?;
+        let is_empty = amount.unwrap_or(0) == 0;
+        match (index, term) {
+            // Heartbeats can leave both at 0, even where that is the index of an entry.
+            (1, 0) if value == 0 => Some((0, 0)),
+            // A request without entries claims nothing if it names no entry.
+            (..0, _) if is_empty => Some((0, 0)),
+            // Index 0 is no entry. Solutions give it the term -1, 0 or 1, and any real entry is more up to date.
+            (0, ..=1) => Some((0, 0)),
+            _ => Some((index.try_into().ok()?, term.try_into().ok()?)),
+        }
+    }
+
     fn read(&self, values: &impl Values) -> Option<Facts> {
         let is_set = |field: &Field| values.number(field).is_some_and(|value| value != 0);
         if self.other_uses.iter().any(is_set) {
             return None;
         }
-        let entry = self.entry.as_ref().and_then(|(index, term)| {
-            let (value, term) = (values.number(&index.field)?, natural(values.number(term)?));
-            // Heartbeats can leave both at 0, even where that is the index of an entry.
-            let index = if (value, term) == (0, 0) { 0 } else { index.convert(value, 0) };
-            // Solutions whose terms begin at 1 give that term to index 0, too. It means the same as 0, because any real
-            // entry is more up to date.
-            Some((index, if (index, term) == (0, 1) { 0 } else { term }))
-        });
         let verdict = self.verdict.as_ref().and_then(|Verdict { field, yes, no }| {
             let value = values.number(field)?;
             (yes.contains(&value) || no.contains(&value)).then(|| yes.contains(&value))
         });
         let amount = self.amount.as_ref().map(|amount| values.number(amount).map_or(0, natural) as usize);
         Some(Facts {
-            kind: Some((self.kind, natural(values.number(&self.term)?))),
+            kind: Some((self.kind, self.term(values)?)),
             is_reply: self.is_reply,
             candidate: self.candidate.as_ref().and_then(|candidate| candidate.read(values, 0)),
-            entry: entry.or(self.is_heartbeat.then_some((0, 0))),
+            entry: self.entry(values, amount).or(self.is_heartbeat.then_some((0, 0))),
             amount: amount.or(self.is_heartbeat.then_some(0)),
             commit: self
                 .commit

@@ -1,7 +1,8 @@
 //! Reads the state and the messages of a Go server from its memory, for the rules that look inside servers.
 //!
 //! Students choose their own names and conventions. So a calibration run records all fields, beside what the servers
-//! do. The field that follows a variable of the paper is this variable. Names only decide between fields that behave alike.
+//! do. The field that follows a variable of the paper is this variable. Names decide between fields that behave alike,
+//! and stand in where a broken solution shows too little.
 //!
 //! | Purpose | File |
 //! |---|---|
@@ -9,7 +10,7 @@
 //! | What the calibration run has seen | `record` |
 //! | Finding out what the fields mean | `infer`, with `names` |
 //! | The result for people | `mapping` |
-//! | Reading the state | `state`, with `log` |
+//! | Reading the state | `state`, with `log` and `timer` |
 //! | Reading messages | `message` |
 //! | Reading what a server has saved | `saved`, with `gob` |
 //! | Reading all fields of a service | `walk`, with `types` |
@@ -25,6 +26,7 @@ mod names;
 pub(super) mod record;
 mod saved;
 mod state;
+mod timer;
 mod types;
 mod value;
 mod walk;
@@ -40,6 +42,8 @@ pub(super) use message::{Facts, Messages, Place};
 pub(super) use state::{Layout, State, Watched, Whereabouts};
 pub(super) use walk::{Objects, Position};
 
+use crate::trace::Variables;
+
 /// How to read the servers of a program.
 #[derive(Debug, Default)]
 pub(super) struct Glass {
@@ -49,4 +53,12 @@ pub(super) struct Glass {
     /// None if nothing was saved, or if its meaning is not clear.
     pub(super) saved: Option<saved::Form>,
     pub(super) mappings: Vec<Mapping>,
+}
+
+impl Glass {
+    /// Returns what the rules cannot rely on. `has_compacted` tells whether the server has saved a snapshot.
+    pub(super) fn unknown(&self, has_compacted: bool) -> Variables {
+        let in_memory = self.layout.as_ref().map_or(Variables::NONE, |layout| layout.unknown(has_compacted));
+        in_memory.and(self.saved.as_ref().map_or(Variables::NONE, saved::Form::unknown))
+    }
 }

@@ -32,6 +32,8 @@ patterns! {
     LOG "log": ["log term", "entr term", "term"] not "snap appl pending next match";
     NEXT_INDEX "nextIndex": ["nextindex", "next"] not "time term";
     MATCH_INDEX "matchIndex": ["matchindex", "match", "replicated"] not "time term";
+    TIMER "electionTimer": ["elect", "deadline", "timeout", "heard", "heartbeat", "reset", "recv", "receiv", "contact"]
+        not "send sent lease";
 
     TERM "term": ["term"] not "conflict last prev pre log xterm index expect next commit includ snap entr";
     CANDIDATE_ID "candidateId": ["candidate", "leader", "from", "server", "sender", "peer"] not "term index idx log";

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::fields::{Catalogue, Field};
 use super::value::{Memory, Values};
-use crate::base::{Index, Term};
+use crate::base::{Index, Instant, Term};
 
 /// Maximum number of recorded elements of a list. The run has fewer commands.
 const ELEMENTS: usize = 64;
@@ -84,6 +84,7 @@ pub(in crate::golang) enum Moment {
 #[derive(Clone, Debug, Default)]
 pub(in crate::golang) struct Step {
     pub(in crate::golang) server: usize,
+    pub(in crate::golang) at: Instant,
     pub(in crate::golang) moment: Moment,
     /// The Raft at the end of the step.
     pub(in crate::golang) state: Sample,
@@ -115,6 +116,8 @@ impl Step {
 pub(in crate::golang) struct Record {
     pub(in crate::golang) catalogue: Catalogue,
     pub(in crate::golang) servers: usize,
+    /// The date at which it began, in nanoseconds since 1970.
+    pub(in crate::golang) date: u64,
     pub(in crate::golang) steps: Vec<Step>,
     /// Each saved state, with the Raft at that moment.
     pub(in crate::golang) saves: Vec<(Vec<u8>, Sample)>,
@@ -122,6 +125,34 @@ pub(in crate::golang) struct Record {
     pub(in crate::golang) committed: BTreeMap<Index, Term>,
     /// What went wrong, if the run has not come to its end.
     pub(in crate::golang) trouble: Option<String>,
+}
+
+impl Record {
+    /// Adds to each of these steps, which are in the order of the run, the one before it.
+    pub(super) fn changes<'a>(&'a self, wanted: impl Iterator<Item = &'a Step>) -> Vec<Change<'a>> {
+        let mut wanted = wanted.peekable();
+        let mut last = vec![None; self.servers];
+        let mut changes = Vec::new();
+        for now in &self.steps {
+            let before = last[now.server].replace(now);
+            if wanted.next_if(|step| std::ptr::eq(*step, now)).is_some() {
+                changes.extend(before.map(|before| Change { before, now }));
+            }
+        }
+        changes
+    }
+}
+
+/// A step of a server, and the one before it.
+pub(super) struct Change<'a> {
+    pub(super) before: &'a Step,
+    pub(super) now: &'a Step,
+}
+
+impl Change<'_> {
+    pub(super) fn moves(&self, field: &Field) -> bool {
+        self.before.state.number(field) != self.now.state.number(field)
+    }
 }
 
 /// Takes samples in one server.

@@ -4,7 +4,7 @@ use super::gob::Values;
 use super::log::{LogBase, natural};
 use super::state::Vote;
 use crate::base::{ServerId, Term};
-use crate::trace::SavedState;
+use crate::trace::{SavedState, Variables};
 
 /// What a saved state contains of a variable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,6 +30,11 @@ pub(in crate::golang) struct Form {
 }
 
 impl Form {
+    pub(super) fn unknown(&self) -> Variables {
+        let vote = if self.vote == Stored::Hidden { Variables::SAVED_VOTE } else { Variables::NONE };
+        if self.log == Stored::Hidden { vote.and(Variables::SAVED_LOG) } else { vote }
+    }
+
     /// Decodes a saved state, and the terms of the saved entries. Returns none if the base of the log is unknown. `vote` is
     /// the one in memory.
     ///

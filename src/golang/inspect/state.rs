@@ -4,8 +4,9 @@ use std::ops::Range;
 
 use super::fields::Field;
 use super::log::{Log, LogBase, Number, natural};
+use super::timer::Timer;
 use super::value::{Memory, Values};
-use crate::base::{Index, ServerId, Term};
+use crate::base::{Index, Instant, ServerId, Term};
 use crate::trace::{Inspection, Progress, Role, Variable, Variables};
 
 /// Where a solution keeps its state in memory.
@@ -24,7 +25,10 @@ pub(in crate::golang) struct Layout {
     pub(super) applied: Option<Number>,
     pub(super) next: Option<Number>,
     pub(super) matched: Option<Number>,
+    pub(super) timer: Option<Timer>,
     pub(super) locks: Vec<Field>,
+    /// The variables for which only names and types speak.
+    pub(in crate::golang) unconfirmed: Variables,
 }
 
 /// How the vote is stored.
@@ -36,6 +40,8 @@ pub(super) struct Vote {
     pub(super) offset: i64,
     /// If the number is not reset: a boolean that says whether it counts, or the term in which it does.
     pub(super) guard: Option<Field>,
+    /// Whether a candidate stores something else than its own number, such as its count of votes.
+    pub(super) hides_own_vote: bool,
 }
 
 impl Vote {
@@ -68,6 +74,10 @@ pub(in crate::golang) struct State {
     pub(in crate::golang) inspection: Inspection,
     /// The values of the fields for the role; none until the state has been read.
     role: Option<[Option<i64>; 2]>,
+    /// The value that stands for its own vote, in a solution that hides this.
+    own_vote: Option<i64>,
+    /// When its election timer ends, if that is known.
+    pub(in crate::golang) deadline: Option<Instant>,
     pub(in crate::golang) base: LogBase,
     /// The terms of the entries after the base.
     pub(in crate::golang) terms: Vec<Term>,
@@ -82,6 +92,15 @@ impl State {
     /// Returns a value that changes whenever the server's term or role may have changed.
     pub(in crate::golang) fn turn(&self) -> (Term, Option<i64>) {
         (self.inspection.current_term, self.role.and_then(|[_, leader]| leader))
+    }
+
+    pub(in crate::golang) fn was_read(&self) -> bool {
+        self.role.is_some()
+    }
+
+    /// Returns whether it has voted for itself, but stores something else.
+    pub(in crate::golang) fn hides_own_vote(&self) -> bool {
+        self.own_vote.is_some()
     }
 
     /// Returns whether the field for the role has this value.
@@ -99,9 +118,10 @@ impl State {
 
     /// Copies another state, and reuses the memory of this one.
     pub(in crate::golang) fn copy(&mut self, other: &State) {
-        let State { inspection, role, base, terms, progress, is_torn, extent } = other;
+        let State { inspection, role, own_vote, deadline, base, terms, progress, is_torn, extent } = other;
         (self.inspection, self.role, self.base, self.is_torn, self.extent) =
             (*inspection, *role, *base, *is_torn, *extent);
+        (self.own_vote, self.deadline) = (*own_vote, *deadline);
         self.terms.clone_from(terms);
         self.progress.clone_from(progress);
     }
@@ -119,7 +139,7 @@ pub(in crate::golang) struct Watched {
 
 impl Layout {
     /// Returns what the rules cannot rely on. `has_compacted` tells whether the server has saved a snapshot.
-    pub(in crate::golang) fn unknown(&self, has_compacted: bool) -> Variables {
+    pub(super) fn unknown(&self, has_compacted: bool) -> Variables {
         let has_log = self.log.as_ref().is_some_and(|log| !has_compacted || log.start.is_some());
         let has = |number: &Option<Number>| number.as_ref().is_some_and(|number| has_log || !number.is_relative);
         let known = [
@@ -127,6 +147,7 @@ impl Layout {
             (has_log, Variables::LOG),
             (has(&self.commit), Variables::COMMIT),
             (has(&self.next) || has(&self.matched), Variables::PROGRESS),
+            (self.timer.as_ref().is_none_or(|timer| timer.timeout.is_none()), Variables::TIMEOUT),
         ];
         known.into_iter().filter(|(is_known, _)| !is_known).fold(Variables::NONE, |all, (_, one)| all.and(one))
     }
@@ -142,6 +163,11 @@ impl Layout {
     /// Returns where the log of a server begins. None if the server does not show its log yet.
     pub(in crate::golang) fn base(&self, bytes: &[u8], at: &Whereabouts) -> Option<LogBase> {
         Some(self.log.as_ref().filter(|_| at.root != 0)?.base(&Memory { bytes, at: at.root }))
+    }
+
+    /// Returns when the election timer ends. The run has begun at `date`, in nanoseconds since 1970.
+    pub(in crate::golang) fn deadline(&self, bytes: &[u8], root: u32, date: u64) -> Option<Instant> {
+        self.timer.as_ref().filter(|_| root != 0)?.read(&Memory { bytes, at: root }, date)
     }
 
     /// Returns whether Raft's mutex is held, or none if it has no mutex.
@@ -160,8 +186,15 @@ impl Layout {
 
     pub(super) fn read_values(&self, values: &impl Values, at: &Whereabouts, has_saved: bool, state: &mut State) {
         let current_term = values.number(&self.term).map_or(0, natural);
-        let voted_for = self.vote.as_ref().and_then(|vote| vote.read(values, current_term, at.servers));
+        let mut voted_for = self.vote.as_ref().and_then(|vote| vote.read(values, current_term, at.servers));
         let role = self.role.as_ref().and_then(|(role, _)| values.number(role));
+        if let Some(vote) = self.vote.as_ref().filter(|vote| vote.hides_own_vote) {
+            let stored = values.number(&vote.field).filter(|stored| *stored >= 0);
+            let follows = self.role.as_ref().is_some_and(|(_, follower)| role == Some(*follower));
+            let is_unchanged = (state.inspection.current_term, state.own_vote) == (current_term, stored);
+            state.own_vote = stored.filter(|_| !follows || is_unchanged);
+            voted_for = state.own_vote.map(|_| at.me).or(voted_for);
+        }
         let was_read = state.role.replace([role, self.leader.as_ref().and_then(|leader| values.number(leader))]);
         let is_candidate = match &self.role {
             Some((_, follower)) => role != Some(*follower),

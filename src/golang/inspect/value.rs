@@ -100,11 +100,39 @@ fn read(kind: Kind, memory: &[u8], address: u32) -> Option<i64> {
         Kind::Type => integer(memory, address, 8),
         Kind::Pointer => pointer(memory, address).map(|target| i64::from(target != 0)),
         Kind::Length | Kind::Bytes => length().map(i64::from),
+        Kind::Time => unix_nanos(long(memory, address).ok()?, integer(memory, address.checked_add(8)?, 8)?),
+        Kind::Timer { is_lazy: false } => integer(memory, address, 8).filter(|when| *when > 0),
+        Kind::Timer { is_lazy: true } => end_of_lazy_timer(memory, address),
         Kind::Text => {
             let mut hasher = rustc_hash::FxHasher::default();
             hasher.write(slice(memory, pointer(memory, address)?, length()?).ok()?);
             Some(hasher.finish().cast_signed())
         }
+    }
+}
+
+/// Decodes the two numbers of a `time.Time`. Returns none for its zero value.
+fn unix_nanos(wall: u64, ext: i64) -> Option<i64> {
+    // Seconds from the year 1 to 1885 and to 1970.
+    const WALL_EPOCH: i64 = 59_453_308_800;
+    const UNIX_EPOCH: i64 = 62_135_596_800;
+    let has_monotonic = wall >> 63 == 1;
+    let seconds = if has_monotonic { WALL_EPOCH + (wall << 1 >> 31).cast_signed() } else { ext };
+    let nanos = (wall % (1 << 30)).cast_signed();
+    seconds.checked_sub(UNIX_EPOCH)?.checked_mul(1_000_000_000)?.checked_add(nanos)
+}
+
+/// Reads a timer of Go 1.22, whose field `when` is at this address. The constants are those of `runtime/time.go`.
+fn end_of_lazy_timer(memory: &[u8], when: u32) -> Option<i64> {
+    const NEXT_WHEN: u32 = 48;
+    const STATUS: u32 = 56;
+    const WAITING: i64 = 1;
+    const MODIFIED_EARLIER: i64 = 7;
+    const MODIFIED_LATER: i64 = 8;
+    match integer(memory, when.checked_add(STATUS)?, 4)? {
+        WAITING => integer(memory, when, 8),
+        MODIFIED_EARLIER | MODIFIED_LATER => integer(memory, when + NEXT_WHEN, 8),
+        _ => None,
     }
 }
 

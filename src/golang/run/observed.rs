@@ -74,7 +74,21 @@ impl Mailbox {
         }
         self.pass_acts();
         let Some(layout) = &self.glass.layout else { return };
+        let is_first = !self.state.was_read();
         layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
+        // Without a field for the role, only its requests show that a server has not restored its term, but begun it.
+        let asks_for_votes =
+            |deed: &Deed| matches!(deed, Deed::Called(call) if call.facts.kind() == RpcKind::RequestVote);
+        if is_first
+            && self.state.inspection.voted_for == Some(self.whereabouts.me)
+            && self.deeds.iter().any(asks_for_votes)
+        {
+            self.state.inspection.role = Role::Candidate;
+        }
+        // A goroutine that stalls may be about to restart the timer, and a slow clock has other times than the run.
+        let is_on_time =
+            self.monitor.stalls.since.is_none() && self.clock.drift.read(self.clock.time) == self.clock.time;
+        self.state.deadline = layout.deadline(memory, self.whereabouts.root, self.date).filter(|_| is_on_time);
         let is_held = self.monitor.is_raft_locked()
             || layout.is_locked(memory, self.whereabouts.root).unwrap_or_else(|| self.monitor.has_waiting_sender());
         self.state.is_torn = is_held && (self.state.is_torn || self.looks_unfinished());

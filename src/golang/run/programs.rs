@@ -115,6 +115,10 @@ impl Factory for Programs {
         self.library_timeout.map_or(Maker::Course(self), |timeout| Maker::Library(self, timeout))
     }
 
+    fn predicts_go_test(&self) -> bool {
+        !self.solution.has_adapter()
+    }
+
     fn terms(&self) -> Terms {
         self.terms.get().cloned().unwrap_or_else(|| Terms::go(&[]))
     }

@@ -288,9 +288,13 @@ impl Server {
 
 impl Inspect for Server {
     fn inspection(&self) -> Inspection {
-        let State { inspection, base, .. } = *self.shown.borrow();
+        let State { inspection, base, deadline, .. } = *self.shown.borrow();
         self.base_after_save.set(self.base_after_save.get().or(Some(base)));
-        if self.state.get().is_leader { Inspection { role: Role::Leader, ..inspection } } else { inspection }
+        if self.state.get().is_leader {
+            Inspection { role: Role::Leader, ..inspection }
+        } else {
+            Inspection { election_deadline: deadline, ..inspection }
+        }
     }
 
     fn log_term(&self, index: Index) -> Option<Term> {
@@ -298,12 +302,11 @@ impl Inspect for Server {
     }
 
     fn unknown(&self) -> Variables {
-        self.instance
-            .program
-            .glass
-            .layout
-            .as_ref()
-            .map_or(Variables::NONE, |layout| layout.unknown(self.has_compacted.get()))
+        self.instance.program.glass.unknown(self.has_compacted.get())
+    }
+
+    fn unconfirmed_variables(&self) -> Variables {
+        self.instance.program.glass.layout.as_ref().map_or(Variables::NONE, |layout| layout.unconfirmed)
     }
 
     fn progress(&self, servers: &mut [Progress]) {
@@ -311,7 +314,11 @@ impl Inspect for Server {
     }
 
     fn saved(&self, state: &[u8]) -> Option<SavedState> {
-        self.read_saved(state).map(|(saved, _)| saved)
+        let (mut saved, _) = self.read_saved(state)?;
+        if self.shown.borrow().hides_own_vote() {
+            saved.voted_for = Some(self.boot.me);
+        }
+        Some(saved)
     }
 
     fn saved_terms(&self, state: &[u8]) -> Option<Vec<Term>> {

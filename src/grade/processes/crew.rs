@@ -223,11 +223,31 @@ impl Turn<'_> {
                 if !is_last {
                     *process = Some(running);
                 }
-                Some(clipped(result))
+                match self.play_slow(process, &result) {
+                    Ok(Some(slow)) => Some(clipped(slow)),
+                    Err(death) if death.is_unwanted() => None,
+                    // A process that dies on the slow machine changes no grade.
+                    Ok(None) | Err(_) => Some(clipped(result)),
+                }
             }
             Err(death) if death.is_unwanted() => None,
             Err(death) => Some(self.result(death.run())),
         }
+    }
+
+    /// Returns the run on the slow machine, if one is due and has a new error.
+    fn play_slow(&self, process: &mut Option<Process>, normal: &RunResult) -> Result<Option<RunResult>, Death> {
+        let Some(seed) = normal.run.slow_seed(normal.seed) else { return Ok(None) };
+        let Some(mut running) = process.take().or_else(|| self.start().ok()) else { return Ok(None) };
+        let before = running.used();
+        let answered = running.play(&Request { seed, ..self.request(Wish::Result { twice: false }) });
+        self.part.quota.add(running.used().saturating_sub(before));
+        let Answered { record, is_last, .. } = answered?;
+        if !is_last {
+            *process = Some(running);
+        }
+        let slow = record.result(normal.test.clone(), &self.part.folder, Wording::default());
+        Ok(slow.and_then(|slow| Some(RunResult { run: normal.run.replaced_by(slow.run, &normal.test)?, ..slow })))
     }
 
     /// Plays the run again for the source lines behind its outcome. Returns none if that fails, which changes no grade.
@@ -243,7 +263,8 @@ impl Turn<'_> {
         }
         let mut running = process.take().or_else(|| self.start().ok())?;
         let before = running.used();
-        let answered = running.play(&self.request(Wish::Lines(Box::new(Record::of(result)), attachment)));
+        let request = self.request(Wish::Lines(Box::new(Record::of(result)), attachment));
+        let answered = running.play(&Request { seed: result.seed, ..request });
         self.part.quota_to_explain.add(running.used().saturating_sub(before));
         let answered = answered.ok()?;
         if !answered.is_last {

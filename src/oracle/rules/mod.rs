@@ -4,11 +4,15 @@
 //! come before their consequences.
 
 use super::findings::{Findings, Watched};
+use super::measured::Count;
 use super::properties::Subject::*;
 use super::properties::{Properties, Rank, Scope, Stage, about};
 use super::rule::Rule;
+use super::tracking::occasions::Occasion::{Command, Election, Transfer};
+use super::tracking::occasions::Occasions;
 use super::{Heard, Oracle, Severity, World};
 use crate::base::Instant;
+use crate::fact::internal::Fact;
 use crate::trace::internal::{Event, Variables};
 
 /// Terms, votes and roles.
@@ -104,6 +108,7 @@ pub(super) mod go {
 }
 
 const LOG_AND_COMMIT: Variables = Variables::LOG.and(Variables::COMMIT);
+const SAVED: Variables = Variables::SAVED_VOTE.and(Variables::SAVED_LOG);
 
 /// Creates the struct with all rules, and the code that passes events to them. The rules see each event in the order
 /// of the table.
@@ -140,6 +145,19 @@ macro_rules! rules {
                 })*
             }
 
+            #[cold]
+            pub(super) fn forget_states(&mut self) {
+                $(self.$name.oracle.forget_states();)*
+            }
+
+            /// Returns what each rule has judged in a run that has ended.
+            pub(super) fn counts(&self, world: &World, occasions: &Occasions, end: Instant) -> Vec<Option<Count>> {
+                let is_due = |rule: Properties| rule.occasion.is_some_and(|occasion| occasions.has(occasion));
+                let mut counts = Vec::with_capacity(COUNT);
+                $(counts.extend(self.$name.counts(world, is_due($properties), end));)*
+                counts
+            }
+
             /// Informs the rules that the run has ended at `at`.
             pub(super) fn finish(&mut self, findings: &mut Findings, world: &World, at: Instant) {
                 $(self.$name.finish(findings, world, at);)*
@@ -171,20 +189,20 @@ rules! {
     state_machine_safety: log::state_machine_safety::StateMachineSafety => about(&[Applying]),
     apply_order: log::apply_order::ApplyOrder => about(&[Applying, Snapshots]).at_once(),
     snapshot_prefix: log::snapshot_prefix::SnapshotPrefix => about(&[Applying, Snapshots]).from(Stage::Snapshots),
-    vote_uniqueness: elections::vote_uniqueness::VoteUniqueness => about(&[Elections, Persistence]).at_once(),
-    quorum: elections::quorum::QuorumCertificate => about(&[Elections]).at_once(),
-    message_roles: elections::message_roles::MessageRoles => about(&[Elections]).at_once(),
-    term_rule: elections::term_rule::TermRule => about(&[Elections]).at_once(),
-    heartbeats: traffic::heartbeats::HeartbeatRate => about(&[Traffic]).for_students(),
-    repeated_request: traffic::repeated_request::RepeatedRequest => about(&[Traffic, Progress]),
+    vote_uniqueness: elections::vote_uniqueness::VoteUniqueness => about(&[Elections, Persistence]).at_once().judges(Election),
+    quorum: elections::quorum::QuorumCertificate => about(&[Elections]).at_once().judges(Election),
+    message_roles: elections::message_roles::MessageRoles => about(&[Elections]).at_once().judges(Election),
+    term_rule: elections::term_rule::TermRule => about(&[Elections]).at_once().judges(Election),
+    heartbeats: traffic::heartbeats::HeartbeatRate => about(&[Traffic]).for_students().judges(Election),
+    repeated_request: traffic::repeated_request::RepeatedRequest => about(&[Traffic, Progress]).judges(Election),
     idle_traffic: traffic::idle_traffic::IdleTraffic => about(&[Traffic]).for_students(),
     reelection: liveness::reelection::Reelection => about(&[Progress]).liveness(),
     stable_leader: liveness::stable_leader::StableLeader => about(&[Progress]),
     catch_up: liveness::catch_up::CatchUp => about(&[Progress]).liveness().from(Stage::Log),
     first_heartbeat: liveness::first_heartbeat::FirstHeartbeat => about(&[Progress]),
-    snapshot_traffic: traffic::snapshot_traffic::SnapshotTraffic => about(&[Traffic]).from(Stage::Snapshots),
-    campaign_pace: duties::campaign_pace::CampaignPace => about(&[Traffic, Progress]),
-    snapshot_progress: duties::snapshot_progress::SnapshotProgress => about(&[Traffic, Progress]).from(Stage::Snapshots),
+    snapshot_traffic: traffic::snapshot_traffic::SnapshotTraffic => about(&[Traffic]).from(Stage::Snapshots).judges(Transfer),
+    campaign_pace: duties::campaign_pace::CampaignPace => about(&[Traffic, Progress]).judges(Election),
+    snapshot_progress: duties::snapshot_progress::SnapshotProgress => about(&[Traffic, Progress]).from(Stage::Snapshots).judges(Transfer),
     leader_silence: duties::leader_silence::LeaderSilence => about(&[Progress]),
     log_compaction: duties::log_compaction::LogCompaction => about(&[Sizes]).from(Stage::Snapshots),
     open_call: duties::open_call::OpenCall => about(&[Progress]),
@@ -204,26 +222,26 @@ rules! {
     transfer_order: shards::transfer_order::TransferOrder => about(&[Service]).across(Scope::Invocations),
 
     // These rules look inside servers.
-    state_truth: elections::state_truth::StateTruth => about(&[Elections]).at_once(),
-    durability: log::durability::Durability => about(&[Persistence]).at_once().from(Stage::Persistence),
-    request_truth: log::request_truth::RequestTruth => about(&[Log]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
-    grants: elections::grants::Grants => about(&[Elections]).at_once().reads(Variables::VOTE),
-    vote_reset: elections::vote_reset::VoteReset => about(&[Elections]).at_once().reads(Variables::VOTE),
-    roles: elections::roles::Roles => about(&[Elections]).at_once().reads(Variables::VOTE),
-    snapshot_pair: log::snapshot_pair::SnapshotPair => about(&[Snapshots]).at_once().from(Stage::Snapshots).reads(LOG_AND_COMMIT),
-    leader_append_only: log::leader_append_only::LeaderAppendOnly => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG),
-    log_matching: log::log_matching::LogMatching => about(&[Log]).from(Stage::Log).reads(Variables::LOG),
-    reply_truth: log::reply_truth::ReplyTruth => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG),
-    reply_term: elections::reply_term::ReplyTerm => about(&[Elections]).at_once(),
-    refusals: log::refusals::Refusals => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG),
-    ledger: log::ledger::Ledger => about(&[Log, Persistence]).from(Stage::Log).reads(Variables::LOG),
-    leader_completeness: log::leader_completeness::LeaderCompleteness => about(&[Commits]).from(Stage::Log).reads(LOG_AND_COMMIT),
-    match_truth: log::match_truth::MatchTruth => about(&[Log, Commits]).at_once().from(Stage::Log).reads(Variables::LOG.and(Variables::PROGRESS)),
-    commit_certificate: log::commit_certificate::CommitCertificate => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
-    commit_rule: log::commit_rule::CommitRule => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT),
-    commit_duty: duties::commit_duty::CommitDuty => about(&[Progress]).from(Stage::Log).reads(LOG_AND_COMMIT),
-    falling_commit: log::falling_commit::FallingCommit => about(&[Commits]).at_once().from(Stage::Log).reads(Variables::COMMIT),
-    timer_rule: elections::timer_rule::TimerRule => about(&[Elections]).at_once().for_students(),
+    state_truth: elections::state_truth::StateTruth => about(&[Elections]).at_once().judges(Election),
+    durability: log::durability::Durability => about(&[Persistence]).at_once().from(Stage::Persistence).also_reads(SAVED).judges(Election),
+    request_truth: log::request_truth::RequestTruth => about(&[Log]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT).judges(Election),
+    grants: elections::grants::Grants => about(&[Elections]).at_once().reads(Variables::VOTE).also_reads(Variables::LOG).judges(Election),
+    vote_reset: elections::vote_reset::VoteReset => about(&[Elections]).at_once().reads(Variables::VOTE).judges(Election),
+    roles: elections::roles::Roles => about(&[Elections]).at_once().reads(Variables::VOTE).judges(Election),
+    snapshot_pair: log::snapshot_pair::SnapshotPair => about(&[Snapshots]).at_once().from(Stage::Snapshots).reads(LOG_AND_COMMIT).judges(Transfer),
+    leader_append_only: log::leader_append_only::LeaderAppendOnly => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG).judges(Command),
+    log_matching: log::log_matching::LogMatching => about(&[Log]).from(Stage::Log).reads(Variables::LOG).judges(Command),
+    reply_truth: log::reply_truth::ReplyTruth => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG).judges(Command),
+    reply_term: elections::reply_term::ReplyTerm => about(&[Elections]).at_once().judges(Election),
+    refusals: log::refusals::Refusals => about(&[Log]).at_once().from(Stage::Log).reads(Variables::LOG).judges(Command),
+    ledger: log::ledger::Ledger => about(&[Log, Persistence]).from(Stage::Log).reads(Variables::LOG).judges(Command),
+    leader_completeness: log::leader_completeness::LeaderCompleteness => about(&[Commits]).from(Stage::Log).reads(LOG_AND_COMMIT).judges(Election),
+    match_truth: log::match_truth::MatchTruth => about(&[Log, Commits]).at_once().from(Stage::Log).reads(Variables::LOG.and(Variables::PROGRESS)).judges(Command),
+    commit_certificate: log::commit_certificate::CommitCertificate => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT).judges(Command),
+    commit_rule: log::commit_rule::CommitRule => about(&[Commits]).at_once().from(Stage::Log).reads(LOG_AND_COMMIT).judges(Command),
+    commit_duty: duties::commit_duty::CommitDuty => about(&[Progress]).from(Stage::Log).reads(LOG_AND_COMMIT).judges(Command),
+    falling_commit: log::falling_commit::FallingCommit => about(&[Commits]).at_once().from(Stage::Log).reads(Variables::COMMIT).judges(Command),
+    timer_rule: elections::timer_rule::TimerRule => about(&[Elections]).at_once().for_students().judges(Election),
     goroutines: go::goroutines::Goroutines => about(&[Goroutines]),
     encoding: go::encoding::Encoding => about(&[Gob]),
     replicas: go::replicas::Replicas => about(&[Service]),
@@ -269,6 +287,12 @@ impl Rule {
     /// Returns how serious a violation is in a test of this part.
     pub(crate) fn severity_in(&self, stage: Stage) -> Severity {
         if stage < self.properties().first_part { Severity::Advice } else { self.severity }
+    }
+
+    /// Like [`Rule::severity_in`], but what only an unconfirmed reading shows is a warning.
+    pub(crate) fn severity_with(&self, evidence: &[Fact], stage: Stage) -> Severity {
+        let is_unconfirmed = evidence.iter().any(|fact| matches!(fact, Fact::Unconfirmed { .. }));
+        if is_unconfirmed { Severity::Advice } else { self.severity_in(stage) }
     }
 
     /// Returns the rank of a violation in a test of this part.

@@ -7,6 +7,8 @@
 //! | `configurations`, `groups` | What a shard controller, and the groups of a sharded service, have shown |
 //! | `calm` | Since when there has been no fault |
 //! | `idle` | Whether the cluster has anything left to do |
+//! | `occasions` | what a run has offered to the rules |
+//! | `sight` | when the rules can look inside of the servers |
 //! | `stalls` | Clocks that stand still while goroutines stall |
 //! | `window` | At most ten sends in any second |
 //! | `suspects` | Suspicious events that are judged at the end of their instant |
@@ -17,6 +19,8 @@ pub(super) mod configurations;
 pub(super) mod groups;
 pub(super) mod idle;
 pub(super) mod members;
+pub(super) mod occasions;
+pub(super) mod sight;
 pub(super) mod stalls;
 pub(super) mod suspects;
 pub(super) mod term_runs;

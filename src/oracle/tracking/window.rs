@@ -19,6 +19,12 @@ pub(in crate::oracle) const SECOND: Duration = Duration::from_millis(1_000);
 /// a second. Servers in Go wake up late by up to 260 µs.
 const LATENESS: Duration = Duration::from_millis(1);
 
+/// By how much the delays of two sends can differ.
+const JITTER: Duration = Duration::from_micros(300);
+
+/// One early send exceeds the limit for a second.
+const LASTING: Duration = Duration::from_secs(2);
+
 /// One send, and how long the sender has computed. The send was due at any time since then.
 #[derive(Clone, Copy, Debug, Default)]
 struct Sent {
@@ -28,37 +34,56 @@ struct Sent {
 
 /// The sends from one server to another in the last second, the oldest first.
 #[derive(Clone, Debug, Default)]
-pub(in crate::oracle) struct Window(VecDeque<Sent>);
+pub(in crate::oracle) struct Window {
+    sends: VecDeque<Sent>,
+    /// Since when each send has been one too many.
+    exceeded_since: Option<Instant>,
+}
 
 impl Window {
-    /// Records a send. If it is the eleventh within a second, returns the instant of the first of these eleven.
+    /// Records a send. If it is the eleventh within a second, and this rate lasts, returns the instant of the first of
+    /// these eleven. It lasts if half of them came too soon, or if the limit has been exceeded for [`LASTING`].
     ///
     /// A leader can be late because it encodes a long log for another server first. Then the next ten sends seem to
     /// follow too soon, although each of them is on time. So the time that the leader has computed before the first send
     /// counts, too. The same applies to the time after the last send, during which its timer may have ended.
     pub(in crate::oracle) fn record(&mut self, at: Instant, computed: Computed) -> Option<Instant> {
         let is_recent = |sent: &Sent| at.since(sent.at) + sent.computed.before + computed.after + LATENESS < SECOND;
-        while self.0.front().is_some_and(|oldest| !is_recent(oldest)) {
-            self.0.pop_front();
+        while self.sends.front().is_some_and(|oldest| !is_recent(oldest)) {
+            self.sends.pop_front();
         }
-        let tenth_last = self.0.len().checked_sub(LIMIT).map(|place| self.0[place]);
-        self.0.push_back(Sent { at, computed });
-        tenth_last.filter(is_recent).map(|first| first.at)
+        let tenth_last = self.sends.len().checked_sub(LIMIT).map(|place| self.sends[place]);
+        self.sends.push_back(Sent { at, computed });
+        let Some(first) = tenth_last.filter(is_recent) else {
+            self.exceeded_since = None;
+            return None;
+        };
+        let since = *self.exceeded_since.get_or_insert(at);
+        (self.short_gaps() >= LIMIT / 2 || at.since(since) >= LASTING).then_some(first.at)
+    }
+
+    /// Returns how many of the last ten sends have followed the one before too soon. An early round causes two of these.
+    fn short_gaps(&self) -> usize {
+        let is_short = |(later, earlier): &(&Sent, &Sent)| {
+            let gap = later.at.since(earlier.at) + earlier.computed.before + later.computed.after;
+            gap + JITTER < SECOND / LIMIT as u32
+        };
+        self.sends.iter().rev().zip(self.sends.iter().rev().skip(1)).take(LIMIT).filter(is_short).count()
     }
 
     /// Returns the number of sends in the second that ends with the last one.
     pub(in crate::oracle) fn count(&self) -> usize {
-        self.0.len()
+        self.sends.len()
     }
 
     /// Forgets all sends.
     pub(in crate::oracle) fn clear(&mut self) {
-        self.0.clear();
+        self.sends.clear();
     }
 
     /// Forgets all sends before `at`.
     pub(in crate::oracle) fn forget_before(&mut self, at: Instant) {
-        self.0.retain(|sent| sent.at >= at);
+        self.sends.retain(|sent| sent.at >= at);
     }
 }
 

@@ -57,6 +57,8 @@ impl<W: Write> Json<W> {
             "most_heartbeats_per_second": summary.measured.heartbeats_per_second,
             "longest_limited_election_us": summary.measured.limited_election_us,
             "vet": summary.locations.vet(),
+            "rules_judged": summary.judged,
+            "slow_machine_errors": summary.measured.slow_runs,
             "rules_not_watched": summary.not_watched().map(|rule| rule.name).collect::<Vec<_>>(),
         }));
     }

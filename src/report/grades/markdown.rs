@@ -8,8 +8,9 @@ use super::verdicts::Verdicts;
 use super::{account, arithmetic, feedback, mark};
 use crate::grade::internal::{Grade, Mark};
 use crate::lab::Points;
-use crate::oracle::Rule;
+use crate::oracle::{Rule, RuleSet};
 use crate::report::ReplayCommand;
+use crate::report::blindness::partly_blind_rules;
 use crate::report::formats::markdown::{escaped, fenced, table};
 use crate::report::verdict::{share_of_failures, verdict};
 use crate::runner::internal::TestSummary;
@@ -57,7 +58,7 @@ fn not_watched(grade: &Grade) -> Vec<String> {
         return vec![];
     }
     let lack = |rule: Rule| Some(format!("{}, which needs {}", rule.name, summary.lack_of(&rule)?));
-    summary.not_watched().filter_map(lack).collect()
+    summary.not_watched().filter_map(lack).chain(partly_blind_rules(summary, RuleSet::ALL)).collect()
 }
 
 /// Returns what the student may know about a submission. `replay` is the command that repeats runs at home.

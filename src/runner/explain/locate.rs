@@ -11,7 +11,7 @@ use super::steps::Step;
 use crate::base::{Instant, Seed};
 use crate::fact::internal::{Fact, Value};
 use crate::lab::Test;
-use crate::oracle::{Subject, properties};
+use crate::oracle::{Subject, TIMER_RULE, properties};
 use crate::runner::results::location::{Found, Location, MOST};
 use crate::runner::run::config::RunConfig;
 use crate::runner::run::determinism::Pulse;
@@ -82,6 +82,8 @@ impl LineFinder<'_> {
 
     /// Returns the lines that the evidence names, or else those that it selects among the steps.
     fn read(&self, finding: &Finding, steps: &[Step], service: Option<&ServiceRecord>) -> Found {
+        let evidence = finding.evidence.iter().filter(|fact| !fact.is_note()).cloned().collect();
+        let finding = &Finding { evidence, ..finding.clone() };
         let terms = &self.config.factory.terms();
         let mut reading = Reading { steps, terms, listing: self.listing, service, found: vec![], notes: vec![] };
         named(&mut reading, finding);
@@ -103,6 +105,10 @@ impl LineFinder<'_> {
 
 /// Adds the lines that a replay shows for a finding at `at`.
 fn choose(reading: &mut Reading<'_>, finding: &Finding, at: Instant) {
+    // No replay follows the writes to a timer, so any line would be a guess.
+    if finding.rule == TIMER_RULE {
+        return;
+    }
     reading.hang(&finding.evidence, at);
     if !reading.found.is_empty() || reading.steps.is_empty() || reading.duty(finding) {
         return;

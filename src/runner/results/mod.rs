@@ -8,11 +8,13 @@
 //! | `summary` | sums up all runs of a campaign |
 //! | `symptoms` | counts the findings of a campaign by kind |
 //! | `diagnosis` | the mistakes behind the symptoms, in the order in which to fix them |
+//! | `blindness` | which rules were blind |
 //! | `fixes` | compares these mistakes with those of the last campaign |
 //! | `cause` | what failed runs have in common |
 //! | `groups` | sums up the symptoms by cause and by rule |
 //! | `location` | the source lines of findings, and how a campaign keeps them |
 
+mod blindness;
 pub(super) mod cause;
 pub(super) mod diagnosis;
 pub(super) mod fixes;

@@ -77,7 +77,7 @@ impl Scoring {
 impl Finding {
     /// Returns the rule that was broken, unless only a later part than that of the test demands it.
     pub(crate) fn demanded_rule(&self, test: &TestInfo) -> Option<Rule> {
-        self.rule_behind().filter(|rule| rule.severity_in(test.stage()) == rule.severity)
+        self.rule_behind().filter(|rule| rule.severity_with(&self.evidence, test.stage()) == rule.severity)
     }
 
     /// Returns the rule that was broken. A deadlock replaces the finding of the rule that has noticed it.
@@ -95,7 +95,8 @@ impl Policy {
     pub(crate) fn fails_for(&self, finding: &Finding, test: &TestInfo) -> bool {
         let failing = self.failing(&test.name);
         match finding.rule_behind() {
-            Some(rule) => failing.has(rule.name) && rule.severity_in(test.stage()).is_error(),
+            _ if finding.is_of_slow_machine() => false,
+            Some(rule) => failing.has(rule.name) && rule.severity_with(&finding.evidence, test.stage()).is_error(),
             // The course's tester accepts a history whose check takes too long.
             None if finding.rule == UNDECIDED => {
                 !failing.filter(|rule| rule.is_linearizability).without(&[VERSION_ORDER]).is_empty()

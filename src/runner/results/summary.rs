@@ -11,7 +11,7 @@ use super::symptoms::Symptoms;
 use crate::base::{Profile, Seed};
 use crate::fact::Terms;
 use crate::lab::TestInfo;
-use crate::oracle::internal::{Measured, Rule, Shown, rules, severity};
+use crate::oracle::internal::{Judged, Measured, Shown, severity};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
 use crate::runner::run::outcome::Finding;
@@ -28,6 +28,7 @@ pub(crate) struct Summary {
     pub(crate) tests: Vec<TestSummary>,
     /// Which information the implementation gave to the rules in any run.
     pub(crate) shown: Shown,
+    pub(crate) judged: Judged,
     pub(crate) measured: Measured,
     pub(crate) profile: Profile,
     pub(crate) terms: Terms,
@@ -82,6 +83,7 @@ impl Summary {
             seed,
             tests,
             shown: Shown::default(),
+            judged: Judged::default(),
             measured: Measured::default(),
             profile: Profile::COURSE,
             terms: Terms::Rust,
@@ -120,6 +122,7 @@ impl Summary {
             self.profile = result.run.profile;
         }
         self.shown = self.shown.or(result.run.shown, self.profile);
+        self.judged.add_run(&result.run.judged);
         self.terms = result.wording.terms.clone();
         self.measured = self.measured.or(result.run.measured);
         self.tests[place].add(result);
@@ -204,16 +207,6 @@ impl Summary {
     /// Returns the number of runs that did not pass.
     pub(crate) fn failed(&self) -> u64 {
         self.tests.iter().map(TestSummary::failed).sum()
-    }
-
-    /// Returns the rules that could not watch, because the implementation does not give them enough information.
-    pub(crate) fn not_watched(&self) -> impl Iterator<Item = Rule> {
-        rules().filter(|rule| !self.shown.meets(rule.needs) || self.lack_of(rule).is_some())
-    }
-
-    /// Returns what a rule lacks, in words, or none if it could be checked.
-    pub(crate) fn lack_of(&self, rule: &Rule) -> Option<String> {
-        self.shown.lack_of(rule, self.profile, &self.terms)
     }
 
     /// Returns one digest for all runs. It is always the same for the same tests, seed and implementation, regardless

@@ -69,6 +69,21 @@ impl PreparedRun<'_> {
         Played { run, cpu, trace, error }
     }
 
+    /// Goes on with the slow machine, if that is due after the `normal` run. Returns the iteration's result, with its seed.
+    pub(in crate::runner) fn play_slow(&self, normal: Played, recording: Recording) -> (Seed, Played) {
+        let Some(seed) = normal.run.slow_seed(self.seed) else { return (self.seed, normal) };
+        let prepared = PreparedRun { seed, pulse: self.pulse.clone(), ..*self };
+        let slow = prepared.play(Recording::Nothing, false);
+        let cpu = normal.cpu + slow.cpu;
+        let Some(run) = normal.run.replaced_by(slow.run, &self.test.info) else {
+            return (self.seed, Played { cpu, ..normal });
+        };
+        if recording == Recording::Nothing {
+            return (seed, Played { run, cpu, trace: None, error: None });
+        }
+        (seed, Played { run, cpu, ..prepared.play(Recording::All, false) })
+    }
+
     fn play_unrecorded(&self) -> Run {
         play(self.test, self.config, self.seed, None, Some(self.pulse.clone()))
     }

@@ -15,7 +15,7 @@ use crate::base::{Incarnation, ServerId};
 use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
-use crate::oracle::internal::{Measured, Shown, Subject, Watch, properties};
+use crate::oracle::internal::{Judged, Measured, Shown, Subject, Watch, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
 use crate::trace::internal::{Event, Trace};
 
@@ -75,6 +75,12 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     let mut measured = watches().fold(Measured::default(), |all, watch| all.or(watch.measured()));
     measured.pairs = parts.deployment.pairs.take();
     measured.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
+    let mut judged = Judged::default();
+    if is_watched {
+        for watch in members.iter().map(|member| &member.watch).chain(&parts.across) {
+            judged.add_group(&watch.borrow().judged(now));
+        }
+    }
     Run {
         outcome,
         checks_met,
@@ -84,6 +90,7 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
         figures: parts.figures(),
         reelections: watches().flat_map(|watch| watch.reelections().to_vec()).collect(),
         shown,
+        judged,
         measured,
         profile,
         not_applicable: parts.deployment.first().not_applicable(),

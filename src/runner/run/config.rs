@@ -14,6 +14,8 @@ pub struct RunConfig {
     pub rules: Rules,
     /// How many values of its service's fields each server in Go may read. With 0, it reports no changes of fields.
     pub(super) field_budget: u64,
+    /// Whether a test of the course runs on the machine that its seed names.
+    pub(super) has_machines: bool,
     /// The labs of the user's year, if that is known.
     labs: Option<Services>,
 }
@@ -21,7 +23,8 @@ pub struct RunConfig {
 impl RunConfig {
     /// Creates the configuration in which `rules` check an implementation.
     pub fn new(implementation: impl Into<Implementation>, rules: Rules) -> RunConfig {
-        RunConfig { factory: implementation.into().0, rules, field_budget: 0, labs: None }
+        let factory = implementation.into().0;
+        RunConfig { has_machines: factory.predicts_go_test(), factory, rules, field_budget: 0, labs: None }
     }
 
     pub(crate) fn in_year(self, labs: Services) -> RunConfig {
@@ -34,6 +37,11 @@ impl RunConfig {
 
     pub(in crate::runner) fn with_rules(&self, rules: Rules) -> RunConfig {
         RunConfig { rules, ..self.clone() }
+    }
+
+    /// Lets the tests of the course stall like those of a user.
+    pub(in crate::runner) fn without_machines(&self) -> RunConfig {
+        RunConfig { has_machines: false, ..self.clone() }
     }
 
     /// Lets services in Go report the changes of their fields, until they have read this many values. Runs stay the same.

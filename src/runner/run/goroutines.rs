@@ -1,25 +1,29 @@
 //! Prepares a run for servers with goroutines, and adds what was found inside of them to its result.
 
+use super::machine::Machine;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
-use crate::base::{Gid, Instant, Random, ServerId};
+use crate::base::{Gid, Instant, Random, Seed, ServerId};
 use crate::cluster::internal::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
 use crate::scenario::Script;
 
-pub(in crate::runner) fn stalling(test: &Test) -> Stalling {
+pub(in crate::runner) fn stalling(test: &Test, machine: Option<Machine>) -> Stalling {
     if let Script::Steps(steps) = &test.script
         && let Some(own) = steps.first_stalling()
     {
         return own;
     }
+    if machine == Some(Machine::Normal) {
+        return Stalling::None;
+    }
     if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
 }
 
-pub(in crate::runner) fn begin(run: &Concurrency, test: &Test, rules: Rules, random: Random) {
-    run.stalls.begin(stalling(test), random);
+pub(in crate::runner) fn begin(run: &Concurrency, stalling: Stalling, rules: Rules, seed: Seed, random: Random) {
+    run.stalls.begin(stalling, seed.is_of_slow_machine(), random);
     let level = |rule: &Rule| if rule.severity.is_error() { log::Level::Error } else { log::Level::Warn };
     run.rules.replace(
         OF_GOROUTINES
@@ -32,9 +36,8 @@ pub(in crate::runner) fn begin(run: &Concurrency, test: &Test, rules: Rules, ran
 }
 
 /// Returns the actions with which a recording has to begin, so that steps stall in the same way.
-pub(in crate::runner) fn recorded(run: &Concurrency, test: &Test, gids: &[Gid]) -> Vec<Recorded> {
-    let first =
-        run.is_used().then(|| Recorded { at: Instant::START, gid: 0, action: Action::Stalling(stalling(test)) });
+pub(in crate::runner) fn recorded(run: &Concurrency, test: &Test, stalling: Stalling, gids: &[Gid]) -> Vec<Recorded> {
+    let first = run.is_used().then_some(Recorded { at: Instant::START, gid: 0, action: Action::Stalling(stalling) });
     let in_group = |stall: Stall| {
         let number = stall.server.number();
         let stall = Stall { server: ServerId::new(number % test.servers), ..stall };

@@ -7,6 +7,7 @@
 //! | `parts` | builds the groups of a run |
 //! | `conclusion`, `run_result` | turns its end into its result |
 //! | `goroutines` | adds what was found inside of servers in Go |
+//! | `machine` | the normal and the slow machine |
 //! | `member` | the clusters of a run, each with its rules |
 //! | `referee` | ends a run when a rule is broken, or notes it in the trace |
 //! | `verdict` | the course's verdict on a run, and its outcome |
@@ -29,6 +30,7 @@ pub(super) mod consequence;
 pub(super) mod determinism;
 pub(super) mod finding_line;
 pub(super) mod goroutines;
+pub(super) mod machine;
 pub(super) mod member;
 pub(super) mod migrate;
 pub(super) mod outcome;

@@ -4,7 +4,7 @@ use crate::base::{Incarnation, Instant, ServerId};
 use crate::cluster::Circumstances;
 use crate::fact::internal::{Fact, References};
 use crate::lab::TestInfo;
-use crate::oracle::internal::{Rank, Severity, Violation, rule_named, severity};
+use crate::oracle::internal::{Rank, Severity, Stage, Violation, rule_named};
 
 /// The name of the finding for runs that ended at a `todo!`.
 pub const NOT_WRITTEN: &str = "not written yet";
@@ -64,6 +64,11 @@ impl Finding {
         references
     }
 
+    /// Returns whether only the slow machine has shown it.
+    pub(crate) fn is_of_slow_machine(&self) -> bool {
+        self.evidence.iter().any(Fact::is_of_slow_machine)
+    }
+
     pub(crate) fn is_race(&self) -> bool {
         crate::fact::race_in(&self.evidence).is_some()
     }
@@ -71,16 +76,19 @@ impl Finding {
     /// Returns the severity. Findings that are not about a rule, such as failed checks and panics, have the highest
     /// severity.
     pub(crate) fn severity(&self) -> Severity {
-        severity(&self.rule).unwrap_or(Severity::Safety)
+        rule_named(&self.rule).map_or(Severity::Safety, |rule| rule.severity_with(&self.evidence, Stage::default()))
     }
 
     /// Like [`Finding::severity`], but a rule is only a warning in the parts before the one that demands it.
     pub(crate) fn severity_in(&self, test: &TestInfo) -> Severity {
-        rule_named(&self.rule).map_or(Severity::Safety, |rule| rule.severity_in(test.stage()))
+        rule_named(&self.rule).map_or(Severity::Safety, |rule| rule.severity_with(&self.evidence, test.stage()))
     }
 
     /// Returns the rank that the finding has by itself, whether or not it has failed a test of the course.
     pub(crate) fn rank_in(&self, test: &TestInfo) -> Rank {
+        if !self.severity().is_error() {
+            return Rank::Warning;
+        }
         rule_named(&self.rule).map_or(Rank::Safety, |rule| rule.rank_in(test.stage()))
     }
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::conclusion::conclude;
 use super::config::RunConfig;
+use super::machine::{Machine, with_latency};
 use super::parts::RunParts;
 use super::run_result::Run;
 use super::{goroutines, panics};
@@ -120,6 +121,9 @@ fn perform(
     pulse: Option<Arc<Pulse>>,
     variation: Variation,
 ) -> Played {
+    let machine = Machine::of(test, config, seed);
+    let test = &*with_latency(test, config, seed);
+    let stalling = goroutines::stalling(test, machine);
     let clock = Rc::new(Clock::default());
     let streams = Streams::turning(seed, variation.turn);
     // The course's tester checks the time limit when a test ends. A run that never ends is stopped at that limit.
@@ -133,12 +137,18 @@ fn perform(
     };
     let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone());
     let sim = &parts.sim;
-    goroutines::begin(&sim.shared(), test, config.rules, streams.stream("stalls"));
+    goroutines::begin(&sim.shared(), stalling, config.rules, seed, streams.stream("stalls"));
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
-    let run = conclude(&parts, test, ended, pulse.as_deref());
-    let mut actions =
-        if variation.records { goroutines::recorded(&sim.shared(), test, &parts.deployment.gids()) } else { vec![] };
+    let mut run = conclude(&parts, test, ended, pulse.as_deref());
+    if let Some(machine) = machine {
+        machine.mark(&mut run, test, &sim.shared());
+    }
+    let mut actions = if variation.records {
+        goroutines::recorded(&sim.shared(), test, stalling, &parts.deployment.gids())
+    } else {
+        vec![]
+    };
     actions.extend(parts.deployment.first().recorded());
     let instructions = sim.instructions();
     let final_state = FinalState { waits: sim.shared::<Concurrency>().waits(), gids: parts.deployment.gids() };

@@ -133,7 +133,8 @@ impl Notes {
         for Violation { rule, servers, evidence, .. } in violations {
             if self.of(rule).is_none() {
                 self.taken.borrow_mut().push((rule, cluster.circumstances(servers)));
-                let severity = rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_in(self.stage)).name();
+                let severity =
+                    rule_named(rule).map_or(Severity::Safety, |rule| rule.severity_with(evidence, self.stage)).name();
                 trace.annotate(&Event::RuleBroken { severity, text: &cluster.describe(rule, evidence) });
             }
         }

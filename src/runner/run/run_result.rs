@@ -9,7 +9,7 @@ use super::outcome::{Finding, Outcome};
 use crate::base::Profile;
 use crate::cluster::Figures;
 use crate::fact::internal::Fact;
-use crate::oracle::internal::{Measured, Shown};
+use crate::oracle::internal::{Judged, Measured, Shown};
 use crate::sim::Beat;
 use crate::trace::Digest;
 
@@ -30,6 +30,7 @@ pub(crate) struct Run {
     pub(crate) reelections: Vec<Duration>,
     /// Which information the implementation gave to the rules.
     pub(crate) shown: Shown,
+    pub(crate) judged: Judged,
     pub(crate) measured: Measured,
     pub(crate) profile: Profile,
     /// The checks that the test has left out, because the profile allows what they forbid.
@@ -64,6 +65,7 @@ impl Run {
             figures: Figures::default(),
             reelections: vec![],
             shown: Shown::default(),
+            judged: Judged::default(),
             measured: Measured::default(),
             profile: Profile::COURSE,
             not_applicable: BTreeSet::new(),

@@ -251,12 +251,16 @@ impl Session {
         // Most code that depends on more than the seed shows this in its first run.
         let is_checked = self.repeats_first && next.item == 1;
         let twice = || self.campaign.check_determinism || is_checked && attempt.pulse.instructions() < EXPENSIVE;
-        let Played { run, cpu, trace: recorded, mut error } = attempt.play_twice_if(self.traces.recording(), twice);
+        let normal = attempt.play_twice_if(self.traces.recording(), twice);
+        // A run on the slow machine costs about as much again.
+        let machines = 1 + Work::from(normal.run.slow_seed(seed).is_some());
+        let work = machines * budget::work(&normal.run, attempt.pulse.instructions());
+        let (seed, Played { run, cpu, trace: recorded, mut error }) =
+            attempt.play_slow(normal, self.traces.recording());
         if attempt.pulse.is_cancelled() {
             return false;
         }
         worker.counted(next, run.events);
-        let work = budget::work(&run, attempt.pulse.instructions());
         let (mut trace, passed) = (None, run.outcome.passed());
         match recorded.map(|recorded| self.traces.store(&test.info, next.item, seed, passed, recorded)) {
             Some(Ok(path)) => trace = Some(path),
@@ -264,7 +268,8 @@ impl Session {
             None => self.traces.note_unrecorded(passed),
         }
         // If the run was aborted, its result has been reported already.
-        !worker.finish() || worker.report(Box::new((RunResult { trace, ..self.result(next, run, cpu) }, work, error)))
+        !worker.finish()
+            || worker.report(Box::new((RunResult { seed, trace, ..self.result(next, run, cpu) }, work, error)))
     }
 
     /// Returns the result of a run without a trace. Counts it if it failed.

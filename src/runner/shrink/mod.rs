@@ -27,6 +27,7 @@ use super::scheduling::engine::{Event, Worker, Workers};
 use super::scheduling::schedule::Schedule;
 use super::scheduling::stop::Stop;
 use crate::base::Seed;
+use crate::runner::run::machine::with_latency;
 
 use crate::cluster::Recorded;
 use crate::lab::Test;
@@ -145,6 +146,9 @@ fn search(
     } else {
         play_recorded(test, config, seed)
     };
+    // The result is a test of the user. So the machine becomes its latency, and its first step.
+    let test = &*with_latency(test, config, seed);
+    let config = &config.without_machines();
     let short = start::single_round(test, config, seed, &run, jobs, halfway);
     let start = match short.map_or_else(|| start::repeated(test, config, seed, &run, &actions, jobs, stop), Ok) {
         Ok(start) => start,

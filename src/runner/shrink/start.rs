@@ -78,7 +78,7 @@ pub(super) fn single_round(
     stop: &Stop,
 ) -> Option<FailedSteps> {
     let Script::Steps(steps) = &test.script else { return None };
-    let round = steps.with_one_round(stalling(test))?;
+    let round = steps.with_one_round(stalling(test, None))?;
     let test = Test { script: Script::Steps(round.clone().into()), ..test.clone() };
     let attempt = |number: usize| {
         if stop.reason().is_some() {

@@ -11,7 +11,7 @@ use crate::base::{Instant, Profile, ServerId};
 use crate::cluster::{Check, Circumstances, Figures, Phase};
 use crate::fact::internal::Fact;
 use crate::lab::{TestInfo, Wording};
-use crate::oracle::internal::{Measured, Shown};
+use crate::oracle::internal::{Judged, Measured, Shown};
 use crate::runner::campaign::RunResult;
 use crate::runner::run::outcome::{Finding, Outcome};
 use crate::runner::run::run_result::Run;
@@ -55,6 +55,8 @@ pub(crate) struct Record {
     pub(crate) also: Vec<FindingRecord>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) not_applicable: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "Judged::is_empty")]
+    pub(crate) judged: Judged,
 }
 
 /// The parts of a run that are stored under the key `gives`.
@@ -126,6 +128,7 @@ impl Record {
             cpu_us: micros(*cpu),
             gives: Gives::of(run.shown, run.measured, run.profile),
             not_applicable: run.not_applicable.clone(),
+            judged: run.judged.clone(),
             trace: trace.as_ref().map(|path| path.display().to_string()),
             failure: run.outcome.finding().map(|finding| FindingRecord::of(finding, result)),
             checks_met: run.checks_met,
@@ -165,6 +168,7 @@ impl Record {
             figures,
             reelections: self.reelections_us.into_iter().map(Duration::from_micros).collect(),
             shown: self.gives.shown,
+            judged: self.judged,
             measured: self.gives.measured,
             profile: self.gives.profile(),
             // Reports print these names, and the process of a submission can send any.
@@ -258,6 +262,7 @@ mod tests {
             figures: Figures { virtual_time: Duration::from_micros(1), rpcs: 2, bytes: 3, ops: 4 },
             reelections: vec![Duration::from_micros(300_001)],
             not_applicable: ["RPC count".to_owned()].into(),
+            judged: serde_json::from_str(r#"{"grant rule": [7, 20], "timer rule": [0, 0]}"#).expect("these are counts"),
             profile: Profile::library(Duration::from_secs(1)),
             ..Run::without_end(Outcome::Passed)
         };

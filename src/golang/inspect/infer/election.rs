@@ -1,4 +1,4 @@
-//! Finds the term, the role and the vote.
+//! Finds the term and the role.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,12 +6,12 @@ use super::Inference;
 use super::choice::{Candidate, Fit, Found, Tally, choose};
 use crate::base::Term;
 use crate::golang::inspect::Unknown;
-use crate::golang::inspect::fields::{Field, Kind};
+use crate::golang::inspect::fields::Field;
 use crate::golang::inspect::log::natural;
-use crate::golang::inspect::names::{CURRENT_TERM, ROLE, VOTED_FOR};
+use crate::golang::inspect::names::{CURRENT_TERM, ROLE};
 use crate::golang::inspect::record::{Moment, Step};
-use crate::golang::inspect::state::Vote;
 use crate::golang::inspect::value::Values as _;
+use crate::trace::Variables;
 
 /// The steps in which the role of a server is certain.
 pub(super) struct Elections<'a> {
@@ -19,11 +19,11 @@ pub(super) struct Elections<'a> {
     /// It has begun a term by itself, and sends its first requests.
     pub(super) campaigns: Vec<&'a Step>,
     /// It answers in a term in which only this other server campaigns.
-    followers: Vec<(&'a Step, usize)>,
+    pub(super) followers: Vec<(&'a Step, usize)>,
 }
 
 impl Elections<'_> {
-    fn term_of(&self, step: &Step) -> Option<Term> {
+    pub(super) fn term_of(&self, step: &Step) -> Option<Term> {
         let own = self.term.as_ref().and_then(|term| step.state.number(term));
         own.map(natural).or(step.report.map(|(term, _)| term))
     }
@@ -39,7 +39,12 @@ fn usual<'a>(field: &Field, steps: impl Iterator<Item = &'a Step> + Clone) -> Op
 
 impl<'a> Inference<'a> {
     pub(super) fn elections(&mut self) -> Elections<'a> {
-        let term = self.term();
+        let record = self.record;
+        let is_term = |field: &Field| {
+            field.is_number() && record.steps.iter().all(|step| step.state.number(field).unwrap_or(0) >= 0)
+        };
+        let term =
+            self.or_named(self.term(), &CURRENT_TERM, Variables::TERM, |field| is_term(field).then(|| field.clone()));
         let mut elections =
             Elections { term: self.note("currentTerm", term, true), campaigns: vec![], followers: vec![] };
         let mut terms = vec![0; self.record.servers];
@@ -79,8 +84,7 @@ impl<'a> Inference<'a> {
             let fit = Some(tally.fit()).filter(|fit| *fit > Fit::Doubtful || reported.len() < 2)?;
             Some(Candidate { field, fit, score: tally.right, value: field.clone() })
         };
-        let found =
-            choose(&CURRENT_TERM, self.fields.iter().filter(|field| field.is_number()), candidate, self.are_alike())?;
+        let found = choose(&CURRENT_TERM, self.free().filter(|field| field.is_number()), candidate, self.are_alike())?;
         if steps
             .iter()
             .any(|step| step.moment == Moment::First && step.state.number(&found.value).is_some_and(|term| term < 0))
@@ -110,7 +114,7 @@ impl<'a> Inference<'a> {
             })
         };
         // All of them tell candidates from followers, so any one will do.
-        let found = choose(&ROLE, self.fields.iter().filter(|field| field.is_choice()), candidate, |_, _| true);
+        let found = choose(&ROLE, self.free().filter(|field| field.is_choice()), candidate, |_, _| true);
         let role = self.note("state", found, false);
         self.instead("a server counts as a candidate from its own vote until it hears from a leader");
         role
@@ -135,69 +139,8 @@ impl<'a> Inference<'a> {
             let leading = values(true);
             (1..=self.record.servers).contains(&leading.len()) && leading.is_disjoint(&values(false))
         };
-        let all = self.fields.iter().filter(|field| field.is_choice()).filter(tells);
+        let all = self.free().filter(|field| field.is_choice()).filter(tells);
         all.min_by_key(|field| ROLE.rank(field).or(field.key.contains("leader").then_some(100)).unwrap_or(usize::MAX))
             .cloned()
-    }
-
-    pub(super) fn vote(&mut self, elections: &Elections<'_>) -> Option<Vote> {
-        let servers = self.record.servers;
-        let read = |vote: &Vote, step: &Step| {
-            vote.read(&step.state, elections.term_of(step)?, servers).map(|candidate| candidate.number() as u64)
-        };
-        let with_offset = |field: &'a Field, offset| {
-            let mut value = Vote { field: field.clone(), offset, guard: None };
-            let own =
-                |vote: &Vote| Tally::of(elections.campaigns.iter().map(|step| (read(vote, step), step.server as u64)));
-            // A follower need not vote, and some forget their vote.
-            let others = |vote: &Vote| {
-                let given = elections
-                    .followers
-                    .iter()
-                    .filter_map(|(step, other)| Some((Some(read(vote, step)?), *other as u64)));
-                Tally::of(given)
-            };
-            let is_guard = |guard: &&Field| {
-                let guarded = Vote { guard: Some((*guard).clone()), ..value.clone() };
-                let is_stale = |step: &Step| read(&value, step).is_some() && read(&guarded, step).is_none();
-                let (before, after) = (others(&value), others(&guarded));
-                own(&guarded).is_always()
-                    && after.is_always()
-                    && after.right >= before.right.min(2)
-                    && self.record.steps.iter().any(is_stale)
-            };
-            let can_guard = |guard: &&Field| {
-                (guard.is_number() || guard.kind == Kind::Bool && guard.list.is_none())
-                    && guard.key.contains("vote")
-                    && *guard != field
-            };
-            let is_reset =
-                self.record.steps.iter().any(|step| read(&value, step).is_none()) && others(&value).is_always();
-            if !is_reset {
-                value.guard = self.fields.iter().filter(can_guard).find(is_guard).cloned();
-            }
-            let (own, others) = (own(&value), others(&value));
-            let fit = match (own.is_usually() && others.is_always(), own.is_often() || others.is_often()) {
-                (true, _) => Fit::Follows,
-                (_, true) => Fit::Plausible,
-                _ => return None,
-            };
-            Some(Candidate { field, fit, score: own.right + others.right, value })
-        };
-        let candidate = |field| {
-            [-1, 0].into_iter().filter_map(|offset| with_offset(field, offset)).max_by_key(|one| (one.fit, one.score))
-        };
-        let fields = self.fields.iter().filter(|field| matches!(field.kind, Kind::Integer(_)));
-        let found = if elections.campaigns.is_empty() {
-            Err(self.too_little("no server begins an election"))
-        } else {
-            choose(&VOTED_FOR, fields, candidate, self.are_alike())
-        };
-        let remark = |vote: &Vote| match (&vote.guard, vote.offset) {
-            (Some(guard), _) => Some(format!("while `{}` says that it counts", guard.name)),
-            (None, -1) => Some("the server's number +1".to_owned()),
-            _ => vote.field.list.as_ref().map(|_| "by term".to_owned()),
-        };
-        self.note("votedFor", found.map(|found| found.with(remark)), true)
     }
 }

@@ -9,6 +9,7 @@ use crate::golang::inspect::log::{Log, Number};
 use crate::golang::inspect::names::{COMMIT_INDEX, LAST_APPLIED, MATCH_INDEX, NEXT_INDEX, Pattern};
 use crate::golang::inspect::record::{Moment, Step};
 use crate::golang::inspect::value::Values as _;
+use crate::trace::Variables;
 
 /// By how many entries the commit index is at least once ahead of the service. A count of deliveries is never that far ahead.
 const AHEAD: Index = 3;
@@ -67,14 +68,20 @@ impl<'a> Inference<'a> {
                 steps.iter().map(|step| read(&value, log, step).min(accepted.unwrap_or_default()) as usize).sum();
             Some(Candidate { field, fit, score, value })
         };
-        let found =
-            choose(&COMMIT_INDEX, self.fields.iter().filter(|field| field.is_number()), candidate, self.are_alike());
+        let found = choose(&COMMIT_INDEX, self.free().filter(|field| field.is_number()), candidate, self.are_alike());
         let found = match found {
             _ if accepted.is_none() => Err(self.too_little("`Start` accepts no command")),
             Err(_) if !has_applied => Err(self.too_little("no command is applied")),
             found => found,
         };
-        self.note("commitIndex", found.map(|found| found.with(Number::remark)), true)
+        let first = self.first_step();
+        let found =
+            self.or_named(found.map(|found| found.with(Number::remark)), &COMMIT_INDEX, Variables::COMMIT, |field| {
+                let initial =
+                    first?.state.number(field).filter(|initial| field.is_number() && [-1, 0].contains(initial))?;
+                Some(Number { field: field.clone(), offset: -initial, is_relative: false })
+            });
+        self.note("commitIndex", found, true)
     }
 
     pub(super) fn applied(&mut self, log: Option<&Log>, commit: Option<&Number>) -> Option<Number> {
@@ -87,10 +94,8 @@ impl<'a> Inference<'a> {
                 .all(|step| commit.is_some_and(|commit| read(&value, log, step) <= read(commit, log, step)));
             Some(Candidate { field, fit: if is_behind { Fit::Follows } else { Fit::Plausible }, score: 0, value })
         };
-        let fields =
-            self.fields.iter().filter(|field| field.is_number() && commit.is_none_or(|commit| commit.field != **field));
         let found = if self.has_applied() {
-            choose(&LAST_APPLIED, fields, candidate, self.are_alike())
+            choose(&LAST_APPLIED, self.free().filter(|field| field.is_number()), candidate, self.are_alike())
         } else {
             Err(self.too_little("no command is applied"))
         };
@@ -100,11 +105,16 @@ impl<'a> Inference<'a> {
     /// Returns `nextIndex` and `matchIndex`.
     pub(super) fn progress(&mut self, log: Option<&Log>, commit: Option<&Number>) -> [Option<Number>; 2] {
         let usual = commit.map_or(0, |commit| commit.offset);
-        let next = self.for_followers(&NEXT_INDEX, 1, log, usual, None);
-        let taken = next.as_ref().ok().map(|next| &next.value.field);
-        let matched = self.for_followers(&MATCH_INDEX, 0, log, usual, taken);
-        let is_needed = next.is_err() && matched.is_err();
-        [self.note("nextIndex", next, false), self.note("matchIndex", matched, is_needed)]
+        let reading = |field: &Field| {
+            field.is_list_of_numbers().then(|| Number { field: field.clone(), offset: usual, is_relative: false })
+        };
+        let next =
+            self.or_named(self.for_followers(&NEXT_INDEX, 1, log, usual), &NEXT_INDEX, Variables::PROGRESS, reading);
+        let next = self.note("nextIndex", next, false);
+        let matched =
+            self.or_named(self.for_followers(&MATCH_INDEX, 0, log, usual), &MATCH_INDEX, Variables::PROGRESS, reading);
+        let is_needed = next.is_none() && matched.is_err();
+        [next, self.note("matchIndex", matched, is_needed)]
     }
 
     /// Finds a list of the leader that is this much `ahead` of the last index when the followers have everything. Other
@@ -115,7 +125,6 @@ impl<'a> Inference<'a> {
         ahead: Index,
         log: Option<&Log>,
         usual: i64,
-        taken: Option<&Field>,
     ) -> Result<Found<Number>, Unknown> {
         if !self.has_applied() {
             return Err(self.too_little("no command is applied"));
@@ -142,8 +151,8 @@ impl<'a> Inference<'a> {
             let score = usize::from(value.offset == usual);
             Some(Candidate { field, fit: if follows { Fit::Follows } else { Fit::Plausible }, score, value })
         };
-        let is_other = |field: &Field| Some(field) == taken || ahead > 0 && MATCH_INDEX.rank(field).is_some();
-        let fields = self.fields.iter().filter(|field| field.is_list_of_numbers() && !is_other(field));
+        let is_other = |field: &Field| ahead > 0 && MATCH_INDEX.rank(field).is_some();
+        let fields = self.free().filter(|field| field.is_list_of_numbers() && !is_other(field));
         Ok(choose(pattern, fields, candidate, self.are_alike())?.with(Number::remark))
     }
 }

@@ -8,6 +8,7 @@ use crate::golang::inspect::fields::Field;
 use crate::golang::inspect::log::{Log, Number, Start, natural};
 use crate::golang::inspect::names::{LAST_INCLUDED_INDEX, LAST_INCLUDED_TERM, LAST_LOG_INDEX, LOG};
 use crate::golang::inspect::record::{Moment, Step};
+use crate::trace::Variables;
 
 /// A step at whose end the log is known to end at this index.
 type End<'a> = (&'a Step, Index);
@@ -29,12 +30,17 @@ impl<'a> Inference<'a> {
         steps.filter_map(|step| Some((step, step.accepted.or(step.is_settled().then_some(step.applied))?))).collect()
     }
 
-    fn first_step(&self) -> Option<&'a Step> {
+    pub(super) fn first_step(&self) -> Option<&'a Step> {
         self.record.steps.iter().find(|step| step.moment == Moment::First)
     }
 
     pub(super) fn log(&mut self) -> Option<Log> {
-        let found = self.entries();
+        let first = self.first_step();
+        let found = self.or_named(self.entries(), &LOG, Variables::LOG, |field| {
+            let length = first?.state.list(field).len();
+            let log = Log { terms: field.clone(), has_dummy: length == 1, start: None, end: None };
+            (field.is_list_of_numbers() && length <= 1).then_some(log)
+        });
         let mut log = self.note("log", found, true)?;
         // Without a snapshot in this run, the rules work until the first one.
         let start = self.start(&log);
@@ -63,7 +69,7 @@ impl<'a> Inference<'a> {
                     .is_some_and(|(first, last)| first_index(field, last) < first_index(field, first).min(0))
         };
         let has_hidden_entries =
-            self.fields.iter().filter(|field| field.is_list_of_numbers()).any(|field| grows_faster(&field));
+            self.free().filter(|field| field.is_list_of_numbers()).any(|field| grows_faster(&field));
         let candidate = |field: &'a Field| {
             let first = first_index(field, ends.last()?);
             let is_empty_at_first = self.first_step()?.state.list(field).len() as i64 + first <= 1;
@@ -91,8 +97,7 @@ impl<'a> Inference<'a> {
             let value = Log { terms: field.clone(), has_dummy: first == 0, start: None, end: None };
             tally.is_often().then_some(Candidate { field, fit, score: tally.right, value })
         };
-        let found =
-            choose(&LOG, self.fields.iter().filter(|field| field.is_list_of_numbers()), candidate, self.are_alike());
+        let found = choose(&LOG, self.free().filter(|field| field.is_list_of_numbers()), candidate, self.are_alike());
         let hidden = Unknown::Unsupported("it has entries that the indices of `Start` do not count");
         let found = found.map_err(|unknown| if has_hidden_entries { hidden } else { unknown })?;
         Ok(found.with(|log| Some(format!("the first element is index {}", u8::from(!log.has_dummy)))))
@@ -121,10 +126,8 @@ impl<'a> Inference<'a> {
             let score = self.record.steps.iter().filter(|step| last_index(step) >= step.applied).count();
             fits.then_some(Candidate { field, fit: Fit::Follows, score, value })
         };
-        let fields = self
-            .fields
-            .iter()
-            .filter(|field| field.is_number() || field.is_list_of_numbers() && is_beside_terms(field));
+        let fields =
+            self.free().filter(|field| field.is_number() || field.is_list_of_numbers() && is_beside_terms(field));
         // They all describe the same beginning.
         let found = choose(&LAST_INCLUDED_INDEX, fields, candidate, |_, _| true)?;
         let remark = |start: &Start| {
@@ -148,7 +151,7 @@ impl<'a> Inference<'a> {
             let fit = if tally.is_always() { tally.fit() } else { Fit::Doubtful };
             Some(Candidate { field, fit, score: tally.right, value: Some(field.clone()) })
         };
-        let fields = self.fields.iter().filter(|field| field.is_number());
+        let fields = self.free().filter(|field| field.is_number());
         let found = choose(&LAST_INCLUDED_TERM, fields, candidate, |_, _| true);
         let is_right = found.as_ref().is_ok_and(|found| tally(found.value.as_ref()).is_always());
         if start.has_dummy && !is_right && (found.is_err() || tally(None).is_always()) && tally(None).is_often() {
@@ -169,8 +172,7 @@ impl<'a> Inference<'a> {
                 && self.record.steps.iter().all(|step| number.read(&step.state, 0) == Some(last_index(log, step)))
         };
         let numbers = self
-            .fields
-            .iter()
+            .free()
             .filter(|field| field.is_number())
             .flat_map(|field| [0, 1, -1].map(|offset| Number { field: field.clone(), offset, is_relative: false }));
         let mut numbers =

@@ -7,9 +7,12 @@
 //! | File | Variables |
 //! |---|---|
 //! | `choice` | how a field is chosen |
-//! | `election` | term, role and vote |
+//! | `election` | term and role |
+//! | `vote` | `votedFor` |
 //! | `log` | the log, and where it begins and ends |
 //! | `indices` | `commitIndex`, `lastApplied`, `nextIndex` and `matchIndex` |
+//! | `timer` | the election timer |
+//! | `named` | what a broken solution has not shown |
 //! | `requests`, `replies` | the fields of messages |
 //! | `saved` | the saved state |
 
@@ -17,9 +20,12 @@ mod choice;
 mod election;
 mod indices;
 mod log;
+mod named;
 mod replies;
 mod requests;
 mod saved;
+mod timer;
+mod vote;
 
 use self::choice::Found;
 use super::fields::{Field, Kind};
@@ -27,6 +33,7 @@ use super::record::{Record, Step};
 use super::state::{Layout, State, Whereabouts};
 use super::{Glass, Mapping, Messages, Unknown};
 use crate::base::ServerId;
+use crate::trace::Variables;
 
 /// The run, and the mappings so far.
 struct Inference<'a> {
@@ -34,6 +41,7 @@ struct Inference<'a> {
     /// The fields of the Raft.
     fields: &'a [Field],
     mappings: Vec<Mapping>,
+    unconfirmed: Variables,
 }
 
 /// A step, with the state that the layout reads from it.
@@ -48,7 +56,8 @@ struct Seen<'a> {
 
 /// Returns how to read the servers of a program.
 pub(in crate::golang) fn infer(record: &Record) -> Glass {
-    let mut inference = Inference { record, fields: record.catalogue.fields(0), mappings: vec![] };
+    let mut inference =
+        Inference { record, fields: record.catalogue.fields(0), mappings: vec![], unconfirmed: Variables::NONE };
     let elections = inference.elections();
     let layout = elections.term.clone().map(|term| inference.layout(term, &elections));
     let seen = inference.seen(layout.as_ref(), &elections.campaigns);
@@ -58,9 +67,10 @@ pub(in crate::golang) fn infer(record: &Record) -> Glass {
 }
 
 impl<'a> Inference<'a> {
-    fn layout(&mut self, term: Field, elections: &election::Elections<'_>) -> Layout {
-        let vote = self.vote(elections);
-        let (role, leader) = (self.role(elections), self.leader());
+    fn layout(&mut self, term: Field, elections: &election::Elections<'a>) -> Layout {
+        let leader = self.leader();
+        let role = self.role(elections);
+        let vote = self.vote(elections, role.is_some());
         // A crash can hide that a server has won. The rules for logs then need to know that it was a candidate.
         let log = if vote.is_none() && role.is_none() {
             self.note("log", Err(Unknown::Needs("votedFor or the role")), true)
@@ -71,7 +81,28 @@ impl<'a> Inference<'a> {
         let applied = self.applied(log.as_ref(), commit.as_ref());
         let [next, matched] = self.progress(log.as_ref(), commit.as_ref());
         let leading = role.as_ref().and_then(|role| self.leading(role, elections));
-        Layout { term, vote, role, leading, leader, log, commit, applied, next, matched, locks: self.locks() }
+        let (timer, locks) = (self.timer(elections), self.locks());
+        Layout {
+            term,
+            vote,
+            role,
+            leading,
+            leader,
+            log,
+            commit,
+            applied,
+            next,
+            matched,
+            timer,
+            locks,
+            unconfirmed: self.unconfirmed,
+        }
+    }
+
+    /// Returns the fields of the Raft that are no variable yet. One field has one role.
+    fn free(&self) -> impl Iterator<Item = &'a Field> {
+        let is_taken = |field: &Field| self.mappings.iter().any(|mapping| mapping.field.as_ref() == Ok(&field.name));
+        self.fields.iter().filter(move |field| !is_taken(field))
     }
 
     /// Returns the lock that the course calls `mu`. If there is none with such a name, returns all locks.

@@ -22,10 +22,20 @@ impl Inference<'_> {
         let answered = || {
             method.answered.iter().filter(|(_, [request, reply])| is_ordinary(request) && reply.kind == type_address)
         };
-        let terms: Vec<Expected<'_>> =
+        let mut terms: Vec<Expected<'_>> =
             answered().map(|(seen, [_, reply])| (&reply.values, seen.state.inspection.current_term)).collect();
+        // Many solutions leave out the term of some replies. That does not speak against a field with its name.
+        let named = shape.free.iter().filter(|field| field.is_number() && TERM.rank(field).is_some());
+        if let [only] = named.collect::<Vec<_>>()[..] {
+            terms.retain(|(reply, _)| reply.number(only) != Some(0));
+        }
         let term = shape.number(&TERM, &terms, &[0]);
-        let term = self.note_in(shape.name, "term", term, request.kind != RpcKind::InstallSnapshot)?.field;
+        let is_absent = matches!(term, Err(Unknown::NoField));
+        let is_needed = !is_absent && request.kind != RpcKind::InstallSnapshot;
+        let term = self.note_in(shape.name, "term", term, is_needed).map(|term| term.field);
+        if term.is_none() && !is_absent {
+            return None;
+        }
         let verdicts = answered()
             .filter_map(|(seen, [sent, reply])| Some((&reply.values, verdict(seen, request, &sent.values, method)?)));
         let verdicts: Vec<(&Sample, bool)> = verdicts.collect();
@@ -59,7 +69,7 @@ impl Inference<'_> {
 
 /// Returns what a server must have answered to a request, if its state tells.
 fn verdict(seen: &Seen<'_>, plan: &Plan, request: &Sample, method: &Method<'_>) -> Option<bool> {
-    let (now, before, term) = (&seen.state.inspection, &seen.before.inspection, natural(request.number(&plan.term)?));
+    let (now, before, term) = (&seen.state.inspection, &seen.before.inspection, plan.term(request)?);
     if term != now.current_term {
         return (term < before.current_term).then_some(false);
     }

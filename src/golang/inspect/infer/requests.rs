@@ -170,14 +170,15 @@ impl<'a> Inference<'a> {
         };
         let term = shape.number(&names::TERM, &of_sender(&|seen| Some(seen.state.inspection.current_term)), &[0]);
         let term = self.note_in(shape.name, "term", term, true)?.field;
-        let can_carry =
-            |field: &&Field| !matches!(field.kind, Kind::Integer(_) | Kind::Bool | Kind::Text) || field.list.is_some();
+        let can_carry = |field: &&Field| {
+            !matches!(field.kind, Kind::Integer(_) | Kind::Bool | Kind::Text | Kind::Time) || field.list.is_some()
+        };
         let mut plan = Plan {
             method: method.to_owned(),
             type_address,
             is_reply: false,
             kind: seen.kind,
-            term,
+            term: Some(term),
             candidate: None,
             entry: None,
             amount: None,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::node::Node;
+use super::node::{DATE, Node};
 use crate::api::{ApplyMsg, Started};
 use crate::base::{Command, Index, Instant, Term};
 use crate::cluster::encode_snapshot;
@@ -80,7 +80,7 @@ impl<'a> Cluster<'a> {
             last: 0,
             commands: vec![None],
             instructions: 0,
-            record: Record { servers: SERVERS, ..Record::default() },
+            record: Record { servers: SERVERS, date: DATE, ..Record::default() },
         };
         (0..SERVERS).for_each(|server| cluster.step(server, Moment::First));
         cluster
@@ -216,7 +216,7 @@ impl<'a> Cluster<'a> {
             self.nodes[server].guest.open().frames.push_front(Frame::new(Kind::State));
             deeds.extend(self.work(server));
         }
-        let mut step = Step { server, moment, has_heard, ..Step::default() };
+        let mut step = Step { server, at: self.now, moment, has_heard, ..Step::default() };
         let (reports, others): (Vec<Deed>, Vec<Deed>) =
             deeds.into_iter().partition(|deed| matches!(deed, Deed::Reported { .. }));
         reports.into_iter().chain(others).for_each(|deed| self.happens(deed, &mut step));

@@ -33,14 +33,10 @@ fn play(cluster: &mut Cluster<'_>, has_snapshots: bool) -> Result<(), &'static s
     // Followers have to answer a heartbeat, even if nothing else is written.
     cluster.run(Duration::from_millis(250), |_| false);
     if !cluster.submit(first) {
-        // After one election, the term and the vote can be equal. A second one is a help, and no demand.
-        cluster.cut_off(Some(first));
-        let _ = elect(cluster);
-        cluster.cut_off(None);
-        cluster.run(Duration::from_millis(250), |_| false);
+        elect_another(cluster);
         return Ok(());
     }
-    agree(cluster, 0)?;
+    agree(cluster, 0).inspect_err(|_| elect_another(cluster))?;
     agree(cluster, 5)?;
 
     // The first leader gets entries that are never committed.
@@ -83,6 +79,15 @@ fn play(cluster: &mut Cluster<'_>, has_snapshots: bool) -> Result<(), &'static s
 fn elect(cluster: &mut Cluster<'_>) -> Result<usize, &'static str> {
     cluster.run(ELECTION, |cluster| cluster.leader().is_some());
     cluster.leader().ok_or("no leader is elected")
+}
+
+/// Ends a run in which only elections work. After one election, the term and the vote can be equal. A second one is a
+/// help, and no demand.
+fn elect_another(cluster: &mut Cluster<'_>) {
+    cluster.cut_off(cluster.leader());
+    let _ = elect(cluster);
+    cluster.cut_off(None);
+    cluster.run(Duration::from_millis(250), |_| false);
 }
 
 /// Submits commands, and waits until all connected servers have applied everything.

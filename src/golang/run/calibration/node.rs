@@ -17,7 +17,7 @@ use crate::golang::run::shared::Shared;
 const SLICES: usize = 100;
 
 /// The date at which the run begins, in nanoseconds since 1970. Solutions seed their timeouts with it.
-const DATE: u64 = 1_710_000_000_000_000_000;
+pub(super) const DATE: u64 = 1_710_000_000_000_000_000;
 
 pub(super) struct Node {
     pub(super) guest: Guest,

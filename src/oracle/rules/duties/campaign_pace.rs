@@ -43,10 +43,11 @@ impl Oracle for CampaignPace {
     }];
     const HEARS: Heard = Heard::VOTES;
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         let Event::RequestSent { call, description: &Description::RequestVote { term, .. }, .. } = *event else {
             return Ok(());
         };
+        world.count_judged();
         let series = self.candidates.of(call.from.server);
         if term <= series.term {
             return Ok(());

@@ -38,6 +38,10 @@ impl Oracle for CommitDuty {
     }];
     const HEARS: Heard = Heard::ANSWERED;
 
+    fn forget_states(&mut self) {
+        *self = CommitDuty::default();
+    }
+
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         let Event::ReplySent { call, description: ReplyDescription::AppendEntries { success: true, .. }, .. } = *event
         else {
@@ -49,6 +53,7 @@ impl Oracle for CommitDuty {
         if !is_current || call.to == call.from.server || !world.members().is_live(call.from.server) {
             return Ok(());
         }
+        world.count_judged();
         if self.term != term || !world.is_calm_since(self.since) {
             self.acknowledged.clear();
             (self.term, self.since, self.due) = (term, at, (0, at));

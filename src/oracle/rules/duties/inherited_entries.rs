@@ -79,6 +79,7 @@ impl Oracle for InheritedEntries {
                 ..
             } => {
                 if let Some(leader) = self.leaders.of(call.from.server) {
+                    world.count_judged();
                     leader.last_index = leader.last_index.max(prev_log_index + entries as Index);
                     leader.commit_index = leader.commit_index.max(leader_commit);
                 }

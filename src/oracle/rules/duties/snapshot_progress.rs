@@ -57,6 +57,7 @@ impl Oracle for SnapshotProgress {
                 if (known.term, known.index) != (term, index) || !world.is_calm_since(known.since) {
                     *known = Transfers { term, index, since: at, ..Transfers::default() };
                 }
+                world.count_judged();
                 known.piece = size;
             }
             Event::ReplyDelivered { call, description: ReplyDescription::InstallSnapshot { .. } } => {

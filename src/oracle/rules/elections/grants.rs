@@ -45,8 +45,9 @@ impl Oracle for Grants {
             } => {
                 if let Some(request) = world.answered()
                     && let Some(voter) = world.life(server)
-                    && (term, voter.now.current_term) == (request.term, request.term)
+                    && request.is_answered_in_term(voter, term)
                 {
+                    world.count_judged();
                     return granted(at, server, voter, request, !world.lacks(crate::trace::Variables::LOG));
                 }
             }

@@ -122,10 +122,13 @@ impl Oracle for MessageRoles {
     }];
     const HEARS: Heard = Heard::SENT.and(Heard::DELIVERED).and(Heard::ANSWERED).and(Heard::CLUSTER).and(Heard::STATE);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         self.convict(at)?;
         match *event {
-            Event::RequestSent { call, description, .. } => return self.sent(at, call, description),
+            Event::RequestSent { call, description, .. } if *description != Description::Other => {
+                world.count_judged();
+                return self.sent(at, call, description);
+            }
             Event::StateChanged { server, term, is_leader } => self.reported(server, term, is_leader),
             Event::Crashed { server } => self.suspects.clear(|message| message.call.from == server),
             _ => {}

@@ -104,7 +104,7 @@ impl QuorumCertificate {
         heard.insert(call.to);
     }
 
-    fn won(&mut self, at: Instant, server: Incarnation, term: Term) -> Result<(), Violation> {
+    fn won(&mut self, world: &World, at: Instant, server: Incarnation, term: Term) -> Result<(), Violation> {
         let servers = self.servers;
         if servers == 0 || !self.votes_are_described || !self.requests_are_described {
             return Ok(());
@@ -116,6 +116,7 @@ impl QuorumCertificate {
         if candidacy.term < term {
             candidacy.go_on(term, u64::MAX);
         }
+        world.count_judged();
         let led = candidacy.leads.replace(term);
         candidacy.voters.insert(server.server);
         candidacy.won |= candidacy.voters.len() > servers / 2;
@@ -166,7 +167,7 @@ impl Oracle for QuorumCertificate {
                 description: &ReplyDescription::RequestVote { term, vote_granted: true },
                 ..
             } => self.granted(call, term),
-            Event::StateChanged { server, term, is_leader: true } => return self.won(at, server, term),
+            Event::StateChanged { server, term, is_leader: true } => return self.won(world, at, server, term),
             Event::StateChanged { server, .. } => self.candidacy(server).leads = None,
             _ => {}
         }

@@ -32,6 +32,7 @@ impl Oracle for ReplyTerm {
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         let Event::ReplySent { call, server, description, .. } = *event else { return Ok(()) };
         let (Some(request), Some(term)) = (world.answered(), description.term()) else { return Ok(()) };
+        world.count_judged();
         let current_term = request.state.current_term;
         if term >= current_term {
             return Ok(());

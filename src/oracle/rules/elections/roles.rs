@@ -71,6 +71,7 @@ impl Oracle for Roles {
             }
             Event::Inspected { server, .. } => {
                 if let Some(seen) = world.life(server) {
+                    world.count_judged();
                     return self.changed(world, at, server, seen);
                 }
             }

@@ -55,13 +55,16 @@ impl Oracle for StateTruth {
     }];
     const HEARS: Heard = Heard::STATE.and(Heard::INSPECTED);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::StateChanged { server, term, is_leader } => {
                 *self.reports.of(server.server) = Some(Report { life: server.life, term, is_leader });
                 Ok(())
             }
-            Event::Inspected { server, inspection, .. } => self.judge(at, server, inspection),
+            Event::Inspected { server, inspection, .. } => {
+                world.count_judged();
+                self.judge(at, server, inspection)
+            }
             _ => Ok(()),
         }
     }

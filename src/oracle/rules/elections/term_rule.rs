@@ -76,6 +76,7 @@ impl TermRule {
 
     fn answered(
         &mut self,
+        world: &World,
         at: Instant,
         call: Call,
         server: Incarnation,
@@ -88,6 +89,7 @@ impl TermRule {
             ReplyDescription::InstallSnapshot { .. } => (false, true),
             ReplyDescription::Other => return Ok(()),
         };
+        world.count_judged();
         let answer = Answer { call, server, request };
         if serves && request.reported > request.term {
             return Err(served_the_past(at, answer));
@@ -151,11 +153,13 @@ impl Oracle for TermRule {
     }];
     const HEARS: Heard = Heard::SENT.and(Heard::DELIVERED).and(Heard::ANSWERED).and(Heard::CLUSTER).and(Heard::STATE);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         self.convict(at)?;
         match *event {
             Event::RequestDelivered { call, server, description } => self.delivered(at, call, server, description),
-            Event::ReplySent { call, server, description, .. } => return self.answered(at, call, server, description),
+            Event::ReplySent { call, server, description, .. } => {
+                return self.answered(world, at, call, server, description);
+            }
             Event::StateChanged { server, term, .. } => self.reported(server, term),
             Event::Started { server } | Event::Crashed { server } => self.ended(server),
             _ => {}

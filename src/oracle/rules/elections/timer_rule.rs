@@ -25,9 +25,9 @@ use crate::base::{Incarnation, Instant, PerServer, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
-use crate::trace::internal::{Call, Description, Event, Inspection, ReplyDescription, Role, RpcKind};
+use crate::trace::internal::{Call, Description, Event, Inspection, ReplyDescription, Role, RpcKind, Variables};
 
-pub(in crate::oracle) const RULE: &str = "timer rule";
+pub(crate) const RULE: &str = "timer rule";
 
 /// After a restart of the timer, at least the shortest known timeout divided by this number must remain. The margin
 /// is necessary because an implementation may keep its deadline if a new one would be earlier, so the rule does not
@@ -41,6 +41,8 @@ pub(in crate::oracle) struct TimerRule {
     timers: PerServer<Timer>,
     /// The shortest timeout that any server has used so far.
     shortest: Option<Duration>,
+    /// A restart during a request for a vote. The state may not show the vote, so the reply decides.
+    suspect: Option<(Incarnation, Violation)>,
 }
 
 /// What is known about one server's timer.
@@ -92,6 +94,7 @@ impl TimerRule {
     /// Checks that a server has restarted its timer when it answers a request that is a reason to do so.
     fn judge_answer(
         &self,
+        world: &World,
         at: Instant,
         server: Incarnation,
         seen: &Seen,
@@ -105,11 +108,11 @@ impl TimerRule {
             _ => return Ok(()),
         };
         let Some(shortest) = self.shortest else { return Ok(()) };
-        let current = (reply.term(), seen.now.current_term) == (Some(request.term), request.term);
+        let current = reply.term().is_some_and(|term| request.is_answered_in_term(seen, term));
         let follows = current && seen.now.role == Role::Follower;
         match seen.now.election_deadline.filter(|_| follows) {
             Some(deadline) if deadline < request.at + shortest / LEFT => {
-                Err(not_restarted(at, server, answered, deadline, shortest))
+                Err(not_restarted(world, at, server, answered, deadline, shortest))
             }
             _ => Ok(()),
         }
@@ -121,6 +124,7 @@ impl TimerRule {
         if before == Some(deadline) {
             return Ok(());
         }
+        world.count_judged();
         let reason = world.has_in_hand(server.server, |request| is_reason(request, &seen.now))
             || world.has_undescribed_in_hand(server.server);
         let timer = self.timer(server);
@@ -128,13 +132,19 @@ impl TimerRule {
         let is_asking = timer.is_before_election(&seen.now);
         let asks = timer.asks.filter(|_| !reason && !seen.news.turn);
         *timer = Timer { moved: Some(at), owes: false, asks, ..*timer };
-        if deadline > at {
+        // A deadline that only becomes visible now can have been set long ago.
+        if deadline > at && (before.is_some() || seen.before.is_none()) {
             let span = deadline - at;
             self.shortest = Some(self.shortest.map_or(span, |shortest| shortest.min(span)));
         }
         match before {
             Some(before) if before > at && !excused && !seen.news.turn && !reason && !is_asking => {
-                Err(restarted(world, at, server, before, deadline))
+                let violation = restarted(world, at, server, before, deadline);
+                if !world.has_in_hand(server.server, |request| request.term == seen.now.current_term) {
+                    return Err(violation);
+                }
+                self.suspect = Some((server, violation));
+                Ok(())
             }
             _ => Ok(()),
         }
@@ -152,7 +162,18 @@ impl Oracle for TimerRule {
     }];
     const HEARS: Heard = Heard::DEADLINE.and(Heard::SENT).and(Heard::ANSWERED).and(Heard::RESUMED).and(Heard::LIFE);
 
+    fn forget_states(&mut self) {
+        self.timers.values_mut().for_each(|timer| timer.owes = true);
+        self.suspect = None;
+    }
+
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+        if let Event::ReplySent { server, description, .. } = *event
+            && let Some((_, violation)) = self.suspect.take_if(|(suspect, _)| *suspect == server)
+            && matches!(description, ReplyDescription::RequestVote { vote_granted: false, .. })
+        {
+            return Err(violation);
+        }
         match *event {
             Event::Started { server } | Event::Crashed { server } => *self.timer(server) = Timer::default(),
             Event::Resumed { server } => {
@@ -167,7 +188,7 @@ impl Oracle for TimerRule {
                 {
                     let timer = self.timer(server);
                     timer.owes |= timer.moved.is_none_or(|moved| moved < request.at);
-                    return self.judge_answer(at, server, seen, request, description);
+                    return self.judge_answer(world, at, server, seen, request, description);
                 }
             }
             Event::Inspected { server, .. } => {
@@ -183,7 +204,12 @@ impl Oracle for TimerRule {
 
 #[cold]
 fn restarted(world: &World, at: Instant, server: Incarnation, before: Instant, deadline: Instant) -> Violation {
-    let mut evidence = vec![Fact::DeadlineMoved { at, server, before, deadline }, Fact::HeardNothing { server }];
+    let moved = if world.lacks(Variables::TIMEOUT) {
+        Fact::TimerRestarted { at, server }
+    } else {
+        Fact::DeadlineMoved { at, server, before, deadline }
+    };
+    let mut evidence = vec![moved, Fact::HeardNothing { server }];
     if let Some(seen) = world.life(server) {
         let term = seen.now.current_term;
         let in_hand = world.in_hand(server.server);
@@ -194,14 +220,19 @@ fn restarted(world: &World, at: Instant, server: Incarnation, before: Instant, d
 
 #[cold]
 fn not_restarted(
+    world: &World,
     at: Instant,
     server: Incarnation,
     request: RpcKind,
     deadline: Instant,
     shortest: Duration,
 ) -> Violation {
-    let evidence =
-        vec![Fact::AnsweredWithoutRestart { at, server, request }, Fact::DeadlineTooEarly { deadline, shortest }];
+    let timer = if world.lacks(Variables::TIMEOUT) {
+        Fact::TimerKeptRunning {}
+    } else {
+        Fact::DeadlineTooEarly { deadline, shortest }
+    };
+    let evidence = vec![Fact::AnsweredWithoutRestart { at, server, request }, timer];
     Violation { rule: RULE, at, servers: vec![server.server], evidence }
 }
 

@@ -35,6 +35,7 @@ impl Oracle for VoteReset {
         let Some(before) = seen.before.filter(|before| before.current_term < seen.now.current_term) else {
             return Ok(());
         };
+        world.count_judged();
         let (term, vote) = (seen.now.current_term, seen.now.voted_for);
         match vote.filter(|candidate| before.voted_for == vote && *candidate != server.server) {
             Some(candidate) if !world.has_heard(server.server, term, candidate) => {

@@ -6,7 +6,7 @@
 //!
 //! The rule deliberately ignores:
 //!
-//! - a vote whose reply has a different term than its request (`term_rule` judges such requests)
+//! - a vote for a request of an earlier term (`term_rule` judges such requests)
 //! - a vote for a term that the voter is not in after the step, such as a pre-vote, which is not binding
 //! - a vote for the server that has already won the term. Some followers store their leader as their vote, so that nobody
 //!   else gets it. A late request of that leader is then granted, and changes nothing.
@@ -120,7 +120,7 @@ impl Oracle for VoteUniqueness {
     }];
     const HEARS: Heard = Heard::VOTES.and(Heard::CLUSTER).and(Heard::STATE).and(Heard::SAVED);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::RequestSent { call, description: &Description::RequestVote { term, .. }, .. } => {
                 self.voted(Vote { at, voter: call.from, term, candidate: call.from.server })
@@ -131,11 +131,14 @@ impl Oracle for VoteUniqueness {
             }
             Event::ReplySent { call, server, description, .. } => {
                 let &ReplyDescription::RequestVote { term, vote_granted } = description else { return Ok(()) };
-                let requested = self.unanswered.answered(server.server, call.number);
-                if !vote_granted || requested != Some(term) {
+                let Some(requested) = self.unanswered.answered(server.server, call.number) else { return Ok(()) };
+                // Many solutions leave out the term of a reply, or set it before they adopt the request's.
+                let lacks_term = term < requested && self.voter(server).term == requested;
+                if !vote_granted || term != requested && !lacks_term {
                     return Ok(());
                 }
-                self.voted(Vote { at, voter: server, term, candidate: call.from.server })
+                world.count_judged();
+                self.voted(Vote { at, voter: server, term: requested, candidate: call.from.server })
             }
             // A step that enters a new term saves the term before it sends a vote for it. So a vote from before this
             // save was not binding, even if the server enters its term at this instant.

@@ -19,7 +19,7 @@ use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::oracle::tracking::members::{Change, Members};
-use crate::trace::internal::{Call, Event, RpcKind};
+use crate::trace::internal::{Call, Event, RpcKind, Variables};
 
 pub(in crate::oracle) const RULE: &str = "stable leader";
 
@@ -160,7 +160,7 @@ impl Oracle for StableLeader {
                 return Ok(());
             }
             Event::Inspected { server, inspection, .. } => {
-                self.looked(server.server, inspection.election_deadline);
+                self.looked(server.server, inspection.election_deadline.filter(|_| !world.lacks(Variables::TIMEOUT)));
                 return Ok(());
             }
             Event::Paused { server } => {

@@ -79,6 +79,7 @@ impl Oracle for CommitCertificate {
                 if let Some(seen) = world.life(server)
                     && let Some(term) = world.committing_term(seen)
                 {
+                    world.count_judged();
                     return self.judge(world, at, server, seen, term);
                 }
             }

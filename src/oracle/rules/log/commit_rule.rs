@@ -65,6 +65,7 @@ fn judge(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result
     if !changed || world.committing_term(seen).is_some() {
         return Ok(());
     }
+    world.count_judged();
     compare(world, at, server, seen).map_err(|mut violation| {
         violation.evidence.extend(world.in_hand(server.server).find_map(of_append));
         violation

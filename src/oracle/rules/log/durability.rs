@@ -71,10 +71,9 @@ impl Durability {
         reply: &ReplyDescription,
     ) -> Result<(), Violation> {
         let Some(term) = reply.term() else { return Ok(()) };
-        let request = world.answered().filter(|request| request.term == term);
         let Some(seen) = world.life(server) else { return Ok(()) };
-        let in_term = seen.now.current_term == term;
-        let says = match (*reply, request.filter(|_| in_term).map(|request| request.what)) {
+        let request = world.answered().filter(|request| request.is_answered_in_term(seen, term));
+        let says = match (*reply, request.map(|request| request.what)) {
             (
                 ReplyDescription::RequestVote { vote_granted: true, .. },
                 Some(Description::RequestVote { candidate, .. }),
@@ -88,6 +87,8 @@ impl Durability {
             }
             _ => Says::Term,
         };
+        // A vote or an acknowledgement counts in the request's term, even if the reply lacks it.
+        let term = if matches!(says, Says::Term) { term } else { seen.now.current_term };
         // With asynchronous writes, a library answers heartbeats at once. No vote and no commit depends on such a reply.
         if world.profile.writes_asynchronously && matches!(says, Says::Term | Says::Has(0, _)) {
             return Ok(());
@@ -101,6 +102,7 @@ impl Durability {
 
     fn claim(&mut self, world: &World, claim: Claim) -> Result<(), Violation> {
         let Some(disk) = world.life(claim.server).and_then(|seen| seen.disk.as_ref()) else { return Ok(()) };
+        world.count_judged();
         let is_unknown = matches!(claim.says, Says::VotedFor(_)) && world.lacks(crate::trace::Variables::VOTE);
         // A candidate can send a request after it has lost, and has stored the winner as its vote.
         let has_lost = claim.call.from == claim.server
@@ -148,6 +150,10 @@ impl Oracle for Durability {
         of_course: false,
     }];
     const HEARS: Heard = Heard::SENT.and(Heard::ANSWERED).and(Heard::DISK).and(Heard::LIFE);
+
+    fn forget_states(&mut self) {
+        self.pending.clear();
+    }
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {

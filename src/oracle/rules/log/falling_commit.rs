@@ -32,6 +32,7 @@ impl Oracle for FallingCommit {
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         let Event::Inspected { server, .. } = *event else { return Ok(()) };
         let Some(seen) = world.life(server) else { return Ok(()) };
+        world.count_judged();
         let now = seen.now.commit_index;
         match seen.before.map(|before| before.commit_index) {
             Some(before) if now < before => {

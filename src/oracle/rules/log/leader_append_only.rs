@@ -35,6 +35,7 @@ impl Oracle for LeaderAppendOnly {
         if !(led && leads(seen.now.role, term)) {
             return Ok(());
         }
+        world.count_judged();
         let violation = |change: Fact| {
             let evidence = vec![Fact::LeadsTerm { leader: server, term }, change];
             Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })

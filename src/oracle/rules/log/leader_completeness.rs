@@ -34,6 +34,7 @@ impl Oracle for LeaderCompleteness {
         if seen.now.role != Role::Leader || was_leader {
             return Ok(());
         }
+        world.count_judged();
         let index = world.committed_before(seen.now.current_term);
         let term = world.committed().term(index).unwrap_or_default();
         if seen.log.holds(index, term) {

@@ -14,7 +14,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::tracking::term_runs::TermRuns;
-use crate::oracle::world::{Request, Seen, World};
+use crate::oracle::world::{Seen, World};
 use crate::trace::internal::{Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "durable acknowledgements";
@@ -89,6 +89,10 @@ impl Oracle for Ledger {
     }];
     const HEARS: Heard = Heard::LOG.and(Heard::ANSWERED).and(Heard::LIFE);
 
+    fn forget_states(&mut self) {
+        self.acknowledged.clear();
+    }
+
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::Crashed { server } => {
@@ -97,11 +101,12 @@ impl Oracle for Ledger {
             Event::ReplySent {
                 server, description: &ReplyDescription::AppendEntries { term, success: true }, ..
             } => {
-                if let Some(&Request { term: in_term, what, .. }) = world.answered()
-                    && let Description::AppendEntries { prev_log_index, entries, .. } = what
+                if let Some(request) = world.answered()
+                    && let Description::AppendEntries { prev_log_index, entries, .. } = request.what
                     && let Some(follower) = world.life(server)
-                    && (term, follower.now.current_term) == (in_term, in_term)
+                    && request.is_answered_in_term(follower, term)
                 {
+                    world.count_judged();
                     self.acknowledge(at, server.server, follower, prev_log_index + entries as Index);
                 }
             }
@@ -118,7 +123,7 @@ impl Oracle for Ledger {
 
 /// Returns whether the leader of the server's term has another entry at `index`, or none.
 fn is_overruled(world: &World, seen: &Seen, index: Index, term: Term) -> bool {
-    let leader = world.leader_log(seen.now.current_term);
+    let leader = world.leader_log(if seen.before.is_some() { seen.now.current_term } else { seen.restored_term() });
     leader.is_some_and(|leader| !leader.has_compacted(index) && leader.term(index) != Some(term))
 }
 

@@ -80,6 +80,7 @@ impl Oracle for LogMatching {
         let Event::Inspected { server, log, .. } = *event else { return Ok(()) };
         let Some(seen) = world.life(server) else { return Ok(()) };
         let Some(first_new) = seen.change.first_new else { return Ok(()) };
+        world.count_judged();
         let mut before = seen.log.term(first_new - 1).unwrap_or_default();
         for (index, term) in (first_new..).zip(log.terms.iter().copied()) {
             if term < before {

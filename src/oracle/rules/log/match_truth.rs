@@ -100,6 +100,9 @@ impl Oracle for MatchTruth {
             if follower == server.server || before == Some(now) {
                 continue;
             }
+            if *now != Progress::default() {
+                world.count_judged();
+            }
             if let Some(truth) = self.contradiction(world, leader, follower, *now, before) {
                 let Progress { next_index, match_index } = *now;
                 let belief = Fact::LeaderBelieves { at, leader: server, term, match_index, next_index, follower };

@@ -34,21 +34,17 @@ impl Oracle for Refusals {
     const HEARS: Heard = Heard::ANSWERED;
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
-        let Event::ReplySent {
-            call,
-            server,
-            description: &ReplyDescription::AppendEntries { term, success: false },
-            ..
-        } = *event
+        let Event::ReplySent { call, server, description: &ReplyDescription::AppendEntries { term, success }, .. } =
+            *event
         else {
             return Ok(());
         };
-        match (world.answered(), world.life(server)) {
-            (Some(request), Some(follower)) if follower.log_version == request.log_version => {
-                judge(follower, &Reply::new(at, call, server, request, term))
-            }
-            _ => Ok(()),
+        let (Some(request), Some(follower)) = (world.answered(), world.life(server)) else { return Ok(()) };
+        world.count_judged();
+        if success || follower.log_version != request.log_version {
+            return Ok(());
         }
+        judge(follower, &Reply::new(at, call, server, request, term))
     }
 }
 

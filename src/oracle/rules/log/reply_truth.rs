@@ -88,9 +88,9 @@ impl<'a> Reply<'a> {
         Reply { at, call, server, request, append: Append::of(&request.what), term }
     }
 
-    /// Returns whether the reply and the follower are both in the request's term.
+    /// Returns whether the follower has answered in the request's term.
     pub(super) fn is_in_term(&self, follower: &Seen) -> bool {
-        (self.term, follower.now.current_term) == (self.request.term, self.request.term)
+        self.request.is_answered_in_term(follower, self.term)
     }
 
     /// Creates a violation from the follower's answer and the reason why it is wrong.
@@ -121,6 +121,7 @@ fn taken(world: &World, follower: &Seen, reply: &Reply<'_>) -> Result<(), Violat
         return Ok(());
     }
     let Some(expected) = world.leader_log(term).and_then(|leader| leader.term(last_index)) else { return Ok(()) };
+    world.count_judged();
     if follower.log.holds(last_index, expected) {
         return Ok(());
     }

@@ -3,7 +3,8 @@
 //! Source: Raft paper, Figures 2 and 13, arguments. Needs `Raft::inspect` and `Rpc::describe`. The rule checks these
 //! arguments:
 //!
-//! - Vote requests: the last log entry must match the candidate's log at the start of its election.
+//! - Vote requests: the last log entry must match the candidate's log at the start of its election. A request that is
+//!   repeated after somebody has won may name a later end.
 //! - Appends: the entry before the new ones and the last entry must match the log of the leader of that term. The
 //!   commit index must not exceed what leaders have committed.
 //! - Snapshots: the last included entry must be committed.
@@ -81,6 +82,9 @@ impl RequestTruth {
             Description::RequestVote { term, last_log_index, last_log_term, .. } => {
                 let (index, last) = *self.campaigns.get(&(call.from.server, term))?;
                 let claimed = (last_log_index, last_log_term);
+                if is_end_after_election(world, call.from, term, claimed) {
+                    return None;
+                }
                 ((index, last) != claimed && self.before_campaigns.get(&(call.from.server, term)) != Some(&claimed))
                     .then_some(Fact::LogEndedAtElection { term: last, index })
             }
@@ -123,10 +127,19 @@ impl Oracle for RequestTruth {
     }];
     const HEARS: Heard = Heard::TURN.and(Heard::LOG).and(Heard::SENT).and(Heard::LIFE);
 
+    fn forget_states(&mut self) {
+        self.suspects.clear();
+        self.campaigns.clear();
+        self.before_campaigns.clear();
+    }
+
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         self.convict(world, at)?;
         match *event {
             Event::RequestSent { call, description, .. } => {
+                if *description != Description::Other && world.life(call.from).is_some() {
+                    world.count_judged();
+                }
                 self.begins(world, call, description);
                 if !self.fits(world, call, description) {
                     self.suspects.push(Claim { at, call, description: *description });
@@ -156,6 +169,14 @@ impl Oracle for RequestTruth {
     fn finish(&mut self, world: &World, at: Instant) -> Result<(), Violation> {
         self.convict(world, at)
     }
+}
+
+/// Returns whether an election is decided, and a request names a later end of its sender's log.
+fn is_end_after_election(world: &World, sender: Incarnation, term: Term, (index, last): (Index, Term)) -> bool {
+    let Some(winner) = world.leader_log(term) else { return false };
+    let is_present_end = world.life(sender).is_some_and(|seen| seen.last_log() == (last, index));
+    // The log can have grown again since the request was made.
+    is_present_end || last == term && winner.term(index) == Some(term)
 }
 
 fn beyond(committed: Index, claimed: Index) -> Option<Fact> {

@@ -68,7 +68,12 @@ impl Oracle for SnapshotPair {
                 Ok(())
             }
             Event::Inspected { server, .. } => moved(world, at, server),
-            Event::SavedInspected { server, saved, snapshot, .. } => self.saved(at, server, saved, snapshot),
+            Event::SavedInspected { server, saved, snapshot, .. } => {
+                if saved.base_index > 0 {
+                    world.count_judged();
+                }
+                self.saved(at, server, saved, snapshot)
+            }
             _ => Ok(()),
         }
     }

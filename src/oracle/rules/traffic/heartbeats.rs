@@ -17,7 +17,9 @@
 //! - The leader sends the peer a higher commit index, or goes further back in the log after a reply.
 //!
 //! A leader may also repeat a call that has failed (§5.5). That excuses one request in the next second, but does not
-//! restart the count.
+//! restart the count. A rejection does the same for the other peers, because some leaders then start a round for all.
+//!
+//! The rate must last: `Window` tolerates single early rounds.
 
 use std::time::Duration;
 
@@ -25,7 +27,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::oracle::tracking::window::{LIMIT, Window};
-use crate::trace::internal::{Call, Computed, Description, Event, Loss, RpcKind};
+use crate::trace::internal::{Call, Computed, Description, Event, Loss, ReplyDescription, RpcKind};
 
 pub(crate) const RULE: &str = "heartbeat rate";
 
@@ -131,6 +133,11 @@ impl Peer {
         let is_retry = self.failures > 0;
         self.failures = self.failures.saturating_sub(1);
         !has_cause && !is_retry
+    }
+
+    fn allow_retry(&mut self, at: Instant) {
+        self.failures += 1;
+        self.failed_at = Some(at);
     }
 
     fn sent_snapshot(&mut self, call: u64) {
@@ -241,15 +248,20 @@ impl HeartbeatRate {
     fn failed(&mut self, at: Instant, call: Call) {
         let tenure = self.tenure(call.from.server);
         if tenure.life == call.from.life && call.kind == RpcKind::AppendEntries {
-            let peer = tenure.peer(call.to);
-            (peer.failures, peer.failed_at) = (peer.failures + 1, Some(at));
+            tenure.peer(call.to).allow_retry(at);
         }
     }
 
-    fn replied(&mut self, call: Call) {
+    fn replied(&mut self, at: Instant, call: Call, reply: &ReplyDescription) {
         let tenure = self.tenure(call.from.server);
-        if tenure.life == call.from.life {
-            tenure.peer(call.to).heard(call.number);
+        if tenure.life != call.from.life {
+            return;
+        }
+        tenure.peer(call.to).heard(call.number);
+        if matches!(reply, ReplyDescription::AppendEntries { success: false, .. }) {
+            for other in (0..tenure.peers.len()).map(ServerId::new).filter(|other| *other != call.to) {
+                tenure.peer(other).allow_retry(at);
+            }
         }
     }
 }
@@ -299,9 +311,12 @@ impl Oracle for HeartbeatRate {
                 if world.stalls().of(call.from.server).has_just_changed(at) {
                     self.resumed = Some(at);
                 }
+                if call.kind == RpcKind::AppendEntries {
+                    world.count_judged();
+                }
                 return self.sent((at, computed), call, description);
             }
-            Event::ReplyDelivered { call, .. } => self.replied(call),
+            Event::ReplyDelivered { call, description } => self.replied(at, call, description),
             // A call to an unreachable server only fails later.
             Event::Lost { loss: Loss::Unreachable { .. }, .. } => {}
             Event::CallFailed { call } | Event::Lost { call, .. } => self.failed(at, call),
@@ -408,7 +423,22 @@ mod tests {
         };
         won().heartbeats(0, 1, 346, 9_000, 100).legal();
         won().heartbeats(0, 1, 346, 9_000, 99).illegal(1_336, &[0, 1]);
-        won().at(310).heartbeat(0, 1, 1).heartbeats(0, 1, 346, 9_000, 100).illegal(1_246, &[0, 1]);
+    }
+
+    #[test]
+    fn early_rounds_only_count_if_they_keep_coming() {
+        let with_early_rounds = |seconds: &[u64]| {
+            let mut history = led();
+            for second in 1..9 {
+                history.heartbeats(0, 1, second * 1_000, second * 1_000 + 900, 100);
+                if seconds.contains(&second) {
+                    history.at(second * 1_000 + 950).heartbeat(0, 1, 1);
+                }
+            }
+            history
+        };
+        with_early_rounds(&[2, 3, 6]).legal();
+        assert_eq!(with_early_rounds(&[2, 3, 4]).violation().rule, RULE);
     }
 
     #[test]

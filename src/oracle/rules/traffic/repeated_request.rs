@@ -100,7 +100,7 @@ impl Oracle for RepeatedRequest {
     }];
     const HEARS: Heard = Heard::SENT.and(Heard::RETURNED);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::ReplyDelivered { call, description } => {
                 self.latest.of(call.from.server).of(call.to).answered(at, call, description);
@@ -110,6 +110,7 @@ impl Oracle for RepeatedRequest {
                 description: &Description::AppendEntries { term, prev_log_index, entries, leader_commit, .. },
                 ..
             } => {
+                world.count_judged();
                 let request = Request { life: from.life, term, prev_log_index, entries, leader_commit };
                 let latest = self.latest.of(from.server).of(to);
                 if let Some(first) = latest.sent(at, number, request) {

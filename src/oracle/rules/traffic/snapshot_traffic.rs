@@ -91,7 +91,7 @@ impl Oracle for SnapshotTraffic {
     }];
     const HEARS: Heard = Heard::SENT.and(Heard::SNAPSHOT).and(Heard::HELD);
 
-    fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
+    fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         let (call, index, size) = match *event {
             Event::SnapshotTaken { index, snapshot, .. } | Event::SnapshotRestored { index, snapshot, .. } => {
                 let known = self.sizes.entry(index).or_default();
@@ -111,6 +111,7 @@ impl Oracle for SnapshotTraffic {
             }
             _ => return Ok(()),
         };
+        world.count_judged();
         let whole = self.sizes.get(&index).copied().unwrap_or_default();
         let transfers = self.transfers.entry((call.from, call.to)).or_default();
         let Some(first) = transfers.record(at, call.number, index, size, whole) else { return Ok(()) };

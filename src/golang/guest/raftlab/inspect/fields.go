@@ -138,6 +138,8 @@ func (all *listing) addStruct(p place) {
 		if kind.Name() == "Mutex" || kind.Name() == "RWMutex" {
 			all.leaf(p.plus(stateOf(kind), kind), "lock")
 		}
+	case kind.PkgPath() == "time":
+		all.addTime(p)
 	case kind.PkgPath() == "sync/atomic":
 		value := kind.Field(kind.NumField() - 1)
 		if nameOf(kind) == "Pointer" {

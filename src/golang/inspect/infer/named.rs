@@ -1,0 +1,38 @@
+//! Finds variables by their names and types, where a broken solution has not come far enough to show them.
+//!
+//! What a rule finds with such a variable is only a warning. A name never overrides behaviour that contradicts it.
+
+use super::Inference;
+use super::choice::Found;
+use crate::golang::inspect::Unknown;
+use crate::golang::inspect::fields::Field;
+use crate::golang::inspect::names::Pattern;
+use crate::trace::Variables;
+
+impl Inference<'_> {
+    /// Returns `found`, or else the one field with the best name, if the run has ended too early. `reading` returns how to
+    /// read a field, or none if its type or its values do not fit.
+    pub(super) fn or_named<T>(
+        &mut self,
+        found: Result<Found<T>, Unknown>,
+        pattern: &Pattern,
+        variable: Variables,
+        reading: impl Fn(&Field) -> Option<T>,
+    ) -> Result<Found<T>, Unknown> {
+        if self.record.trouble.is_none() || !matches!(found, Err(Unknown::Unfinished(_) | Unknown::NotWritten(_))) {
+            return found;
+        }
+        let mut named: Vec<_> =
+            self.free().filter_map(|field| Some((pattern.rank(field)?, field, reading(field)?))).collect();
+        let best = named.iter().map(|(rank, ..)| *rank).min();
+        named.retain(|(rank, ..)| Some(*rank) == best);
+        let Ok([(_, field, value)]) = <[_; 1]>::try_from(named) else { return found };
+        Ok(self.doubt(Found { value, field: field.name.clone(), remark: None }, variable))
+    }
+
+    /// Notes that only its name speaks for a field.
+    pub(super) fn doubt<T>(&mut self, found: Found<T>, variable: Variables) -> Found<T> {
+        self.unconfirmed = self.unconfirmed.and(variable);
+        found.with(|_| Some("by its name; unconfirmed, so it only causes warnings".to_owned()))
+    }
+}

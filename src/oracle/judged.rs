@@ -1,0 +1,66 @@
+//! How much each rule has judged. This is the evidence behind "no findings".
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use super::measured::Count;
+use super::rules::{COUNT, rules};
+
+/// The counts in the order of the rules. A rule has none if it was off, or had no occasion to judge anything. Runs of
+/// earlier releases have none at all.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Judged(pub(super) Vec<Option<Count>>);
+
+impl Default for Judged {
+    fn default() -> Judged {
+        Judged(vec![None; COUNT])
+    }
+}
+
+impl Judged {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.iter().all(Option::is_none)
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&'static str, Count)> {
+        rules().zip(&self.0).filter_map(|(rule, count)| Some((rule.name, (*count)?)))
+    }
+
+    pub(crate) fn of(&self, rule: &str) -> Option<Count> {
+        self.iter().find(|(name, _)| *name == rule).map(|(_, count)| count)
+    }
+
+    pub(crate) fn add_run(&mut self, other: &Judged) {
+        self.add(other, u64::saturating_add);
+    }
+
+    /// Adds another group of servers in the same run. Its time passes at the same time.
+    pub(crate) fn add_group(&mut self, other: &Judged) {
+        self.add(other, u64::max);
+    }
+
+    fn add(&mut self, other: &Judged, combine_times: fn(u64, u64) -> u64) {
+        for (own, other) in self.0.iter_mut().zip(&other.0) {
+            let Some(other) = other else { continue };
+            let own = own.get_or_insert_default();
+            own.judged = own.judged.saturating_add(other.judged);
+            own.blind_us = combine_times(own.blind_us, other.blind_us);
+        }
+    }
+}
+
+/// Writes both numbers under the rule's name, because later releases can have other rules.
+impl Serialize for Judged {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.iter().map(|(rule, count)| (rule, [count.judged, count.blind_us])))
+    }
+}
+
+impl<'de> Deserialize<'de> for Judged {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Judged, D::Error> {
+        let stored = BTreeMap::<String, [u64; 2]>::deserialize(deserializer)?;
+        let counts = rules().map(|rule| stored.get(rule.name).map(|&[judged, blind_us]| Count { judged, blind_us }));
+        Ok(Judged(counts.collect()))
+    }
+}

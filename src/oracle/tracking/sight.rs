@@ -1,0 +1,100 @@
+//! When the rules can look inside of the servers, and for how long they could not.
+//!
+//! A server is *hidden* while it acts without showing its state, for example in the middle of a change. Then it cannot be
+//! compared with the others, and all rules about state are blind. They see again after its next inspection.
+//!
+//! Most rules about logs also need all that leaders have appended and committed. If a hidden server crashes, or begins or
+//! ends to lead, some of this can be lost. These rules then stay blind.
+
+use std::time::Duration;
+
+use crate::base::{Instant, PerServer, ServerId, Term};
+use crate::trace::Variables;
+
+#[derive(Debug, Default)]
+pub(in crate::oracle) struct Sight {
+    hidden: PerServer<Option<Hidden>>,
+    /// Since when some server has been hidden without a break.
+    blind_since: Option<Instant>,
+    /// The length of all earlier such periods.
+    blind_before: Duration,
+    /// The variables that no rule can use for the rest of the run.
+    unknown: Variables,
+    losses: Vec<Loss>,
+    pub(in crate::oracle) unconfirmed: Variables,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Hidden {
+    /// The term that it led when it was last seen.
+    led: Option<Term>,
+}
+
+/// The moment at which variables became unknown.
+#[derive(Debug)]
+struct Loss {
+    variables: Variables,
+    at: Instant,
+    blind_until_then: Duration,
+}
+
+impl Sight {
+    #[inline]
+    pub(in crate::oracle) fn is_blind(&self) -> bool {
+        self.blind_since.is_some()
+    }
+
+    #[inline]
+    pub(in crate::oracle) fn lacks(&self, variables: Variables) -> bool {
+        self.unknown.has(variables)
+    }
+
+    #[inline]
+    pub(in crate::oracle) fn is_hidden(&self, server: ServerId) -> bool {
+        self.is_blind() && self.hidden.get(server).is_some_and(Option::is_some)
+    }
+
+    pub(in crate::oracle) fn lose(&mut self, at: Instant, variables: Variables) {
+        if self.unknown.and(variables) != self.unknown {
+            self.unknown = self.unknown.and(variables);
+            self.losses.push(Loss { variables, at, blind_until_then: self.hidden_time(at) });
+        }
+    }
+
+    /// Notes that a server is hidden. `led` is the term that it led when it was last seen.
+    pub(in crate::oracle) fn hide(&mut self, at: Instant, server: ServerId, led: Option<Term>) {
+        self.hidden.of(server).get_or_insert(Hidden { led });
+        self.blind_since.get_or_insert(at);
+    }
+
+    /// Notes which term a server leads, if any.
+    #[inline]
+    pub(in crate::oracle) fn leads(&mut self, at: Instant, server: ServerId, term: Option<Term>) {
+        if self.is_blind() && self.hidden.of(server).is_some_and(|hidden| hidden.led != term) {
+            self.lose(at, Variables::LOG);
+        }
+    }
+
+    /// Notes that a hidden server has shown its state, or has crashed.
+    pub(in crate::oracle) fn reveal(&mut self, at: Instant, server: ServerId) {
+        *self.hidden.of(server) = None;
+        if self.hidden.values().all(Option::is_none) {
+            self.blind_before = self.hidden_time(at);
+            self.blind_since = None;
+        }
+    }
+
+    /// Returns for how long a rule that `reads` these variables has been blind up to `now`.
+    pub(in crate::oracle) fn blind_time(&self, reads: Variables, now: Instant) -> Duration {
+        match self.losses.iter().find(|loss| loss.variables.has(reads)) {
+            Some(loss) => loss.blind_until_then + now.since(loss.at),
+            None => self.hidden_time(now),
+        }
+    }
+
+    fn hidden_time(&self, now: Instant) -> Duration {
+        // A step can take no virtual time, but the rules have still missed it.
+        let current = self.blind_since.map(|since| now.since(since).max(Duration::from_micros(1)));
+        self.blind_before + current.unwrap_or_default()
+    }
+}

@@ -1,0 +1,107 @@
+//! A harmless habit causes no error, and hides no bug. `habits.toml` lists the habits.
+//!
+//! Each solution costs a compilation, so it gets as many habits as go together. `ci/night.sh` sets `TEST_WHOLE_GALLERY`. Then
+//! each habit also runs alone, and meets each bug.
+
+use std::collections::BTreeMap;
+
+use raftlab::base::Seed;
+use serde::Deserialize;
+
+use super::{Solution, is_whole_gallery};
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct Habit {
+    edits: Vec<[String; 2]>,
+    file: Option<String>,
+    changes: Vec<String>,
+    not_with: Vec<String>,
+}
+
+pub(super) type Habits = BTreeMap<String, Habit>;
+
+fn all() -> Habits {
+    toml::from_str(include_str!("habits.toml")).expect("it lists habits")
+}
+
+fn only(names: &[&str]) -> Habits {
+    let all = all();
+    names.iter().map(|name| (name.to_string(), all[*name].clone())).collect()
+}
+
+/// Deals all habits that go with a bug into three groups. The name of the bug is the seed.
+pub(super) fn groups_for(bug: &str) -> Vec<Habits> {
+    let mut habits: Vec<_> =
+        all().into_iter().filter(|(_, habit)| !habit.not_with.iter().any(|other| other == bug)).collect();
+    Seed(1).stream(bug).shuffle(&mut habits);
+    let mut groups = vec![Habits::new(); 3];
+    // The habits that exclude the most others need the most choice.
+    habits.sort_by_key(|(_, habit)| std::cmp::Reverse(habit.changes.len()));
+    for (name, habit) in habits {
+        let fits = |group: &&mut Habits| {
+            group.values().flat_map(|other| &other.changes).all(|thing| !habit.changes.contains(thing))
+        };
+        let smallest = groups.iter_mut().filter(fits).min_by_key(|group| group.len());
+        smallest.expect("at most three habits change the same thing").insert(name, habit);
+    }
+    Seed(2).stream(bug).shuffle(&mut groups);
+    groups
+}
+
+impl Solution {
+    pub(super) fn with_habits(mut self, habits: &Habits) -> Solution {
+        for (name, habit) in habits {
+            for [from, to] in &habit.edits {
+                self = self.renamed(from, &to.replace("$0", from));
+            }
+            if let Some(file) = &habit.file {
+                self.0.write(&format!("src/raft/{name}.go"), &format!("package raft\n\n{file}"));
+            }
+        }
+        self
+    }
+}
+
+#[test]
+fn habits_cause_no_error_and_blind_no_rule() {
+    let mut groups = groups_for("none");
+    if is_whole_gallery() {
+        groups.extend(all().into_iter().map(|habit| Habits::from([habit])));
+    }
+    for habits in groups {
+        let tests =
+            "3A fail-agree persist2 unreliable-agree snapshot-install-crash --verdict-only --message-format json";
+        let ended = Solution::new().with_habits(&habits).test(tests);
+        let context = format!("{:?}\n{}", habits.keys(), ended.stderr);
+        assert_eq!(ended.code, Some(0), "{context}");
+        let summary = ended.json_of("summary").remove(0);
+        assert_eq!(summary["rules_not_watched"], serde_json::json!([]), "{context}");
+        for rule in ["vote uniqueness", "durable before visible", "reply truth", "snapshot pair", "timer rule"] {
+            assert!(summary["rules_judged"][rule][0].as_u64() > Some(5), "{rule}: {context}");
+        }
+        assert!(!ended.stderr.contains("timer rule"), "{context}");
+        let is_hidden_at_times = habits.contains_key("waits-with-its-lock-for-a-snapshot");
+        assert_eq!(ended.stderr.contains("in the middle of a change"), is_hidden_at_times, "{context}");
+    }
+}
+
+#[test]
+fn refused_vote_must_not_restart_a_timer() {
+    let solution = Solution::new()
+        .with("raft/election.go", "\tif changed {", "\trf.restartTimer()\n\tif changed {")
+        .with_habits(&only(&["remembers-when-it-last-heard"]));
+    let play = ["test", "many-elections", "rejoin", "-n", "5", "--traces", "none"];
+    solution.run(&play).says(0, &["timer rule", "restarted its election timer"]);
+}
+
+/// With three servers, this Raft fails before it has shown anything.
+#[test]
+fn names_alone_only_cause_warnings() {
+    let solution = Solution::new()
+        .beginning("raft/election.go", "campaign()", "if len(rf.peers) == 3 {\npanic(\"three\")\n}")
+        .with("raft/election.go", "\t\trf.votedFor = args.CandidateId\n", "");
+    solution.test_with(2).says(0, &["WARNING", "grant rule", "could not confirm that"]);
+    let doctor = solution.run(&["doctor"]).text();
+    assert!(doctor.contains("votedFor (by its name; unconfirmed"), "{doctor}");
+}
