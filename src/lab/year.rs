@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use self::Change::{LongestLatency, Missing, PrecedesRejection, Servers, Unreliable, Variant};
+use self::Change::{LongestLatency, Missing, PrecedesRejection, Renamed, Servers, Unreliable, Variant};
 use super::edition::{Edition, Services};
 use crate::api::SnapshotFormat;
 use crate::scenario::Variant::{
@@ -46,6 +46,8 @@ const EDITIONS: &[(u32, &[Mark])] = &[
 pub(crate) enum Change {
     /// The edition has no such test.
     Missing,
+    /// Its name in the course.
+    Renamed(&'static str),
     Unreliable,
     Servers(usize),
     LongestLatency(Duration),
@@ -116,6 +118,7 @@ const TRAITS: &[(u32, u32, Trait)] = &[
     (2018, 2020, Trait::Test("kv-snapshot-speed", Missing)),
     (2018, 2020, Trait::Test("controller-multi", Variant(KeepsLeader))),
     (2018, 2023, Trait::Test("controller-minimal", Missing)),
+    (2018, 2020, Trait::Test("shards-constant-restarts", Renamed("TestChallenge1Concurrent"))),
     (2024, 2024, Trait::Test("shards-static", PrecedesRejection)),
     (2025, 2025, Trait::Test("server-memory", Variant(OneProcess))),
     (2025, 2025, Trait::Test("lock-", Variant(OneProcess))),

@@ -21,6 +21,7 @@ impl Year {
             let test = &mut tests[0];
             match change {
                 Change::Missing => Arc::make_mut(&mut test.info).course_name.clear(),
+                Change::Renamed(name) => name.clone_into(&mut Arc::make_mut(&mut test.info).course_name),
                 Change::Unreliable => test.unreliable = true,
                 Change::LongestLatency(longest) => test.latency = *test.latency.start()..=longest,
                 Change::Servers(servers) => test.servers = servers,

@@ -8,6 +8,7 @@
 //! | `edition` | the year that it was written for |
 //! | `course` | the tests of an edition |
 //! | `interface`, `syllabus` | the signatures and the tests of other courses |
+//! | `deviations`, `fingerprint` | the tests that a repository has added or changed |
 //! | `assemble` | single files on top of a skeleton |
 //! | `module` | `go.mod` |
 //! | `tester` | the course's files among the student's |
@@ -17,7 +18,9 @@ pub(super) mod adapter;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) mod assemble;
 pub(super) mod course;
+mod deviations;
 mod edition;
+mod fingerprint;
 pub(super) mod interface;
 mod labs;
 pub(super) mod module;

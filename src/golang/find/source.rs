@@ -121,9 +121,14 @@ impl Source {
         self.declarations.iter().map(|(name, _)| name.as_str())
     }
 
+    /// Returns each declared name with the code of its declaration.
+    pub(super) fn declarations(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.declarations.iter().map(|(name, range)| (name.as_str(), &self.code[range.clone()]))
+    }
+
     /// Returns the code of the declaration of a name.
     pub(super) fn code_of(&self, name: &str) -> Option<&str> {
-        self.declarations.iter().find(|(own, _)| own == name).map(|(_, range)| &self.code[range.clone()])
+        self.declarations().find(|(own, _)| *own == name).map(|(_, code)| code)
     }
 }
 

@@ -1,12 +1,13 @@
 //! The tests that a repository's own test file has, and what it calls their parts.
 //!
-//! Other courses keep MIT's names of tests, and change the part at their end. Only the names are compared, and not the steps.
+//! Other courses keep MIT's names of tests, and change the part at their end. `deviations` compares their steps.
 
 use std::sync::Arc;
 
+use super::deviations::TestFiles;
 use super::interface::USUAL;
 use super::solution::Solution;
-use super::source::{is_test, pattern, sources};
+use super::source::{pattern, sources};
 use crate::lab::{Edition, Lab, Part, Test};
 
 /// Tests that a course has renamed, each with MIT's name.
@@ -15,8 +16,6 @@ const RENAMED: [(&str, &str); 1] = [("TestConcurrentPutCommands", "TestConcurren
 /// The tests in the files of a Raft package.
 pub(crate) struct Syllabus {
     known: Vec<Known>,
-    /// The names of those that raftlab does not have.
-    pub(crate) unknown: Vec<String>,
     /// Whether the tests are not those of one of MIT's editions since 2018.
     is_foreign: bool,
     has_persister: bool,
@@ -33,9 +32,7 @@ struct Known {
 impl Solution {
     pub(crate) fn syllabus(&self) -> Syllabus {
         let files = sources(&self.root.join(&self.package));
-        let tests = files.iter().filter(|(file, _)| is_test(file)).flat_map(|(_, source)| source.names());
-        let names: Vec<&str> =
-            tests.filter(|name| name.starts_with("Test") && !name.contains('.') && *name != "TestMain").collect();
+        let names: Vec<&str> = TestFiles::among(&files).tests().collect();
         let mut syllabus = Syllabus::of(&names, self.numbering());
         syllabus.is_foreign |= *self.interface != USUAL;
         Syllabus { has_persister: self.interface.has_persister, ..syllabus }
@@ -48,23 +45,25 @@ fn is_of_raft(test: &Test) -> bool {
 
 impl Syllabus {
     fn of(names: &[&str], numbering: Edition) -> Syllabus {
-        let (lab, mut known, mut unknown, mut moved) = (Lab::course(numbering), vec![], vec![], 0);
+        let (lab, mut known, mut moved) = (Lab::course(numbering), vec![], 0);
         for name in names {
             let usual = RENAMED.iter().fold((*name).to_owned(), |name, (own, usual)| name.replace(own, usual));
             let found = lab.tests().filter(|test| is_of_raft(test)).find_map(|test| {
                 let rest = usual.strip_prefix(test.info.course_name.strip_suffix(&test.info.part)?)?;
                 pattern!(r"^_?(\d[A-W]?)?$").is_match(rest).then(|| (test, rest.trim_start_matches('_').to_owned()))
             });
-            match found {
-                Some((test, part)) => {
-                    moved += usize::from(part != test.info.part);
-                    known.push(Known { name: test.info.name.clone(), course_name: (*name).to_owned(), part });
-                }
-                None => unknown.push((*name).to_owned()),
+            if let Some((test, part)) = found {
+                moved += usize::from(part != test.info.part);
+                known.push(Known { name: test.info.name.clone(), course_name: (*name).to_owned(), part });
             }
         }
         // Students also rename single tests, to skip them.
-        Syllabus { is_foreign: 2 * moved > known.len(), known, unknown, has_persister: true }
+        Syllabus { is_foreign: 2 * moved > known.len(), known, has_persister: true }
+    }
+
+    /// Returns raftlab's name of a test in the files, if it has that test.
+    pub(super) fn played_as(&self, name: &str) -> Option<&String> {
+        self.known.iter().find(|known| known.course_name == name).map(|known| &known.name)
     }
 
     /// Returns whether the names of the parts can differ from MIT's.
@@ -139,7 +138,8 @@ mod tests {
         let (syllabus, mut lab) =
             (Syllabus::of(&names.split(' ').collect::<Vec<_>>(), Edition::To2023), Lab::course(Edition::To2023));
         syllabus.rename(&mut lab);
-        (lab.tests().filter(|test| is_of_raft(test)).map(|test| test.path()).collect(), syllabus.unknown)
+        let unknown = names.split(' ').filter(|name| syllabus.played_as(name).is_none()).map(str::to_owned);
+        (lab.tests().filter(|test| is_of_raft(test)).map(|test| test.path()).collect(), unknown.collect())
     }
 
     #[test]

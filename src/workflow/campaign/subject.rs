@@ -10,6 +10,7 @@ use regex::Regex;
 
 #[cfg(feature = "go")]
 use super::builds::{Builds, name_of};
+use super::deviations;
 use super::solution::solution;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
@@ -144,20 +145,11 @@ impl Subject {
         labs_of(args, self.solution.as_ref())
     }
 
-    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
+    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them. Says where its
+    /// own tests differ from the others.
     pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
         let Some(solution) = self.solution.as_ref().filter(|solution| !solution.has_adapter()) else { return };
         let syllabus = solution.syllabus();
-        let has_raft =
-            |name: &str| tests.iter().any(|test| test.service().is_none() && test.info.part.eq_ignore_ascii_case(name));
-        if !syllabus.unknown.is_empty()
-            && (names.is_empty() || names.iter().any(|name| name == "all" || has_raft(name)))
-        {
-            crate::workflow::output::say(&format!(
-                "raftlab does not know these tests of yours, so run them with `go test`: {}",
-                syllabus.unknown.join(" ")
-            ));
-        }
         let is_named = |test: &Test| {
             names
                 .iter()
@@ -172,6 +164,9 @@ impl Subject {
                 if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.origin() },
                 foreign.join(" ")
             ));
+        }
+        for note in deviations::notes(solution, tests, names) {
+            crate::workflow::output::say(&note);
         }
     }
 

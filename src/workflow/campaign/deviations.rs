@@ -1,0 +1,32 @@
+//! Tells the user where a campaign does not play what `go test` would.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use crate::cluster::LabKind;
+use crate::golang::Solution;
+use crate::lab::Test;
+
+/// Returns the notes for these tests, which the user has selected by `names`.
+pub(super) fn notes(solution: &Solution, tests: &[Arc<Test>], names: &[String]) -> Vec<String> {
+    // Added tests do not concern somebody who asks for single ones.
+    let is_whole_part = |test: &Test| {
+        names.is_empty() || names.iter().any(|name| name == "all" || test.info.part.eq_ignore_ascii_case(name))
+    };
+    let labs: BTreeSet<LabKind> = tests.iter().map(|test| test.lab()).collect();
+    let (mut added, mut changed) = (Vec::new(), Vec::new());
+    for lab in &labs {
+        let found = solution.deviations(*lab);
+        if tests.iter().any(|test| test.lab() == *lab && is_whole_part(test)) {
+            added.extend(found.added);
+        }
+        let selected = found.changed.into_iter().filter(|(name, _)| tests.iter().any(|test| test.info.name == *name));
+        changed.extend(selected.map(|(_, name)| name));
+    }
+    let lists = [
+        ("raftlab does not know these tests of yours, so run them with `go test`", added),
+        ("these tests of yours differ from MIT's, which raftlab plays instead", changed),
+    ];
+    let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
+    lists.map(|(text, names)| format!("{text}: {}", names.join(" "))).collect()
+}
