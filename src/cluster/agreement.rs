@@ -11,11 +11,6 @@ use crate::base::{Command, Incarnation, Index, Instant, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::trace::internal::Event;
 
-/// How long [`Cluster::one`] keeps submitting.
-const AGREEMENT_TIME: Duration = Duration::from_secs(10);
-/// How long it waits for one submission to be applied.
-const ATTEMPT_TIME: Duration = Duration::from_secs(2);
-
 impl Cluster {
     /// Submits `command` to a server. Returns none if the server is not the leader, is down or paused, or crashes
     /// during the call.
@@ -47,13 +42,13 @@ impl Cluster {
     ///
     /// # Errors
     /// If this does not happen within ten seconds, or within two seconds of the first submission if `retry` is
-    /// forbidden.
+    /// forbidden. The tester of another course can have other limits.
     pub async fn one(&self, command: Command, expected: usize, retry: Retry) -> Step<Index> {
         self.record(|| Action::Agree(command.clone(), expected, retry));
         let began = self.now();
         let mut asked = ServerId::new(0);
         let mut attempts = Vec::new();
-        while self.now() - began < AGREEMENT_TIME {
+        while self.now() - began < self.settings.tester.agreement {
             let Some((leader, started)) = self.submit_to_leader(&command, &mut asked).await else {
                 self.sleep(Duration::from_millis(50)).await;
                 continue;
@@ -87,7 +82,7 @@ impl Cluster {
     /// Returns whether `expected` servers apply `command` at `index` within the time for one submission.
     async fn applied_in_time(&self, index: Index, command: &Command, expected: usize) -> Step<bool> {
         let began = self.now();
-        while self.now() - began < ATTEMPT_TIME {
+        while self.now() - began < self.settings.tester.attempt {
             let (count, value) = self.n_committed(index)?;
             if count > 0 && count >= expected && value.as_ref() == Some(command) {
                 return Ok(true);

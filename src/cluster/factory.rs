@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::deployment::Deployment;
 use super::lab_kind::LabKind;
 use super::library::{Env, Node};
+use super::tester_settings::TesterSettings;
 use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
 };
@@ -25,6 +26,11 @@ pub(crate) trait Factory: Send + Sync {
     fn has_snapshots(&self) -> bool;
 
     fn maker(&self) -> Maker<'_>;
+
+    /// Returns the settings of the tester that it was written for.
+    fn tester(&self) -> TesterSettings {
+        TesterSettings::USUAL
+    }
 
     fn profile(&self) -> Profile {
         match self.maker() {

@@ -8,7 +8,7 @@
 //! | `services/` | The implementation's own services, and their clients |
 //! | `library/` | The interface for Raft libraries |
 //! | `cluster` | The cluster |
-//! | `settings` | The settings that are fixed when a cluster is made |
+//! | `settings`, `tester_settings` | The settings that are fixed when a cluster is made |
 //! | `actions`, `recording` | What a scenario does, as data |
 //! | `lifecycle` | Construct, start, crash, connect, disconnect; the kind of network |
 //! | `faults` | Faults that the course's tester lacks: crashes at certain steps, pauses, held messages |
@@ -64,6 +64,7 @@ mod settings;
 mod slowdown;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have goroutines"))]
 mod stalls;
+mod tester_settings;
 #[cfg(test)]
 mod tests;
 
@@ -89,6 +90,7 @@ pub(crate) use settings::Settings;
 pub(crate) use slowdown::Slowdown;
 pub(crate) use stalls::SHORT_STALL;
 pub use stalls::{Stall, Stalling};
+pub(crate) use tester_settings::TesterSettings;
 #[cfg(feature = "go")]
 pub(crate) use {
     concurrency::Probe,

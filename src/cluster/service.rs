@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::actions::Action;
 use super::cluster::Cluster;
+use super::lab_kind::LabKind;
 use super::record::ApplyError;
 use super::sampler::Sampler;
 use crate::api::ApplyMsg;
@@ -73,6 +74,13 @@ impl Cluster {
 
     pub(crate) fn has_snapshots(&self) -> bool {
         self.settings.snapshots || self.settings.max_raft_state.is_some()
+    }
+
+    /// Returns the size of Raft's saved state that the tester accepts from a service with this limit.
+    pub(crate) fn allowed_state(&self, limit: usize) -> usize {
+        let tester = self.settings.tester;
+        let factor = if self.settings.lab == LabKind::Sharded { tester.shards_factor } else { tester.kv_factor };
+        limit.saturating_mul(factor)
     }
 
     /// Lets the tester forget what a server has applied when it restarts.

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::factory::Factory;
 use super::lab_kind::LabKind;
+use super::tester_settings::TesterSettings;
 use crate::base::Streams;
 
 pub(crate) struct Settings {
@@ -19,6 +20,7 @@ pub(crate) struct Settings {
     pub(crate) latency: RangeInclusive<Duration>,
     pub(crate) streams: Streams,
     pub(crate) factory: Arc<dyn Factory>,
+    pub(crate) tester: TesterSettings,
     /// What the servers are. With Raft alone, the tester's own service runs on top of each.
     pub(crate) lab: LabKind,
     /// Size in bytes of a Raft's saved state from which the service gives it a snapshot. None forbids snapshots.

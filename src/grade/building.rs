@@ -24,6 +24,7 @@ use super::scores::ledger::Ledger;
 use super::scores::score::Grade;
 use super::shown::shown;
 use super::sources::Sources;
+use crate::cluster::TesterSettings;
 use crate::lab::{Seeds, Test};
 use crate::runner::internal::{
     Event, Manifest, Next, Schedule, Slice, Stop, StoreError, StoredCampaign, TestPlan, Worker, Workers,
@@ -236,7 +237,7 @@ fn manifest(class: &Class, name: &str) -> Manifest {
         format: Manifest::FORMAT,
         raftlab: env!("CARGO_PKG_VERSION").to_owned(),
         implementation: name.to_owned(),
-        program: secret_runs(class),
+        program: class.labs.tester.map(TesterSettings::mark).unwrap_or_default() + &secret_runs(class),
         seed: class.seed.to_string(),
         rules: RULES.to_string(),
         determinism_checked: false,

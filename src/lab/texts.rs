@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::file::{self, Author, LabError, Source, Stated};
 use super::{Edition, Lab, Services};
+use crate::cluster::TesterSettings;
 
 /// The texts of lab files.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -15,6 +16,9 @@ pub struct LabTexts {
     services: Services,
     /// Names and texts of the files. Empty for the course's labs.
     files: Vec<(String, String)>,
+    /// The settings of the staff's tester, if a grading has its repository.
+    #[serde(default)]
+    pub(crate) tester: Option<TesterSettings>,
 }
 
 impl LabTexts {
@@ -25,7 +29,7 @@ impl LabTexts {
     pub fn read(paths: &[impl AsRef<Path>], edition: Edition) -> Result<LabTexts, LabError> {
         let read = |path: &_| file::read(AsRef::as_ref(path)).map(|Source { name, text }| (name, text));
         let files = paths.iter().map(read).collect::<Result<_, _>>()?;
-        Ok(LabTexts { edition, services: Services::default(), files })
+        Ok(LabTexts { edition, services: Services::default(), files, tester: None })
     }
 
     /// Chooses the labs around Raft.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use self::Change::{LongestLatency, Missing, PrecedesRejection, Renamed, Servers, Unreliable, Variant};
 use super::edition::{Edition, Services};
 use crate::api::SnapshotFormat;
+use crate::cluster::TesterSettings;
 use crate::scenario::Variant::{
     AnyTerm, CrashesAtOnce, FewHistories, FixedBursts, FreshRecord, KeepsLeader, OneProcess, OnlyCourseChecks,
     RestartConnectsAll,
@@ -64,6 +65,10 @@ enum Trait {
     /// Solutions have no `go.mod`, and were written for this version of the language or an earlier one.
     Language(&'static str),
     Snapshots(SnapshotFormat),
+    /// The tester reads the apply channel while `Make` runs.
+    ListensFirst,
+    /// Raft may save this many times `maxraftstate`.
+    SizeFactor(usize),
     RaftIsLab3,
     Services(Services),
     /// The tester and the persister have their own package, and the services have another interface.
@@ -82,6 +87,8 @@ const PROCESSES: &str = "processes";
 const TRAITS: &[(u32, u32, Trait)] = &[
     // The last version in which all iterations of a loop share their variables.
     (2018, 2020, Trait::Language("1.21")),
+    (2018, 2020, Trait::ListensFirst),
+    (2018, 2018, Trait::SizeFactor(2)),
     (2024, ONWARD, Trait::RaftIsLab3),
     (2024, 2024, Trait::Services(Services::Of2024)),
     (2025, ONWARD, Trait::Services(Services::Since2025)),
@@ -171,6 +178,15 @@ impl Year {
 
     pub(crate) fn snapshot_format(self) -> Option<SnapshotFormat> {
         self.traits().find_map(|one| if let Trait::Snapshots(format) = one { Some(format) } else { None })
+    }
+
+    /// The settings of its tester's last revision.
+    pub(crate) fn tester(self) -> TesterSettings {
+        self.traits().fold(TesterSettings::USUAL, |tester, one| match one {
+            Trait::ListensFirst => TesterSettings { listens_first: true, ..tester },
+            Trait::SizeFactor(factor) => TesterSettings { kv_factor: factor, shards_factor: factor, ..tester },
+            _ => tester,
+        })
     }
 
     pub(crate) fn has_processes(self) -> bool {

@@ -39,7 +39,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "RULE,…", allow_hyphen_values = true)]
     pub(crate) rules: Option<RuleSet>,
 
-    /// Complete single files and packages in Go with this repository of the course.
+    /// Complete single files and packages in Go with this repository of the course, and use the limits of its tester.
     #[arg(long, value_name = "DIR")]
     pub(crate) skeleton: Option<PathBuf>,
 

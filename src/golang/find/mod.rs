@@ -12,6 +12,7 @@
 //! | `assemble` | single files on top of a skeleton |
 //! | `module` | `go.mod` |
 //! | `tester` | the course's files among the student's |
+//! | `tester_settings` | the apply channel and the limits in these files |
 //! | `source` | the imports and declarations of a Go file |
 
 pub(super) mod adapter;
@@ -29,3 +30,4 @@ pub(super) mod solution;
 pub(super) mod source;
 mod syllabus;
 pub(super) mod tester;
+mod tester_settings;

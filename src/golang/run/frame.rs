@@ -73,6 +73,12 @@ impl Frame {
         Frame { numbers, data: [state, snapshot], ..Frame::new(Kind::Boot) }
     }
 
+    /// Adds to a first frame how the tester's apply channel behaves. `guest/raftlab/server/boot.go` reads these bits.
+    pub(super) fn with_channel(mut self, listens_first: bool, buffer: u16) -> Frame {
+        self.numbers[2] |= (u32::from(listens_first) << 1) | (u32::from(buffer) << 2);
+        self
+    }
+
     /// Returns the total size of the data.
     pub(super) fn len(&self) -> usize {
         self.data.iter().map(Bytes::len).sum()

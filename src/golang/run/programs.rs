@@ -11,7 +11,7 @@ use super::labs::{controller, deployed, kv, library, raft, service, shards};
 use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
 use crate::cluster::library::{Env, Node};
-use crate::cluster::{Factory, Implementation, LabKind, MakeNode, MakeServers, Maker, ServerBoot};
+use crate::cluster::{Factory, Implementation, LabKind, MakeNode, MakeServers, Maker, ServerBoot, TesterSettings};
 use crate::fact::Terms;
 use crate::golang::build::settings::Settings;
 use crate::golang::inspect::{Glass, Mapping, type_bytes};
@@ -26,6 +26,7 @@ pub struct Programs {
     /// A campaign loads a lab when its first test is due.
     loaded: Arc<Mutex<BTreeMap<LabKind, Arc<Program>>>>,
     pub(crate) measures_coverage: bool,
+    tester: TesterSettings,
     library_timeout: Option<Duration>,
     /// Those of the first program with a Raft.
     terms: Arc<OnceLock<Terms>>,
@@ -34,11 +35,17 @@ pub struct Programs {
 impl Programs {
     /// Returns the programs of a solution of which nothing is loaded yet.
     pub(crate) fn new(solution: &Solution) -> Programs {
+        Programs::with_tester(solution, solution.tester_settings())
+    }
+
+    /// Like [`Programs::new`], but the solution's own tester is not read.
+    pub(crate) fn with_tester(solution: &Solution, tester: TesterSettings) -> Programs {
         // The build reports invalid settings.
         let settings = || Settings::of(solution).ok().and_then(|settings| settings.library).unwrap_or_default();
         let library_timeout = solution.has_adapter().then(|| settings().election_timeout());
         Programs {
             solution: solution.clone(),
+            tester,
             library_timeout,
             loaded: Arc::default(),
             terms: Arc::default(),
@@ -115,6 +122,10 @@ impl Factory for Programs {
         self.library_timeout.map_or(Maker::Course(self), |timeout| Maker::Library(self, timeout))
     }
 
+    fn tester(&self) -> TesterSettings {
+        self.tester
+    }
+
     fn terms(&self) -> Terms {
         self.terms.get().cloned().unwrap_or_else(|| Terms::go(&[]))
     }
@@ -133,7 +144,7 @@ impl MakeNode for Programs {
 
 impl MakeServers for Programs {
     fn raft(&self, boot: Boot) -> Rc<dyn Raft> {
-        raft::make(self.get(LabKind::Raft), boot)
+        raft::make(self.get(LabKind::Raft), boot, self.tester)
     }
 
     fn server(&self, boot: ServerBoot) -> Rc<dyn KvServer> {

@@ -20,6 +20,7 @@ use super::names::name;
 use super::remote::Calls;
 use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started, show_origin};
 use crate::base::{Index, Instant, Party, ServerId, Term};
+use crate::cluster::TesterSettings;
 use crate::golang::inspect::CommandTypes;
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
@@ -180,10 +181,19 @@ impl Server {
     /// Starts the server. `limit` is the size that the saved state may reach before the service takes a snapshot.
     /// `outside` describes the servers outside of its cluster.
     pub(super) fn begin(self: &Rc<Server>, limit: Option<usize>, outside: &[u8]) {
-        let Boot { me, peers, persister, .. } = &self.boot;
-        let saved = [persister.state(), persister.snapshot()];
-        ask(self, Frame::boot(*me, peers.len(), limit, outside, saved));
+        ask(self, self.first_frame(limit, outside));
         live(self);
+    }
+
+    /// Starts a Raft below the service of this tester.
+    pub(super) fn begin_alone(self: &Rc<Server>, tester: TesterSettings) {
+        ask(self, self.first_frame(None, &[]).with_channel(tester.listens_first, tester.buffer));
+        live(self);
+    }
+
+    fn first_frame(&self, limit: Option<usize>, outside: &[u8]) -> Frame {
+        let Boot { me, peers, persister, .. } = &self.boot;
+        Frame::boot(*me, peers.len(), limit, outside, [persister.state(), persister.snapshot()])
     }
 
     /// Returns whether `Make` has returned, so that the memory shows the state of a Raft.

@@ -16,7 +16,7 @@ use crossbeam::channel::{self, Receiver, RecvTimeoutError, Sender};
 use super::frames::Frames;
 use super::protocol::{Answer, Attachment, Confined, FRAME_MAX, Hello, Request, Serving, Wish};
 use crate::api::install_logger;
-use crate::cluster::{Implementation, LabKind};
+use crate::cluster::{Implementation, LabKind, TesterSettings};
 use crate::golang::Tester;
 use crate::lab::{Lab, Test};
 use crate::runner::internal::{
@@ -55,11 +55,16 @@ impl Supervised {
     /// # Errors
     /// If there is no grader.
     pub fn prepared<T>(prepare: impl FnOnce() -> T) -> io::Result<(Supervised, T)> {
+        Supervised::prepared_for(|_| prepare())
+    }
+
+    /// Like [`Supervised::prepared`]. `prepare` gets the settings of the staff's tester, if there is one.
+    pub(crate) fn prepared_for<T>(prepare: impl FnOnce(Option<TesterSettings>) -> T) -> io::Result<(Supervised, T)> {
         let socket = rustix::io::fcntl_dupfd_cloexec(io::stdin(), 3)?;
         rustix::stdio::dup2_stdin(File::open("/dev/null")?.as_fd())?;
         let mut frames = Frames::of(socket);
         let hello: Hello = frames.receive()?.ok_or(io::ErrorKind::UnexpectedEof)?;
-        let prepared = prepare();
+        let prepared = prepare(hello.labs.tester);
         let gaps = hello.confinement.apply();
         frames.send(&Confined { gaps })?;
         Ok((

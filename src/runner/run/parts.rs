@@ -158,6 +158,7 @@ impl GroupBuilder {
         // In lab files, 0 means that there is no limit. The shard controller never has one.
         let limit = test.parameters.get("max_raft_state").copied().unwrap_or(0) as usize;
         let has_limit = limit > 0 && has_raft && lab != LabKind::Controller;
+        let tester = self.config.factory.tester();
         let settings = Settings {
             servers: if has_raft { test.servers } else { 1 },
             unreliable: test.unreliable,
@@ -165,6 +166,7 @@ impl GroupBuilder {
             latency: test.latency.clone(),
             streams: if position == 0 { self.streams.clone() } else { self.streams.of_part("group", position as u64) },
             factory: self.config.factory.clone(),
+            tester: if test.has(Variant::OnlyCourseChecks) { tester } else { tester.outside_of_course() },
             lab,
             max_raft_state: has_limit.then_some(limit),
             // All groups take equally many numbers, so that the number of a server tells its position.

@@ -8,7 +8,6 @@ use super::checks::{check_appends, element};
 use crate::base::{Random, ServerId};
 use crate::cluster::{Check, Client, Step};
 use crate::fact::internal::Fact;
-use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::Tester;
 
 /// Number of iterations. Each one has new clients.
@@ -140,7 +139,7 @@ pub(in crate::scenario) fn check_sizes(t: &Tester) -> Step {
             t.require(size == 0, Check::NoSnapshot, &[], || Fact::SnapshotUnwanted { bytes: size })
         }
         limit => {
-            let (size, most) = (t.log_size(), LIMIT_FACTOR * limit);
+            let (size, most) = (t.log_size(), t.allowed_state(limit));
             t.require(size <= most, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes: size, allowed: most })
         }
     }

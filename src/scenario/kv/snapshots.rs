@@ -6,6 +6,7 @@ use super::checks::{check_value, put};
 use crate::base::ServerId;
 use crate::cluster::{Check, Step};
 use crate::fact::internal::Fact;
+use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::Tester;
 
 /// `TestSnapshotRPC3B`: a server is cut off while the others compact their logs. When it reconnects, the majority
@@ -63,6 +64,7 @@ pub(in crate::scenario) async fn size(t: Tester) -> Step {
 }
 
 fn check_log_size(t: &Tester) -> Step {
-    let (size, most) = (t.log_size(), t.count("log_size_max"));
+    // The lab file states the size for the usual factor.
+    let (size, most) = (t.log_size(), t.allowed_state(t.count("log_size_max")) / LIMIT_FACTOR);
     t.require(size <= most, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes: size, allowed: most })
 }

@@ -7,7 +7,6 @@ use std::time::Duration;
 use crate::base::{Random, shard_of};
 use crate::cluster::{Check, Client, Step};
 use crate::fact::internal::Fact;
-use crate::oracle::LIMIT_FACTOR;
 use crate::scenario::Tester;
 use crate::scenario::kv::checks::{check_value, expect_value, put};
 use crate::sim::JoinHandle;
@@ -155,7 +154,7 @@ pub(in crate::scenario) fn check_sizes(t: &Tester) -> Step {
             let size = cluster.snapshot_size();
             t.require(size == 0, Check::NoSnapshot, &[], || Fact::SnapshotUnwanted { bytes: size })?;
         } else {
-            let (size, most) = (cluster.log_size(), LIMIT_FACTOR * limit);
+            let (size, most) = (cluster.log_size(), cluster.allowed_state(limit));
             t.require(size <= most, Check::LogTrimmed, &[], || Fact::StateTooLarge { bytes: size, allowed: most })?;
         }
     }

@@ -28,5 +28,20 @@ pub(super) fn notes(solution: &Solution, tests: &[Arc<Test>], names: &[String]) 
         ("these tests of yours differ from MIT's, which raftlab plays instead", changed),
     ];
     let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
-    lists.map(|(text, names)| format!("{text}: {}", names.join(" "))).collect()
+    let mut notes: Vec<String> = lists.map(|(text, names)| format!("{text}: {}", names.join(" "))).collect();
+    let (written, played) = (solution.written_settings(), solution.tester_settings());
+    if labs.contains(&LabKind::Raft) && (written.agreement, written.attempt) != (played.agreement, played.attempt) {
+        notes.push(format!(
+            "your tester's `one` has the limits {:?} and {:?}, but raftlab keeps MIT's {:?} and {:?}",
+            written.agreement, written.attempt, played.agreement, played.attempt
+        ));
+    }
+    // The other factor is in the test file, whose changes are named above.
+    if labs.contains(&LabKind::Sharded) && written.shards_factor != played.shards_factor {
+        notes.push(format!(
+            "your tester of shardkv allows {} times `maxraftstate`, but raftlab keeps MIT's {}",
+            written.shards_factor, played.shards_factor
+        ));
+    }
+    notes
 }

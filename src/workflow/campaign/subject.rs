@@ -371,7 +371,7 @@ impl Subject {
         let builds = Builds::read(&loader, programs, &parts)?;
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
-        self.program = Some(builds.digest()?);
+        self.program = Some(builds.digest()? + &self.implementation.0.tester().mark());
         self.builds = Some(Arc::new(builds));
         Ok(())
     }

@@ -71,7 +71,8 @@ pub(crate) fn select(args: &GradeArgs, of_hand_ins: &[Services], stored: &Preced
 impl Labs {
     fn of(args: &GradeArgs, services: Services, stored: &Precedent) -> Result<Labs, Failed> {
         let numbering = services.numbering();
-        let texts = LabTexts::read(&args.lab.labs, numbering).map_err(Failed::usage)?.with(services);
+        let mut texts = LabTexts::read(&args.lab.labs, numbering).map_err(Failed::usage)?.with(services);
+        texts.tester = args.skeleton.as_deref().and_then(Solution::find).as_ref().map(Solution::written_settings);
         let mut lab = texts.lab().map_err(Failed::usage)?;
         let names: Vec<String> = match (args.tests.is_empty(), texts.is_course()) {
             (true, true) => PARTS.iter().map(|part| numbering.part_name(part)).collect(),

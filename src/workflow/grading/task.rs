@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use crate::cluster::{Implementation, LabKind};
+use crate::cluster::{Implementation, LabKind, TesterSettings};
 use crate::golang::{Programs, Solution, Tester, Trouble, compile_lab, is_compiled, is_confirmed, load_lab};
 use crate::grade::{Job, Language, MODULE, Supervised, Task, own_files};
 use crate::sources::{Listing, Package};
@@ -15,7 +15,7 @@ use crate::workflow::output;
 pub(crate) fn run(task: Task) -> ExitCode {
     let done = match task {
         Task::CompileGo => compile(),
-        Task::Prepare(language) => load(language).map(|_| ExitCode::SUCCESS),
+        Task::Prepare(language) => load(language, None).map(|_| ExitCode::SUCCESS),
         Task::Play(language) => play(language),
     };
     done.unwrap_or_else(|failed| {
@@ -78,7 +78,7 @@ struct Loaded {
     listing: Listing,
 }
 
-fn load(language: Language) -> Result<Loaded, Failed> {
+fn load(language: Language, of_staff: Option<TesterSettings>) -> Result<Loaded, Failed> {
     let out = out()?;
     if language == Language::Rust {
         let listing = Listing::of_rust(Path::new("."), Package::in_folder(Path::new(".")).sources());
@@ -96,7 +96,8 @@ fn load(language: Language) -> Result<Loaded, Failed> {
         *is_started &= is_compiled(*lab, &out);
     }
     let parts: Vec<LabKind> = solution.started().into_iter().filter(|part| is_compiled(*part, &out)).collect();
-    let programs = Programs::new(&solution);
+    // The tester in a hand-in must not set its limits.
+    let programs = Programs::with_tester(&solution, of_staff.unwrap_or_else(|| solution.usual_settings()));
     for part in &parts {
         let names = load_lab(&solution, &programs, *part, &out)?.names;
         programs.learn_names(*part, &names);
@@ -105,7 +106,7 @@ fn load(language: Language) -> Result<Loaded, Failed> {
 }
 
 fn play(language: Language) -> Result<ExitCode, Failed> {
-    let (mut grader, loaded) = Supervised::prepared(|| load(language)).map_err(Failed::trouble)?;
+    let (mut grader, loaded) = Supervised::prepared_for(|tester| load(language, tester)).map_err(Failed::trouble)?;
     // The build has loaded it before, so an error is not the submission's.
     let Loaded { implementation, tester, listing } = loaded.map_err(|failed| Failed::trouble(failed.message))?;
     grader.tester = tester;

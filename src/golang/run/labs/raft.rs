@@ -7,14 +7,15 @@ use bytes::Bytes;
 
 use crate::api::{Blocked, Boot, Command, Inspect, Raft, ServerState, SnapshotFormat, Started, Submitted};
 use crate::base::{Index, Instant};
+use crate::cluster::TesterSettings;
 use crate::golang::run::engine::Program;
 use crate::golang::run::instance::Living as _;
 use crate::golang::run::server::Server;
 
 /// Starts one life of a server.
-pub(in crate::golang::run) fn make(program: Arc<Program>, boot: Boot) -> Rc<dyn Raft> {
+pub(in crate::golang::run) fn make(program: Arc<Program>, boot: Boot, tester: TesterSettings) -> Rc<dyn Raft> {
     let server = Server::new(program, boot, vec![]);
-    server.begin(None, &[]);
+    server.begin_alone(tester);
     Rc::new(Door(server))
 }
 

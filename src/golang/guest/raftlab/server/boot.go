@@ -35,7 +35,13 @@ func bootOf(frame host.Frame) *Boot {
 }
 
 // isCalibration returns whether a first frame begins the run in which raftlab finds out where a Raft keeps its state.
-func isCalibration(first host.Frame) bool { return first.Kind == host.Boot && first.B != 0 }
+func isCalibration(first host.Frame) bool { return first.Kind == host.Boot && first.B&1 != 0 }
+
+// channelOf returns whether the tester reads the apply channel while Make runs, and the channel's capacity. The calibration
+// judges nothing, so it always listens.
+func channelOf(first host.Frame) (listensFirst bool, buffer int) {
+	return first.B&2 != 0 || isCalibration(first), int(first.B >> 2)
+}
 
 // Restore returns a persister with what earlier lives have saved.
 func Restore[Persister any](boot *Boot) *Persister {

@@ -29,8 +29,13 @@ func RunRaft[M any](start func(*Boot, chan M) Raft) {
 func ServeRaft[M any](first host.Frame, start func(*Boot, chan M) Raft) {
 	inspect.IsCalibration = isCalibration(first)
 	var m member
-	applied, taken := make(chan M), make(chan struct{}, 1)
+	listensFirst, buffer := channelOf(first)
+	applied, taken := make(chan M, buffer), make(chan struct{}, 1)
 	host.AppliesTo(reflect.ValueOf(applied).UnsafePointer())
+	early := func() []M { return nil }
+	if listensFirst {
+		early = collect(applied)
+	}
 	m.begin(bootOf(first), func(boot *Boot) any {
 		observe.Raft = start(boot, applied)
 		rpc.RegisterRaft(own(observe.Raft))
@@ -39,12 +44,18 @@ func ServeRaft[M any](first host.Frame, start func(*Boot, chan M) Raft) {
 	raft, isKilled := m.service.(Raft), false
 	go func() {
 		read, message := observe.Reader(reflect.TypeFor[M]()), new(M)
-		for *message = range applied {
+		take := func() {
 			if deliver(raft, read(unsafe.Pointer(message))) && !isKilled {
 				applier.Pass()
 				<-taken
 				applier.Pass()
 			}
+		}
+		for _, *message = range early() {
+			take()
+		}
+		for *message = range applied {
+			take()
 		}
 	}()
 	host.Serve(func(frame host.Frame) {
@@ -68,6 +79,27 @@ func ServeRaft[M any](first host.Frame, start func(*Boot, chan M) Raft) {
 			m.handle(frame)
 		}
 	})
+}
+
+// collect takes messages while Make runs, when raftlab cannot answer them yet. Its result ends that, and returns them.
+func collect[M any](applied chan M) func() []M {
+	result := make(chan []M)
+	go func() {
+		var messages []M
+		for {
+			select {
+			case result <- messages:
+				return
+			case message, isOpen := <-applied:
+				if !isOpen {
+					result <- messages
+					return
+				}
+				messages = append(messages, message)
+			}
+		}
+	}()
+	return func() []M { return <-result }
 }
 
 // submit submits a command, which is a number or a string.
