@@ -270,6 +270,7 @@ impl Policy {
     pub(crate) fn failing(&self, test: &str) -> RuleSet {
         let races = of_rank(Rank::Race);
         match self.rules {
+            // The course does not compare the versions of reads. What its model rejects fails the test's own checks.
             Some(FailingRules(RuleSet::NONE)) => {
                 RuleSet::ALL.filter(|rule| rule.is_linearizability).without(&[VERSION_ORDER])
             }

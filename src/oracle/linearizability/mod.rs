@@ -12,13 +12,14 @@
 //! | `search`, `entries`, `configurations`, `budget` | The search, its list, its memory, and its limits |
 //! | `window` | The smallest part of a history that cannot be ordered |
 //! | `verdict` | The result of a check |
-//! | `kv`, `controller`, `versioned` | The models |
+//! | `kv`, `controller`, `versioned`, `course` | The models |
 
 #[cfg(test)]
 mod brute;
 mod budget;
 mod configurations;
 mod controller;
+mod course;
 mod entries;
 mod history;
 mod kv;
@@ -44,6 +45,7 @@ pub use crate::compat::linearizability::*;
 /// This module with the harness's own types instead of their released views.
 pub(crate) mod internal {
     pub(crate) use super::controller::{ControllerVerdict, check_controller};
+    pub(crate) use super::course::CourseHistory;
     pub(crate) use super::kv::check_kv;
     pub(crate) use super::verdict::{Contradiction, Verdict};
     pub(crate) use super::*;

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::{Model, Operation};
+use crate::trace::{Answer, Digest, Invocation};
 
 /// The version of a key, which is 0 while the key does not exist, and a hash of its value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -35,6 +36,31 @@ impl Content {
     pub(in crate::oracle) fn written(self) -> Content {
         Content { version: self.version.wrapping_add(1), ..self }
     }
+}
+
+pub(in crate::oracle) fn hash(value: &str) -> u64 {
+    Digest::of_many(value.as_bytes()).bits()
+}
+
+pub(in crate::oracle) fn input(invocation: &Invocation) -> Option<Input> {
+    match invocation {
+        Invocation::Get(_) => Some(None),
+        Invocation::Put { value, version, .. } => Some(Some(Content { version: *version, value: hash(value) })),
+        _ => None,
+    }
+}
+
+pub(in crate::oracle) fn output(input: Input, answer: &Answer) -> Option<Output> {
+    Some(match (input, answer.error.as_str()) {
+        (None, Answer::NO_KEY) => Output::Read(Content::default()),
+        (None, Answer::OK) if answer.number == 0 && answer.value.is_empty() => Output::Read(Content::default()),
+        (None, Answer::OK) => Output::Read(Content { version: answer.number, value: hash(&answer.value) }),
+        (Some(_), Answer::OK) => Output::Written,
+        (Some(_), Answer::VERSION) => Output::Refused,
+        (Some(_), Answer::NO_KEY) => Output::NoKey,
+        (Some(_), Answer::MAYBE) => Output::Maybe,
+        _ => return None,
+    })
 }
 
 /// Marks each `Put` with `ErrMaybe` as refused if other calls show that it has not made its version. Otherwise, the search

@@ -24,16 +24,21 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     let now = parts.sim.now();
     let trace = parts.deployment.trace();
     let is_watched = !parts.rules.watching.is_empty();
+    // Switch off the watch for stuck runs only while the rules finish. The implementation's destructors run later, and
+    // might never end.
+    pulse.inspect(|pulse| pulse.set_judged(true));
     if is_watched || test.checks_history() {
-        // Switch off the watch for stuck runs only while the rules finish. The implementation's destructors run
-        // later, and might never end.
-        pulse.inspect(|pulse| pulse.set_judged(true));
         parts.watches().iter().for_each(|watch| watch.borrow_mut().finish(now));
-        pulse.inspect(|pulse| pulse.set_judged(false));
     }
+    let mut violations = parts.violations();
+    let history =
+        verdict::accepts_history(test, &violations, parts.history.as_ref().map(|calls| calls.take()).as_ref());
+    pulse.inspect(|pulse| pulse.set_judged(false));
     let own = parts.own_outcome(test, ended);
-    let violations = parts.violations();
-    let checks_met = verdict::checks_met(test, own.as_ref(), &violations);
+    let checks_met = verdict::checks_met(test, own.as_ref(), history);
+    if checks_met == Some(true) {
+        verdict::keep_chosen(&mut violations, parts.rules);
+    }
     let (outcome, mut also) = verdict::judge(test, parts.rules, own, violations);
     let mut outcome = match outcome {
         Outcome::Violated(finding) => parts.violated(finding),

@@ -11,6 +11,7 @@ use crate::base::{Clock, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
 use crate::lab::Test;
 use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
+use crate::oracle::linearizability::internal::CourseHistory;
 use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
 use crate::sim::Sim;
@@ -28,6 +29,8 @@ pub(super) struct RunParts {
     pub(super) across: Option<Rc<RefCell<Watch>>>,
     /// The fields of the service, if a rule compares them.
     pub(super) replicas: Option<Rc<RefCell<States>>>,
+    /// The calls that the course's model with versions judges, if the test has that check.
+    pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
     tester: Tester,
     /// The result of the test's script.
     pub(in crate::runner) verdict: Rc<OnceCell<Step>>,
@@ -59,6 +62,7 @@ impl RunParts {
         sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
         let listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
+        let history = (lab.is_go_only() && test.checks_history()).then(Rc::<RefCell<CourseHistory>>::default);
         let mut across = None;
         let output = match scope_across_groups(lab) {
             None => Output::Direct(listeners),
@@ -66,6 +70,7 @@ impl RunParts {
                 let watch = Rc::new(RefCell::new(Watch::new(checked.watching.filter(|rule| rule.scope == scope))));
                 let referee = Referee::new(rules, watch.clone(), sim.clone(), Rc::default());
                 let mut sinks: Vec<Listener> = vec![Rc::new(RefCell::new(referee))];
+                sinks.extend(history.clone().map(|history| history as Listener));
                 sinks.extend(listeners);
                 across = Some(watch);
                 // A group does not know whether the others are up.
@@ -86,7 +91,7 @@ impl RunParts {
         });
         let deployment = Deployment::new(lab, test.servers, shared_trace, make);
         let tester = Tester::of(&deployment, test.parameters.clone());
-        RunParts { sim, deployment, members, across, replicas, tester, verdict: Rc::default(), rules }
+        RunParts { sim, deployment, members, across, replicas, history, tester, verdict: Rc::default(), rules }
     }
 
     pub(super) fn members(&self) -> Vec<Rc<Member>> {

@@ -4,7 +4,8 @@ use super::consequence::parent;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::lab::Test;
-use crate::oracle::{RuleSet, VERSION_ORDER, properties};
+use crate::oracle::linearizability::internal::CourseHistory;
+use crate::oracle::{RuleSet, properties};
 use crate::scenario::Variant;
 
 /// Returns the rules that watch a run. Where the course's tester checks linearizability, no option turns that off.
@@ -15,18 +16,34 @@ pub(super) fn rules_of(test: &Test, chosen: Rules) -> Rules {
     Rules { watching: chosen.watching.and(RuleSet::ALL.filter(|rule| rule.is_linearizability)), ..chosen }
 }
 
+fn is_of_history(finding: &Finding) -> bool {
+    properties(&finding.rule).is_some_and(|rule| rule.is_linearizability)
+}
+
+/// Returns whether the test accepts the history of its clients, or none if that is unknown. Without versions, the rules have
+/// the course's model. With them, the course accepts all that the rules do, and more.
+pub(super) fn accepts_history(test: &Test, findings: &[Finding], versioned: Option<&CourseHistory>) -> Option<bool> {
+    if !test.checks_history() || !findings.iter().any(is_of_history) {
+        return Some(true);
+    }
+    versioned.map_or(Some(false), CourseHistory::is_legal)
+}
+
+/// Removes the findings of the rules that only [`rules_of`] has added.
+pub(super) fn keep_chosen(findings: &mut Vec<Finding>, chosen: Rules) {
+    if chosen.watching.filter(|rule| rule.is_linearizability).is_empty() {
+        findings.retain(|finding| !is_of_history(finding));
+    }
+}
+
 /// Returns whether the run passes all that the test itself checks, or none if that is unknown. `own` is the result of the
-/// test's script, or none if the run was stopped before.
-pub(in crate::runner) fn checks_met(test: &Test, own: Option<&Outcome>, findings: &[Finding]) -> Option<bool> {
-    let is_of_history = |finding: &&Finding| properties(&finding.rule).is_some_and(|rule| rule.is_linearizability);
-    let history = findings.iter().find(is_of_history).filter(|_| test.checks_history());
-    // The course ignores the version that a Get returns, and the rule does not look beyond its first violation.
-    let is_undecided = history.is_some_and(|finding| finding.rule == VERSION_ORDER);
+/// test's script, or none if the run was stopped before. `history` is that of [`accepts_history`].
+pub(super) fn checks_met(test: &Test, own: Option<&Outcome>, history: Option<bool>) -> Option<bool> {
     match own {
-        _ if history.is_some() && !is_undecided => Some(false),
+        _ if history == Some(false) => history,
         // The course's tester does not have raftlab's limits.
         Some(Outcome::OverLimit(_)) if test.has(Variant::OnlyCourseChecks) => None,
-        Some(Outcome::Passed) if is_undecided => None,
+        Some(Outcome::Passed) => history,
         own => own.map(Outcome::passed),
     }
 }

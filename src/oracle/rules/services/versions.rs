@@ -14,9 +14,9 @@ use crate::base::{ClientId, Instant};
 use crate::fact::internal::{Completed, Fact};
 use crate::oracle::internal::Violation;
 use crate::oracle::linearizability;
-use crate::oracle::linearizability::versioned::{Content, Input, Output, Versioned, settle};
+use crate::oracle::linearizability::versioned::{Content, Input, Output, Versioned, input, output, settle};
 use crate::oracle::linearizability::{Budget, Moment, Operation, Returned, Undecided, search};
-use crate::trace::{Answer, Digest, Invocation};
+use crate::trace::{Answer, Invocation};
 
 /// Number of last versions whose writes and reads are remembered.
 const REMEMBERED: u64 = 256;
@@ -70,31 +70,6 @@ struct Put {
     client: ClientId,
     value: u64,
     end: Option<(Output, Rc<Completed>)>,
-}
-
-fn hash(value: &str) -> u64 {
-    Digest::of_many(value.as_bytes()).bits()
-}
-
-fn input(invocation: &Invocation) -> Option<Input> {
-    match invocation {
-        Invocation::Get(_) => Some(None),
-        Invocation::Put { value, version, .. } => Some(Some(Content { version: *version, value: hash(value) })),
-        _ => None,
-    }
-}
-
-fn output(input: Input, answer: &Answer) -> Option<Output> {
-    Some(match (input, answer.error.as_str()) {
-        (None, Answer::NO_KEY) => Output::Read(Content::default()),
-        (None, Answer::OK) if answer.number == 0 && answer.value.is_empty() => Output::Read(Content::default()),
-        (None, Answer::OK) => Output::Read(Content { version: answer.number, value: hash(&answer.value) }),
-        (Some(_), Answer::OK) => Output::Written,
-        (Some(_), Answer::VERSION) => Output::Refused,
-        (Some(_), Answer::NO_KEY) => Output::NoKey,
-        (Some(_), Answer::MAYBE) => Output::Maybe,
-        _ => return None,
-    })
 }
 
 #[cold]
@@ -265,6 +240,7 @@ impl Version {
 mod tests {
     use super::*;
     use crate::base::Random;
+    use crate::oracle::linearizability::versioned::hash;
 
     /// A call or a return. `Put` has the version, and its value is that of a digit.
     #[derive(Clone, Copy, Debug)]
