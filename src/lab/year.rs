@@ -8,8 +8,8 @@ use super::edition::{Edition, Services};
 use crate::api::SnapshotFormat;
 use crate::cluster::TesterSettings;
 use crate::scenario::Variant::{
-    AnyTerm, CrashesAtOnce, FewHistories, FixedBursts, FreshRecord, KeepsLeader, OneProcess, OnlyCourseChecks,
-    RestartConnectsAll,
+    AnyTerm, CrashesAtOnce, FewHistories, FixedBursts, FreshRecord, IgnoresSnapshots, KeepsLeader, OneProcess,
+    OnlyCourseChecks, RestartConnectsAll,
 };
 
 /// An edition of the course. Invariant: [`EDITIONS`] has a row for it.
@@ -121,6 +121,8 @@ const TRAITS: &[(u32, u32, Trait)] = &[
     (2025, ONWARD, Trait::Test("snapshot-all-crash", Unreliable)),
     (2025, ONWARD, Trait::Test("snapshot-init", Unreliable)),
     (2018, 2020, Trait::Test("kv-", Variant(FewHistories))),
+    (2018, 2018, Trait::Test("kv-", Variant(IgnoresSnapshots))),
+    (2020, 2020, Trait::Test("kv-random-keys", Variant(IgnoresSnapshots))),
     (2018, 2020, Trait::Test("kv-speed", Missing)),
     (2018, 2020, Trait::Test("kv-snapshot-speed", Missing)),
     (2018, 2020, Trait::Test("controller-multi", Variant(KeepsLeader))),

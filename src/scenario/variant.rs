@@ -27,6 +27,8 @@ pub(crate) enum Variant {
     Versioned,
     /// Of the tests of the key/value service, only those with random keys check linearizability.
     FewHistories,
+    /// The test does not look for snapshots that it has not asked for.
+    IgnoresSnapshots,
     /// The lab file says that data races and changed commands cost points.
     RacesCost,
 }
@@ -46,6 +48,7 @@ impl Variant {
             Variant::OneProcess => "OneProcess",
             Variant::Versioned => "Versioned",
             Variant::FewHistories => "FewHistories",
+            Variant::IgnoresSnapshots => "IgnoresSnapshots",
             Variant::RacesCost => "RacesCost",
         }
     }

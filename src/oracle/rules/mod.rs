@@ -76,6 +76,7 @@ pub(super) mod traffic {
 
 /// What the clients of a service see.
 pub(super) mod services {
+    pub(crate) mod change_effect;
     pub(crate) mod linearizable;
     pub(crate) mod lock_owner;
     pub(crate) mod own_reply;
@@ -201,6 +202,7 @@ rules! {
     shard_deletion: shards::shard_deletion::ShardDeletion => about(&[Sizes]).across(Scope::Shards),
     lock_owner: services::lock_owner::LockOwner => about(&[Service]).across(Scope::Invocations),
     own_reply: services::own_reply::OwnReply => about(&[Service]).across(Scope::Invocations),
+    change_effect: services::change_effect::ChangeEffect => about(&[Service]).across(Scope::Invocations),
     transfer_order: shards::transfer_order::TransferOrder => about(&[Service]).across(Scope::Invocations),
 
     // These rules look inside servers.

@@ -1,6 +1,7 @@
 //! The building blocks of lab 5: groups join and leave, and a clerk reads all keys (`lab-spec/services.md` §7).
 
 use std::cell::Cell;
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -109,15 +110,14 @@ impl Controller {
         self.t.require(has_left, Check::Answer, &[], || Fact::ChangeWithoutEffect { gid, joins: false })
     }
 
-    /// Lets new groups join, until one fails. Returns all their numbers.
-    pub(super) async fn try_to_grow(&self, count: usize) -> Step<Vec<Gid>> {
-        let gids: Vec<Gid> = (0..count).map(|_| self.t.deployment().next_gid()).collect();
-        for gid in &gids {
-            if !self.try_join(*gid).await? {
+    /// Lets new groups join, until one fails.
+    pub(super) async fn try_to_grow(&self, gids: RangeInclusive<Gid>) -> Step {
+        for gid in gids {
+            if !self.try_join(gid).await? {
                 break;
             }
         }
-        Ok(gids)
+        Ok(())
     }
 }
 

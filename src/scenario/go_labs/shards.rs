@@ -17,12 +17,10 @@ async fn filled(t: &Tester) -> Step<(Controller, Filled)> {
     Ok((Controller::set_up(t).await?, Filled::new(t).await?))
 }
 
-/// Lets these groups join. The test cannot go on without them.
-async fn join_all(controller: &Controller, gids: impl IntoIterator<Item = Gid>) -> Step {
-    for gid in gids {
-        controller.join(gid).await?;
-    }
-    Ok(())
+/// Lets the groups through `last` join. The course ignores a failed join, but panics if it has never started group 3.
+async fn grow_beyond_two(controller: &Controller, last: Gid) -> Step {
+    controller.join(2).await?;
+    controller.try_to_grow(3..=last).await
 }
 
 /// `TestInitQuery5A`.
@@ -86,10 +84,10 @@ pub(in crate::scenario) async fn join_leave(t: Tester) -> Step {
 /// `TestManyJoinLeaveReliable5A` and `TestManyJoinLeaveUnreliable5A`.
 pub(in crate::scenario) async fn many_groups(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
-    let gids = controller.try_to_grow(8).await?;
-    keys.check_without(gids[0]).await?;
+    controller.try_to_grow(2..=9).await?;
+    keys.check_without(2).await?;
     keys.check().await?;
-    for gid in gids {
+    for gid in 2..=9 {
         if !controller.try_leave(gid).await? {
             break;
         }
@@ -100,7 +98,7 @@ pub(in crate::scenario) async fn many_groups(t: Tester) -> Step {
 /// `TestShutdown5A`.
 pub(in crate::scenario) async fn shutdown(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
-    join_all(&controller, [2, 3]).await?;
+    grow_beyond_two(&controller, 3).await?;
     keys.check_without(2).await?;
     keys.check().await?;
     (1..=3).for_each(|gid| t.deployment().shut_down(gid));
@@ -111,7 +109,7 @@ pub(in crate::scenario) async fn shutdown(t: Tester) -> Step {
 /// `TestProgressShutdown5A`: groups serve their keys while others are down.
 pub(in crate::scenario) async fn progress_shutdown(t: Tester) -> Step {
     let (controller, keys) = filled(&t).await?;
-    join_all(&controller, 2..=5).await?;
+    grow_beyond_two(&controller, 5).await?;
     (2..=3).for_each(|gid| t.deployment().shut_down(gid));
     let now = controller.query().await?;
     let reads = keys.check_some(|key| now.shards[Assignment::shard_of(key)] >= 4);
@@ -122,7 +120,7 @@ pub(in crate::scenario) async fn progress_shutdown(t: Tester) -> Step {
 pub(in crate::scenario) async fn progress_join(t: Tester) -> Step {
     const GUEST: Gid = 7;
     let (controller, keys) = filled(&t).await?;
-    join_all(&controller, 2..=5).await?;
+    controller.try_to_grow(2..=5).await?;
     let with = toggled(&controller.query().await?, GUEST);
     let without = toggled(&with, GUEST);
     let stays = |shard: usize| with.shards[shard] == without.shards[shard];
@@ -160,7 +158,9 @@ pub(in crate::scenario) async fn progress_join(t: Tester) -> Step {
 pub(in crate::scenario) async fn writers(t: Tester) -> Step {
     let controller = Controller::set_up(&t).await?;
     let writers = clients::writers(&t, t.count("clients"), keys(1)).stop_after(&t, 20 * SECOND);
-    join_all(&controller, 2..=9).await?;
+    for gid in 2..=9 {
+        controller.join(gid).await?;
+    }
     for gid in 2..=9 {
         controller.leave(gid).await?;
     }

@@ -67,8 +67,7 @@ pub(in crate::scenario) async fn one_key(t: Tester) -> Step {
     for (client, calls) in clients.iter().enumerate() {
         check_appends(&t, &value, client, operations)?;
         for (call, element) in calls {
-            let is_before = value.strip_prefix(&call.answer.value).is_some_and(|rest| rest.starts_with(element));
-            t.expect_answer(call, is_before, "the value before this Append")?;
+            t.expect_answer(call, !call.answer.value.contains(element), "the value before this Append")?;
         }
     }
     Ok(())

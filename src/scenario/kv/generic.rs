@@ -8,7 +8,7 @@ use super::checks::{check_appends, element};
 use crate::base::{Random, ServerId};
 use crate::cluster::{Check, Client, Step};
 use crate::fact::internal::Fact;
-use crate::scenario::Tester;
+use crate::scenario::{Tester, Variant};
 
 /// Number of iterations. Each one has new clients.
 const ITERATIONS: usize = 3;
@@ -134,6 +134,7 @@ fn sides(random: &mut Random, servers: Vec<ServerId>) -> [Vec<ServerId>; 2] {
 /// Checks the size of Raft's saved state, or that there are no snapshots.
 pub(in crate::scenario) fn check_sizes(t: &Tester) -> Step {
     match t.count("max_raft_state") {
+        0 if t.has(Variant::IgnoresSnapshots) => Ok(()),
         0 => {
             let size = t.snapshot_size();
             t.require(size == 0, Check::NoSnapshot, &[], || Fact::SnapshotUnwanted { bytes: size })
