@@ -162,9 +162,7 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
     leave_out(&mut tests, |test| !subject.has_service_of(test), |test| subject.without_service(test))?;
     tests.retain(|test| is_playable(test) || !goes_on_without_raft);
     let not_started = not_started(&all, &tests, subject);
-    if !subject.has_snapshots() {
-        leave_out(&mut tests, Test::needs_snapshots, without_snapshots)?;
-    }
+    leave_out(&mut tests, |test| subject.lacks_snapshots_for(test), without_snapshots)?;
     if args.lab.labs.is_empty() {
         subject.keep_edition(&mut tests, &args.names);
     }

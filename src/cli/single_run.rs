@@ -105,7 +105,7 @@ fn find_test(lab: &LabArgs, name: &str, subject: &Subject) -> Result<Arc<Test>, 
     if !subject.has_service_of(test) {
         return Err(subject.without_service(test));
     }
-    if test.needs_snapshots() && !subject.has_snapshots() {
+    if subject.lacks_snapshots_for(test) {
         return Err(without_snapshots(test));
     }
     Ok(test.clone())

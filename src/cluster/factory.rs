@@ -25,6 +25,11 @@ pub(crate) trait Factory: Send + Sync {
     /// Returns whether its Raft supports snapshots.
     fn has_snapshots(&self) -> bool;
 
+    /// Returns whether its services and its Raft exchange snapshots in their own way, which the tester does not see.
+    fn hides_snapshots(&self) -> bool {
+        false
+    }
+
     fn maker(&self) -> Maker<'_>;
 
     /// Returns the settings of the tester that it was written for.

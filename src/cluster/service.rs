@@ -72,8 +72,9 @@ impl Cluster {
         self.keeps_log.borrow_mut().insert(server);
     }
 
+    /// Returns whether there are snapshots that the tester sees.
     pub(crate) fn has_snapshots(&self) -> bool {
-        self.settings.snapshots || self.settings.max_raft_state.is_some()
+        self.settings.snapshots || self.settings.max_raft_state.is_some() && !self.settings.factory.hides_snapshots()
     }
 
     /// Returns the size of Raft's saved state that the tester accepts from a service with this limit.

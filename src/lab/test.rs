@@ -168,6 +168,11 @@ impl Test {
         self.snapshots || self.parameters.get("max_raft_state").is_some_and(|limit| *limit > 0)
     }
 
+    /// Returns whether Raft must have the course's method for snapshots. A service that hides them does not call it.
+    pub(crate) fn needs_snapshot_method(&self, hides_snapshots: bool) -> bool {
+        self.needs_snapshots() && (!hides_snapshots || self.lab() == LabKind::Raft)
+    }
+
     /// Returns the name of the scenario. Steps have the name of their test.
     pub fn scenario_name(&self) -> &str {
         match &self.script {

@@ -83,7 +83,9 @@ impl<O: Oracle> Watched<O> {
     /// Returns whether the oracle checks anything. If only some servers show their state, no rule looks inside them.
     #[inline]
     fn is_watching(&self, world: &World) -> bool {
-        self.is_on && !(Self::LOOKS_INSIDE && (world.is_half_lit() || world.lacks(self.reads)))
+        self.is_on
+            && !(Self::LOOKS_INSIDE && (world.is_half_lit() || world.lacks(self.reads)))
+            && !(O::FOLLOWS_SNAPSHOTS && world.has_hidden_snapshot)
     }
 
     #[inline]

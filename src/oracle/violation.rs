@@ -32,6 +32,9 @@ pub(super) trait Oracle {
     /// Whether the oracle also checks the time.
     const HAS_CLOCK: bool = false;
 
+    /// Whether it has to know of every snapshot that a service makes or gets.
+    const FOLLOWS_SNAPSHOTS: bool = false;
+
     /// Checks the time before any event at `at`. `world` does not contain that event yet. This runs at every event if
     /// [`Oracle::HAS_CLOCK`] is set, so it must be cheap.
     ///

@@ -19,6 +19,7 @@ pub(crate) struct Watch {
     shown: Shown,
     world: World,
     rules: Rules,
+    hides_snapshots: bool,
 }
 
 impl Watch {
@@ -38,6 +39,7 @@ impl Watch {
             shown,
             world: World::new(checked.looks_inside()),
             rules: Rules::new(|rule| checked.has(rule.name)),
+            hides_snapshots: false,
         }
     }
 
@@ -51,6 +53,11 @@ impl Watch {
         };
         watch.world.profile = profile;
         watch
+    }
+
+    /// Tells the rules that no event will show when a service makes or gets a snapshot.
+    pub(crate) fn expect_hidden_snapshots(&mut self) {
+        self.hides_snapshots = true;
     }
 
     /// Returns what the implementation has shown to the rules.
@@ -114,6 +121,9 @@ impl Sink for Watch {
         // These only give the reason for `CalmChanged`.
         if matches!(event, Event::NetworkChanged { .. } | Event::Fault { .. }) {
             return;
+        }
+        if self.hides_snapshots && matches!(event, Event::Saved { snapshot_len: Some(1..), .. }) {
+            self.world.has_hidden_snapshot = true;
         }
         self.shown.observe(event);
         self.rules.check_clocks(&mut self.findings, &self.world, at);

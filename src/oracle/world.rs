@@ -27,6 +27,8 @@ pub(super) struct World {
     /// Whether no rule looks inside servers. Then only `members` is recorded.
     is_outside_only: bool,
     pub(super) profile: Profile,
+    /// Whether there is a snapshot that services can get without an event.
+    pub(super) has_hidden_snapshot: bool,
     servers: PerServer<Seen>,
     leaders: BTreeMap<Term, LeaderLog>,
     /// The terms of all entries that leaders have committed, from the first entry on.

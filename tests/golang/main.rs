@@ -586,15 +586,19 @@ fn a_solution_without_a_module_is_played_without_snapshots() {
     solution.run(&["test", "2D"]).says(2, &["Snapshot"]);
 }
 
-/// The `go` line of a module sets the language version, also for the files that raftlab adds.
+/// The `go` line of a module sets the language version, also for the files that raftlab adds. Until 2020, a snapshot could
+/// have any form, even that of a command.
 #[test]
-fn solution_for_go_1_15_is_played() {
+fn service_of_2020_for_go_1_15_is_played_with_its_own_snapshots() {
     let solution = Solution::new().with_services().with("go.mod", "go 1.22", "go 1.15");
     let solution = solution.with("raft/election.go", "\t\tgo func() {", "\t\tpeer := peer\n\t\tgo func() {");
     // The reference uses functions that were added to the language later.
     let added = "func min(a, b int) int {\n\tif a < b {\n\t\treturn a\n\t}\n\treturn b\n}\n\nfunc max(a, b int) int { return a + b - min(a, b) }\n\n";
     let solution = solution.with("raft/raft.go", RESTART, &format!("{added}{RESTART}"));
-    solution.run(&["test", "4A/kv-one-key", "-n", "1", "--traces", "none"]).says(0, &[]);
+    solution.0.write("src/raft/test_test.go", "package raft\n\nfunc TestRPCBytes2B() {}\n");
+    let disguised = "{CommandValid: true, Command: 0, CommandIndex: base, SnapshotValid: true,";
+    let solution = solution.with("raft/raft.go", "{SnapshotValid: true,", disguised);
+    solution.run(&[&["test", "3B/kv-snapshot-rpc"], &ONCE[..]].concat()).says(0, &["(2020 edition)", "1 run passed"]);
 }
 
 /// The rules that look inside servers see the saved state.

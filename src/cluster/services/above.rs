@@ -123,14 +123,14 @@ impl Cluster {
         self.failure(Check::NoRaft.name(), vec![incarnation.server], evidence)
     }
 
-    /// Returns the snapshot that a server restores, or none if it has not saved one.
+    /// Returns the snapshot that a server restores, or none if it has not saved one, or hides it.
     ///
     /// # Errors
     /// If no service ever gave this snapshot to its Raft.
     pub(in crate::cluster) fn restore_kv(&self, incarnation: Incarnation) -> Step<Option<Restored>> {
         let server = incarnation.server;
         let mut snapshot = self.servers.borrow()[server.number()].disk.snapshot();
-        if snapshot.is_empty() {
+        if snapshot.is_empty() || self.settings.factory.hides_snapshots() {
             return Ok(None);
         }
         let mut indices = self.kv().indices_of(&snapshot);

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::rc::{Rc, Weak};
 
 use bytes::Bytes;
+use rustc_hash::FxHashSet;
 
 use crate::api::{ApplyMsg, ApplyReceiver, Inspect, Raft, ServerState, Started};
 use crate::base::{Command, Incarnation, Index};
@@ -34,14 +35,30 @@ pub(in crate::cluster) fn place(
     let trace = cluster.trace.clone();
     let above = Above { server, trace: trace.clone(), restored: RefCell::new(restored) };
     let observer = Rc::downgrade(&sampler);
-    let below = Below { server, cluster: Rc::downgrade(cluster), trace, sampler };
+    let accepted = cluster.settings.factory.hides_snapshots().then(|| cluster.sim.shared::<Accepted>());
+    let cluster = Rc::downgrade(cluster);
+    let below = Below { server, cluster: cluster.clone(), trace, sampler, accepted: accepted.clone() };
     let origin = channel.origin();
     let taken = move |message: &ApplyMsg| {
         above.trace.act(server, || Effect::Applies(Stack::default()), &origin);
-        above.applied(message);
+        if !accepted.as_ref().is_some_and(|accepted| accepted.may_be_snapshot(message, &cluster)) {
+            above.applied(message);
+        }
         observer.upgrade().inspect(|sampler| sampler.delay_service());
     };
     (Rc::new(below), ApplyReceiver::new(channel, taken))
+}
+
+/// The commands that the leaders of a run have accepted. Only an implementation that hides its snapshots needs them.
+#[derive(Default)]
+struct Accepted(RefCell<FxHashSet<Command>>);
+
+impl Accepted {
+    /// Such a Raft can pass a snapshot to its service in a message that looks like a command.
+    fn may_be_snapshot(&self, message: &ApplyMsg, cluster: &Weak<Cluster>) -> bool {
+        matches!(message, ApplyMsg::Command { command, .. } if !self.0.borrow().contains(command))
+            && cluster.upgrade().is_some_and(|cluster| cluster.snapshot_size() > 0)
+    }
 }
 
 impl Restored {
@@ -91,6 +108,7 @@ struct Below {
     cluster: Weak<Cluster>,
     trace: Rc<Trace>,
     sampler: Rc<Sampler>,
+    accepted: Option<Rc<Accepted>>,
 }
 
 impl Raft for Below {
@@ -99,6 +117,9 @@ impl Raft for Below {
         self.sampler.sample();
         if let Some(Started { index, term }) = started {
             self.trace.record(&Event::CommandAccepted { server: self.server, index, term, command: &command });
+            if let Some(accepted) = &self.accepted {
+                accepted.0.borrow_mut().insert(command);
+            }
         }
         started
     }

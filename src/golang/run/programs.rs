@@ -118,6 +118,10 @@ impl Factory for Programs {
         self.solution.has_snapshots()
     }
 
+    fn hides_snapshots(&self) -> bool {
+        !self.solution.has_snapshots()
+    }
+
     fn maker(&self) -> Maker<'_> {
         self.library_timeout.map_or(Maker::Course(self), |timeout| Maker::Library(self, timeout))
     }

@@ -54,6 +54,8 @@ pub(super) struct Server {
     base_after_save: Cell<Option<LogBase>>,
     /// Whether it has saved a snapshot, in this life or an earlier one.
     has_compacted: Cell<bool>,
+    /// Whether the test asks its service for snapshots.
+    has_limit: Cell<bool>,
     /// The place of the last command that its service has submitted.
     accepted: Cell<Option<Started>>,
     command_types: RefCell<CommandTypes>,
@@ -162,6 +164,7 @@ impl Server {
             base_at_save: Cell::new(None),
             base_after_save: Cell::new(None),
             has_compacted: Cell::new(!boot.persister.snapshot().is_empty()),
+            has_limit: Cell::new(false),
             accepted: Cell::new(None),
             command_types: RefCell::default(),
             started: RefCell::default(),
@@ -181,6 +184,7 @@ impl Server {
     /// Starts the server. `limit` is the size that the saved state may reach before the service takes a snapshot.
     /// `outside` describes the servers outside of its cluster.
     pub(super) fn begin(self: &Rc<Server>, limit: Option<usize>, outside: &[u8]) {
+        self.has_limit.set(limit.is_some());
         ask(self, self.first_frame(limit, outside));
         live(self);
     }
@@ -308,12 +312,14 @@ impl Inspect for Server {
     }
 
     fn unknown(&self) -> Variables {
-        self.instance
-            .program
-            .glass
-            .layout
-            .as_ref()
-            .map_or(Variables::NONE, |layout| layout.unknown(self.has_compacted.get()))
+        let (program, has_compacted) = (&self.instance.program, self.has_compacted.get());
+        let unknown = program.glass.layout.as_ref().map_or(Variables::NONE, |layout| layout.unknown(has_compacted));
+        // Without a method for snapshots, the calibration has not seen what they do to the log and to its indices. A
+        // server can also cut its log before it saves the first one.
+        if program.snapshot_format.is_none() && (self.has_limit.get() || has_compacted) {
+            return unknown.and(Variables::LOG).and(Variables::COMMIT).and(Variables::PROGRESS);
+        }
+        unknown
     }
 
     fn progress(&self, servers: &mut [Progress]) {

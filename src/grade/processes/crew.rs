@@ -306,7 +306,8 @@ const ERROR_LINES: usize = 12;
 fn unplayable(test: &Test, serving: &Serving, part: &Part) -> Option<Run> {
     let missing = match test.lab() {
         lab if serving.labs.contains(&lab) => {
-            (test.needs_snapshots() && !serving.snapshots).then_some(Fact::SnapshotsMissing {})?
+            let is_needed = test.needs_snapshot_method(serving.hides_snapshots);
+            (is_needed && !serving.snapshots).then_some(Fact::SnapshotsMissing {})?
         }
         LabKind::KeyValue => Fact::ServiceMissing {},
         LabKind::Controller => Fact::ControllerMissing {},

@@ -86,7 +86,8 @@ impl Supervised {
         install_logger();
         let lab = self.hello.labs.lab().map_err(io::Error::other)?;
         let labs = LabKind::ALL.into_iter().filter(|lab| config.factory.has(*lab)).collect();
-        self.frames.send(&Serving { labs, snapshots: config.factory.has_snapshots() })?;
+        let (snapshots, hides_snapshots) = (config.factory.has_snapshots(), config.factory.hides_snapshots());
+        self.frames.send(&Serving { labs, snapshots, hides_snapshots })?;
         let pulse = Pulse::default();
         let (todo, requests) = channel::bounded(1);
         let (answers, done) = channel::bounded(1);

@@ -45,6 +45,8 @@ pub(super) struct Serving {
     pub(in crate::grade) labs: Vec<LabKind>,
     /// Whether its Raft supports snapshots.
     pub(super) snapshots: bool,
+    /// Whether its services have their own way to make them.
+    pub(super) hides_snapshots: bool,
 }
 
 /// A request to play a run.

@@ -34,6 +34,9 @@ impl Member {
         settings: Settings,
     ) -> Member {
         let watch = Rc::new(RefCell::new(Watch::with_profile(rules.watching, stage, settings.factory.profile())));
+        if settings.factory.hides_snapshots() {
+            watch.borrow_mut().expect_hidden_snapshots();
+        }
         let notes = Rc::new(Notes::in_part(stage));
         let mut sinks: Vec<Rc<RefCell<dyn Sink>>> = vec![];
         if !rules.watching.is_empty() {

@@ -57,9 +57,13 @@ impl RunParts {
         let mut checked = verdict::rules_of(test, rules);
         let wants = Wants { log_lines: listener.is_some(), inspections: !rules.watching.is_empty() };
 
+        // After a hidden snapshot, it is unknown to which index the fields of a service belong.
+        let reads_fields = !(config.factory.hides_snapshots() && test.needs_snapshots());
         let field_budget = replicas::field_budget(test, rules.watching, rules.strict, streams.stream("replicas"));
-        let replicas = (field_budget > 0).then(|| Rc::new(RefCell::new(States::new(test.servers))));
-        sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
+        let replicas = (reads_fields && field_budget > 0).then(|| Rc::new(RefCell::new(States::new(test.servers))));
+        if reads_fields {
+            sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
+        }
         let listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
         let history = (lab.is_go_only() && test.checks_history()).then(Rc::<RefCell<CourseHistory>>::default);

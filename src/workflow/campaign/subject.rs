@@ -175,9 +175,10 @@ impl Subject {
         self.implementation.0.has(test.lab())
     }
 
-    /// Returns whether its Raft supports snapshots.
-    pub(crate) fn has_snapshots(&self) -> bool {
-        self.implementation.0.has_snapshots()
+    /// Returns whether a test needs a method for snapshots that its Raft does not have.
+    pub(crate) fn lacks_snapshots_for(&self, test: &Test) -> bool {
+        let factory = &self.implementation.0;
+        test.needs_snapshot_method(factory.hides_snapshots()) && !factory.has_snapshots()
     }
 
     /// Returns whether this is a solution in which a package that the test needs is still the course's skeleton.

@@ -164,6 +164,7 @@ impl Oracle for CatchUp {
         severity: Severity::Requirement,
         of_course: true,
     }];
+    const FOLLOWS_SNAPSHOTS: bool = true;
     const HEARS: Heard = Heard::ACCEPTED
         .and(Heard::APPLIED)
         .and(Heard::SNAPSHOT)

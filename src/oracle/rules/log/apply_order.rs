@@ -112,6 +112,7 @@ impl Oracle for ApplyOrder {
         severity: Severity::Safety,
         of_course: true,
     }];
+    const FOLLOWS_SNAPSHOTS: bool = true;
     const HEARS: Heard = Heard::APPLIED.and(Heard::SNAPSHOT);
 
     fn observe(&mut self, _: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {

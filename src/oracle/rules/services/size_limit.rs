@@ -121,6 +121,7 @@ impl Oracle for SizeLimit {
         severity: Severity::Requirement,
         of_course: true,
     }];
+    const FOLLOWS_SNAPSHOTS: bool = true;
     const HEARS: Heard =
         Heard::APPLIED.and(Heard::SNAPSHOT).and(Heard::CLUSTER).and(Heard::STATE).and(Heard::SAVED).and(Heard::SERVICE);
 

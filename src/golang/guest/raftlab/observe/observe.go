@@ -33,6 +33,10 @@ func Persister(persister any, savedState, savedSnapshot []byte) {
 
 // Saved is called at the end of a function that writes these fields.
 func Saved(withSnapshot bool) {
+	// Until 2020, no call shows which commands have left the log.
+	if !hasSnapshots && withSnapshot && len(*snapshot) > 0 {
+		compacted = max(compacted, lastApplied)
+	}
 	host.Mark(host.Saving)
 	host.Save(*state, *snapshot, withSnapshot)
 }
