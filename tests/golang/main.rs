@@ -578,6 +578,8 @@ fn a_solution_without_a_module_is_played_without_snapshots() {
         .expect("it can be");
     let solution = solution.with("raft/persist.go", "\"6.5840/labgob\"", "\"../labgob\"");
     let solution = solution.with("raft/raft.go", "\"6.5840/labrpc\"", "\"../labrpc\"");
+    // The tester of that year already listens.
+    let solution = solution.with("raft/raft.go", "\tgo rf.apply()", "\tapplyCh <- ApplyMsg{}\n\tgo rf.apply()");
     // Without a module, all iterations of a loop share the loop's variables.
     let solution = solution.with("raft/election.go", "\t\tgo func() {", "\t\tpeer := peer\n\t\tgo func() {");
     solution

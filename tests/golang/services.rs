@@ -108,6 +108,13 @@ fn diagram_opens_at_the_failure() {
 }
 
 #[test]
+fn broken_version_order_has_the_courses_verdict() {
+    let ended = with_bug("put-ignores-version").run(&[&["test", "server-concurrent"], &ONCE[..]].concat());
+    ended.says(1, &["version order", "course tests: 0/1 passed"]);
+    assert!(!ended.stderr.contains("unknown"), "{}", ended.stderr);
+}
+
+#[test]
 fn race_in_the_single_server_has_its_line() {
     let solution = of_2026().with("kvsrv1/server.go", "\tkv.mu.Lock()\n\tdefer kv.mu.Unlock()\n", "");
     let ended = solution.run(&[&["test", "server-concurrent"], &ONCE[..]].concat());

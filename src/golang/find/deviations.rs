@@ -78,7 +78,7 @@ impl Solution {
                 let code = files.0[name];
                 match known.iter().find(is_played_as) {
                     Some(test) => {
-                        let is_same = is_of_mit(&test.info.course_name, code).or_else(|| is_of_mit(name, code));
+                        let is_same = is_of_mit(&test.info.course_name, code).max(is_of_mit(name, code));
                         if is_same == Some(false) || uses(code, &helpers) {
                             deviations.changed.push((test.info.name.clone(), name.to_owned()));
                         }
@@ -96,7 +96,10 @@ impl Solution {
 /// Returns whether a test of a service has this name in the files. Its part can be another one, or be missing.
 fn has_name(test: &Test, name: &str, files: &TestFiles<'_>) -> bool {
     let usual = test.info.course_name.as_str();
-    name == usual || !files.0.contains_key(usual) && usual.strip_suffix(&test.info.part).unwrap_or(usual) == stem(name)
+    let plain = usual.strip_suffix(&test.info.part).unwrap_or(usual);
+    // The first revision of 2024 has shorter names for two tests of memory.
+    let is_earlier = name.starts_with("TestMem") && plain.strip_suffix("Clients") == Some(name);
+    name == usual || !files.0.contains_key(usual) && (plain == stem(name) || is_earlier)
 }
 
 #[cfg(test)]

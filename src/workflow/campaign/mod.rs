@@ -7,7 +7,7 @@
 //! | `results` | Stores and compares its results |
 //! | `subject`, `solution` | The implementation under test |
 //! | `builds`, `new_go` | Compiles the labs of a solution in Go when they are due; tries an unknown version of Go |
-//! | `deviations` | where the tests of a repository differ from those that are played |
+//! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
 //! | `locate` | The source lines of its findings |
 //! | `gate` | Its baseline |

@@ -151,3 +151,26 @@ fn conditions(parts: &[Part]) -> Conditions {
     conditions.dependencies.dedup();
     conditions
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::{Args as _, FromArgMatches as _};
+
+    use super::*;
+
+    #[test]
+    fn only_the_skeleton_has_the_staffs_tester() {
+        let root = tempfile::tempdir().unwrap();
+        std::fs::create_dir(root.path().join("raft")).unwrap();
+        let tester = "import \"labrpc\"\nfunc make_config() {\nch := make(chan ApplyMsg, 7)\nMake(ch)\n}";
+        std::fs::write(root.path().join("raft/config.go"), tester).unwrap();
+        let buffer = |words: &[&str]| {
+            let matches = GradeArgs::augment_args(clap::Command::new("grade")).try_get_matches_from(words).unwrap();
+            let labs =
+                Labs::of(&GradeArgs::from_arg_matches(&matches).unwrap(), Services::Of2023, &Precedent::default());
+            labs.ok().unwrap().texts.tester.map(|tester| tester.buffer)
+        };
+        let folder = root.path().to_str().unwrap();
+        assert_eq!([buffer(&["grade", folder]), buffer(&["grade", "class", "--skeleton", folder])], [None, Some(7)]);
+    }
+}
