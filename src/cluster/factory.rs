@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::deployment::Deployment;
 use super::lab_kind::LabKind;
 use super::library::{Env, Node};
+use super::tester_settings::TesterSettings;
 use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
 };
@@ -24,7 +25,17 @@ pub(crate) trait Factory: Send + Sync {
     /// Returns whether its Raft supports snapshots.
     fn has_snapshots(&self) -> bool;
 
+    /// Returns whether its services and its Raft exchange snapshots in their own way, which the tester does not see.
+    fn hides_snapshots(&self) -> bool {
+        false
+    }
+
     fn maker(&self) -> Maker<'_>;
+
+    /// Returns the settings of the tester that it was written for.
+    fn tester(&self) -> TesterSettings {
+        TesterSettings::USUAL
+    }
 
     fn profile(&self) -> Profile {
         match self.maker() {

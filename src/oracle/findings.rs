@@ -103,7 +103,9 @@ impl<O: Oracle> Watched<O> {
     /// Returns whether the oracle receives events. It also does while it is blind, so that it can recover.
     #[inline]
     fn is_watching(&self, world: &World) -> bool {
-        self.is_on && !(Self::LOOKS_INSIDE && world.lacks(self.reads))
+        self.is_on
+            && !(Self::LOOKS_INSIDE && world.lacks(self.reads))
+            && !(O::FOLLOWS_SNAPSHOTS && world.hidden_snapshot.is_some())
     }
 
     #[inline]
@@ -113,7 +115,11 @@ impl<O: Oracle> Watched<O> {
 
     /// Returns the count of each of its rules at the end of a run.
     pub(super) fn counts(&self, world: &World, is_due: bool, end: Instant) -> impl Iterator<Item = Option<Count>> {
-        let blind = if Self::LOOKS_INSIDE { world.sight.blind_time(self.reads, end) } else { Duration::ZERO };
+        let blind = match world.hidden_snapshot {
+            Some(since) if O::FOLLOWS_SNAPSHOTS => end.since(since),
+            _ if Self::LOOKS_INSIDE => world.sight.blind_time(self.reads, end),
+            _ => Duration::ZERO,
+        };
         let judged = self.judged.filter(|judged| *judged > 0 || is_due);
         std::iter::repeat_n(judged.map(|judged| Count { judged, blind_us: blind.as_micros() as u64 }), O::RULES.len())
     }

@@ -21,6 +21,7 @@ pub(crate) struct Watch {
     occasions: Occasions,
     world: World,
     rules: Rules,
+    hides_snapshots: bool,
 }
 
 impl Watch {
@@ -41,6 +42,7 @@ impl Watch {
             occasions: Occasions::default(),
             world: World::new(checked.looks_inside()),
             rules: Rules::new(|rule| checked.has(rule.name)),
+            hides_snapshots: false,
         }
     }
 
@@ -54,6 +56,11 @@ impl Watch {
         };
         watch.world.profile = profile;
         watch
+    }
+
+    /// Tells the rules that no event will show when a service makes or gets a snapshot.
+    pub(crate) fn expect_hidden_snapshots(&mut self) {
+        self.hides_snapshots = true;
     }
 
     /// Returns what the implementation has shown to the rules.
@@ -124,6 +131,9 @@ impl Sink for Watch {
         // These only give the reason for `CalmChanged`.
         if matches!(event, Event::NetworkChanged { .. } | Event::Fault { .. }) {
             return;
+        }
+        if self.hides_snapshots && matches!(event, Event::Saved { snapshot_len: Some(1..), .. }) {
+            self.world.hidden_snapshot.get_or_insert(at);
         }
         self.shown.observe(event);
         self.occasions.observe(event);

@@ -29,6 +29,8 @@ pub(super) struct World {
     /// Whether no rule looks inside servers. Then only `members` is recorded.
     is_outside_only: bool,
     pub(super) profile: Profile,
+    /// Since when there is a snapshot that services can get without an event.
+    pub(super) hidden_snapshot: Option<Instant>,
     servers: PerServer<Seen>,
     leaders: BTreeMap<Term, LeaderLog>,
     /// The terms of all entries that leaders have committed, from the first entry on.

@@ -20,6 +20,7 @@ use super::names::name;
 use super::remote::Calls;
 use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, SnapshotFormat, Started, show_origin};
 use crate::base::{Index, Instant, Party, ServerId, Term};
+use crate::cluster::TesterSettings;
 use crate::golang::inspect::CommandTypes;
 use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
@@ -53,6 +54,8 @@ pub(super) struct Server {
     base_after_save: Cell<Option<LogBase>>,
     /// Whether it has saved a snapshot, in this life or an earlier one.
     has_compacted: Cell<bool>,
+    /// Whether the test asks its service for snapshots.
+    has_limit: Cell<bool>,
     /// The place of the last command that its service has submitted.
     accepted: Cell<Option<Started>>,
     command_types: RefCell<CommandTypes>,
@@ -161,6 +164,7 @@ impl Server {
             base_at_save: Cell::new(None),
             base_after_save: Cell::new(None),
             has_compacted: Cell::new(!boot.persister.snapshot().is_empty()),
+            has_limit: Cell::new(false),
             accepted: Cell::new(None),
             command_types: RefCell::default(),
             started: RefCell::default(),
@@ -180,10 +184,20 @@ impl Server {
     /// Starts the server. `limit` is the size that the saved state may reach before the service takes a snapshot.
     /// `outside` describes the servers outside of its cluster.
     pub(super) fn begin(self: &Rc<Server>, limit: Option<usize>, outside: &[u8]) {
-        let Boot { me, peers, persister, .. } = &self.boot;
-        let saved = [persister.state(), persister.snapshot()];
-        ask(self, Frame::boot(*me, peers.len(), limit, outside, saved));
+        self.has_limit.set(limit.is_some());
+        ask(self, self.first_frame(limit, outside));
         live(self);
+    }
+
+    /// Starts a Raft below the service of this tester.
+    pub(super) fn begin_alone(self: &Rc<Server>, tester: TesterSettings) {
+        ask(self, self.first_frame(None, &[]).with_channel(tester.listens_first, tester.buffer));
+        live(self);
+    }
+
+    fn first_frame(&self, limit: Option<usize>, outside: &[u8]) -> Frame {
+        let Boot { me, peers, persister, .. } = &self.boot;
+        Frame::boot(*me, peers.len(), limit, outside, [persister.state(), persister.snapshot()])
     }
 
     /// Returns whether `Make` has returned, so that the memory shows the state of a Raft.
@@ -302,7 +316,14 @@ impl Inspect for Server {
     }
 
     fn unknown(&self) -> Variables {
-        self.instance.program.glass.unknown(self.has_compacted.get())
+        let (program, has_compacted) = (&self.instance.program, self.has_compacted.get());
+        let unknown = program.glass.unknown(has_compacted);
+        // Without a method for snapshots, the calibration has not seen what they do to the log and to its indices. A
+        // server can also cut its log before it saves the first one.
+        if program.snapshot_format.is_none() && (self.has_limit.get() || has_compacted) {
+            return unknown.and(Variables::LOG).and(Variables::COMMIT).and(Variables::PROGRESS);
+        }
+        unknown
     }
 
     fn unconfirmed_variables(&self) -> Variables {

@@ -119,7 +119,9 @@ impl Sink for Steps {
                 self.close(Some((server, Shown::Result(call.from))))
             }
             Event::Applied { server, index, .. } | Event::SnapshotApplied { server, index, .. } => {
-                self.close(Some((server, Shown::Applied(index))));
+                // The service takes a message after the step, so other statements can come in between.
+                let applies = self.open.as_ref().is_some_and(|step| matches!(step.act.effect, Effect::Applies(_)));
+                self.close(applies.then_some((server, Shown::Applied(index))));
             }
             _ => {}
         }

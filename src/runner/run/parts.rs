@@ -11,6 +11,7 @@ use crate::base::{Clock, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
 use crate::lab::Test;
 use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
+use crate::oracle::linearizability::internal::CourseHistory;
 use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
 use crate::sim::Sim;
@@ -28,6 +29,8 @@ pub(super) struct RunParts {
     pub(super) across: Option<Rc<RefCell<Watch>>>,
     /// The fields of the service, if a rule compares them.
     pub(super) replicas: Option<Rc<RefCell<States>>>,
+    /// The calls that the course's model with versions judges, if the test has that check.
+    pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
     tester: Tester,
     /// The result of the test's script.
     pub(in crate::runner) verdict: Rc<OnceCell<Step>>,
@@ -54,11 +57,16 @@ impl RunParts {
         let mut checked = verdict::rules_of(test, rules);
         let wants = Wants { log_lines: listener.is_some(), inspections: !rules.watching.is_empty() };
 
+        // After a hidden snapshot, it is unknown to which index the fields of a service belong.
+        let reads_fields = !(config.factory.hides_snapshots() && test.needs_snapshots());
         let field_budget = replicas::field_budget(test, rules.watching, rules.strict, streams.stream("replicas"));
-        let replicas = (field_budget > 0).then(|| Rc::new(RefCell::new(States::new(test.servers))));
-        sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
+        let replicas = (reads_fields && field_budget > 0).then(|| Rc::new(RefCell::new(States::new(test.servers))));
+        if reads_fields {
+            sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
+        }
         let listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
+        let history = (lab.is_go_only() && test.checks_history()).then(Rc::<RefCell<CourseHistory>>::default);
         let mut across = None;
         let output = match scope_across_groups(lab) {
             None => Output::Direct(listeners),
@@ -66,6 +74,7 @@ impl RunParts {
                 let watch = Rc::new(RefCell::new(Watch::new(checked.watching.filter(|rule| rule.scope == scope))));
                 let referee = Referee::new(rules, watch.clone(), sim.clone(), Rc::default());
                 let mut sinks: Vec<Listener> = vec![Rc::new(RefCell::new(referee))];
+                sinks.extend(history.clone().map(|history| history as Listener));
                 sinks.extend(listeners);
                 across = Some(watch);
                 // A group does not know whether the others are up.
@@ -86,7 +95,7 @@ impl RunParts {
         });
         let deployment = Deployment::new(lab, test.servers, shared_trace, make);
         let tester = Tester::of(&deployment, test.parameters.clone());
-        RunParts { sim, deployment, members, across, replicas, tester, verdict: Rc::default(), rules }
+        RunParts { sim, deployment, members, across, replicas, history, tester, verdict: Rc::default(), rules }
     }
 
     pub(super) fn members(&self) -> Vec<Rc<Member>> {
@@ -158,6 +167,7 @@ impl GroupBuilder {
         // In lab files, 0 means that there is no limit. The shard controller never has one.
         let limit = test.parameters.get("max_raft_state").copied().unwrap_or(0) as usize;
         let has_limit = limit > 0 && has_raft && lab != LabKind::Controller;
+        let tester = self.config.factory.tester();
         let settings = Settings {
             servers: if has_raft { test.servers } else { 1 },
             unreliable: test.unreliable,
@@ -165,6 +175,7 @@ impl GroupBuilder {
             latency: test.latency.clone(),
             streams: if position == 0 { self.streams.clone() } else { self.streams.of_part("group", position as u64) },
             factory: self.config.factory.clone(),
+            tester: if test.has(Variant::OnlyCourseChecks) { tester } else { tester.outside_of_course() },
             lab,
             max_raft_state: has_limit.then_some(limit),
             // All groups take equally many numbers, so that the number of a server tells its position.

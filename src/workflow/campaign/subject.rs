@@ -10,6 +10,7 @@ use regex::Regex;
 
 #[cfg(feature = "go")]
 use super::builds::{Builds, name_of};
+use super::deviations;
 use super::solution::solution;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
@@ -144,20 +145,11 @@ impl Subject {
         labs_of(args, self.solution.as_ref())
     }
 
-    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them.
+    /// Leaves out the course's tests that the solution's edition lacks, unless the user has asked for them. Says where its
+    /// own tests differ from the others.
     pub(crate) fn keep_edition(&self, tests: &mut Vec<Arc<Test>>, names: &[String]) {
         let Some(solution) = self.solution.as_ref().filter(|solution| !solution.has_adapter()) else { return };
         let syllabus = solution.syllabus();
-        let has_raft =
-            |name: &str| tests.iter().any(|test| test.service().is_none() && test.info.part.eq_ignore_ascii_case(name));
-        if !syllabus.unknown.is_empty()
-            && (names.is_empty() || names.iter().any(|name| name == "all" || has_raft(name)))
-        {
-            crate::workflow::output::say(&format!(
-                "raftlab does not know these tests of yours, so run them with `go test`: {}",
-                syllabus.unknown.join(" ")
-            ));
-        }
         let is_named = |test: &Test| {
             names
                 .iter()
@@ -173,6 +165,9 @@ impl Subject {
                 foreign.join(" ")
             ));
         }
+        for note in deviations::notes(solution, tests, names) {
+            crate::workflow::output::say(&note);
+        }
     }
 
     /// Returns whether the implementation has the service that a test needs, if it needs one.
@@ -180,9 +175,10 @@ impl Subject {
         self.implementation.0.has(test.lab())
     }
 
-    /// Returns whether its Raft supports snapshots.
-    pub(crate) fn has_snapshots(&self) -> bool {
-        self.implementation.0.has_snapshots()
+    /// Returns whether a test needs a method for snapshots that its Raft does not have.
+    pub(crate) fn lacks_snapshots_for(&self, test: &Test) -> bool {
+        let factory = &self.implementation.0;
+        test.needs_snapshot_method(factory.hides_snapshots()) && !factory.has_snapshots()
     }
 
     /// Returns whether this is a solution in which a package that the test needs is still the course's skeleton.
@@ -376,7 +372,7 @@ impl Subject {
         let builds = Builds::read(&loader, programs, &parts)?;
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
-        self.program = Some(builds.digest()?);
+        self.program = Some(builds.digest()? + &self.implementation.0.tester().mark());
         self.builds = Some(Arc::new(builds));
         Ok(())
     }
