@@ -22,3 +22,11 @@ pub struct Blocked {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct OutOfMemory;
+
+/// The panic payload of such a server whose death can be raftlab's fault.
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go have an operating system"))]
+pub(crate) struct Unsupported {
+    pub(crate) died: Died,
+    /// What the server has needed, such as "a pipe".
+    pub(crate) lacks: String,
+}

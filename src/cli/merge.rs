@@ -47,6 +47,7 @@ fn say_what_is_wrong(merged: &Merged) -> Exit {
     match (merged.summary.failed(), whole) {
         (0, true) => Exit::Passed,
         (0, false) => Exit::Trouble,
+        _ if merged.summary.is_only_unsupported() => Exit::Trouble,
         _ => Exit::Failed,
     }
 }

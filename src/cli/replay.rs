@@ -72,7 +72,11 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
-    tell(&result, &single.diagnose(&result), explanation.as_ref(), &single.replay);
+    let summary = single.diagnose(&result);
+    tell(&result, &summary, explanation.as_ref(), &single.replay);
+    if summary.is_only_unsupported() {
+        return Ok(Exit::Trouble);
+    }
     Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
 }
 

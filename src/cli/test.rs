@@ -187,6 +187,8 @@ impl<'a> Reporter<'a> {
             self.campaign.plan.gate.allow_known && comparison.is_some_and(|comparison| !comparison.has_more_problems());
         if self.campaign.is_interrupted() {
             Exit::Interrupted
+        } else if summary.is_only_unsupported() {
+            Exit::Trouble
         } else if summary.failed() > 0 && !are_failures_known {
             Exit::Failed
         } else if comparison.is_some_and(|comparison| comparison.verdict() == Verdict::Worse) {

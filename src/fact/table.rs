@@ -861,4 +861,6 @@ facts! {
         => "{server} {}{}",
             value.as_ref().map_or_else(|| format!("removed {path}"), |value| format!("set {path} to {value}")),
             index.map(|index| format!(" at index {index}")).unwrap_or_default();
+    EnvironmentLacks { lacks: String }
+        => "the server has needed {lacks}, which raftlab does not provide; `go test` may pass";
 }

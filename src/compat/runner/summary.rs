@@ -75,7 +75,7 @@ impl View for Summary {
             tests: View::of(&own.tests),
             shown: View::of(&Gives::of(own.shown, own.measured, own.profile)),
             ending: own.ending,
-            obstacle: own.obstacle.clone(),
+            obstacle: own.why_no_score().map(str::to_owned),
             locations: own.locations.clone(),
             rest: own::Summary { tests: vec![], ..own.clone() },
             lists: OnceLock::new(),

@@ -103,7 +103,7 @@ impl Grade {
 
     /// Returns why the submission has no score, if that is not its fault.
     pub(crate) fn not_graded(&self) -> Option<&str> {
-        self.summary.obstacle.as_deref()
+        self.summary.why_no_score()
     }
 
     /// Returns the score for a gradebook, or none if the submission is not graded, or not yet.

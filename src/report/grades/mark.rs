@@ -23,9 +23,10 @@ pub(super) fn score_of(grade: &Grade) -> Option<Points> {
     grade.not_graded().is_none().then(|| grade.score())
 }
 
-/// Returns the score of a test for a table. Without runs, a submission that is not graded has none.
+/// Returns the score of a test for a table. Without verdicts, a submission that is not graded has none.
 pub(super) fn cell(grade: &Grade, mark: &Mark) -> Option<Points> {
-    (grade.not_graded().is_none() || mark.is_final()).then_some(mark.score)
+    let has_verdicts = || mark.is_final() && !grade.summary.has_unsupported_run();
+    (grade.not_graded().is_none() || has_verdicts()).then_some(mark.score)
 }
 
 /// Returns points, or `none` if there are no points.

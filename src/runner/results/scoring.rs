@@ -138,6 +138,7 @@ mod tests {
     use super::*;
     use crate::base::Seed;
     use crate::lab::{Edition, Lab};
+    use crate::runner::results::summary::Summary;
 
     fn finding(rule: &str) -> Finding {
         Finding::new(rule, vec![])
@@ -167,6 +168,20 @@ mod tests {
             assert_eq!(judged.outcome.passed(), policy.passes(result));
             judged.outcome.finding().map(|finding| finding.rule.clone()).unwrap_or_default()
         })
+    }
+
+    #[test]
+    fn run_that_raftlab_cannot_support_prevents_a_score() {
+        let unsupported = result("figure8", None, Outcome::OverLimit(finding("limit environment")), &[]);
+        let mut summary = Summary::new(Seed(1), std::iter::once((unsupported.test.clone(), None)));
+        assert!(summary.why_no_score().is_none() && !summary.is_only_unsupported());
+        summary.add(&unsupported);
+        assert!(summary.why_no_score().is_some() && summary.is_only_unsupported());
+        summary.add(&RunResult {
+            iteration: 2,
+            ..result("figure8", Some(false), Outcome::Panicked(finding("panic")), &[])
+        });
+        assert!(summary.why_no_score().is_some() && !summary.is_only_unsupported());
     }
 
     #[test]

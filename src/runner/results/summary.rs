@@ -14,7 +14,7 @@ use crate::lab::TestInfo;
 use crate::oracle::internal::{Measured, Rule, Shown, rules, severity};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
-use crate::runner::run::outcome::Finding;
+use crate::runner::run::outcome::{Finding, UNSUPPORTED};
 use crate::trace::Digest;
 
 /// Number of failures per test that are kept in full.
@@ -111,6 +111,24 @@ impl Summary {
         self.count(place, &judged);
         // A mistake is the same under every policy.
         self.symptoms.add(place, if played.run.outcome.passed() { &judged } else { played }, &judged, secrecy);
+    }
+
+    /// Returns why a submission with these runs can get no score.
+    pub(crate) fn why_no_score(&self) -> Option<&str> {
+        // Students see this text, so it quotes nothing of a run, which may be secret.
+        const LACK: &str =
+            "a server has died after it needed something that raftlab does not provide (limit environment)";
+        self.obstacle.as_deref().or(self.has_unsupported_run().then_some(LACK))
+    }
+
+    /// Returns whether a run has ended because of something that raftlab lacks.
+    pub(crate) fn has_unsupported_run(&self) -> bool {
+        self.symptoms.all().any(|symptom| symptom.finding.rule == UNSUPPORTED)
+    }
+
+    /// Returns whether runs have failed, but only because of something that raftlab lacks.
+    pub(crate) fn is_only_unsupported(&self) -> bool {
+        self.failed() > 0 && self.symptoms.groups().iter().all(|group| group.cause.rule == UNSUPPORTED)
     }
 
     /// Adds a run to everything except the symptoms.

@@ -12,6 +12,7 @@
 //! | `verdict` | the course's verdict on a run, and its outcome |
 //! | `outcome` | how a run can end |
 //! | `panics` | catches panics of an implementation |
+//! | `unsupported` | withdraws the verdict if raftlab has caused a panic |
 //! | `blocked` | describes tasks that are blocked or never yield |
 //! | `attempt` | plays one run of a campaign, with its trace and the check of determinism |
 //! | `determinism` | compares two plays of the same run |
@@ -39,4 +40,5 @@ pub(super) mod referee;
 pub(super) mod run_result;
 pub(super) mod suspects;
 pub(super) mod traces;
+mod unsupported;
 pub(super) mod verdict;

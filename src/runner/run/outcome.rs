@@ -12,6 +12,9 @@ pub const NOT_WRITTEN: &str = "not written yet";
 /// The name of the finding for a history whose check has reached its limit.
 pub(in crate::runner) const UNDECIDED: &str = "limit linearizability_search";
 
+/// The name of the finding for a server that has died after it needed something that raftlab lacks.
+pub(in crate::runner) const UNSUPPORTED: &str = "limit environment";
+
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Outcome {

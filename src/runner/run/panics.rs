@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Once;
 
-use crate::api::{Died, OutOfMemory};
+use crate::api::{Died, OutOfMemory, Unsupported};
 
 /// A caught panic.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -15,6 +15,8 @@ pub(in crate::runner) struct Panic {
     pub(in crate::runner) place: String,
     /// Whether a server in Go has reached its limit of memory.
     pub(super) is_out_of_memory: bool,
+    /// What a server in Go has needed in vain before it died.
+    pub(super) lacks: Option<String>,
 }
 
 impl Panic {
@@ -59,6 +61,7 @@ fn unknown() -> Panic {
         message: "a panic without a message".to_owned(),
         place: "an unknown place".to_owned(),
         is_out_of_memory: false,
+        lacks: None,
     }
 }
 
@@ -79,13 +82,15 @@ fn install_hook() {
 
 fn describe(info: &PanicHookInfo<'_>) -> Panic {
     let payload = info.payload();
-    if let Some(Died { message, place }) = payload.downcast_ref() {
-        return Panic { message: shortened(message), place: shortened(place), is_out_of_memory: false };
+    let unsupported = payload.downcast_ref::<Unsupported>();
+    let lacks = unsupported.map(|it| shortened(&it.lacks));
+    if let Some(Died { message, place }) = payload.downcast_ref().or(unsupported.map(|it| &it.died)) {
+        return Panic { message: shortened(message), place: shortened(place), is_out_of_memory: false, lacks };
     }
     let text = payload.downcast_ref::<&str>().copied().or_else(|| payload.downcast_ref::<String>().map(String::as_str));
     let message = shortened(text.unwrap_or("a panic whose message is no text"));
     let place = info.location().map_or_else(|| "an unknown place".to_owned(), crate::sim::shown_location);
-    Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>() }
+    Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>(), lacks }
 }
 
 /// Removes control characters and shortens a message. An implementation can panic with any text of any length.

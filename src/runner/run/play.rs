@@ -8,6 +8,7 @@ use super::conclusion::conclude;
 use super::config::RunConfig;
 use super::parts::RunParts;
 use super::run_result::Run;
+use super::unsupported::excuse;
 use super::{goroutines, panics};
 use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
 use crate::cluster::{Concurrency, Recorded, Wait};
@@ -136,7 +137,11 @@ fn perform(
     goroutines::begin(&sim.shared(), test, config.rules, streams.stream("stalls"));
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
-    let run = conclude(&parts, test, ended, pulse.as_deref());
+    let lacks = ended.as_ref().err().and_then(|panic| panic.lacks.clone());
+    let mut run = conclude(&parts, test, ended, pulse.as_deref());
+    if let Some(lacks) = lacks {
+        excuse(&mut run, lacks);
+    }
     let mut actions =
         if variation.records { goroutines::recorded(&sim.shared(), test, &parts.deployment.gids()) } else { vec![] };
     actions.extend(parts.deployment.first().recorded());
