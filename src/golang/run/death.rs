@@ -17,6 +17,15 @@ const EXIT: &str = "\nos.Exit: ";
 /// What the guest prints just before a panic whose reason is a declaration.
 const DECLARED: &str = "declared at: ";
 
+/// The guest's panic if no constructor of Raft has reported to it.
+const UNSEEN_RAFT: &str = "the service has started without a call of raft.Make";
+
+/// Returns what raftlab lacks, if the guest has ended the server because a hook has not been called.
+pub(super) fn missing_hook(died: &Died) -> Option<String> {
+    let is_unseen = died.message.strip_prefix(REASONS[0])?.starts_with(UNSEEN_RAFT);
+    is_unseen.then(|| "a way to watch a Raft that does not come from raft.Make while the service starts".to_owned())
+}
+
 /// Describes the end of a server whose output ended with `last_words`. `exit` is its exit code, or none if the
 /// WebAssembly engine stopped it for `reason`. `module` is the import path of the student's packages.
 pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str) -> Died {
@@ -221,6 +230,13 @@ created by 6.5840/raft1.Make in goroutine 1
         let stack = "goroutine 7 [running]:\nos.Exit(0x1)\n\tos/proc.go:78\n6.5840/raft.send()\n\t6.5840/raft/a.go:9\n";
         let died = died(&format!("one\nno such peer\n{EXIT}{stack}"), Some(1), "", "6.5840");
         assert_eq!((died.message.as_str(), died.place.as_str()), ("exit with code 1: no such peer", "raft/a.go:9"));
+    }
+
+    #[test]
+    fn unseen_raft_is_a_missing_hook() {
+        assert!(include_str!("../guest/raftlab/server/member.go").contains(UNSEEN_RAFT));
+        assert!(missing_hook(&died(&format!("panic: {UNSEEN_RAFT}\n"), Some(2), "", "x")).is_some());
+        assert_eq!(missing_hook(&died(PANIC, Some(2), "", "x")), None);
     }
 
     #[test]

@@ -8,6 +8,7 @@ use wasmtime::{Instance, InstancePre, ResourceLimiter, Store, Val};
 use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
+use super::system::tree::ENVIRONMENT;
 use crate::api::SnapshotFormat;
 use crate::cluster::LabKind;
 use crate::golang::Solution;
@@ -82,7 +83,12 @@ impl Program {
             code: Arc::new(Code { module: compiled.module.clone(), listing, ..Code::default() }),
             native: Native::new(module, measurement.is_some(), cache, usage)?,
             measurement,
-            environment: collector.map(str::to_owned).into_iter().chain(compiled.environment.clone()).collect(),
+            environment: collector
+                .into_iter()
+                .chain(ENVIRONMENT)
+                .map(str::to_owned)
+                .chain(compiled.environment.clone())
+                .collect(),
         })
     }
 

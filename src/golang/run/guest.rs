@@ -16,6 +16,8 @@ use super::frame::{self, Deed, Frame, Kind};
 use super::output::Output;
 use super::questions::Questions;
 use super::shared::Shared;
+use super::system::files::Files;
+use super::system::refusals::Refusals;
 use super::thread_cell::ThreadCell;
 use crate::api::ServerState;
 use crate::base::{Index, Instant, Random};
@@ -85,6 +87,8 @@ pub(in crate::golang) struct Mailbox {
     overshoot: Random,
     /// The server's unfinished line, and the end of its output.
     pub(super) output: Output,
+    pub(super) files: Files,
+    pub(super) refusals: Refusals,
     /// The exit code, if the program has exited.
     pub(super) exit: Option<i32>,
 }
@@ -123,6 +127,8 @@ impl Mailbox {
             entropy: Random::new(seeds[0]),
             overshoot: Random::new(seeds[1]),
             output: Output::default(),
+            files: Files::new(date),
+            refusals: Refusals::default(),
             exit: None,
         }
     }

@@ -14,7 +14,7 @@ use std::time::Duration;
 use wasmtime::{FrameInfo, Trap, WasmBacktrace};
 
 use super::clock::PROCESSORS;
-use super::death::{died, endless};
+use super::death::{died, endless, missing_hook};
 use super::engine::Program;
 use super::frame::{Deed, Frame};
 use super::guest::{Guest, Mailbox, Wait};
@@ -22,7 +22,7 @@ use super::output::topic;
 use super::remote::Calls;
 use super::reporter::Reporter;
 use super::shared::Shared;
-use crate::api::{Environment, OutOfMemory};
+use crate::api::{Environment, OutOfMemory, Unsupported};
 use crate::base::Instant;
 use crate::cluster::Concurrency;
 use crate::golang::inspect::Whereabouts;
@@ -294,7 +294,13 @@ impl Instance {
                 let reason =
                     end.err().map_or_else(|| "main has returned".to_owned(), |error| error.root_cause().to_string());
                 let last_words = self.program.code.with_own_paths(&mailbox.output.last_words());
-                died(&last_words, mailbox.exit, &reason, &self.program.name)
+                let died = died(&last_words, mailbox.exit, &reason, &self.program.name);
+                let refused = mailbox.refusals.behind(&died.message, mailbox.clock.time, &mailbox.files.tree);
+                if let Some(lacks) = missing_hook(&died).or(refused) {
+                    drop(mailbox);
+                    std::panic::panic_any(Unsupported { died, lacks });
+                }
+                died
             }
         };
         drop(mailbox);

@@ -5,7 +5,8 @@
 //! | Native code, and the loaded programs | `native`, `engine`, `programs` |
 //! | One instance of a program | `instance`, with `output`, `reporter` and `death` |
 //! | What it shares with raftlab | `guest`, with `frame`, `clock`, `questions`, `shared` and `thread_cell` |
-//! | Functions that it calls | `wasi` and `door` |
+//! | Functions that it calls | `wasi`, `wasi_files` and `door` |
+//! | Its files, and what it was refused | `system` |
 //! | Its messages | `messages`, with `names` and `words` |
 //! | What raftlab reads from its memory, and the run that shows how | `observed`; `calibration` |
 //! | One life of a server, and the tester's calls to it | `server`, `remote` |
@@ -31,6 +32,8 @@ mod remote;
 mod reporter;
 mod server;
 mod shared;
+mod system;
 mod thread_cell;
 mod wasi;
+mod wasi_files;
 mod words;

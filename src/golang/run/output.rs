@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 
+use super::system::tree::Id;
+
 /// Maximum length of a line in bytes. Longer lines are cut.
 const LINE_MAX: usize = 10_000;
 
@@ -11,16 +13,19 @@ const KEPT: usize = 64 << 10;
 /// Everything that a server prints to standard output, standard error and files.
 #[derive(Debug, Default)]
 pub(super) struct Output {
+    /// The unfinished line, and the file to which it belongs.
     line: Vec<u8>,
+    file: Id,
     last: VecDeque<u8>,
 }
 
 impl Output {
     /// Adds printed bytes, and returns the lines that are now complete.
-    pub(super) fn write(&mut self, bytes: &[u8]) -> Vec<String> {
+    pub(super) fn write(&mut self, file: Id, bytes: &[u8]) -> Vec<String> {
+        let mut lines = if file == self.file { Vec::new() } else { self.end_line(self.file) };
+        self.file = file;
         self.last.extend(&bytes[bytes.len().saturating_sub(KEPT)..]);
         self.last.drain(..self.last.len().saturating_sub(KEPT));
-        let mut lines = Vec::new();
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
             self.line.extend(part);
             if part.ends_with(b"\n") || self.line.len() > LINE_MAX {
@@ -29,6 +34,11 @@ impl Output {
             }
         }
         lines
+    }
+
+    /// Completes and returns the unfinished line of a file.
+    pub(super) fn end_line(&mut self, file: Id) -> Vec<String> {
+        if file == self.file && !self.line.is_empty() { self.write(file, b"\n") } else { Vec::new() }
     }
 
     /// Returns the end of the output.
@@ -61,11 +71,12 @@ mod tests {
     #[test]
     fn only_complete_lines_are_returned() {
         let mut output = Output::default();
-        assert_eq!(output.write(b"one"), [""; 0]);
-        assert_eq!(output.write(b" line\r\nand\n\xff"), ["one line", "and"]);
+        assert_eq!(output.write(1, b"one"), [""; 0]);
+        assert_eq!(output.write(1, b" line\r\nand\n\xff"), ["one line", "and"]);
         assert_eq!(output.last_words(), "one line\r\nand\n\u{fffd}");
-        assert_eq!(output.write(&[b'x'; 3 * KEPT]).len(), 1);
+        assert_eq!(output.write(1, &[b'x'; 3 * KEPT]).len(), 1);
         assert_eq!(output.last_words().len(), KEPT);
+        assert_eq!([output.write(1, b"a"), output.write(2, b"b"), output.end_line(2)].concat(), ["a", "b"]);
     }
 
     #[test]

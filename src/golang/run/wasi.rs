@@ -1,7 +1,4 @@
-//! The operating system that Go sees: WASI's functions for time, randomness, output and waiting.
-//!
-//! There is one folder, and it is empty. Everything that a server writes to a file there appears in the trace, as if
-//! the server had printed it. All other operations fail.
+//! The operating system that Go sees: WASI's functions for time, randomness and waiting. `wasi_files` has those for files.
 
 use std::future::poll_fn;
 use std::task::Poll;
@@ -9,26 +6,14 @@ use std::task::Poll;
 use wasmtime::{Error, ExternType, Linker, Module, Result, Val};
 
 use super::clock::FUEL;
-use super::frame::Deed;
 use super::guest::{Call, Guest, memory, open};
-use crate::golang::memory::{long, slice, word, write};
+use super::system::errno::Errno;
+use super::system::refusals::Refusal;
+use super::wasi_files::{self, SUCCESS, WASI};
+use crate::golang::memory::{long, slice, text, write};
 
-const WASI: &str = "wasi_snapshot_preview1";
-
-/// WASI's error codes.
-const SUCCESS: i32 = 0;
-const BAD_FILE: i32 = 8;
-
-const NO_SUCH_FILE: i32 = 44;
-
-/// File descriptor of the folder. Go expects the first folder at this number.
-const FOLDER: u32 = 3;
-
-/// File descriptor that becomes readable when raftlab has a frame for the server.
-const RAFTLAB: u32 = 4;
-
-/// File descriptor of all files that the server creates.
-const WRITTEN: u32 = 5;
+/// Maximum length of the name of something that a program lacks, in bytes.
+const FEATURE_MAX: u32 = 100;
 
 const ARGUMENTS: [&str; 1] = ["raft"];
 
@@ -38,8 +23,6 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     linker.func_wrap(WASI, "random_get", random_get)?;
     linker.func_wrap(WASI, "sched_yield", |_: Call<'_>| SUCCESS)?;
     linker.func_wrap(WASI, "proc_exit", proc_exit)?;
-    linker.func_wrap(WASI, "fd_write", fd_write)?;
-    linker.func_wrap(WASI, "fd_fdstat_get", fd_fdstat_get)?;
     linker.func_wrap(WASI, "args_sizes_get", |call: Call<'_>, count: u32, size: u32| {
         sizes(call, &ARGUMENTS, count, size)
     })?;
@@ -52,69 +35,36 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
         let environment = call.data().environment.clone();
         texts(call, &environment, list, text)
     })?;
-    define_files(linker)?;
+    wasi_files::define(linker)?;
+    // `guest/_goroot/syscall` adds these two. The dates of instances differ by less than the modulus.
+    linker.func_wrap("raftlab", "process", |call: Call<'_>| 1_000 + (call.data().open().date % 1_000_000) as u32)?;
+    linker.func_wrap("raftlab", "lacks", |mut call: Call<'_>, feature: u32, length: u32| {
+        let feature = text(open(&mut call)?.0, feature, length.min(FEATURE_MAX))?;
+        lacks(&call, feature)
+    })?;
     linker.func_wrap_async(WASI, "poll_oneoff", |call, (subscriptions, events, count, happened)| {
         Box::new(poll_oneoff(call, Subscriptions { first: subscriptions, count }, events, happened))
     })?;
     Ok(())
 }
 
-/// Makes all WASI functions that a module imports fail with [`BAD_FILE`]. Later, [`define`] replaces those that
-/// raftlab supports.
+/// Makes all WASI functions that a module imports fail. Later, [`define`] replaces those that raftlab supports.
 pub(super) fn refuse(linker: &mut Linker<Guest>, module: &Module) -> Result<()> {
     for import in module.imports().filter(|import| import.module() == WASI) {
         let ExternType::Func(kind) = import.ty() else { continue };
-        linker.func_new(WASI, import.name(), kind, |_, _, results| {
-            results.iter_mut().for_each(|result| *result = Val::I32(BAD_FILE));
-            Ok(())
+        let feature = format!("the system call {}", import.name());
+        linker.func_new(WASI, import.name(), kind, move |call, _, results| {
+            results.fill(Val::I32(Errno::NotImplemented as i32));
+            lacks(&call, feature.clone())
         })?;
     }
     Ok(())
 }
 
-/// Defines the functions that a program needs to write a log file.
-fn define_files(linker: &mut Linker<Guest>) -> Result<()> {
-    linker.func_wrap(WASI, "fd_prestat_get", |mut call: Call<'_>, file: u32, at: u32| -> Result<i32> {
-        if file != FOLDER {
-            return Ok(BAD_FILE);
-        }
-        // The type of the entry, which is a folder, and the length of its name.
-        write(open(&mut call)?.0, at, &[0, 0, 0, 0, 1, 0, 0, 0])?;
-        Ok(SUCCESS)
-    })?;
-    linker.func_wrap(WASI, "fd_prestat_dir_name", |mut call: Call<'_>, _file: u32, at: u32, _length: u32| {
-        write(open(&mut call)?.0, at, b"/").map(|()| SUCCESS)
-    })?;
-    linker.func_wrap(WASI, "path_open", path_open)?;
-    linker.func_wrap(WASI, "path_create_directory", |_: Call<'_>, _: u32, _: u32, _: u32| SUCCESS)?;
-    linker.func_wrap(WASI, "path_filestat_get", |_: Call<'_>, _: u32, _: u32, _: u32, _: u32, _: u32| NO_SUCH_FILE)?;
-    linker.func_wrap(WASI, "fd_filestat_get", |mut call: Call<'_>, _file: u32, at: u32| {
-        write(open(&mut call)?.0, at, &[0; 64]).map(|()| SUCCESS)
-    })?;
-    linker.func_wrap(WASI, "fd_close", |_: Call<'_>, _: u32| SUCCESS)?;
-    linker.func_wrap(WASI, "fd_sync", |_: Call<'_>, _: u32| SUCCESS)?;
+fn lacks(call: &Call<'_>, feature: String) -> Result<()> {
+    let mailbox = &mut *call.data().open();
+    mailbox.refusals.add(Refusal::Feature(feature), mailbox.clock.now(call.get_fuel()?));
     Ok(())
-}
-
-#[expect(clippy::too_many_arguments, reason = "WASI says so")]
-fn path_open(
-    mut call: Call<'_>,
-    _folder: u32,
-    _lookup: u32,
-    _path: u32,
-    _length: u32,
-    flags: u32,
-    _rights: u64,
-    _inherited: u64,
-    _mode: u32,
-    opened: u32,
-) -> Result<i32> {
-    const CREATE: u32 = 1;
-    if flags & CREATE == 0 {
-        return Ok(NO_SUCH_FILE);
-    }
-    write(open(&mut call)?.0, opened, &WRITTEN.to_le_bytes())?;
-    Ok(SUCCESS)
 }
 
 fn clock_time_get(mut call: Call<'_>, clock: u32, _precision: u64, at: u32) -> Result<i32> {
@@ -139,43 +89,6 @@ fn random_get(mut call: Call<'_>, at: u32, length: u32) -> Result<i32> {
 fn proc_exit(call: Call<'_>, code: i32) -> Result<()> {
     call.data().open().exit = Some(code);
     Err(Error::msg("the program has ended"))
-}
-
-fn fd_write(mut call: Call<'_>, file: u32, parts: u32, count: u32, written: u32) -> Result<i32> {
-    if ![1, 2, WRITTEN].contains(&file) {
-        return Ok(BAD_FILE);
-    }
-    let (memory, guest) = open(&mut call)?;
-    let mut mailbox = guest.open();
-    let mut total = 0;
-    for part in 0..count {
-        let (address, length) = (word(memory, parts + part * 8)?, word(memory, parts + part * 8 + 4)?);
-        let lines = mailbox.output.write(slice(memory, address, length)?);
-        mailbox.deeds.extend(lines.into_iter().map(Deed::Printed));
-        total += length;
-    }
-    write(memory, written, &total.to_le_bytes())?;
-    Ok(SUCCESS)
-}
-
-fn fd_fdstat_get(mut call: Call<'_>, file: u32, at: u32) -> Result<i32> {
-    const CHARACTER_DEVICE: u8 = 2;
-    const DIRECTORY: u8 = 3;
-    const REGULAR_FILE: u8 = 4;
-    const STREAM_SOCKET: u8 = 6;
-    const NON_BLOCKING: u8 = 4;
-    let (kind, flags) = match file {
-        0..=2 => (CHARACTER_DEVICE, 0),
-        FOLDER => (DIRECTORY, 0),
-        RAFTLAB => (STREAM_SOCKET, NON_BLOCKING),
-        WRITTEN => (REGULAR_FILE, 0),
-        _ => return Ok(BAD_FILE),
-    };
-    // The file type, the flags, and all access rights.
-    let mut status = [0xff; 24];
-    status[..8].copy_from_slice(&[kind, 0, flags, 0, 0, 0, 0, 0]);
-    write(open(&mut call)?.0, at, &status)?;
-    Ok(SUCCESS)
 }
 
 fn sizes(mut call: Call<'_>, texts: &[impl AsRef<str>], count: u32, size: u32) -> Result<i32> {
