@@ -206,7 +206,7 @@ fn the_tester_of_2021_does_not_read_saved_snapshots() {
 fn solution_of_2025_may_use_the_testers_package() {
     let fields =
         "CommandValid, SnapshotValid bool\nCommand any\nSnapshot []byte\nCommandIndex, SnapshotTerm, SnapshotIndex int";
-    let uses = "tester.AnnotatePointColor(tester.Randstring(3), tester.Mine(), \"\", tester.COLOR_INFO)\npersister.Checkpoint()";
+    let uses = "tester.AnnotatePointColor(tester.Randstring(3), tester.Mine()+\"starts\", \"now\", tester.COLOR_INFO)\npersister.Checkpoint()";
     let solution = Solution::new()
         .with_file("raftapi/raftapi.go", &format!("package raftapi\n\ntype ApplyMsg struct {{\n{fields}\n}}\n"))
         .with_file(
@@ -221,6 +221,7 @@ fn solution_of_2025_may_use_the_testers_package() {
     solution.test("persist1 persist2 unreliable-churn snapshot-init").says(0, &["2025 edition", "course tests: 4/4"]);
     let trace = solution.run(&["replay", "persist2", "--seed", "1"]);
     assert_eq!(trace.text().matches("crash").count(), 25, "all five servers crash in each round");
+    assert!(trace.text().contains("] starts (now)"), "annotations are in the trace");
 }
 
 /// In the course, the tester's loop keeps the lock, so that ten commands need one announcement.

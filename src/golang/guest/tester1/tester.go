@@ -2,6 +2,7 @@
 package tester
 
 import (
+	"fmt"
 	"math/rand"
 	"time"
 )
@@ -28,33 +29,46 @@ const (
 	TAG_INFO      string = "$ Test Info"
 )
 
-// These functions add to that timeline. Raftlab does not draw it.
+// Annotate prints a line of the trace, which raftlab has instead of that timeline.
+func Annotate(tag, title, details string) {
+	if details != "" && details != title {
+		title += " (" + details + ")"
+	}
+	print("[" + tag + "] " + title + "\n")
+}
 
-func Annotate(tag, title, details string)                                         {}
-func AnnotateInfo(title, details string)                                          {}
-func AnnotateInfoInterval(start int64, title, details string)                     {}
-func AnnotatePointColor(tag, title, details, color string)                        {}
-func AnnotateInterval(tag string, start int64, title, details string)             {}
-func AnnotateIntervalColor(tag string, start int64, title, details, color string) {}
-func AnnotateContinuous(tag, title, details string)                               {}
-func AnnotateContinuousColor(tag, title, details, color string)                   {}
-func AnnotateContinuousEnd(tag string)                                            {}
-func AnnotateTest(title string, servers int)                                      {}
-func AnnotateCheckerBegin(details string)                                         {}
-func AnnotateCheckerEnd(title, details, color string)                             {}
-func AnnotateCheckerSuccess(title, details string)                                {}
-func AnnotateCheckerFailure(title, details string)                                {}
-func AnnotateCheckerNeutral(title, details string)                                {}
-func AnnotateCheckerFailureBeforeExit(title, details string)                      {}
-func AnnotateConnection(connected []bool)                                         {}
-func AnnotateTwoPartitions(one, other []int)                                      {}
-func AnnotateClearFailure()                                                       {}
-func AnnotateShutdown(servers []int)                                              {}
-func AnnotateShutdownAll()                                                        {}
-func AnnotateRestart(servers []int)                                               {}
-func AnnotateRestartAll()                                                         {}
-func PostAnnotatorInfoInterval(start int64, title, details string)                {}
-func SetAnnotationFinalized()                                                     {}
-func GetAnnotationFinalized() bool                                                { return false }
-func GetAnnotateTimestamp() int64                                                 { return time.Now().UnixNano() }
-func GetAnnotatorTimestamp() int64                                                { return time.Now().UnixNano() }
+// The trace has no colours, and an interval appears at its end.
+
+func AnnotateInfo(title, details string)                          { Annotate(TAG_INFO, title, details) }
+func AnnotateInfoInterval(_ int64, title, details string)         { AnnotateInfo(title, details) }
+func PostAnnotatorInfoInterval(_ int64, title, details string)    { AnnotateInfo(title, details) }
+func AnnotatePointColor(tag, title, details, _ string)            { Annotate(tag, title, details) }
+func AnnotateInterval(tag string, _ int64, title, details string) { Annotate(tag, title, details) }
+func AnnotateContinuous(tag, title, details string)               { Annotate(tag, title, details) }
+func AnnotateContinuousColor(tag, title, details, _ string)       { Annotate(tag, title, details) }
+func AnnotateContinuousEnd(tag string)                            { Annotate(tag, "ends", "") }
+
+func AnnotateIntervalColor(tag string, _ int64, title, details, _ string) {
+	Annotate(tag, title, details)
+}
+
+func AnnotateTest(title string, servers int)                 { AnnotateInfo(title, fmt.Sprint(servers, " servers")) }
+func AnnotateCheckerBegin(details string)                    { Annotate(TAG_CHECKER, "begins", details) }
+func AnnotateCheckerEnd(title, details, _ string)            { Annotate(TAG_CHECKER, title, details) }
+func AnnotateCheckerSuccess(title, details string)           { Annotate(TAG_CHECKER, title, details) }
+func AnnotateCheckerFailure(title, details string)           { Annotate(TAG_CHECKER, title, details) }
+func AnnotateCheckerNeutral(title, details string)           { Annotate(TAG_CHECKER, title, details) }
+func AnnotateCheckerFailureBeforeExit(title, details string) { Annotate(TAG_CHECKER, title, details) }
+
+func AnnotateConnection(servers []bool) { Annotate(TAG_PARTITION, "connected", fmt.Sprint(servers)) }
+func AnnotateTwoPartitions(a, b []int)  { Annotate(TAG_PARTITION, "partitions", fmt.Sprint(a, b)) }
+func AnnotateClearFailure()             { AnnotateContinuousEnd(TAG_PARTITION) }
+func AnnotateShutdown(servers []int)    { Annotate(TAG_PARTITION, "shutdown", fmt.Sprint(servers)) }
+func AnnotateShutdownAll()              { Annotate(TAG_PARTITION, "shutdown", "all") }
+func AnnotateRestart(servers []int)     { Annotate(TAG_PARTITION, "restart", fmt.Sprint(servers)) }
+func AnnotateRestartAll()               { Annotate(TAG_PARTITION, "restart", "all") }
+
+func SetAnnotationFinalized()      {}
+func GetAnnotationFinalized() bool { return false }
+func GetAnnotateTimestamp() int64  { return time.Now().UnixNano() }
+func GetAnnotatorTimestamp() int64 { return time.Now().UnixNano() }
