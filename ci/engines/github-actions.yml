@@ -55,7 +55,6 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           name: program
-          # Beside the packages of a solution in Go, a file `raftlab` would break the build.
           path: ${{ runner.temp }}
       # Exit code 1 means that the slice is complete, but a run has failed. The merge reports this.
       - run: |

@@ -119,6 +119,11 @@ impl Prepared {
         start(&self.build.solution, programs, self.build.part, compiled, &self.cache, usage, measured)
     }
 
+    /// Returns the libraries under test, each with its version or folder, once it is loaded.
+    pub(crate) fn origins(&self) -> &BTreeSet<String> {
+        &self.build.origins
+    }
+
     fn with_probes(&self, compiled: &Compiled) -> Result<(Vec<u8>, Measurement), Trouble> {
         let module = std::fs::read(&compiled.file).map_err(|error| Trouble::Cache(compiled.file.clone(), error))?;
         let assembly = self.build.assembly()?;

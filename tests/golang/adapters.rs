@@ -40,6 +40,7 @@ fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
     let tests = "3A 3B 3C/persist1 3C/figure8-unreliable 3D/snapshot-install-un-crash 3X/swarm-3 3X/figure8-steps";
     let ended = once(&etcd, &format!("{tests} --strict --verdict-only"));
     ended.says(0, &["18 runs passed", "4 rules could not check", "1000 ms counts as 250 ms"]);
+    ended.says(0, &["with the library go.etcd.io from ./_debian/go.etcd.io"]);
     assert!(!ended.stderr.contains("course tests"), "{}", ended.stderr);
 
     let etcd = etcd.with("adapter.go", "n.env.Store.Sync()", "defer n.env.Store.Sync()");

@@ -41,8 +41,44 @@ func (rf *Raft) spin() {
 
 ";
 
+/// The size of the cluster selects a habit, so that all of them need one compilation.
+const HABITS: &str = r#"
+	switch len(peers) {
+	case 1:
+		println(environment.Report(), "preempted:", environment.IsPreempted())
+	case 2:
+		if _, err := os.ReadFile("settings.json"); err != nil {
+			panic(err)
+		}
+	case 4:
+		if _, _, err := os.Pipe(); err != nil {
+			os.Exit(1)
+		}
+	}
+"#;
+
+/// Adds [`HABITS`], and a test for each. Also returns what the first one reports on this machine.
+fn with_habits(solution: Solution) -> (Solution, String) {
+    solution.0.shell("mkdir empty src/environment src/native").says(0, &[]);
+    solution.0.write("src/environment/environment.go", include_str!("environment.go"));
+    solution.0.write(
+        "src/native/main.go",
+        "package main\nimport \"6.5840/environment\"\nfunc main() { print(environment.Report()) }\n",
+    );
+    for servers in [1, 2, 4] {
+        let test = format!("[[test]]\nname = \"own\"\nservers = {servers}\nsteps = \"sleep 1 s\"\n");
+        solution.0.write(&format!("{servers}.toml"), &test);
+    }
+    let native = solution.0.shell("go -C src build -o ../native ./native && cd empty && ../native </dev/null");
+    native.says(0, &["ENOTEMPTY"]);
+    let solution = solution
+        .with("raft/raft.go", "\t\"math/rand\"", "\t\"math/rand\"\n\t\"os\"\n\t\"6.5840/environment\"")
+        .with("raft/raft.go", "\trf.restore()", &format!("{HABITS}\trf.restore()"));
+    (solution, native.stderr)
+}
+
 #[test]
-fn busy_waiting_passes_with_every_toolchain() {
+fn busy_waiting_and_files_work_with_every_toolchain() {
     let solution = Solution::new().with_services().with("raft/raft.go", RESTART, &format!("{SPINS}{RESTART}"));
     let solution = solution.with(
         "raft/raft.go",
@@ -52,15 +88,27 @@ fn busy_waiting_passes_with_every_toolchain() {
     let Some(roots) = std::env::var_os("TEST_GOROOTS") else {
         return common::skip("TEST_GOROOTS names no installations of Go");
     };
+    let (solution, native) = with_habits(solution);
     for root in std::env::split_paths(&roots) {
         let version = std::fs::read_to_string(root.join("VERSION")).expect("it is an installation");
         let version = version.lines().next().expect("it has one");
-        let mut test = process(
-            &solution.0,
-            &[&SHORT[..], &["figure8", "snapshot-init", "kv-snapshot-unreliable-recover"]].concat(),
-        );
-        test.env("PATH", root.join("bin")).env_remove("GOROOT");
-        common::run(test).says(0, &["4 runs passed", version]);
+        let run = |arguments: &[&str]| {
+            let mut raftlab = process(&solution.0, arguments);
+            raftlab.env("PATH", root.join("bin")).env_remove("GOROOT");
+            common::run(raftlab)
+        };
+        run(&[&SHORT[..], &["figure8", "snapshot-init", "kv-snapshot-unreliable-recover"]].concat())
+            .says(0, &["4 runs passed", version]);
+
+        let replay = run(&["replay", "1.toml", "--seed", "1"]);
+        replay.says(0, &[]);
+        let trace = replay.text();
+        for line in native.lines().chain(["no end of line", "end of a long log", "preempted: false"]) {
+            assert!(trace.contains(&format!("{line}\n")), "{version} lacks `{line}`:\n{trace}");
+        }
+        assert!(!trace.contains("discarded"), "{trace}");
+        run(&["test", "2.toml", "-n", "1"]).says(3, &["limit environment", "the file \"settings.json\"", "raft.go:"]);
+        run(&["replay", "4.toml", "--seed", "1"]).says(3, &["limit environment", "a pipe"]);
     }
 }
 
@@ -100,10 +148,19 @@ fn surroundings_do_not_change_a_run() {
             "export RAFTLAB_CACHE=$PWD/own && $PROGRAM {} 2>&- && truncate -s 99999 own/*/*.wasm",
             SHORT.join(" ")
         ),
-        "printf 'go 1.22\\nuse ./src\\n' > go.work",
+        "printf 'go 1.22\\nuse ./src\\n' > go.work && touch src/raftlab",
     ] {
         assert_eq!(digest(command), plain, "{command}");
     }
+}
+
+#[test]
+fn compiler_reads_a_response_file() {
+    let solution = Solution::new();
+    after(&solution, "printf 'echo\\nexpanded\\n' > arguments").says(0, &[]);
+    let compiler = "$(ls -t \"$(go env GOCACHE)/raftlab/$(go env GOVERSION)\"-*/compile | head -1)";
+    let command = format!("export XDG_CACHE_HOME='{}'; \"{compiler}\" @arguments", common::go_cache().display());
+    assert_eq!(solution.0.shell(&command).text(), "expanded\n");
 }
 
 #[test]
@@ -144,12 +201,14 @@ fn packages_without_files_for_wasi_are_built() {
         ("library/terminal_linux.go", "package library\nconst isTerminal = true\n"),
         ("library/terminal_js.go", "// +build js\n\npackage library\nconst isTerminal = false\n"),
         ("src/console/a.go", "package console\nvar _ = isDevice\n"),
-        ("src/console/device.go", "//go:build linux || js\n\npackage console\nconst isDevice = false\n"),
+        ("src/console/device.go", "//go:build unix\n\npackage console\nconst isDevice = false\n"),
     ] {
         solution.0.write(file, text);
     }
-    after(&solution, "export GOPROXY=off")
-        .says(0, &["have no code for WASI", "example.invalid/library", "1 run passed"]);
+    after(&solution, "export GOPROXY=off").says(
+        0,
+        &["have no code for WASI", "JavaScript: example.invalid/library", "Linux: 6.5840/console", "1 run passed"],
+    );
 }
 
 /// Go would add a `require` line for this library.
@@ -165,6 +224,11 @@ fn read_only_folder_with_a_library_stays_as_it_is() {
     after(&solution, "export GOPROXY=off").says(0, &[]);
     assert_eq!(files(), before);
     solution.0.shell("chmod -R u+w .").says(0, &[]);
+
+    // A workspace selects another copy. An error in it shows that without another program.
+    solution.0.write("go.work", "go 1.22\nuse ./src\nuse ./edited\n");
+    let edit = "cp -r library edited && echo 'var _ = inEditedCopy' >> edited/a.go";
+    after(&solution, &format!("{edit} && export GOPROXY=off")).says(2, &["undefined: inEditedCopy"]);
 }
 
 #[test]

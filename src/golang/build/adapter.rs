@@ -22,8 +22,9 @@ impl Sources {
                 .replace("guest/solution/adapter", &paths.import(&adapter))
                 .replace("guest/solution/tinykv/raft", &paths.import(&adapter))
                 .replace("guest/solution/tinykv/", &format!("{}/proto/pkg/", paths.import(root)))
+                .replace("\"guest/raftlab", &format!("\"{}", paths.import(&paths.guest())))
                 .replace("\"guest/", &format!("\"{}/", paths.import(root)));
-            all.overlay.put(root.join("raftlab").join(name), format!("//go:build go1.{OLDEST}\n\n{text}"));
+            all.overlay.put(paths.guest().join(name), format!("//go:build go1.{OLDEST}\n\n{text}"));
         }
         let mut open = vec![adapter.clone()];
         while let Some(folder) = open.pop() {
@@ -34,13 +35,13 @@ impl Sources {
                 let mut built = source.text.clone();
                 for import in &source.imports {
                     let replacement = match import.as_str() {
-                        IMPORT => IMPORT,
+                        IMPORT => "library",
                         // Go's own needs most of a run's time to encode messages.
-                        "encoding/gob" if folder == adapter => "raftlab/gob",
+                        "encoding/gob" if folder == adapter => "gob",
                         "github.com/golang/protobuf/proto"
                             if *paths.solution.interface == TINYKV && folder.ends_with("eraftpb") =>
                         {
-                            "raftlab/proto"
+                            "proto"
                         }
                         _ => {
                             match paths.target(import, &folder) {
@@ -51,7 +52,7 @@ impl Sources {
                             continue;
                         }
                     };
-                    let replacement = paths.import(&root.join(replacement));
+                    let replacement = paths.import(&paths.guest().join(replacement));
                     built = built.replacen(&format!("\"{import}\""), &format!("\"{replacement}\""), 1);
                 }
                 all.files.insert(paths.import(&file)[paths.module.len() + 1..].to_owned(), source.text);

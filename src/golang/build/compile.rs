@@ -6,13 +6,15 @@ use std::process::Command;
 
 use serde::{Deserialize, Serialize};
 
+use super::other_systems::{JAVASCRIPT, LINUX, System};
 use super::overlay::{Overlay, hash, write_once};
-use super::paths::Paths;
+use super::paths::{GUEST, Paths};
 use super::sealed::{is_sound, lock, seal};
 use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice, errors_of, output_of, with_language};
 use super::trouble::Trouble;
+use super::workspace::Workspace;
 use super::{compiler, guest, list, other_systems, runtime, vet};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
@@ -59,10 +61,13 @@ pub(in crate::golang) struct Build {
     /// The name and the folder of the module.
     module: String,
     module_folder: PathBuf,
+    workspace: Option<Workspace>,
     environment: Vec<String>,
     names: BTreeMap<String, String>,
     /// The libraries that count as the user's own code.
     own: Vec<String>,
+    /// Their modules, each with its version or folder, once it is compiled.
+    pub(in crate::golang) origins: BTreeSet<String>,
 }
 
 fn guest_traits(solution: &Solution) -> Vec<&'static str> {
@@ -101,16 +106,22 @@ impl Build {
         let folder = solution.build_folder(cache);
         let created = std::fs::create_dir_all(&folder).and_then(|()| dunce::canonicalize(&folder));
         let paths = Paths::of(solution, &go.root);
+        let folder = created.map_err(|error| Trouble::Cache(folder, error))?;
+        let workspace = Workspace::of(&paths.folder, go, &folder)?;
+        let mut sources = Sources::of(&paths, part, go, tell)?;
+        sources.provide_time_zones(&paths, !sources.libraries.is_empty() || workspace.is_some());
         Ok(Build {
             solution: solution.clone(),
             part,
             go: go.clone(),
-            folder: created.map_err(|error| Trouble::Cache(folder, error))?,
-            sources: Sources::of(&paths, part, go, tell)?,
+            folder,
+            sources,
+            workspace,
             module: paths.module,
             module_folder: paths.folder,
             environment,
             own: library.map(|library| library.own).unwrap_or_default(),
+            origins: BTreeSet::new(),
             names,
         })
     }
@@ -118,7 +129,7 @@ impl Build {
     /// Returns a hash of everything that decides the program. Returns none if Go will read further files.
     pub(in crate::golang) fn digest(&self) -> Option<String> {
         let embeds = self.sources.files.values().any(|text| text.contains("//go:embed"));
-        if embeds || !self.sources.libraries.is_empty() {
+        if embeds || self.workspace.is_some() || !self.sources.libraries.is_empty() {
             return None;
         }
         let language = self.solution.module().map(|module| module.language);
@@ -142,6 +153,15 @@ impl Build {
             let _ = std::fs::remove_file(&built);
         }
         self.run(&built, tell)?;
+        // In code that does not compile, a missing function is the student's error.
+        if self.part.has_raft() && !self.sources.unhooked.is_empty() {
+            return Err(Trouble::GoFailed(format!(
+                "raftlab cannot watch how the service uses Raft, because it does not find {} in {}: declare Make and the \
+                 methods of Raft in that package, or use `go test`",
+                self.sources.unhooked.join(" and "),
+                self.solution.package
+            )));
+        }
         seal(&built).map_err(unwritable)?;
         // The next build can replace Go's file while another process loads this one.
         let bytes = std::fs::read(&built).map_err(unwritable)?;
@@ -237,6 +257,9 @@ impl Build {
                 return Err(Settings::not_imported(&self.solution, path).into());
             }
         }
+        let adopted = imported.iter().filter(|package| self.sources.packages.contains(&package.import_path));
+        let libraries = adopted.filter_map(|package| package.module.as_ref()).filter(|module| !module.main);
+        self.origins = libraries.map(list::Module::origin).collect();
         Ok(())
     }
 
@@ -262,9 +285,18 @@ impl Build {
             let own = needed.as_ref().and_then(|module| std::fs::read(module.file.with_extension(extension)).ok());
             let own = own.map(|text| if extension == "mod" { with_language(&text, &language) } else { text });
             let copy = self.folder.join(self.part.name()).with_extension(extension);
-            write_once(&copy, &own.unwrap_or(default.into())).map_err(|error| Trouble::Cache(copy, error))?;
+            let mut text = own.unwrap_or(default.into());
+            if let Some(workspace) = self.workspace.as_ref().filter(|_| extension == "sum") {
+                text.push(b'\n');
+                text.extend(&workspace.sums);
+            }
+            write_once(&copy, &text).map_err(|error| Trouble::Cache(copy, error))?;
         }
-        Ok(())
+        self.workspace.as_ref().map_or(Ok(()), |workspace| workspace.apply(&self.module_file(), &self.go, &self.folder))
+    }
+
+    fn module_file(&self) -> PathBuf {
+        self.folder.join(self.part.name()).with_extension("mod")
     }
 
     fn assume_language(&self, tell: &mut dyn FnMut(String)) -> String {
@@ -280,9 +312,11 @@ impl Build {
 
     /// Returns a command of Go for the solution's module.
     fn in_module(&self, subcommand: &str) -> Command {
-        let has_vendor = self.solution.module().is_some_and(|module| module.file.with_file_name("vendor").is_dir());
+        // A workspace ignores the vendored libraries of its modules.
+        let has_vendor = self.workspace.is_none()
+            && self.solution.module().is_some_and(|module| module.file.with_file_name("vendor").is_dir());
         let mut command = self.go.command(&self.solution.root, &self.folder);
-        command.arg(subcommand).arg("-modfile").arg(self.folder.join(self.part.name()).with_extension("mod"));
+        command.arg(subcommand).arg("-modfile").arg(self.module_file());
         command.arg(if has_vendor && !self.sources.libraries.is_empty() { "-mod=vendor" } else { "-mod=mod" });
         command
     }
@@ -294,18 +328,25 @@ impl Build {
     /// Lets the student's packages report their accesses, and the libraries whose objects students share without a lock.
     fn instrument(&self, build: &mut Command, flags: &str) -> Result<(), Trouble> {
         build.arg(format!("-toolexec=\"{}\"", compiler::compiler(&self.go, || ())?.display()));
+        // Go raises the language of a module to that of its replacements, but not to that of its workspace.
+        let in_workspace = self.workspace.as_ref().and_then(|_| self.solution.module());
+        let language = in_workspace.as_ref().and_then(|module| pattern!(r"^\d+\.\d+").find(&module.language));
         for package in self.sources.packages.iter().map(String::as_str).chain(["container/list", "math/rand"]) {
+            let language = language.filter(|_| Path::new(package).starts_with(&self.module));
+            let flags =
+                language.map_or_else(|| flags.to_owned(), |language| format!("{flags} -lang=go{}", language.as_str()));
             // The revision keeps Go from reusing what another raftlab has compiled.
             build.arg(format!("-gcflags={package}=-race -dwarf=false -env=RAFTLAB={}{flags}", compiler::revision()));
         }
         Ok(())
     }
 
+    fn program_name(&self) -> &str {
+        if self.part == LabKind::Raft { self.solution.interface.program } else { self.part.name() }
+    }
+
     fn program(&self) -> String {
-        format!(
-            "./raftlab/cmd/{}",
-            if self.part == LabKind::Raft { self.solution.interface.program } else { self.part.name() }
-        )
+        format!("./{GUEST}/cmd/{}", self.program_name())
     }
 
     /// Runs `go build`, and returns its errors.
@@ -315,29 +356,54 @@ impl Build {
         errors_of(build.arg("-o").arg(out).arg(self.program()))
     }
 
-    /// Returns whether the build works if packages that do not know WASI use their files for JavaScript.
-    fn works_as_javascript(
+    /// Gives the `chosen` packages their files for another system, unless they know WASI. Returns those that have changed.
+    fn borrow_files(
+        &self,
+        system: &System,
+        overlay: &mut Overlay,
+        chosen: impl Fn(&str) -> bool,
+    ) -> Result<Vec<String>, Trouble> {
+        let mut list = |name: &str, processor: &str| -> Result<_, Trouble> {
+            let mut list = self.for_wasm(self.in_module("list"), overlay)?;
+            list::packages(list.env("GOOS", name).env("GOARCH", processor), [self.program().into()])
+        };
+        let (own, mut others) = (list("wasip1", "wasm")?, list(system.name, system.processor)?);
+        others.retain(|package| chosen(&package.import_path));
+        other_systems::adapt(&own, &others, overlay, &self.module_file())
+            .map_err(|error| Trouble::Cache(self.folder.clone(), error))
+    }
+
+    /// Returns whether a build with these `errors` works if packages use their files for other systems.
+    fn works_with_other_files(
         &self,
         out: &Path,
         mut overlay: Overlay,
+        errors: &str,
         tell: &mut dyn FnMut(String),
     ) -> Result<bool, Trouble> {
-        let mut list = |system: &str| -> Result<_, Trouble> {
-            let mut list = self.for_wasm(self.in_module("list"), &mut overlay)?;
-            list::packages(list.env("GOOS", system), [self.program().into()])
-        };
-        let (own, others) = (list("wasip1")?, list("js")?);
-        let module = self.folder.join(self.part.name()).with_extension("mod");
-        let changed = other_systems::adapt(&own, &others, &mut overlay, &module);
-        let changed = changed.map_err(|error| Trouble::Cache(self.folder.clone(), error))?;
-        let works = !changed.is_empty() && self.attempt(out, &mut overlay)?.is_none();
-        if works {
-            tell(format!(
-                "these packages have no code for WASI, so raftlab uses that for JavaScript: {}",
-                changed.join(", ")
-            ));
+        let for_javascript = self.borrow_files(&JAVASCRIPT, &mut overlay, |_| true)?;
+        let mut left =
+            if for_javascript.is_empty() { Some(errors.to_owned()) } else { self.attempt(out, &mut overlay)? };
+        let mut for_linux: Vec<String> = Vec::new();
+        // Go only reports the errors of a package once its imports compile.
+        while let Some(errors) = left {
+            let fails = |path: &str| errors.contains(path) && !for_linux.iter().any(|done| done == path);
+            let changed = self.borrow_files(&LINUX, &mut overlay, fails)?;
+            if changed.is_empty() {
+                return Ok(false);
+            }
+            for_linux.extend(changed);
+            left = self.attempt(out, &mut overlay)?;
         }
-        Ok(works)
+        for (System { title, .. }, changed) in [(JAVASCRIPT, for_javascript), (LINUX, for_linux)] {
+            if !changed.is_empty() {
+                tell(format!(
+                    "these packages have no code for WASI, so raftlab uses that for {title}: {}",
+                    changed.join(", ")
+                ));
+            }
+        }
+        Ok(true)
     }
 
     fn run(&self, out: &Path, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
@@ -346,7 +412,7 @@ impl Build {
         // That would make every typing error slower.
         let can_differ = !self.sources.libraries.is_empty()
             || self.sources.files.iter().any(|(name, text)| other_systems::names_systems(name, text));
-        if can_differ && self.works_as_javascript(out, overlay.clone(), tell)? {
+        if can_differ && self.works_with_other_files(out, overlay.clone(), &errors, tell)? {
             return Ok(());
         }
         let errors = overlay.readable(&errors, &self.solution.root);
@@ -369,7 +435,7 @@ impl Build {
                  `raftlab grade --download-libraries`",
             );
         }
-        let in_program = pattern!(r"(?m)^raftlab.cmd.\w+.main\.go:\d+:\d+");
+        let in_program = pattern!(r"(?m)^_raftlab.cmd.\w+.main\.go:\d+:\d+");
         if !in_program.is_match(&errors)
             && errors_of(self.in_module("build").args(self.solution.packages(self.part)))?.is_none()
         {
@@ -392,8 +458,8 @@ impl Build {
         let mut build = self.go.command(&self.folder, &self.folder);
         build.args(["build", "-o", "guest.wasm"]);
         // That module has no stand-in for TinyKV.
-        let program = if self.solution.has_adapter() { "./raftlab/cmd/library".to_owned() } else { self.program() };
-        errors_of(self.for_wasm(build, &mut overlay)?.arg(program))
+        let program = if self.solution.has_adapter() { "library" } else { self.program_name() };
+        errors_of(self.for_wasm(build, &mut overlay)?.arg(format!("./raftlab/cmd/{program}")))
     }
 }
 

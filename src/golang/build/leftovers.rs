@@ -46,7 +46,7 @@ fn of_raftlab(files: Vec<PathBuf>) -> Vec<PathBuf> {
     let hash = |file: &Path, suffix: &str| Some(file.file_name()?.to_str()?.strip_suffix(suffix)?.to_owned());
     let read = |file: &Path| String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).into_owned();
     let is_own =
-        |text: String| text.starts_with("!<arch>") && text.contains("wasip1 wasm") && text.contains("/raftlab/");
+        |text: String| text.starts_with("!<arch>") && text.contains("wasip1 wasm") && text.contains("/_raftlab/");
     let (packages, others): (Vec<_>, Vec<_>) =
         files.into_iter().partition(|file| hash(file, "-d").is_some() && is_own(read(file)));
     let hashes: Vec<String> = packages.iter().filter_map(|file| hash(file, "-d")).collect();
@@ -64,11 +64,11 @@ mod tests {
         let folder = cache.path().join("0a");
         fs::create_dir(&folder).expect("it is new");
         let files = [
-            ("0a11-d", "!<arch> go object wasip1 wasm 6.5840/raftlab/observe"),
+            ("0a11-d", "!<arch> go object wasip1 wasm 6.5840/_raftlab/observe"),
             ("0a22-a", "v1 0a22 0a11"),
             ("0a33-d", "!<arch> go object wasip1 wasm runtime/raftlab.go"),
             ("0a44-a", "v1 0a44 0a33"),
-            ("0a55-d", "!<arch> go object linux amd64 /raftlab/"),
+            ("0a55-d", "!<arch> go object linux amd64 /_raftlab/"),
         ];
         files.iter().for_each(|(name, text)| fs::write(folder.join(name), text).expect("it can be written"));
         let present = || files.map(|(name, _)| folder.join(name).exists());

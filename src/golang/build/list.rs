@@ -32,6 +32,19 @@ pub(super) struct Module {
     pub(super) dir: PathBuf,
     pub(super) go_mod: PathBuf,
     pub(super) go_version: String,
+    /// Empty for a folder.
+    version: String,
+    replace: Option<Box<Module>>,
+}
+
+impl Module {
+    /// Returns its name, and the version or the folder that a build uses.
+    pub(super) fn origin(&self) -> String {
+        match &self.replace {
+            Some(other) => format!("{} from {}", self.path, other.origin()),
+            None => format!("{} {}", self.path, self.version).trim_end().to_owned(),
+        }
+    }
 }
 
 /// Completes and runs a command `go list`. Returns some packages and all that they import, as far as Go finds them.

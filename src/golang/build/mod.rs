@@ -9,6 +9,7 @@
 //! | `compiler` | Go's compiler with `-race` |
 //! | `sources` | all files of a build, from `guest` and from the solution |
 //! | `paths` | import paths |
+//! | `workspace` | `go.work` |
 //! | `rewriter` | removes the course's tester, and adds calls to the student's code |
 //! | `overlay` | how Go gets the changed files |
 //! | `other_systems` | packages that have no files for WASI |
@@ -38,3 +39,4 @@ mod sources;
 pub(super) mod toolchain;
 pub(super) mod trouble;
 mod vet;
+mod workspace;

@@ -1,6 +1,7 @@
 //! Builds packages that have a file for each system that they know, but none for WASI, such as logrus before 1.9.4.
 //!
-//! Their files for WebAssembly in JavaScript usually do nothing, which is what raftlab needs.
+//! Their files for WebAssembly in JavaScript usually do nothing, which is what raftlab needs. Those for Linux are the second
+//! choice, because they may call the system.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -11,13 +12,27 @@ use super::list::Package;
 use super::overlay::{Overlay, hash, write_once};
 use crate::golang::find::source::pattern;
 
-/// Returns whether a file is only for some systems, one of which is JavaScript.
-pub(super) fn names_systems(name: &str, text: &str) -> bool {
-    name.ends_with("_js.go") || pattern!(r"(?m)^//\s*(go:|\+)build\b.*\bjs\b").is_match(text)
+/// A system whose files can stand in for those of WASI.
+pub(super) struct System {
+    pub(super) title: &'static str,
+    /// `GOOS` and `GOARCH`.
+    pub(super) name: &'static str,
+    pub(super) processor: &'static str,
 }
 
-/// Lets the packages for WASI have the files that they have for JavaScript. `module` is the build's `go.mod`. Returns the import
-/// paths of those that have changed.
+pub(super) const JAVASCRIPT: System = System { title: "JavaScript", name: "js", processor: "wasm" };
+
+/// Hardly any package has assembly code for this processor.
+pub(super) const LINUX: System = System { title: "Linux", name: "linux", processor: "mips64le" };
+
+/// Returns whether a file is only for some systems, among them one of these.
+pub(super) fn names_systems(name: &str, text: &str) -> bool {
+    pattern!(r"_(js|linux)\.go$").is_match(name)
+        || pattern!(r"(?m)^//\s*(go:|\+)build\b.*\b(js|linux|unix)\b").is_match(text)
+}
+
+/// Lets the packages for WASI have the files that they have for another system. `module` is the build's `go.mod`. Returns the
+/// import paths of those that have changed.
 pub(super) fn adapt(
     own: &[Package],
     others: &[Package],
@@ -36,8 +51,10 @@ pub(super) fn adapt(
             continue;
         }
         let mut folder = other.dir.clone();
-        // Go refuses overlays in its folder for libraries.
-        if let Some(library) = other.module.as_ref().filter(|module| !module.main && module.dir.is_dir()) {
+        // Go refuses overlays in its folder for libraries. An earlier call may have made the copy.
+        if let Some(library) = other.module.as_ref().filter(|module| !module.main && module.dir.is_dir())
+            && library.dir.parent() != module.parent()
+        {
             let copy =
                 module.with_file_name(format!("library-{:016x}", hash(library.dir.as_os_str().as_encoded_bytes())));
             copy_all(&library.dir, &copy)?;
@@ -51,7 +68,8 @@ pub(super) fn adapt(
         for name in other.go_files.iter().filter(|name| !own.go_files.contains(name)) {
             let text = overlay.read(&other.dir.join(name))?;
             let unconditional = pattern!(r"(?m)^//\s*(go:|\+)build\b.*$").replace_all(&text, "");
-            overlay.put(folder.join(name.replace("_js", "-js")), unconditional.into_owned());
+            overlay
+                .put(folder.join(name.replace("_js", "-js").replace("_linux", "-linux")), unconditional.into_owned());
         }
         changed.push(other.import_path.clone());
     }

@@ -13,6 +13,9 @@ const NAMELESS: &str = "6.824";
 /// The course's packages that raftlab replaces, wherever a solution imports them from.
 pub(super) const REPLACED: [&str; 4] = ["kvtest1", "labgob", "labrpc", "tester1"];
 
+/// The name of the folder `guest/raftlab` in the solution's module. Users keep the program `raftlab` beside their packages.
+pub(super) const GUEST: &str = "_raftlab";
+
 /// The import paths of a solution.
 pub(super) struct Paths<'a> {
     pub(super) solution: &'a Solution,
@@ -30,6 +33,11 @@ impl<'a> Paths<'a> {
             None => (solution.root.clone(), nameless(solution)),
         };
         Paths { solution, module, folder, library: goroot.join("src") }
+    }
+
+    /// Returns the folder of raftlab's own packages.
+    pub(super) fn guest(&self) -> PathBuf {
+        self.solution.root.join(GUEST)
     }
 
     /// Returns the folder of the package with the persister.
@@ -102,7 +110,7 @@ impl<'a> Paths<'a> {
     pub(super) fn of_student(&self, imports: &[String], folder: &Path) -> BTreeMap<String, Import> {
         self.replaced(imports, |import| match import {
             // Students register types in either package.
-            "encoding/gob" => Some(self.solution.root.join("raftlab/gob")),
+            "encoding/gob" => Some(self.guest().join("gob")),
             _ => self.target(import, folder),
         })
     }
@@ -111,6 +119,9 @@ impl<'a> Paths<'a> {
     pub(super) fn of_guest(&self, imports: &[String]) -> BTreeMap<String, Import> {
         let Solution { root, package, .. } = self.solution;
         self.replaced(imports, |import| {
+            if let Some(own) = import.strip_prefix("guest/raftlab/") {
+                return Some(self.guest().join(own));
+            }
             Some(match import.strip_prefix("guest/")? {
                 "tester1" => self.persister(),
                 "solution/raftapi" => self.since_2025("raftapi"),

@@ -22,6 +22,7 @@ pub(super) struct Request {
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Package {
     pub(super) name: String,
+    pub(super) path: String,
     pub(super) own: Vec<File>,
     pub(super) tester: Vec<File>,
     pub(super) added: Vec<File>,
@@ -57,6 +58,7 @@ pub(super) struct Hooks {
 pub(super) struct Response {
     pub(super) packages: Vec<Vec<Rewritten>>,
     pub(super) notes: Vec<String>,
+    pub(super) unhooked: Vec<String>,
 }
 
 #[derive(Deserialize)]

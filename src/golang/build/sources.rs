@@ -28,6 +28,8 @@ pub(super) struct Sources {
     /// The import paths of the student's packages, and the text of their files by their paths in the module.
     pub(super) packages: BTreeSet<String>,
     pub(super) files: BTreeMap<String, String>,
+    /// The functions of Raft that raftlab has to watch, but has not found.
+    pub(super) unhooked: Vec<String>,
 }
 
 impl Sources {
@@ -41,7 +43,6 @@ impl Sources {
         if paths.solution.has_adapter() {
             return Ok(Sources::of_adapter(paths));
         }
-        let root = &paths.solution.root;
         let mut all = Sources::default();
         let (mut folders, mut packages): (Vec<PathBuf>, Vec<Package>) = packages(paths, lab).into_iter().unzip();
         for file in folders.iter().flat_map(|folder| go_files(folder)) {
@@ -49,18 +50,27 @@ impl Sources {
         }
         // Only the imports of raftlab's own packages change, so they can all count as one.
         let added = guest::files("raftlab/").map(|(name, text)| guest_file(paths, name.to_owned(), text)).collect();
-        folders.push(root.join("raftlab"));
+        folders.push(paths.guest());
         packages.push(Package { added, ..Package::default() });
 
-        let observe = paths.import(&root.join("raftlab/observe"));
+        let observe = paths.import(&paths.guest().join("observe"));
         let response = rewrite(&Request { observe, tester_only: TESTER_ONLY, packages }, go)?;
         response.notes.into_iter().for_each(tell);
+        all.unhooked = response.unhooked;
         for (folder, files) in folders.iter().zip(response.packages) {
             for file in files {
                 all.add(paths, folder, file);
             }
         }
         Ok(all)
+    }
+
+    /// Adds Go's database of time zones to a program that may ask for one. It has 400 kB, so the others go without.
+    pub(super) fn provide_time_zones(&mut self, paths: &Paths<'_>, has_libraries: bool) {
+        if has_libraries || self.files.values().any(|text| text.contains("LoadLocation")) {
+            let import = "package host\n\nimport _ \"time/tzdata\"\n";
+            self.overlay.put(paths.guest().join("host").join("zones.go"), import.to_owned());
+        }
     }
 
     fn add(&mut self, paths: &Paths<'_>, folder: &Path, Rewritten { name, shown, built, is_added }: Rewritten) {
@@ -128,7 +138,8 @@ fn read(paths: &Paths<'_>, folder: &Path, is_tested: bool, imported: &mut Vec<Pa
     let replaced = REPLACED.iter().find(|name| folder.ends_with(name) && !is_own);
 
     let name_of = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let mut package = Package { name: name_of(folder).trim_end_matches('1').to_owned(), ..Package::default() };
+    let name = name_of(folder).trim_end_matches('1').to_owned();
+    let mut package = Package { name, path: paths.import(folder), ..Package::default() };
     for (path, source) in files {
         let is_students =
             if replaced.is_some() { path.ends_with(PERSISTER) } else { !tester::contains(&path, &source) };

@@ -57,6 +57,8 @@ pub(in crate::golang) struct Toolchain {
     pub(super) proxy: String,
     /// The values of [`OF_DOWNLOADS`].
     pub(super) downloads: Vec<String>,
+    /// The `go.work` that the user's commands use.
+    pub(super) workspace: Option<PathBuf>,
 }
 
 impl Toolchain {
@@ -69,6 +71,7 @@ impl Toolchain {
         let mut go = Command::new("go");
         go.args(["env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOPROXY", "GOCACHE"])
             .args(OF_DOWNLOADS)
+            .arg("GOWORK")
             // An unknown experiment in the user's settings would make even this command fail.
             .env("GOEXPERIMENT", ",")
             .current_dir(folder)
@@ -78,7 +81,7 @@ impl Toolchain {
             _ => Trouble::CannotStart(error),
         })?;
         let text = String::from_utf8_lossy(&output.stdout);
-        let (&[version, root, modules, proxy, cache, ref downloads @ ..], true) =
+        let (&[version, root, modules, proxy, cache, ref rest @ ..], true) =
             (&text.lines().collect::<Vec<_>>()[..], output.status.success())
         else {
             let (folder, errors) = (folder.display(), String::from_utf8_lossy(&output.stderr));
@@ -94,7 +97,8 @@ impl Toolchain {
                 cache: cache.into(),
                 modules: modules.into(),
                 proxy: proxy.to_owned(),
-                downloads: downloads.iter().map(|value| (*value).to_owned()).collect(),
+                downloads: rest.iter().take(OF_DOWNLOADS.len()).map(|value| (*value).to_owned()).collect(),
+                workspace: rest.get(OF_DOWNLOADS.len()).map(PathBuf::from).filter(|file| file.is_absolute()),
             }),
             Some((1, ..OLDEST)) => Err(Trouble::OldGo(version)),
             _ => Err(Trouble::GoFailed(format!("{version} is unknown to this raftlab: {}", advice()))),

@@ -98,6 +98,7 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         monitor.lower_case(Stack::at(memory, pointer, monitor.runtime), guest.code());
         Ok(())
     })?;
+    asks(linker, "may_pause", 0, |guest, stack| (!stack.is_in_library_for_tester(&guest.monitor().symbols)).into())?;
     asks(linker, "spawn", 2, |guest, stack| guest.monitor().spawn(stack.argument(0), stack.argument(1)).into())?;
     asks(linker, "stall", 1, |guest, stack| {
         if Operation::of(stack.argument(0)) == Operation::Go {

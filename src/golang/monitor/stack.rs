@@ -118,6 +118,13 @@ impl<'a> Stack<'a> {
         matches!(self.client(symbols), Some((Owner::Tester, _)))
     }
 
+    /// Returns whether a library such as `reflect` works for the tester. The tester's data have no locks, so no other goroutine
+    /// may run then.
+    pub(super) fn is_in_library_for_tester(self, symbols: &Symbols) -> bool {
+        let caller = self.frames(symbols).find(|(owner, _)| !matches!(owner, Owner::Runtime | Owner::Primitive));
+        matches!(caller, Some((Owner::Library, _))) && self.is_of_tester(symbols)
+    }
+
     /// Returns the student's innermost line.
     pub(super) fn line(self, symbols: &Symbols) -> Option<LineId> {
         self.frames(symbols).find(|(owner, _)| *owner == Owner::Student).map(|(_, line)| line)

@@ -53,8 +53,8 @@ impl Wanted {
         let others: &[&str] = match self {
             Wanted::Everything => &[],
             Wanted::Rust => &["target", ".git", "tests", "benches", "examples"],
-            // The build adds a folder `raftlab` with the functions of the harness. Nothing else can be in it.
-            Wanted::Go => &[".git", "__MACOSX", "raftlab", "raftlab-grades"],
+            // The build adds a folder `_raftlab` with the functions of the harness. Nothing else can be in it.
+            Wanted::Go => &[".git", "__MACOSX", "_raftlab", "raftlab", "raftlab-grades"],
         };
         !others.iter().any(|other| *other == name)
     }

@@ -203,6 +203,7 @@ pub(in crate::grade) fn compile_go(
         ("GOPROXY", "off"),
         ("GOSUMDB", "off"),
         ("GOENV", "off"),
+        ("GOWORK", "off"),
         ("GOTELEMETRY", "off"),
     ]);
     // Go compiles several packages at the same time, and each process can use as much memory as the limit allows.
@@ -276,7 +277,7 @@ mod tests {
         for text in [
             "//go:wasmimport raftlab apply",
             "//go:linkname a b",
-            "import \"6.5840/raftlab/observe\"",
+            "import \"6.5840/_raftlab/observe\"",
             "raftlabObserve.Saved(true)",
             "import \"6.5840/r\\x61ftl\\141b/host\"",
             "import `6.5840/raft\rlab/host`",
@@ -289,7 +290,7 @@ mod tests {
 
     #[test]
     fn files_in_packages_of_the_harness_are_ignored() {
-        let folder = folder(&[("raft/raft.go", ""), ("raftlab/server/more.go", ""), ("raftlab/host/go.mod", "")]);
+        let folder = folder(&[("raft/raft.go", ""), ("_raftlab/server/more.go", ""), ("_raftlab/host/go.mod", "")]);
         let sources = read(&folder, UnsafeCode::Report).expect("the rest is sound");
         assert_eq!(sources.files.into_keys().collect::<Vec<_>>(), [Path::new("raft/raft.go")]);
     }

@@ -89,6 +89,9 @@ impl Builds {
             self.above_progress(|| output::say(&part.title));
         }
         let Loaded { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
+        for origin in prepared.origins() {
+            self.above_progress(|| output::say(&format!("with the library {origin}")));
+        }
         self.programs.learn_names(target, &names);
         if !missing.is_empty() {
             let advice = "rules that need these do not watch, and `raftlab doctor` says why";

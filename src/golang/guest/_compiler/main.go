@@ -9,15 +9,21 @@ import (
 	"cmd/compile/internal/gc"
 	"cmd/compile/internal/rewriter"
 	"cmd/compile/internal/wasm"
+	"cmd/internal/objabi"
 	"log"
 	"os"
 	"os/exec"
 	"runtime/debug"
 	"slices"
+	"strings"
 )
 
 func main() {
 	log.SetFlags(0)
+	// Go passes a long command in a response file, whose format depends on its version. This call expands it in os.Args.
+	if strings.HasPrefix(os.Args[1], "@") {
+		objabi.Flagparse(nil)
+	}
 	os.Args = os.Args[1:]
 	if os.Args[0] == "-rewrite" {
 		// It ends soon, so it only collects garbage if the input is huge.

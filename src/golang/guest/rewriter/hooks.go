@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"go/types"
 	"slices"
-	"strings"
 )
 
 // observe is the name of that package in the student's files. build/guest.rs forbids it in graded code.
@@ -23,7 +21,7 @@ func (p *parsedPackage) hooks(file *parsedFile, importPath string, countsClerks 
 			if calls := p.saving(function) + p.callIn(function, countsClerks); calls != "" {
 				edits = append(append(edits, function.edits...), insert(function.Body.Lbrace+1, calls))
 			}
-			edits = append(edits, function.returns()...)
+			edits = append(edits, p.returns(function)...)
 		}
 	}
 	var loops []edit
@@ -78,27 +76,22 @@ func (p *parsedPackage) callIn(f *function, countsClerks bool) string {
 		return fmt.Sprintf("%s.ControllerClerk(%s);", observe, f.named(parameters)[0])
 	case !p.Hooks.IsBelowService:
 		return ""
-	case name == "Raft.Start" && parameters.NumFields() >= 1 && results.NumFields() >= 3:
+	case p.isRaftMethod(f, "Start") && parameters.NumFields() >= 1 && results.NumFields() >= 3:
+		p.hooked["Start"] = true
 		command, returned := f.named(parameters)[0], f.named(results)
 		return fmt.Sprintf("defer %s.Started(%s, &%s, &%s, &%s);", observe, command, returned[0], returned[1], returned[2])
-	case name == "Raft.Snapshot" && p.Hooks.HasSnapshots && parameters.NumFields() >= 2:
+	case p.isRaftMethod(f, "Snapshot") && p.Hooks.HasSnapshots && parameters.NumFields() >= 2:
 		given := f.named(parameters)
 		return fmt.Sprintf("%s.Snapshot(int(%s), %s);", observe, given[0], given[1])
-	case name == "Raft.CondInstallSnapshot" && p.Hooks.HasSnapshots && results.NumFields() >= 1:
+	case p.isRaftMethod(f, "CondInstallSnapshot") && p.Hooks.HasSnapshots && results.NumFields() >= 1:
 		return fmt.Sprintf("defer %s.Asked(&%s);", observe, f.named(results)[0])
 	}
 
-	// Services do not always call Make, so any function counts that turns an apply channel into a Raft.
-	channel := slices.IndexFunc(typesOf(parameters), func(kind ast.Expr) bool {
-		channel, isChannel := kind.(*ast.ChanType)
-		return isChannel && channel.Dir&ast.SEND != 0 && typeName(channel.Value) == "ApplyMsg"
-	})
-	made := slices.IndexFunc(typesOf(results), func(kind ast.Expr) bool {
-		return slices.Contains([]string{"*Raft", "raftapi.Raft"}, types.ExprString(kind))
-	})
-	if channel < 0 || made < 0 {
+	channel, made, isConstructor := p.constructs(f)
+	if !isConstructor {
 		return ""
 	}
+	p.hooked["Make"] = true
 	return fmt.Sprintf("defer %s.Make(%s, &%s)();", observe, f.named(parameters)[channel], f.named(results)[made])
 }
 
@@ -132,10 +125,10 @@ type function struct {
 }
 
 // returns marks where a handler of requests ends: before each return, and at its last brace.
-func (f *function) returns() []edit {
+func (p *parsedPackage) returns(f *function) []edit {
 	parameters := typesOf(f.Type.Params)
 	isHandler := f.Recv != nil && f.Name.IsExported() && f.Type.Results.NumFields() == 0 &&
-		len(parameters) == 2 && strings.Contains(types.ExprString(parameters[1]), "*")
+		len(parameters) == 2 && p.isPointer(parameters[1])
 	if !isHandler {
 		return nil
 	}

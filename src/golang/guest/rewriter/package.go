@@ -1,6 +1,7 @@
 package rewriter
 
 import (
+	"errors"
 	"go/ast"
 	"go/types"
 	"slices"
@@ -27,12 +28,37 @@ type parsedPackage struct {
 	own, tester, added []*parsedFile
 	// saved has the names of the persister's fields for the state and the snapshot, if the persister is here.
 	saved []string
-	scope *types.Scope
-	info  *types.Info
+	// others has all packages of the build by their import paths.
+	others map[string]*parsedPackage
+	// checked is nil before the first check, and incomplete during a check.
+	checked *types.Package
+	info    *types.Info
+	raft    types.Type
+	// hooked has "Make" and "Start" once they have got their calls.
+	hooked set
 }
 
-// check resolves the names in the package. It has no imports, so it ignores errors, and some names stay unknown.
+// Import gives the type checker another package of the solution.
+func (p *parsedPackage) Import(path string) (*types.Package, error) {
+	for _, file := range slices.Concat(p.own, p.added, p.tester) {
+		if target, isReplaced := file.Imports[path]; isReplaced {
+			path = target.Path
+			break
+		}
+	}
+	other := p.others[path]
+	if other != nil && other.checked == nil {
+		other.check()
+	}
+	if other == nil || !other.checked.Complete() {
+		return nil, errors.New("a library, or a cycle of imports")
+	}
+	return other.checked, nil
+}
+
+// check resolves the names in the package. It lacks all libraries, so it ignores errors, and some names stay unknown.
 func (p *parsedPackage) check() {
+	p.checked = types.NewPackage(p.Path, "")
 	p.info = &types.Info{
 		Defs:  map[*ast.Ident]types.Object{},
 		Uses:  map[*ast.Ident]types.Object{},
@@ -55,9 +81,8 @@ func (p *parsedPackage) check() {
 			name = own
 		}
 	}
-	checked := types.NewPackage(p.Name, name)
-	p.scope = checked.Scope()
-	_ = types.NewChecker(&types.Config{Error: func(error) {}}, positions, checked, p.info).Files(trees)
+	p.checked.SetName(name)
+	_ = types.NewChecker(&types.Config{Importer: p, Error: func(error) {}}, positions, p.checked, p.info).Files(trees)
 }
 
 // mayBeGlobal returns whether a name can refer to a declaration at the top of a file, or to an import.
@@ -68,7 +93,7 @@ func (p *parsedPackage) mayBeGlobal(name *ast.Ident) bool {
 		return !isDefinition
 	}
 	_, isImport := object.(*types.PkgName)
-	return isImport || object.Parent() == p.scope || object.Parent() == types.Universe
+	return isImport || object.Parent() == types.Universe || object.Pkg() != nil && object.Parent() == object.Pkg().Scope()
 }
 
 // mentions returns the global names in some code. For a selector a.b, it also has ".b", and for a global a, "a." and "a.b".

@@ -24,8 +24,9 @@ func (p *parsedPackage) providePersister() (notes []string) {
 			notes = append(notes, "the course's hand-in check replaces "+persisterFile+"; move these to another file: "+strings.Join(others, ", "))
 		}
 	}
+	p.check()
 	for _, file := range p.own {
-		if p.saved = savedFields(file); p.saved != nil {
+		if p.saved = p.savedFields(file); p.saved != nil {
 			return notes
 		}
 	}
@@ -33,20 +34,21 @@ func (p *parsedPackage) providePersister() (notes []string) {
 	if place >= 0 && slices.Contains(declared(p.own[place]), "Persister") {
 		p.own = slices.Delete(p.own, place, place+1)
 		notes = append(notes, "raftlab replaces "+persisterFile+", because its Persister does not keep the data in two byte slices")
+		p.check()
 	}
 	// The student can have some of its methods in other files.
-	p.check()
 	taken := setOf(declared(p.own...))
 	added := p.reduced(ours, func(declaration ast.Decl) bool { return !taken[namesOf(declaration)[0]] }, nil)
 	if len(p.own) > 0 {
 		added = added.with([]edit{{added.tree.Name.Pos(), added.tree.Name.End(), p.own[0].tree.Name.Name}})
 	}
-	p.own, p.saved = append(p.own, added), savedFields(ours)
+	p.own, p.saved = append(p.own, added), []string{"raftstate", "snapshot"}
+	p.check()
 	return notes
 }
 
 // savedFields returns the first two byte slices in the struct Persister, or nil if the file has no such struct.
-func savedFields(file *parsedFile) []string {
+func (p *parsedPackage) savedFields(file *parsedFile) []string {
 	var names []string
 	ast.Inspect(file.tree, func(node ast.Node) bool {
 		spec, isType := node.(*ast.TypeSpec)
@@ -56,7 +58,7 @@ func savedFields(file *parsedFile) []string {
 		if body, isStruct := spec.Type.(*ast.StructType); isStruct {
 			for _, field := range body.Fields.List {
 				for _, name := range field.Names {
-					if types.ExprString(field.Type) == "[]byte" {
+					if types.Identical(p.typeOf(field.Type), types.NewSlice(types.Typ[types.Byte])) {
 						names = append(names, name.Name)
 					}
 				}
@@ -106,11 +108,8 @@ func (p *parsedPackage) writtenFields(body *ast.BlockStmt) set {
 }
 
 func isPersister(kind types.Type) bool {
-	if pointer, isPointer := kind.(*types.Pointer); isPointer {
-		kind = pointer.Elem()
-	}
-	named, isNamed := kind.(*types.Named)
-	return isNamed && named.Obj().Name() == "Persister"
+	declaration := declarationOf(kind)
+	return declaration != nil && declaration.Name() == "Persister"
 }
 
 // creates returns whether an expression looks like MakePersister(), new(T), T{} or &T{}.

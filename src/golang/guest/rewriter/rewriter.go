@@ -22,8 +22,8 @@ type Request struct {
 
 // Package has the files of one folder.
 type Package struct {
-	// Name is what other packages call it.
-	Name string
+	// Name is what other packages call it, and Path how they import it.
+	Name, Path string
 	// Own are the student's files, Tester the course's, and Added raftlab's.
 	Own, Tester, Added []File
 	// Persister is raftlab's persister. Only the package that must have one gets it.
@@ -55,6 +55,8 @@ type Response struct {
 	Packages [][]Result
 	// Notes are for the user.
 	Notes []string
+	// Unhooked are the functions of a Raft below a service that need a call, but were not found.
+	Unhooked []string
 }
 
 // Result is the output for one file.
@@ -76,22 +78,31 @@ func Serve(in io.Reader, out io.Writer) error {
 }
 
 func rewrite(request Request) Response {
-	response := Response{Notes: []string{}}
+	response := Response{Notes: []string{}, Unhooked: []string{}}
 	testerOnly := regexp.MustCompile(request.TesterOnly)
 
-	// What remains of the tester depends on the student's code in all packages.
 	var packages []*parsedPackage
-	everywhere := set{}
+	byPath := map[string]*parsedPackage{}
 	for _, input := range request.Packages {
-		pkg := &parsedPackage{Package: input, own: parseAll(input.Own), tester: parseAll(input.Tester), added: parseAll(input.Added)}
-		if input.Persister != nil {
+		pkg := &parsedPackage{Package: input, others: byPath, hooked: set{}}
+		pkg.own, pkg.tester, pkg.added = parseAll(input.Own), parseAll(input.Tester), parseAll(input.Added)
+		packages, byPath[input.Path] = append(packages, pkg), pkg
+	}
+	for _, pkg := range packages {
+		if pkg.Persister != nil {
 			response.Notes = append(response.Notes, pkg.providePersister()...)
 		}
-		pkg.check()
+	}
+
+	// What remains of the tester depends on the student's code in all packages.
+	everywhere := set{}
+	for _, pkg := range packages {
+		if pkg.checked == nil {
+			pkg.check()
+		}
 		for _, file := range pkg.own {
 			everywhere.add(pkg.mentions(file.tree))
 		}
-		packages = append(packages, pkg)
 	}
 
 	for _, pkg := range packages {
@@ -100,6 +111,7 @@ func rewrite(request Request) Response {
 			pkg.own, pkg.tester = append(pkg.own, remains...), nil
 			pkg.check()
 		}
+		pkg.raft = pkg.findRaft()
 		results := []Result{}
 		for _, file := range pkg.own {
 			edits := file.importEdits()
@@ -112,6 +124,11 @@ func rewrite(request Request) Response {
 			results = append(results, Result{Name: file.Name, Built: file.edited(file.importEdits()), IsAdded: true})
 		}
 		response.Packages = append(response.Packages, results)
+		for _, name := range []string{"Make", "Start"} {
+			if pkg.Hooks != nil && pkg.Hooks.IsBelowService && !pkg.hooked[name] {
+				response.Unhooked = append(response.Unhooked, name)
+			}
+		}
 	}
 	return response
 }

@@ -18,7 +18,8 @@ func files(text string) []File { return []File{{Name: "raft.go", Text: "package 
 // hooked returns code with its hooks, without spaces.
 func hooked(code string) string {
 	hooks := &Hooks{IsBelowService: true, HasSnapshots: true, IsController: true}
-	response := rewritten(Package{Own: files(code), Persister: &File{Name: "p.go", Text: persister}, Hooks: hooks})
+	own := append(files(code), files("type ApplyMsg struct{}\ntype Raft struct{}\nfunc (*Raft) Start()")...)
+	response := rewritten(Package{Own: own, Persister: &File{Name: "p.go", Text: persister}, Hooks: hooks})
 	_, text, _ := strings.Cut(response.Packages[0][0].Built, "\n")
 	text = strings.NewReplacer(observe, "o", " ", "").Replace(text)
 	return regexp.MustCompile(`raftlab\d+`).ReplaceAllString(text, "N")
@@ -63,6 +64,30 @@ func TestOnlyTheRightPlacesGetCalls(t *testing.T) {
 		got := regexp.MustCompile(`o\.([A-Z]\w+\(\w*\))`).FindStringSubmatch(hooked(code))
 		if (got == nil) != (want == "") || got != nil && got[1] != want {
 			t.Errorf("%q gets %q", code, got)
+		}
+	}
+}
+
+func TestRaftIsFoundByItsTypes(t *testing.T) {
+	const start = " Start(any) (int, int, bool)"
+	const raft = "type Raft struct{ sync.Mutex }\nfunc (*Raft)" + start + " {}\n"
+	api := Package{Path: "lab/raftapi", Own: []File{{Text: "package raftapi\ntype ApplyMsg struct{}\n" +
+		"type Raft interface{" + start + "}\ntype Core struct{}\nfunc (*Core)" + start + " {}"}}}
+	for _, example := range []struct{ code, unhooked string }{
+		{raft + "func New(chan api.ApplyMsg) api.Raft {}", ""},
+		{raft + "type (Out = chan api.ApplyMsg; Peer = *Raft)\nfunc New(Out) Peer {}", ""},
+		{raft + "type (M = api.ApplyMsg; Out chan<- M)\nfunc New(Out) (*Raft, error) {}", ""},
+		{raft + "func New(chan int) *Raft {}", "Make"},
+		{raft + "func New(chan api.ApplyMsg) error {}", "Make"},
+		{"type node struct{}\nfunc (*node)" + start + " {}\nfunc Make(chan api.ApplyMsg) api.Raft { return &node{} }", ""},
+		{"type (core[T any] struct{}; Raft struct{ core[int] })\nfunc (*core[T])" + start + " {}\nfunc Make(chan api.ApplyMsg) *Raft {}", ""},
+		{"type Raft struct{ api.Core }\nfunc Make(chan api.ApplyMsg) *Raft {}", "Start"},
+	} {
+		own := files("import (api \"../raftapi\"; \"sync\"; _ \"lab/raft\")\n" + example.code)
+		own[0].Imports = map[string]Import{"../raftapi": {Path: api.Path}}
+		response := rewritten(Package{Path: "lab/raft", Own: own, Hooks: &Hooks{IsBelowService: true}}, api)
+		if strings.Join(response.Unhooked, " ") != example.unhooked {
+			t.Errorf("%q lacks %q", example.code, response.Unhooked)
 		}
 	}
 }

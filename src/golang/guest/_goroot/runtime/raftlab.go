@@ -16,7 +16,7 @@ var (
 // one come earlier and last longer, up to 0.8 ms. Otherwise, busy waiting would take most of the processor time.
 func raftlabCount(times *uint32) {
 	// Timers that read the clock are no goroutines.
-	if *times++; *times >= 50_000>>min(raftlabForced, 9) && getg().m.locks == 0 && getg() == getg().m.curg {
+	if *times++; *times >= 50_000>>min(raftlabForced, 9) && getg().m.locks == 0 && getg() == getg().m.curg && raftlabMayPause() != 0 {
 		*times = 0
 		pause := int64(50_000) << min(raftlabForced, 4)
 		raftlabForced++
@@ -24,6 +24,10 @@ func raftlabCount(times *uint32) {
 		timeSleep(pause)
 	}
 }
+
+//go:wasmimport gojs may_pause
+//go:noescape
+func raftlabMayPause() uint64
 
 // raftlabLoop does not interrupt a goroutine that holds a lock. Its loop is work, or it is endless.
 //
