@@ -127,7 +127,7 @@ impl Prepared {
     fn with_probes(&self, compiled: &Compiled) -> Result<(Vec<u8>, Measurement), Trouble> {
         let module = std::fs::read(&compiled.file).map_err(|error| Trouble::Cache(compiled.file.clone(), error))?;
         let assembly = self.build.assembly()?;
-        let (module, probes) = Probes::add_to(&module, &assembly).map_err(|error| Trouble::Engine(error.into()))?;
+        let (module, probes) = Probes::add_to(&module, &assembly).map_err(Trouble::Engine)?;
         Ok((module, Measurement { assembly, probes, blocks: self.build.blocks()? }))
     }
 

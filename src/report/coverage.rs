@@ -40,7 +40,8 @@ pub(crate) fn summary(coverage: &Coverage, listing: &Listing, verbose: bool) -> 
         .blocks()
         .filter_map(|(file, block, has_run)| {
             let line = *block.lines.first()?;
-            Some(Known { file, function: listing.line(&format!("{file}:{line}"))?.function, line, has_run: has_run? })
+            let function = block.variable().or_else(|| Some(listing.line(&format!("{file}:{line}"))?.function))?;
+            Some(Known { file, function, line, has_run: has_run? })
         })
         .collect();
     let (mut functions, mut branches) = (Vec::new(), Vec::new());

@@ -16,6 +16,23 @@ func (c *counter) IsLarge(number int) bool {
 
 func unused() { total.sum = 0 }
 
+func last[T any](list []T) T {
+	return list[len(list)-1]
+}
+
+var reset = func() {
+	sort.Ints(nil)
+}
+
+// Go's linker gives these two the same name.
+func 选举() {
+	defer sort.Ints(nil)
+}
+
+func 心跳() {
+	defer sort.Ints(nil)
+}
+
 func first[T any](list []T) T {
 	defer func() {
 		if recover() != nil {
@@ -28,6 +45,7 @@ func first[T any](list []T) T {
 // Run must get the numbers 1, 2 and 5.
 func Run(numbers []int) int {
 	best := 0
+	选举()
 	for _, number := range numbers {
 		if total.IsLarge(number) {
 			continue
@@ -45,6 +63,7 @@ func Run(numbers []int) int {
 		}
 	}
 	if best > 100 {
+		心跳()
 		panic("too large")
 	} else if best > 1 {
 		sort.Ints(numbers)

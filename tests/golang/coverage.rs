@@ -14,10 +14,11 @@ fn profile_agrees_with_go_and_runs_stay_the_same() {
     let test = "package branches\nimport \"testing\"\nfunc TestRun(*testing.T) { Run([]int{1, 2, 5}) }\n";
     solution.0.write("src/branches/branches_test.go", test);
 
-    let [plain, covered] =
-        [&[][..], &["--coverage"]].map(|more| solution.run_in("src", &[&["test", "3B"], &ONCE[..], more].concat()));
+    let [plain, covered] = [&[][..], &["--coverage", "--verbose"]]
+        .map(|more| solution.run_in("src", &[&["test", "3B"], &ONCE[..], more].concat()));
     let digest = plain.stderr.lines().find(|line| line.contains(", digest ")).expect("it has one");
     covered.says(0, &[digest, "not reached: InstallSnapshot, ", "not reached: unused, ", "not reached in Run: "]);
+    covered.says(0, &["not reached: last, ", "not reached: reset, ", "not reached: 心跳, "]);
 
     for arguments in [["test", "-coverprofile=go.out", "./branches"], ["tool", "cover", "-func=cover.out"]] {
         let output =

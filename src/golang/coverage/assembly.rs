@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::golang::find::source::pattern;
 
-/// The functions that contain lines of the student, by their names in the WebAssembly module.
+/// The functions that contain lines of the student, by their names.
 pub(in crate::golang) struct Assembly {
     pub(super) functions: BTreeMap<String, Function>,
 }
@@ -44,8 +44,7 @@ impl Assembly {
                 function.is_inlined = is_inlined;
                 function.instructions.insert(instruction);
             } else if let Some((symbol, _)) = line.split_once(" STEXT") {
-                // Go's linker changes names in this way.
-                name = pattern!(r"[^0-9A-Za-z_.]").replace_all(symbol, "_").into_owned();
+                symbol.clone_into(&mut name);
                 is_inlined = inlined.contains(&short_name(symbol));
             }
         }

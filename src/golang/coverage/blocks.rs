@@ -11,6 +11,34 @@ pub(crate) struct Block {
     pub(crate) statements: u32,
     /// The lines whose code belongs to no other block.
     pub(crate) lines: Vec<u32>,
+    pub(super) within: Declaration,
+}
+
+/// The declaration around a block.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Declaration {
+    Function,
+    /// A function or method with type parameters, and its first line.
+    Generic(u32),
+    /// A package variable with a closure, and its name.
+    Variable(String),
+}
+
+impl Declaration {
+    /// Returns the declaration in which some lines end.
+    fn last_of(lines: &[&str]) -> Declaration {
+        let head = lines.iter().rposition(|line| pattern!(r"^(func|var)\b").is_match(line));
+        let Some(head) = head else { return Declaration::Function };
+        if pattern!(r"^func\s*(\([^)]*|\w+)\[").is_match(lines[head]) {
+            return Declaration::Generic(head as u32 + 1);
+        }
+        let name = if lines[head].starts_with("var (") {
+            lines[head..].iter().rev().find_map(|line| pattern!(r"^\t(\w+)").captures(line))
+        } else {
+            pattern!(r"^var\s+(\w+)").captures(lines[head])
+        };
+        name.map_or(Declaration::Function, |name| Declaration::Variable(name[1].to_owned()))
+    }
 }
 
 /// Reads the tables that `go tool cover` appends to a `source` in its `output`.
@@ -23,8 +51,10 @@ pub(in crate::golang) fn blocks(output: &str, source: &str) -> Vec<Block> {
         .zip(counts)
         .filter_map(|(place, count)| {
             let columns = u32::from_str_radix(&place[3], 16).ok()?;
-            let (start, end) = ((place[1].parse().ok()?, columns & 0xffff), (place[2].parse().ok()?, columns >> 16));
-            let mut block = Block { start, end, statements: count[1].parse().ok()?, lines: vec![] };
+            let (start, end): ((u32, u32), _) =
+                ((place[1].parse().ok()?, columns & 0xffff), (place[2].parse().ok()?, columns >> 16));
+            let within = Declaration::last_of(source.get(..start.0 as usize).unwrap_or_default());
+            let mut block = Block { start, end, statements: count[1].parse().ok()?, lines: vec![], within };
             block.lines = (1..)
                 .zip(&source)
                 .filter(|(number, text)| block.owns(*number, text))
@@ -43,6 +73,11 @@ fn has_code(text: &str) -> bool {
 }
 
 impl Block {
+    /// Returns the package variable in whose closure it is.
+    pub(crate) fn variable(&self) -> Option<&str> {
+        if let Declaration::Variable(name) = &self.within { Some(name) } else { None }
+    }
+
     fn owns(&self, number: u32, text: &str) -> bool {
         if !(self.start.0..=self.end.0).contains(&number) {
             return false;

@@ -7,16 +7,18 @@
 //! |---|---|
 //! | `assembly` | Reads the line of each instruction from the compiler's listing |
 //! | `probes` | Marks the executed parts of functions, without using fuel |
+//! | `names` | Finds these functions in the program |
 //! | `blocks` | The blocks of a file, and their lines |
 
 pub(super) mod assembly;
 pub(super) mod blocks;
+mod names;
 pub(super) mod probes;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use self::assembly::Assembly;
-use self::blocks::Block;
+use self::blocks::{Block, Declaration};
 use self::probes::Probes;
 
 /// What the instructions of a line show. Later variants override earlier ones.
@@ -45,6 +47,8 @@ pub(crate) struct Coverage {
     pub(crate) includes_modules: bool,
     blocks: BTreeMap<String, Vec<Block>>,
     lines: BTreeMap<(String, u32), Evidence>,
+    /// All lines that have instructions.
+    compiled: BTreeSet<(String, u32)>,
 }
 
 impl Coverage {
@@ -58,6 +62,7 @@ impl Coverage {
         self.blocks.extend(blocks.clone());
         for (name, function) in &assembly.functions {
             for instruction in &function.instructions {
+                self.compiled.insert((instruction.file.clone(), instruction.line));
                 let evidence = match (probes.has_run(name, instruction.address), instruction.is_effect) {
                     (true, true) => Evidence::Reached,
                     (true, false) => Evidence::Unclear,
@@ -79,6 +84,12 @@ impl Coverage {
     }
 
     fn has_run(&self, file: &str, block: &Block) -> Option<bool> {
+        // Go only compiles a generic function for the types with which something uses it.
+        if let Declaration::Generic(head) = block.within
+            && self.compiled.range((file.to_owned(), head)..=(file.to_owned(), block.end.0.max(head))).next().is_none()
+        {
+            return Some(false);
+        }
         match block.lines.iter().filter_map(|line| self.lines.get(&(file.to_owned(), *line))).max()? {
             Evidence::Unreached => Some(false),
             Evidence::Unclear => None,

@@ -10,10 +10,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use wasm_encoder::{
     CodeSection, ConstExpr, Encode as _, ExportKind, GlobalType, Instruction, Module, RawSection, ValType,
 };
-use wasmparser::{BinaryReaderError, FunctionBody, KnownCustom, Name, Operator, Parser, Payload};
+use wasmparser::{BinaryReaderError, FunctionBody, Operator, Parser, Payload};
 use wasmtime::{Instance, OperatorCost, Store};
 
 use super::assembly::Assembly;
+use super::names::function_names;
 use crate::golang::optimise::outline::{Change, Outline, encoded};
 use crate::golang::optimise::rewrite::{apply, with_entries};
 
@@ -27,17 +28,13 @@ pub(in crate::golang) struct Probes {
 
 impl Probes {
     /// Returns the module with probes in the functions of `assembly`. It needs the costs of [`Probes::make_free`].
-    pub(in crate::golang) fn add_to(
-        module: &[u8],
-        assembly: &Assembly,
-    ) -> Result<(Vec<u8>, Probes), BinaryReaderError> {
+    pub(in crate::golang) fn add_to(module: &[u8], assembly: &Assembly) -> wasmtime::Result<(Vec<u8>, Probes)> {
         let (outline, names) = (Outline::read(module)?, function_names(module)?);
         let (mut probes, mut code) = (Probes::default(), CodeSection::new());
         for payload in Parser::new(0).parse_all(module) {
             let Payload::CodeSectionEntry(body) = payload? else { continue };
             let mut changes = compensations(&body)?;
-            let name = names.get(&(outline.imports.len() as u32 + code.len()));
-            if let Some(name) = name.filter(|name| assembly.functions.contains_key(**name)) {
+            if let Some(name) = names.get(&code.len()).filter(|name| assembly.functions.contains_key(*name)) {
                 changes.extend(probes.add_function(name, &body, outline.globals)?);
             }
             code.raw(&apply(changes, module, body.range()));
@@ -112,19 +109,6 @@ impl Probes {
         let probe = self.functions.get(function).and_then(|probes| probes.get(address).or(probes.last()));
         probe.and_then(|probe| self.variables.get(*probe)).is_some_and(|(_, has_run)| has_run.load(Ordering::Relaxed))
     }
-}
-
-fn function_names(module: &[u8]) -> Result<BTreeMap<u32, &str>, BinaryReaderError> {
-    for payload in Parser::new(0).parse_all(module) {
-        let Payload::CustomSection(section) = payload? else { continue };
-        let KnownCustom::Name(tables) = section.as_known() else { continue };
-        for table in tables {
-            if let Name::Function(names) = table? {
-                return names.into_iter().map(|naming| naming.map(|naming| (naming.index, naming.name))).collect();
-            }
-        }
-    }
-    Ok(BTreeMap::new())
 }
 
 /// Spends one unit of fuel after each instruction that has become free. `drop` takes none.
