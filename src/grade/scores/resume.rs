@@ -13,8 +13,8 @@ use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCamp
 /// The file with the marks, which are only valid for the runs beside it.
 pub(in crate::grade) const GRADE_FILE: &str = "grade.json";
 
-/// Pairs of an earlier and a later release in which a seed gives the same run, if the manifests name the same rules.
-const SAME_RUNS: [(&str, &str); 1] = [("0.1.1", "0.1.2")];
+/// Pairs of an earlier and a later release in which a seed gives the same run in Rust, if the manifests name the same rules.
+const SAME_RUNS: [(&str, &str); 2] = [("0.1.1", "0.1.3"), ("0.1.2", "0.1.3")];
 
 /// Release 0.1.1 stored a failure of this rule instead of a run, once the submission had used up its quota.
 const QUOTA_SPENT: &str = "limit submission_time";
@@ -31,7 +31,7 @@ pub(super) fn open(
         Err(StoreError::Missing { .. }) => return Store::create(folder, manifest),
         stored => stored?,
     };
-    let has_same_runs = SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
+    let has_same_runs = stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
     // The results of any other release must stay. `Store::reopen` explains why it cannot continue them.
     if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
         if stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {

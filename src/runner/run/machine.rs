@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::config::RunConfig;
-use super::outcome::Outcome;
+use super::outcome::{Outcome, UNSUPPORTED};
 use super::run_result::Run;
 use crate::base::Seed;
 use crate::cluster::internal::Concurrency;
@@ -83,7 +83,7 @@ impl Run {
         let (known, found) = (self.errors(test), slow.errors(test));
         // Raftlab's own limits are no error of the solution.
         let is_aborted = slow.measured.slow_runs == 0 || matches!(slow.outcome, Outcome::OverLimit(_));
-        if is_aborted || !known.is_subset(&found) || known == found {
+        if is_aborted || found.contains(UNSUPPORTED) || !known.is_subset(&found) || known == found {
             return None;
         }
         for finding in slow.outcome.finding_mut().into_iter().chain(&mut slow.also) {

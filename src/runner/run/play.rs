@@ -9,6 +9,7 @@ use super::config::RunConfig;
 use super::machine::{Machine, with_latency};
 use super::parts::RunParts;
 use super::run_result::Run;
+use super::unsupported::excuse;
 use super::{goroutines, panics};
 use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
 use crate::cluster::{Concurrency, Recorded, Wait};
@@ -140,7 +141,9 @@ fn perform(
     goroutines::begin(&sim.shared(), stalling, config.rules, seed, streams.stream("stalls"));
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
-    let mut run = conclude(&parts, test, ended, pulse.as_deref());
+    let lacks = ended.as_ref().err().and_then(|panic| panic.lacks.clone());
+let mut run = conclude(&parts, test, ended, pulse.as_deref());
+if let Some(lacks) = lacks { excuse(&mut run, lacks); }
     if let Some(machine) = machine {
         machine.mark(&mut run, test, &sim.shared());
     }

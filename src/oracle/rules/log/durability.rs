@@ -23,7 +23,7 @@ use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Disk, World};
-use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role};
+use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role, Variables};
 
 pub(in crate::oracle) const RULE: &str = "durable before visible";
 
@@ -103,7 +103,11 @@ impl Durability {
     fn claim(&mut self, world: &World, claim: Claim) -> Result<(), Violation> {
         let Some(disk) = world.life(claim.server).and_then(|seen| seen.disk.as_ref()) else { return Ok(()) };
         world.count_judged();
-        let is_unknown = matches!(claim.says, Says::VotedFor(_)) && world.lacks(crate::trace::Variables::VOTE);
+        let is_unknown = match claim.says {
+ Says::VotedFor(_) => world.lacks(Variables::VOTE),
+ Says::Has(..) => world.lacks(Variables::SAVED_LOG),
+ Says::Term => false,
+};
         // A candidate can send a request after it has lost, and has stored the winner as its vote.
         let has_lost = claim.call.from == claim.server
             && disk.voted_for.is_some_and(|other| other != claim.server.server && has_won(world, other, claim.term));

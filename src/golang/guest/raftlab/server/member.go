@@ -53,7 +53,7 @@ func (m *member) begin(boot *Boot, start func(*Boot) any) {
 	}
 	m.service = service
 	if m.services.HasRaft && observe.Raft == nil {
-		panic("the service has started without a call of raft.Make")
+		panic("unseen Raft: raftlab has seen no call of raft.Make while the service started")
 	}
 	for _, object := range m.services.Objects {
 		rpc.Register(own(object))
