@@ -102,6 +102,6 @@ fn names_alone_only_cause_warnings() {
         .beginning("raft/election.go", "campaign()", "if len(rf.peers) == 3 {\npanic(\"three\")\n}")
         .with("raft/election.go", "\t\trf.votedFor = args.CandidateId\n", "");
     solution.test_with(2).says(0, &["WARNING", "grant rule", "could not confirm that"]);
-    let doctor = solution.run(&["doctor"]).text();
+    let doctor = solution.run(&["doctor"]).text().to_owned();
     assert!(doctor.contains("votedFor (by its name; unconfirmed"), "{doctor}");
 }

@@ -215,7 +215,7 @@ mod resume {
         bench.run(&[&arguments[..], &["--resume", "--time-budget", "0s"]].concat()).says(0, &[]);
     }
 
-    /// Limits files to 1024 bytes, so the third line does not fit.
+    /// Limits files to 2048 bytes, so the second line does not fit.
     #[test]
     #[cfg(unix)]
     fn full_disk_does_not_change_the_verdict() {
@@ -224,7 +224,7 @@ mod resume {
             let command = format!("test {} -n 5 --traces none --out out {more}", TESTS[0]);
             bench.shell(&format!("trap '' XFSZ; {limit} exec \"$PROGRAM\" {command}"))
         };
-        line("ulimit -f 2;", "").says(3, &["error: cannot store results in out", "5 runs passed, 0 failed"]);
+        line("ulimit -f 4;", "").says(3, &["error: cannot store results in out", "5 runs passed, 0 failed"]);
         line("", "--resume").says(0, &["of 5 runs were played before", "5 runs passed"]);
     }
 }

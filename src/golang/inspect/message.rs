@@ -72,6 +72,8 @@ pub(in crate::golang) struct Facts {
     is_reply: bool,
     candidate: Option<u64>,
     entry: Option<(Index, Term)>,
+    /// Whether that index is counted from a snapshot. Nothing tells from which.
+    is_relative: bool,
     amount: Option<usize>,
     commit: Index,
     verdict: Option<bool>,
@@ -143,6 +145,7 @@ impl Plan {
             is_reply: self.is_reply,
             candidate: self.candidate.as_ref().and_then(|candidate| candidate.read(values, 0)),
             entry: self.entry(values, amount).or(self.is_heartbeat.then_some((0, 0))),
+            is_relative: self.entry.as_ref().is_some_and(|(index, _)| index.is_relative),
             amount: amount.or(self.is_heartbeat.then_some(0)),
             commit: self
                 .commit
@@ -183,6 +186,7 @@ impl Facts {
                 let candidate = candidate.map_or(sender, |number| ServerId::new(number.into()));
                 Description::RequestVote { term, candidate, last_log_index, last_log_term }
             }
+            RpcKind::AppendEntries if self.is_relative && state.base.index > 0 => return None,
             RpcKind::AppendEntries => {
                 let ((prev_log_index, prev_log_term), entries) = self.entry.zip(self.amount)?;
                 Description::AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit: self.commit }

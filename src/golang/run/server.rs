@@ -321,7 +321,11 @@ impl Inspect for Server {
         // Without a method for snapshots, the calibration has not seen what they do to the log and to its indices. A
         // server can also cut its log before it saves the first one.
         if program.snapshot_format.is_none() && (self.has_limit.get() || has_compacted) {
-            return unknown.and(Variables::LOG).and(Variables::SAVED_LOG).and(Variables::COMMIT).and(Variables::PROGRESS);
+            return unknown
+                .and(Variables::LOG)
+                .and(Variables::SAVED_LOG)
+                .and(Variables::COMMIT)
+                .and(Variables::PROGRESS);
         }
         unknown
     }

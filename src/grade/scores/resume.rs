@@ -31,7 +31,8 @@ pub(super) fn open(
         Err(StoreError::Missing { .. }) => return Store::create(folder, manifest),
         stored => stored?,
     };
-    let has_same_runs = stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
+    let has_same_runs =
+        stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
     // The results of any other release must stay. `Store::reopen` explains why it cannot continue them.
     if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
         if stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {

@@ -101,7 +101,8 @@ mod tests {
     #[test]
     fn ten_requests_per_second_are_the_limit() {
         assert_eq!(first_excess(100_000), None);
-        assert_eq!(first_excess(99_899), Some(Instant::START));
+        assert_eq!(first_excess(99_600), Some(Instant::START));
+        assert!(first_excess(99_899).is_some(), "even the smallest excess counts once it has lasted");
     }
 
     #[test]

@@ -21,7 +21,6 @@ impl Summary {
                     self.terms.choose("`Inspection::election_deadline`", "an election timer that raftlab recognises");
                 Some(lack.to_owned())
             }
-            Some(count) if count.blind_us > 0 => Some("servers that rest between their changes".to_owned()),
             Some(_) => Some("messages and state in a form that raftlab can judge".to_owned()),
         }
     }

@@ -142,8 +142,10 @@ fn perform(
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
     let lacks = ended.as_ref().err().and_then(|panic| panic.lacks.clone());
-let mut run = conclude(&parts, test, ended, pulse.as_deref());
-if let Some(lacks) = lacks { excuse(&mut run, lacks); }
+    let mut run = conclude(&parts, test, ended, pulse.as_deref());
+    if let Some(lacks) = lacks {
+        excuse(&mut run, lacks);
+    }
     if let Some(machine) = machine {
         machine.mark(&mut run, test, &sim.shared());
     }

@@ -38,7 +38,10 @@ impl Shape<'_> {
             };
             let follows = offsets.iter().map(with).find(|(tally, _)| tally.fit() == Fit::Follows);
             let (tally, value) = follows.unwrap_or_else(|| with(&offsets[0]));
-            Some(Candidate { field, fit: tally.fit(), score: tally.right, value })
+            // Only a close name makes a bug more likely than another meaning.
+            let is_other = tally.all > 0 && !tally.is_usually() && pattern.rank(field) > Some(1);
+            let fit = if is_other { Fit::Doubtful } else { tally.fit() };
+            Some(Candidate { field, fit, score: tally.right, value })
         };
         let are_alike = |one: &Field, other: &Field| {
             !expected.is_empty() && expected.iter().all(|(values, _)| values.has_alike(one, other))
@@ -229,7 +232,8 @@ impl<'a> Inference<'a> {
                     .filter(|field| field.kind == Kind::Bytes && field.list.is_none())
                     .map(|field| (*field).clone())
                     .collect();
-                let (indices, terms) = appended(seen, &entries);
+                let (indices, mut terms) = appended(seen, &entries, false);
+                terms.extend(appended(seen, &entries, true).1);
                 plan.amount = Some(entries);
                 ([&names::PREV_INDEX, &names::PREV_TERM], indices, terms)
             }
@@ -256,6 +260,14 @@ impl<'a> Inference<'a> {
         {
             index = Err(Unknown::Contradicted(found.field.clone()));
         }
+        if let (RpcKind::AppendEntries, Ok(found), Some(entries)) = (seen.kind, &mut index, &plan.amount)
+            && log.is_some_and(|log| log.start.is_some())
+        {
+            let (later, _) = appended(seen, entries, true);
+            let tally = Tally::of(later.iter().map(|(values, index)| (found.value.read(*values, 0), *index)));
+            found.value.is_relative = tally.fit() == Fit::Doubtful;
+            found.remark = found.value.remark();
+        }
         // A placeholder in heartbeats would look like an entry that the leader does not have.
         let invents = |index: &Number, entries: &Field| {
             let last = |message: &Message| {
@@ -278,9 +290,11 @@ impl<'a> Inference<'a> {
     }
 }
 
-/// Returns the index and the term of the entry before the new ones, for each request that has extended a log.
-fn appended<'a>(method: &Method<'a>, entries: &Field) -> (Vec<Expected<'a>>, Vec<Expected<'a>>) {
-    let extended = method.answered.iter().filter_map(|(seen, [request, _])| {
+/// Returns the index and the term of the entry before the new ones, for each request that has extended a log before
+/// or after its first snapshot.
+fn appended<'a>(method: &Method<'a>, entries: &Field, after_snapshot: bool) -> (Vec<Expected<'a>>, Vec<Expected<'a>>) {
+    let answered = method.answered.iter().filter(|(seen, _)| (seen.step.snapshot > 0) == after_snapshot);
+    let extended = answered.filter_map(|(seen, [request, _])| {
         let (last, count) =
             (seen.state.inspection.last_index, request.values.number(entries).filter(|count| *count > 0)?);
         let index = last.checked_sub(count.cast_unsigned()).filter(|_| last > seen.before.inspection.last_index)?;

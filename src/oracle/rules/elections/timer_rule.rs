@@ -133,7 +133,7 @@ impl TimerRule {
         let asks = timer.asks.filter(|_| !reason && !seen.news.turn);
         *timer = Timer { moved: Some(at), owes: false, asks, ..*timer };
         // A deadline that only becomes visible now can have been set long ago.
-        if deadline > at && (before.is_some() || seen.before.is_none()) {
+        if deadline > at && (before.is_some() || self.shortest.is_none()) {
             let span = deadline - at;
             self.shortest = Some(self.shortest.map_or(span, |shortest| shortest.min(span)));
         }

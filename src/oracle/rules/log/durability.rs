@@ -104,10 +104,10 @@ impl Durability {
         let Some(disk) = world.life(claim.server).and_then(|seen| seen.disk.as_ref()) else { return Ok(()) };
         world.count_judged();
         let is_unknown = match claim.says {
- Says::VotedFor(_) => world.lacks(Variables::VOTE),
- Says::Has(..) => world.lacks(Variables::SAVED_LOG),
- Says::Term => false,
-};
+            Says::VotedFor(_) => world.lacks(Variables::VOTE),
+            Says::Has(..) => world.lacks(Variables::SAVED_LOG),
+            Says::Term => false,
+        };
         // A candidate can send a request after it has lost, and has stored the winner as its vote.
         let has_lost = claim.call.from == claim.server
             && disk.voted_for.is_some_and(|other| other != claim.server.server && has_won(world, other, claim.term));

@@ -247,7 +247,7 @@ impl HeartbeatRate {
 
     fn failed(&mut self, at: Instant, call: Call) {
         let tenure = self.tenure(call.from.server);
-        if tenure.life == call.from.life && call.kind == RpcKind::AppendEntries {
+        if tenure.life == call.from.life && matches!(call.kind, RpcKind::AppendEntries | RpcKind::InstallSnapshot) {
             tenure.peer(call.to).allow_retry(at);
         }
     }
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_recent_failure_of_an_append_excuses_a_request() {
+    fn only_a_recent_failure_of_an_append_or_a_snapshot_excuses_a_request() {
         let after = |failure: fn(&mut History<HeartbeatRate>), from: u64| {
             let mut history = led();
             history.heartbeats(0, 1, 300, 400, 100);
@@ -356,6 +356,7 @@ mod tests {
             history
         };
         burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 500), 9).legal();
+        burst(after(|history| _ = history.install(0, 1, 1, (6, 1)).failed(), 500), 15).legal();
         burst(after(|history| _ = history.heartbeat(0, 1, 1).failed(), 2_000), 11).violation();
         burst(after(|history| _ = history.fail(0, 1), 500), 11).violation();
     }

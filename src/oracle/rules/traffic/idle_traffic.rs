@@ -175,18 +175,22 @@ mod tests {
 
     #[test]
     fn heartbeats_every_99_ms_are_illegal() {
-        // The first heartbeats that come too early are those at 2399 and 2498 ms.
+        // The one at 2795 ms is the fifth that comes too early.
         let mut history = idle();
         history.heartbeats(0, 1, 2_300 + 99, 20_000, 99);
         let violation = history.violation();
         assert_eq!(violation.servers, [ServerId::new(0), ServerId::new(1)]);
-        assert_eq!(violation.at, Instant::from_millis(2_498));
-        assert_says(&violation, "the leader S0.1 sent S1 11 requests from 001.500000 to 002.498000, within 998ms");
+        assert_eq!(violation.at, Instant::from_millis(2_795));
+        assert_says(&violation, "the leader S0.1 sent S1 11 requests from 001.800000 to 002.795000, within 995ms");
     }
 
     #[test]
     fn requests_of_any_kind_count() {
-        idle().at(2_350).request(0, 2, &Description::Other).at(2_400).illegal(2_350, &[0, 2]);
+        let mut history = idle();
+        for millis in [2_310, 2_320, 2_330, 2_340, 2_350] {
+            history.at(millis).request(0, 2, &Description::Other);
+        }
+        history.at(2_400).illegal(2_350, &[0, 2]);
     }
 
     #[test]
