@@ -27,6 +27,12 @@ impl Seed {
         Seed(SLOW_MACHINE << 32 | self.0 & u64::from(u32::MAX))
     }
 
+    /// Like [`Seed::of_run`], but on the same machine.
+    pub(crate) fn sibling(self, name: &str, number: u64) -> Seed {
+        let other = self.of_run(name, number);
+        if self.is_of_slow_machine() { other.on_slow_machine() } else { other }
+    }
+
     pub(crate) fn is_of_slow_machine(self) -> bool {
         self.0 >> 32 == SLOW_MACHINE
     }

@@ -16,7 +16,7 @@ pub(super) struct Findings {
     reported: Vec<(Severity, Violation)>,
     stage: Stage,
     /// Rules that the user has turned off. They are still checked, so that no other rule reports the same mistake.
-    turned_off: RuleSet,
+    pub(super) turned_off: RuleSet,
     silenced: Vec<Violation>,
 }
 

@@ -96,7 +96,12 @@ impl RuleSet {
 
     /// Whether the set contains the rule with this name.
     pub fn has(self, name: &str) -> bool {
-        rules().position(|rule| rule.name == name).is_some_and(|place| self.bits & 1 << place != 0)
+        rules().position(|rule| rule.name == name).is_some_and(|place| self.has_place(place))
+    }
+
+    /// Whether the set contains the rule at this place of [`rules`].
+    pub(super) fn has_place(self, place: usize) -> bool {
+        self.bits & 1 << place != 0
     }
 }
 

@@ -70,7 +70,9 @@ impl Watch {
 
     /// Returns what each rule has judged in a run that has ended at `end`.
     pub(crate) fn judged(&self, end: Instant) -> Judged {
-        Judged(self.rules.counts(&self.world, &self.occasions, end))
+        let counts = self.rules.counts(&self.world, &self.occasions, end).into_iter().enumerate();
+        // A rule that is turned off still watches, but reports nothing.
+        Judged(counts.map(|(place, count)| count.filter(|_| !self.findings.turned_off.has_place(place))).collect())
     }
 
     /// Returns the worst values of the handout's two limits.

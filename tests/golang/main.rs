@@ -279,12 +279,12 @@ fn catches_bugs(folder: &Path, correct: fn() -> Solution, groups_for: fn(&str) -
                 "json",
             ];
             let ended = solution.run(&[&["test"], &places[..], &play, &["--verdict-only"]].concat());
-            let found: Vec<Value> = ended
-                .json_of("run")
-                .iter()
-                .map(|run| run["failure"]["rule"].clone())
-                .filter(Value::is_string)
-                .collect();
+            let mut found = Vec::new();
+            for run in ended.json_of("run").iter().filter(|run| run["failure"].is_object()) {
+                // With `--strict`, the warning about a habit can come first.
+                let also = run["also"].as_array().into_iter().flatten().filter(|_| places.contains(&"--strict"));
+                found.extend(also.chain([&run["failure"]]).map(|finding| finding["rule"].clone()));
+            }
             if ended.code != Some(1) || !rules.split(", ").any(|rule| found.contains(&rule.into())) {
                 missed.push(format!("{name} with {:?}: exit code {:?}, {found:?}", habits.keys(), ended.code));
             }
@@ -353,7 +353,7 @@ fn a_server_may_wait_for_the_controller_before_it_starts() {
     // The tester only goes on when all servers have started. So nothing has joined yet when they ask for the first time.
     let solution = Solution::new()
         .with_services()
-        .with("shardkv/server.go", "\tgroup := newGroup(gid)", "\tisFirst := persister.RaftStateSize() == 0\n\tif !isFirst {\n\t\ttime.Sleep(time.Millisecond)\n\t}\n\tgroup := newGroup(gid)")
+        .with("shardkv/server.go", "\tgroup := newGroup(gid)", "\tisFirst := persister.RaftStateSize() == 0\n\tif !isFirst {\n\t\ttime.Sleep(150 * time.Millisecond)\n\t}\n\tgroup := newGroup(gid)")
         .with(
             "shardkv/server.go",
             "\tgo kv.lead()",

@@ -261,7 +261,9 @@ fn misleading_names_in_messages_cause_no_findings() {
     let solution = names.iter().fold(Solution::new(), |solution, (from, to)| solution.renamed(from, to));
     let ended = solution.test("3A rejoin backup figure8 unreliable-agree snapshot-install-un-crash --strict");
     ended.says(0, &["8 runs passed", "rules: no findings"]);
-    assert!(!ended.stderr.contains("could not check"), "{}", ended.stderr);
+    // The calibration only sends one snapshot, so nothing confirms the field for its term.
+    ended.says(0, &["2 rules could not check anything", ": snapshot traffic, snapshot progress"]);
+    assert_eq!(ended.stderr.matches("could not check").count(), 1, "{}", ended.stderr);
 }
 
 #[test]

@@ -50,6 +50,8 @@ pub(super) struct Glass {
     /// None if not even the term was found.
     pub(super) layout: Option<Layout>,
     pub(super) messages: Messages,
+    /// The methods with which its Raft handles requests.
+    pub(super) handlers: Vec<String>,
     /// None if nothing was saved, or if its meaning is not clear.
     pub(super) saved: Option<saved::Form>,
     pub(super) mappings: Vec<Mapping>,

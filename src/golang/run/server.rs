@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::death::blocked;
 use super::engine::Program;
@@ -64,6 +64,8 @@ pub(super) struct Server {
     last_start: Cell<u32>,
     requests: RefCell<FxHashMap<u32, Responder>>,
     last_request: Cell<u32>,
+    /// The methods whose requests reach it.
+    methods: RefCell<FxHashSet<&'static str>>,
     /// Number of snapshots from the service that it is still processing.
     snapshots: Cell<usize>,
     /// Whether the service has taken the last applied message.
@@ -171,6 +173,7 @@ impl Server {
             last_start: Cell::new(0),
             requests: RefCell::default(),
             last_request: Cell::new(0),
+            methods: RefCell::default(),
             snapshots: Cell::new(0),
             is_taken: Cell::new(false),
             is_ready: Cell::new(outside.is_empty()),
@@ -186,6 +189,10 @@ impl Server {
     pub(super) fn begin(self: &Rc<Server>, limit: Option<usize>, outside: &[u8]) {
         self.has_limit.set(limit.is_some());
         ask(self, self.first_frame(limit, outside));
+        // A sharded service can wait before it makes its Raft. The requests of its peers then wait, too.
+        if !self.is_ready() {
+            self.instance.program.glass.handlers.iter().for_each(|method| self.handles(method));
+        }
         live(self);
     }
 
@@ -517,6 +524,9 @@ impl Server {
     /// Routes requests with this name to the server from now on.
     fn handles(self: &Rc<Server>, method: &str) {
         let (server, name) = (Rc::downgrade(self), name(method));
+        if !self.methods.borrow_mut().insert(name) {
+            return;
+        }
         let handler = move |request, responder| {
             if let Some(server) = server.upgrade() {
                 server.requested(name, request, responder);

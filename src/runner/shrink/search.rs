@@ -264,7 +264,7 @@ impl<'a> Search<'a> {
             let (test, steps) =
                 candidate(best, place).filter(|(_, steps)| steps.sets_stalling() == best.steps.sets_stalling())?;
             self.played.fetch_add(1, Ordering::Relaxed);
-            let seed = if seed == 0 { best.seed } else { best.seed.of_run("shrink", seed as u64) };
+            let seed = if seed == 0 { best.seed } else { best.seed.sibling("shrink", seed as u64) };
             Some((place, try_steps(test, steps, self.config, seed, &self.first)?))
         };
         let (place, found) = first_success(self.pool.as_ref(), attempts, attempt)?;

@@ -60,7 +60,7 @@ pub(super) fn repeated(
             return None;
         }
         let ((test, steps), number) = attempts[place];
-        let seed = if number == 0 { seed } else { seed.of_run("shrink", number) };
+        let seed = if number == 0 { seed } else { seed.sibling("shrink", number) };
         try_steps(test.clone(), steps.clone(), config, seed, run)
     };
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();

@@ -63,7 +63,8 @@ pub(in crate::golang) fn infer(record: &Record) -> Glass {
     let seen = inference.seen(layout.as_ref(), &elections.campaigns);
     let messages = Messages(inference.messages(&seen, layout.as_ref()));
     let saved = layout.as_ref().and_then(|layout| inference.saved(layout));
-    Glass { layout, messages, saved, mappings: inference.mappings }
+    let handlers = record.catalogue.handlers.keys().cloned().collect();
+    Glass { layout, messages, handlers, saved, mappings: inference.mappings }
 }
 
 impl<'a> Inference<'a> {
