@@ -121,15 +121,21 @@ impl Shown {
             .or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }
 
-    /// Returns the unknown variables that only some checks of a rule need.
-    pub(crate) fn unchecked_by(self, rule: &Rule) -> Vec<&'static str> {
-        self.unknown.among(rule.properties().also_reads).names()
+    /// Returns the unknown variables that only some checks of a rule need. Without commands, logs are empty.
+    pub(crate) fn unchecked_by(self, rule: &Rule, has_commands: bool) -> Vec<&'static str> {
+        let of_elections = Variables::VOTE.and(Variables::SAVED_VOTE).and(Variables::TIMEOUT);
+        let needed = if has_commands { self.unknown } else { self.unknown.among(of_elections) };
+        needed.among(rule.properties().also_reads).names()
     }
 
     /// Returns what a rule with these needs lacks, in words, or none if it could be checked.
     pub(crate) fn lacks(self, needs: Needs, terms: &Terms) -> Option<&'static str> {
         if self.meets(needs) {
             return None;
+        }
+        // Servers that are too busy to answer show nothing, however readable their fields are.
+        if self.requests && !self.replies && needs != Needs::Shards {
+            return terms.choose(needs.in_terms(terms), Some("replies that raftlab recognises"));
         }
         // A server that has saved nothing had no saved state to decode.
         match needs {

@@ -27,9 +27,10 @@ pub(crate) fn blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
 /// Returns those of these lines that are about rules which have judged something.
 pub(super) fn partly_blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     let mut lines = Vec::new();
+    let has_commands = summary.tests.iter().any(|test| test.ops > 0);
     let mut shares: BTreeMap<String, Vec<(&str, f64)>> = BTreeMap::new();
     for rule in chosen.iter().filter(|rule| summary.judged.of(rule.name).is_some_and(|count| count.judged > 0)) {
-        let unchecked = summary.shown.unchecked_by(&rule);
+        let unchecked = summary.shown.unchecked_by(&rule, has_commands);
         if !unchecked.is_empty() {
             lines.push(format!("{} was partly blind: raftlab cannot read {}", rule.name, unchecked.join(" and ")));
         }

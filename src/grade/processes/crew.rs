@@ -237,7 +237,7 @@ impl Turn<'_> {
 
     /// Returns the run on the slow machine, if one is due and has a new error.
     fn play_slow(&self, process: &mut Option<Process>, normal: &RunResult) -> Result<Option<RunResult>, Death> {
-        let Some(seed) = normal.run.slow_seed(normal.seed) else { return Ok(None) };
+        let Some(seed) = normal.run.slow_seed(&self.crew.tests[self.test], normal.seed) else { return Ok(None) };
         let Some(mut running) = process.take().or_else(|| self.start().ok()) else { return Ok(None) };
         let before = running.used();
         let answered = running.play(&Request { seed, ..self.request(Wish::Result { twice: false }) });

@@ -71,7 +71,7 @@ impl PreparedRun<'_> {
 
     /// Goes on with the slow machine, if that is due after the `normal` run. Returns the iteration's result, with its seed.
     pub(in crate::runner) fn play_slow(&self, normal: Played, recording: Recording) -> (Seed, Played) {
-        let Some(seed) = normal.run.slow_seed(self.seed) else { return (self.seed, normal) };
+        let Some(seed) = normal.run.slow_seed(self.test, self.seed) else { return (self.seed, normal) };
         let prepared = PreparedRun { seed, pulse: self.pulse.clone(), ..*self };
         let slow = prepared.play(Recording::Nothing, false);
         let cpu = normal.cpu + slow.cpu;

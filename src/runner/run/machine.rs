@@ -26,6 +26,9 @@ const SHORT_RUN: u64 = 1_000;
 /// However long the runs are, one of this many is followed by a slow one.
 const RAREST: u64 = 16;
 
+/// The same for services. All of their runs are long, and a deadlock between a service and its Raft needs a stall.
+const RAREST_FOR_SERVICES: u64 = 4;
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(in crate::runner) enum Machine {
     Normal,
@@ -69,12 +72,13 @@ pub(in crate::runner) fn with_latency<'a>(test: &'a Test, config: &RunConfig, se
 
 impl Run {
     /// Returns the seed of the run on the slow machine, if one follows this run with this seed.
-    pub(crate) fn slow_seed(&self, seed: Seed) -> Option<Seed> {
+    pub(crate) fn slow_seed(&self, test: &Test, seed: Seed) -> Option<Seed> {
         // Without rules, the user only asks for the course's verdict.
         if !self.measured.on_normal_machine || self.checks_met != Some(true) || !self.shown.is_watched() {
             return None;
         }
-        let cost = self.events.clamp(SHORT_RUN, RAREST * SHORT_RUN);
+        let rarest = if test.service().is_some() { RAREST_FOR_SERVICES } else { RAREST };
+let cost = self.events.clamp(SHORT_RUN, rarest * SHORT_RUN);
         seed.stream("slow machine").chance(SHORT_RUN, cost).then(|| seed.on_slow_machine())
     }
 

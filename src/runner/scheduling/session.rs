@@ -253,7 +253,7 @@ impl Session {
         let twice = || self.campaign.check_determinism || is_checked && attempt.pulse.instructions() < EXPENSIVE;
         let normal = attempt.play_twice_if(self.traces.recording(), twice);
         // A run on the slow machine costs about as much again.
-        let machines = 1 + Work::from(normal.run.slow_seed(seed).is_some());
+        let machines = 1 + Work::from(normal.run.slow_seed(test, seed).is_some());
         let work = machines * budget::work(&normal.run, attempt.pulse.instructions());
         let (seed, Played { run, cpu, trace: recorded, mut error }) =
             attempt.play_slow(normal, self.traces.recording());
