@@ -57,7 +57,7 @@ pub(crate) use {
 };
 #[cfg(feature = "go")]
 pub(crate) use {
-    build::{leftovers::Leftovers, toolchain::advice},
+    build::{leftovers::Leftovers, reference::IN_GO, toolchain::advice},
     coverage::Coverage,
     load::{Prepared, compile_lab, default_runs, load_lab},
 };

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::other_systems::{JAVASCRIPT, LINUX, System};
 use super::overlay::{Overlay, hash, write_once};
 use super::paths::{GUEST, Paths};
+use super::reference::{NOT_POSSIBLE, missing_additions};
 use super::sealed::{is_sound, lock, seal};
 use super::settings::Settings;
 use super::sources::Sources;
@@ -84,7 +85,9 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
 impl Solution {
     /// Returns the folder in `cache` to which its builds write.
     pub(crate) fn build_folder(&self, cache: &Path) -> PathBuf {
-        cache.join(format!("{:016x}", hash(self.root.as_os_str().as_encoded_bytes())))
+        // The programs with both Rafts have the same names, and can be in use at the same time.
+        let key = if self.has_reference_raft { self.root.join(GUEST) } else { self.root.clone() };
+        cache.join(format!("{:016x}", hash(key.as_os_str().as_encoded_bytes())))
     }
 }
 
@@ -100,7 +103,11 @@ impl Build {
         cache: &Path,
         tell: &mut dyn FnMut(String),
     ) -> Result<Build, Trouble> {
-        let Settings { names, library, .. } = Settings::of(solution)?;
+        let Settings { mut names, library, .. } = Settings::of(solution)?;
+        if solution.replaces_raft_in(part) {
+            // They describe the student's Raft.
+            names.clear();
+        }
         let mut environment = vec![format!("RAFTLAB_EDITION={}", guest_traits(solution).join(" "))];
         environment.extend(library.iter().flat_map(|library| library.environment()));
         let folder = solution.build_folder(cache);
@@ -417,6 +424,10 @@ impl Build {
         }
         let errors = overlay.readable(&errors, &self.solution.root);
         let not_the_students = |problem: &str| Err(Trouble::GoFailed(format!("{problem}:\n{errors}")));
+        let is_replaced = self.solution.replaces_raft_in(self.part);
+        if is_replaced && let Some(problem) = missing_additions(&self.solution, &errors) {
+            return Err(Trouble::GoFailed(problem));
+        }
         // Three experiments show whose fault it is.
         if self.build_without_solution()?.is_some() {
             return not_the_students(&format!(
@@ -439,6 +450,11 @@ impl Build {
         if !in_program.is_match(&errors)
             && errors_of(self.in_module("build").args(self.solution.packages(self.part)))?.is_none()
         {
+            if is_replaced {
+                return not_the_students(&format!(
+                    "{NOT_POSSIBLE}: `go build` accepts the service with your own Raft, so test with that. With the reference"
+                ));
+            }
             return not_the_students(
                 "`go build` accepts the solution, but it uses something that raftlab's tester or WebAssembly lacks",
             );
@@ -446,6 +462,9 @@ impl Build {
         let mut told = in_program.replace_all(&errors, "where the course's tester calls your code").into_owned();
         if self.part == LabKind::Raft && in_program.is_match(&errors) {
             told.extend(["\nthe nearest interface that raftlab knows has ", self.solution.interface.signatures]);
+        }
+        if is_replaced {
+            told.push_str("\nthis build has the reference Raft, which only has the course's interface");
         }
         Err(Trouble::Compile(told))
     }

@@ -8,6 +8,7 @@
 //! | `toolchain`, `runtime` | the version of Go, and the patches for it |
 //! | `compiler` | Go's compiler with `-race` |
 //! | `sources` | all files of a build, from `guest` and from the solution |
+//! | `reference` | raftlab's Raft, to replace the student's |
 //! | `paths` | import paths |
 //! | `workspace` | `go.work` |
 //! | `rewriter` | removes the course's tester, and adds calls to the student's code |
@@ -31,6 +32,7 @@ mod other_systems;
 mod overlay;
 mod paths;
 pub(super) mod proof;
+pub(super) mod reference;
 mod rewriter;
 pub(super) mod runtime;
 mod sealed;

@@ -46,7 +46,7 @@ impl<'a> Paths<'a> {
     }
 
     /// Returns the folder of a package that used to be a part of Raft.
-    fn since_2025(&self, name: &str) -> PathBuf {
+    pub(super) fn since_2025(&self, name: &str) -> PathBuf {
         self.solution.root.join(if self.solution.has_tester_package() { name } else { &self.solution.package })
     }
 

@@ -5,12 +5,12 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::guest;
 use super::overlay::Overlay;
 use super::paths::{Paths, REPLACED};
 use super::rewriter::{File, Hooks, Package, Request, Rewritten, rewrite};
 use super::toolchain::{OLDEST, Toolchain};
 use super::trouble::Trouble;
+use super::{guest, reference};
 use crate::cluster::LabKind;
 use crate::golang::find::source::{Source, go_files, is_test, sources};
 use crate::golang::find::tester::{self, TESTER_ONLY};
@@ -58,7 +58,8 @@ impl Sources {
         response.notes.into_iter().for_each(tell);
         all.unhooked = response.unhooked;
         for (folder, files) in folders.iter().zip(response.packages) {
-            for file in files {
+            for mut file in files {
+                file.is_added |= is_reference(paths, lab, folder);
                 all.add(paths, folder, file);
             }
         }
@@ -90,6 +91,11 @@ impl Sources {
     }
 }
 
+/// Returns whether the reference Raft replaces the package in a folder.
+fn is_reference(paths: &Paths<'_>, lab: LabKind, folder: &Path) -> bool {
+    paths.solution.replaces_raft_in(lab) && folder == paths.solution.root.join(&paths.solution.package)
+}
+
 /// Reads all packages of the solution that a lab needs.
 fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
     let solution = paths.solution;
@@ -97,6 +103,9 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
     let mut open = solution.packages(lab);
     let tested = open[0].clone();
     open.extend([root.join("labgob"), root.join("labrpc"), paths.persister()]);
+    if lab.has_raft() && solution.replaces_raft_in(lab) {
+        open.extend([root.join(&solution.package), paths.since_2025("raftapi")]);
+    }
     if lab.is_go_only() && solution.has_tester_package() {
         open.extend([root.join("kvtest1"), root.join("kvsrv1/rpc")]);
     }
@@ -104,7 +113,11 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
     let mut packages = BTreeMap::new();
     while let Some(folder) = open.pop() {
         let Entry::Vacant(unread) = packages.entry(folder.clone()) else { continue };
-        let package = unread.insert(read(paths, &folder, folder == tested, &mut open));
+        let package = unread.insert(if is_reference(paths, lab, &folder) {
+            reference_package(paths, &folder)
+        } else {
+            read(paths, &folder, folder == tested, &mut open)
+        });
         if lab == LabKind::Machine && folder == tested {
             package.added.push(guest_file(
                 paths,
@@ -125,6 +138,12 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
         }
     }
     packages
+}
+
+/// Returns the reference Raft. The rewriter gets its files as the student's, because only those get hooks.
+fn reference_package(paths: &Paths<'_>, folder: &Path) -> Package {
+    let own = reference::files(paths.solution).into_iter().map(|(name, text)| guest_file(paths, name, &text)).collect();
+    Package { name: "raft".to_owned(), path: paths.import(folder), own, ..Package::default() }
 }
 
 /// Reads a package, and adds the folders that the student's files import to `imported`.

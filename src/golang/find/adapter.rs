@@ -36,6 +36,7 @@ impl Solution {
             is_started,
             services: vec![],
             labs: vec![],
+            has_reference_raft: false,
         })
     }
 

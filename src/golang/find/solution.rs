@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::edition::year_of;
-use super::interface::Interface;
+use super::interface::{Interface, USUAL};
 use super::labs::{folders, is_skeleton, labs_in};
 use super::source::{Source, sources};
 use crate::api::ServiceKind;
@@ -29,6 +29,8 @@ pub struct Solution {
     pub services: Vec<Service>,
     /// Its labs that only exist in Go, each with whether the student has started it.
     pub(crate) labs: Vec<(LabKind, bool)>,
+    /// Whether raftlab's Raft replaces the student's below the services.
+    pub(crate) has_reference_raft: bool,
 }
 
 /// A package with a service above Raft.
@@ -113,7 +115,24 @@ impl Solution {
             is_started,
             services,
             labs,
+            has_reference_raft: false,
         })
+    }
+
+    /// Puts raftlab's Raft below its services, or says why that is not possible.
+    pub(crate) fn on_reference_raft(self) -> Result<Solution, String> {
+        if *self.interface != USUAL {
+            return Err(format!(
+                "--reference-raft needs the course's interface since 2018, and this Raft has another ({}); leave it out",
+                self.origin()
+            ));
+        }
+        Ok(Solution { has_reference_raft: true, is_started: true, ..self })
+    }
+
+    /// Returns whether the program of a lab has raftlab's Raft. That of Raft's own tests never has.
+    pub(in crate::golang) fn replaces_raft_in(&self, lab: LabKind) -> bool {
+        self.has_reference_raft && lab != LabKind::Raft
     }
 
     /// Returns its edition. A program can have replaced the one that raftlab has recognised.
@@ -191,7 +210,7 @@ impl Solution {
             _ => folder,
         };
         let mut packages: Vec<PathBuf> = folders(lab).iter().map(|folder| self.root.join(renamed(folder))).collect();
-        if lab.has_raft() {
+        if lab.has_raft() && !self.replaces_raft_in(lab) {
             packages.push(self.root.join(&self.package));
         }
         packages

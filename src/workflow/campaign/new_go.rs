@@ -6,24 +6,9 @@ use std::io;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use crate::golang::Loader;
+use crate::golang::{IN_GO, Loader};
 use crate::workflow::error::Failed;
 use crate::workflow::output;
-
-macro_rules! embed {
-    ($($name:literal),*) => { [$(($name, include_str!(concat!("../../../labs/go/", $name)))),*] };
-}
-
-/// The Raft of the reference in Go.
-pub(crate) const IN_GO: [(&str, &str); 7] = embed![
-    "src/go.mod",
-    "src/raft/election.go",
-    "src/raft/log.go",
-    "src/raft/persist.go",
-    "src/raft/raft.go",
-    "src/raft/replication.go",
-    "src/raft/snapshot.go"
-];
 
 /// Together they have elections, a log, crashes, snapshots and lost messages.
 const TESTS: [&str; 4] = ["re-election", "unreliable-agree", "persist1", "snapshot-basic"];

@@ -9,11 +9,11 @@ use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::intake::WorkFolder;
+use crate::golang::IN_GO;
 use crate::grade::internal::{Class, Grade, Language, Listener, Setup, SubmissionFolder, grade_with};
 use crate::lab::{Edition, Lab, LabTexts};
 use crate::runner::internal::RunResult;
 use crate::sandbox::Gap;
-use crate::workflow::campaign::new_go::IN_GO;
 use crate::workflow::student_crate::files::solution as reference_files;
 
 const TEST: &str = "basic-agree";
