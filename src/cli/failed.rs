@@ -63,6 +63,11 @@ impl Last {
             Failed::usage(format!("cannot repeat the campaign in {folder}: its options were {options}"))
         };
         let Options { subject, lab, rules } = typed.map_err(unknown)?;
+        // With another Raft, the failures would appear to be fixed.
+        if args.subject.reference_raft && !subject.reference_raft {
+            return Err(self.refused("it ran without --reference-raft; name the tests instead of --failed"));
+        }
+        args.subject.reference_raft = subject.reference_raft;
         if args.subject.go.is_none() && !args.subject.reference {
             args.subject = SubjectArgs { go_version: args.subject.go_version.take().or(subject.go_version), ..subject };
         }

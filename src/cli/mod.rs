@@ -24,6 +24,7 @@ mod diagram;
 #[cfg(feature = "go")]
 mod doctor;
 mod drawings;
+mod experiment;
 mod explain;
 mod failed;
 #[cfg(all(unix, feature = "grade"))]

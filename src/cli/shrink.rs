@@ -44,13 +44,18 @@ pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let interrupted = stop_on_ctrl_c()?;
     let effort = Effort { jobs, time_budget: args.time_budget, interrupted: interrupted.clone() };
     let destination = args.out.as_deref().map_or(Destination::Folder(Path::new("")), Destination::File);
-    shrink_to(&destination, &FailedRun { test, config, seed }, &effort)?;
+    shrink_to(&destination, &FailedRun { test, config, seed }, &effort, args.run.subject.reference_raft)?;
     let was_interrupted = interrupted.load(Ordering::Relaxed);
     Ok(if was_interrupted { Exit::Interrupted } else { Exit::Passed })
 }
 
 /// Writes the smallest scenario that fails like this run.
-pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effort: &Effort) -> Result<(), Failed> {
+pub(super) fn shrink_to(
+    destination: &Destination<'_>,
+    failed: &FailedRun,
+    effort: &Effort,
+    has_reference_raft: bool,
+) -> Result<(), Failed> {
     let FailedRun { test, config, seed } = failed;
     // Without a terminal, this shows nothing.
     let progress = ProgressBar::new_spinner();
@@ -74,7 +79,8 @@ pub(super) fn shrink_to(destination: &Destination<'_>, failed: &FailedRun, effor
         ));
     }
     let strict = if config.rules.strict { " --strict" } else { "" };
-    output::say(&format!("written to {shown}; run it with `raftlab test {shown}{strict}`"));
+    let raft = if has_reference_raft { " --reference-raft" } else { "" };
+    output::say(&format!("written to {shown}; run it with `raftlab test {shown}{strict}{raft}`"));
     Ok(())
 }
 

@@ -43,6 +43,10 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     }
     let comparison = reporter.compare(&finished.summary);
     reporter.conclude(&finished, comparison.as_ref());
+    // A quiet report has to end with its summary.
+    if campaign.plan.is_check && !campaign.plan.quiet && finished.failed_build.is_none() {
+        super::experiment::run(&campaign, &finished.summary);
+    }
     match finished.failed_build {
         Some(failed) => Err(failed),
         None => Ok(reporter.exit(&finished.summary, comparison.as_ref())),
@@ -79,7 +83,8 @@ fn shrink_groups(campaign: &Campaign, summary: &Summary) {
     for failed in causes.take_while(|_| !campaign.is_interrupted()) {
         let (test, seed) = (failed.test.path(), failed.seed);
         output::say(&format!("\nshrinking {test} --seed {seed}"));
-        if let Err(error) = shrink_to(&Destination::Folder(folder), &failed, &effort) {
+        if let Err(error) = shrink_to(&Destination::Folder(folder), &failed, &effort, plan.subject.has_reference_raft())
+        {
             output::warning(&error.message);
         }
     }

@@ -76,6 +76,10 @@ pub fn check(baseline: &Manifest, campaign: &Manifest, names: [&str; 2]) -> Resu
         );
         Err(Incomparable(text))
     };
+    let [before, now] = [baseline, campaign].map(|manifest| if manifest.has_reference_raft() { "on" } else { "off" });
+    if before != now {
+        return differ(Manifest::REFERENCE_RAFT, before, now, "use the same Raft in both");
+    }
     if baseline.seed != campaign.seed {
         let remedy = format!("runs with other seeds are different runs: play with --seed {}", baseline.seed);
         return differ("the seed", &baseline.seed, &campaign.seed, &remedy);

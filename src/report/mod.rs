@@ -14,6 +14,7 @@
 //! | `problems` | the mistakes of a campaign, in the order in which to fix them |
 //! | `failure` | single runs and broken rules |
 //! | `fixes` | what has changed since the last campaign |
+//! | `experiment` | a failed test with the reference Raft |
 //! | `limits` | the handout's two limits, and the rules that were not checked |
 //! | `blindness` | where the rules were blind |
 //! | `snippet` | lines of a submission |
@@ -36,6 +37,7 @@ mod comparison;
 pub(crate) mod coverage;
 pub(crate) mod description;
 mod diagram;
+mod experiment;
 mod explanation;
 pub(crate) mod failure;
 mod fields;
@@ -66,6 +68,7 @@ pub use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};
+pub(crate) use experiment::experiment_text;
 pub(crate) use fields::Fields;
 pub(crate) use fixes::fixes_text;
 pub use formats::json::Json;

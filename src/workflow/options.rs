@@ -8,7 +8,7 @@ use clap::ValueEnum;
 use crate::base::Seed;
 use crate::lab::Year;
 use crate::oracle::RuleSet;
-use crate::runner::{Rules, Slice};
+use crate::runner::{Manifest, Rules, Slice};
 
 /// Which labs there are.
 #[derive(clap::Args, Clone)]
@@ -59,6 +59,10 @@ pub(crate) struct SubjectArgs {
     #[arg(long, conflicts_with_all = ["go", "wasm", "go_version"])]
     pub(crate) reference: bool,
 
+    /// Run the services of the Go solution on raftlab's Raft instead of yours. Leaves out the tests of Raft alone.
+    #[arg(long, conflicts_with_all = ["reference", "wasm"])]
+    pub(crate) reference_raft: bool,
+
     /// Stop unless this version of Go compiles the solution. With another one, a seed gives another run.
     #[arg(long, value_name = "VERSION", conflicts_with = "wasm")]
     pub(crate) go_version: Option<String>,
@@ -71,7 +75,8 @@ impl SubjectArgs {
         let options =
             options.filter_map(|(option, path)| Some([option.to_owned(), path.as_ref()?.display().to_string()]));
         let version = self.go_version.iter().map(|version| ["--go-version".to_owned(), version.clone()]);
-        options.chain(version).flatten().chain(self.reference.then(|| "--reference".to_owned())).collect()
+        let flags = [self.reference.then_some("--reference"), self.reference_raft.then_some(Manifest::REFERENCE_RAFT)];
+        options.chain(version).flatten().chain(flags.into_iter().flatten().map(str::to_owned)).collect()
     }
 }
 

@@ -72,6 +72,9 @@ pub struct TestPlan {
 }
 
 impl Manifest {
+    /// The option that puts raftlab's Raft below a student's services.
+    pub(crate) const REFERENCE_RAFT: &str = "--reference-raft";
+
     /// The version of the files of a campaign. If their form changes, for example because a kind of fact has another
     /// name, increase it, and convert the earlier form in `run/migrate.rs`.
     pub const FORMAT: u32 = 3;
@@ -135,6 +138,10 @@ impl Manifest {
         self.option("--go-version")
     }
 
+    pub(crate) fn has_reference_raft(&self) -> bool {
+        self.options.iter().any(|option| option == Manifest::REFERENCE_RAFT)
+    }
+
     fn option(&self, name: &str) -> Option<&str> {
         self.options.iter().skip_while(|option| *option != name).nth(1).map(String::as_str)
     }
@@ -180,6 +187,7 @@ impl Manifest {
         let stops = |manifest: &Manifest| yes(manifest.failing_rules() == manifest.rules);
         compare("--stop-at-error", stops(self), stops(other));
         compare("--check-determinism", yes(self.determinism_checked), yes(other.determinism_checked));
+        compare(Manifest::REFERENCE_RAFT, yes(self.has_reference_raft()), yes(other.has_reference_raft()));
         if self.program != other.program {
             differences.push("the programs are not the same build".to_owned());
         }

@@ -45,7 +45,7 @@ impl Builds {
         };
         for part in parts {
             let prepared = Mutex::new(loader.read(*part, &mut |note| builds.tell(note))?);
-            let title = format!("Go {} ({})", name_of(solution, *part), solution.origin());
+            let title = format!("Go {} ({})", name_of(solution, *part), origin_of(solution));
             builds.parts.insert(*part, Part { title, prepared, loaded: OnceLock::new() });
         }
         Ok(builds)
@@ -133,6 +133,11 @@ impl Builder for Builds {
 /// Returns what a part is, and where.
 pub(super) fn name_of(solution: &Solution, part: LabKind) -> String {
     format!("{} in {}", part.title(), solution.folder(part).display())
+}
+
+/// Returns the edition, and whose Raft runs if it is not the student's.
+pub(super) fn origin_of(solution: &Solution) -> String {
+    solution.origin() + if solution.has_reference_raft { ", on the reference Raft" } else { "" }
 }
 
 fn open<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

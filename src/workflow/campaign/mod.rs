@@ -10,12 +10,14 @@
 //! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
 //! | `locate` | The source lines of its findings |
+//! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate` | Its baseline |
 
 #[cfg(feature = "go")]
 pub(crate) mod builds;
 mod deviations;
 pub(crate) mod estimate;
+pub(crate) mod experiment;
 pub(crate) mod gate;
 pub(crate) mod locate;
 pub(crate) mod new_go;

@@ -23,6 +23,9 @@ pub(crate) fn solution(args: &SubjectArgs) -> Result<Option<Solution>, Failed> {
         folder.display()
     );
     let problem = match search(folder) {
+        Found::One(solution) if args.reference_raft => {
+            return solution.on_reference_raft().map(Some).map_err(Failed::usage);
+        }
         Found::One(solution) => return Ok(Some(solution)),
         Found::Nothing if args.go.is_none() => return Ok(None),
         Found::Nothing => return Err(Failed::usage(missing)),

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use regex::Regex;
 
 #[cfg(feature = "go")]
-use super::builds::{Builds, name_of};
+use super::builds::{Builds, name_of, origin_of};
 use super::deviations;
 use super::solution::solution;
 use crate::cluster::{Implementation, LabKind};
@@ -84,8 +84,21 @@ impl Subject {
             None if args.go_version.is_some() => Err(Failed::usage(
                 "--go-version is for a Go solution, and there is none here: name its folder with --go",
             )),
+            None if args.reference_raft => Err(Failed::usage(
+                "--reference-raft is for the services of a Go solution, and there is none here: name its folder with --go",
+            )),
             None => Ok(Subject::new(name.to_owned(), implementation.clone())),
         }
+    }
+
+    /// Returns the same solution on the reference Raft, unless it has that already or cannot have it.
+    pub(super) fn on_reference_raft(&self) -> Option<Subject> {
+        let solution = self.solution.clone().filter(|_| !self.has_reference_raft())?;
+        in_go(solution.on_reference_raft().ok()?).ok()
+    }
+
+    pub(crate) fn has_reference_raft(&self) -> bool {
+        self.solution.as_ref().is_some_and(|solution| solution.has_reference_raft)
     }
 
     /// Lets the runs note which statements they execute. This must precede [`Subject::prepare`].
@@ -131,6 +144,9 @@ impl Subject {
     ) -> Result<Vec<Arc<Test>>, Failed> {
         let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
         let mut tests = select(&lab, args, self.solution.as_ref(), names, filter)?;
+        if self.has_reference_raft() {
+            leave_out_raft(&mut tests)?;
+        }
         if !self.implementation.0.profile().has_course_interface {
             // The course's tester cannot run a library, so there is no verdict of the course.
             for test in &mut tests {
@@ -229,6 +245,21 @@ impl Subject {
             }
         })
     }
+}
+
+/// Removes the tests that would only judge the reference Raft. Fails if no other test is left.
+fn leave_out_raft(tests: &mut Vec<Arc<Test>>) -> Result<(), Failed> {
+    let Some(first) = tests.iter().find(|test| test.lab() == LabKind::Raft).map(|test| test.path()) else {
+        return Ok(());
+    };
+    tests.retain(|test| test.lab() != LabKind::Raft);
+    if tests.is_empty() {
+        return Err(Failed::usage(format!(
+            "{first} tests Raft alone, which --reference-raft replaces; name a test of a service, or leave the option out"
+        )));
+    }
+    crate::workflow::output::say("--reference-raft leaves out the tests of Raft alone");
+    Ok(())
 }
 
 pub(crate) fn labs_of(args: &LabArgs, solution: Option<&Solution>) -> Services {
@@ -371,7 +402,7 @@ impl Subject {
         super::new_go::check(&loader)?;
         let builds = Builds::read(&loader, programs, &parts)?;
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
-        self.name = format!("the Go {} ({}, {go})", names.join(", "), solution.origin());
+        self.name = format!("the Go {} ({}, {go})", names.join(", "), origin_of(solution));
         self.program = Some(builds.digest()? + &self.implementation.0.tester().mark());
         self.builds = Some(Arc::new(builds));
         Ok(())

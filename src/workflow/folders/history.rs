@@ -38,7 +38,10 @@ pub(crate) fn previous_campaign(folder: &Path, sources: Option<&Path>, manifest:
     let is_comparable = |other: &StoredCampaign| {
         let is_planned = |test: &TestPlan| manifest.tests.iter().any(|own| own.info.path() == test.info.path());
         // Other slices are parts of the same campaign.
-        is_same_solution(other) && other.manifest.slice == manifest.slice && other.manifest.tests.iter().any(is_planned)
+        is_same_solution(other)
+            && other.manifest.has_reference_raft() == manifest.has_reference_raft()
+            && other.manifest.slice == manifest.slice
+            && other.manifest.tests.iter().any(is_planned)
     };
     let parent = folder.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let mut candidates: Vec<PathBuf> = campaigns_in(parent).into_iter().rev().take(RECENT).collect();

@@ -1,0 +1,38 @@
+//! What a failed test of a service does with the reference Raft.
+
+use super::ReplayCommand;
+use crate::runner::internal::TestSummary;
+
+/// Compares the runs with the student's `own` Raft and with the `reference`. `replay` repeats the latter.
+pub(crate) fn experiment_text(own: &TestSummary, reference: &TestSummary, replay: &ReplayCommand) -> String {
+    let (before, runs_before) = result(own);
+    let (now, runs) = result(reference);
+    let also = if before == now { "also " } else { "" };
+    let meaning = if reference.checks_failed() > 0 {
+        "look at your service: it has a mistake, or relies on something that only your Raft does"
+    } else if reference.cut_short > 0 {
+        "this does not tell where the mistake is"
+    } else if reference.failed() > 0 {
+        "a pass proves little, because the timing differs; there is still an error with that Raft, so fix it first"
+    } else {
+        "this points to your Raft, but is no proof: the timing differs, which can hide a mistake in the service"
+    };
+    let failure = reference.failures.iter().min_by_key(|failure| failure.run.checks_met != Some(false));
+    let repeat = failure.map(|failure| format!("\n    repeat  {}", replay.of_run(failure))).unwrap_or_default();
+    format!(
+        "  {} {before} with your Raft ({runs_before} of {}), and {also}{now} with a correct Raft ({runs} of {})\n    \
+         {meaning}{repeat}",
+        own.test.path(),
+        own.played,
+        reference.played
+    )
+}
+
+/// Returns the worst result of the test's own checks, and its number of runs.
+fn result(test: &TestSummary) -> (&'static str, u64) {
+    match (test.checks_failed(), test.cut_short) {
+        (0, 0) => ("passes", test.played),
+        (0, unknown) => ("ends without a verdict", unknown),
+        (failed, _) => ("fails", failed),
+    }
+}

@@ -1,0 +1,100 @@
+//! Runs failed tests of services with the reference Raft, to tell a mistake in Raft from one in the service.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::plan::Plan;
+use super::steps::Campaign;
+use super::subject::Subject;
+use crate::cluster::LabKind;
+use crate::lab::Test;
+use crate::runner::internal::{
+    CampaignSpec, Controls, Keep, Listener, Options, Planned, Progress, RunConfig, RunResult, Summary, TestSummary,
+    TraceFolder, TraceOptions, run_with,
+};
+use crate::workflow::error::Failed;
+use crate::workflow::options::SubjectArgs;
+
+/// Maximum number of tests for each service.
+const TESTS: usize = 2;
+
+/// A test gets as many runs as the student's Raft needs for this many failures, up to [`MOST_RUNS`].
+const FAILURES: u64 = 3;
+const MOST_RUNS: u64 = 20;
+
+/// Real time after which no further run of a test starts.
+const TIME: Duration = Duration::from_secs(15);
+
+/// A test, and its runs with the student's Raft.
+type FailedTest<'a> = (Arc<Test>, &'a TestSummary);
+
+/// One service on the reference Raft. Its runs are not stored, so they cannot be taken for the campaign's.
+pub(crate) struct Experiment<'a> {
+    subject: Subject,
+    pub(crate) tests: Vec<FailedTest<'a>>,
+    /// Number of further tests that have failed.
+    pub(crate) left_out: usize,
+}
+
+impl<'a> Experiment<'a> {
+    /// Returns one for each service that has not passed its tests.
+    pub(crate) fn all(plan: &Plan, summary: &'a Summary) -> Vec<Experiment<'a>> {
+        let mut failed: BTreeMap<LabKind, Vec<FailedTest<'a>>> = BTreeMap::new();
+        for (Planned { test, .. }, own) in plan.tests.iter().zip(&summary.tests) {
+            if test.lab() != LabKind::Raft && test.lab().has_raft() && own.checks_met < own.played {
+                failed.entry(test.lab()).or_default().push((test.clone(), own));
+            }
+        }
+        let of_service = |mut tests: Vec<FailedTest<'a>>| {
+            // A run without a verdict has often reached a limit, which takes long.
+            tests.sort_by_key(|(test, own)| (own.checks_failed() == 0, test.prospect().events * runs_for(own)));
+            let left_out = tests.len().saturating_sub(TESTS);
+            tests.truncate(TESTS);
+            Some(Experiment { subject: plan.subject.on_reference_raft()?, tests, left_out })
+        };
+        failed.into_values().filter_map(of_service).collect()
+    }
+
+    /// Compiles the service.
+    pub(crate) fn build(&mut self, plan: &Plan) -> Result<(), Failed> {
+        let (test, _) = &self.tests[0];
+        self.subject.prepare(std::slice::from_ref(test), &mut SubjectArgs::default(), plan.jobs)?;
+        self.subject.build(test)?;
+        // A repair in the meantime would look like a mistake in Raft.
+        let (before, now) = (plan.subject.listing(), self.subject.listing());
+        match now.names().find(|name| before.code(name) != now.code(name)) {
+            Some(name) => Err(Failed::usage(format!("{name} has changed during the check; run it again"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Runs one of its tests. After Ctrl-C, it returns the runs so far.
+    pub(crate) fn run(&self, campaign: &Campaign, (test, own): &FailedTest<'_>) -> io::Result<TestSummary> {
+        let plan = &campaign.plan;
+        let spec = CampaignSpec {
+            tests: vec![Planned { test: test.clone(), iterations: Some(runs_for(own)) }],
+            config: RunConfig::new(self.subject.implementation.clone(), plan.rules).in_year(plan.labs),
+            max_failures: None,
+            time_budget: Some(TIME),
+            ..plan.campaign()
+        };
+        let mut progress = Progress::new(&spec);
+        progress.repeats_first = false;
+        let traces = TraceFolder::create(TraceOptions { keep: Keep::Nothing, ..plan.traces.clone() })?;
+        let controls = Controls { interrupted: campaign.interrupted.clone(), traces: Arc::new(traces) };
+        Ok(run_with(spec, progress, controls, Options::default(), &mut Silent)?.tests.swap_remove(0))
+    }
+}
+
+fn runs_for(own: &TestSummary) -> u64 {
+    (FAILURES * own.played).div_ceil(own.played - own.checks_met).min(MOST_RUNS)
+}
+
+struct Silent;
+
+impl Listener for Silent {
+    fn run_finished(&mut self, _: &RunResult, _: &Summary) {}
+    fn trace_failed(&mut self, _: &io::Error) {}
+}
