@@ -128,6 +128,9 @@ fn open(
     let mut remarks: Vec<String> =
         hand_in.iter().flat_map(|hand_in| &hand_in.remarks).map(|remark| shown(remark)).collect();
     remarks.extend(read.iter().flat_map(Sources::remarks));
+    if class.has_reference_raft() {
+        remarks.push("is graded with the reference Raft instead of its own".to_owned());
+    }
     let mut manifest = manifest(class, &submission.name);
     match &read {
         Ok(sources) => manifest.program.insert_str(0, &sources.digest().to_string()),
@@ -204,7 +207,7 @@ fn compile(
     out: &Path,
 ) -> Result<Result<(), Failure>, GradeError> {
     let (unsafe_code, launcher, job) =
-        (class.conditions.unsafe_code, class.launcher.as_path(), &Job::new(&class.tests));
+        (class.conditions.unsafe_code, class.launcher.as_path(), &Job::new(&class.tests, class.has_reference_raft()));
     let terms = Terms { unsafe_code, processor_seconds: class.build_time.as_secs().max(1), launcher, job };
     Ok(match sources.compile(out, &terms) {
         Ok(Compiled::Done) => Ok(()),

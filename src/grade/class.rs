@@ -13,6 +13,7 @@ use super::hand_in::HandIn;
 use super::processes::task::Language;
 use crate::base::Seed;
 use crate::lab::{Conditions, LabTexts, Policy, Preset, Test};
+use crate::runner::Manifest;
 
 /// The folder of a submission.
 pub struct SubmissionFolder {
@@ -70,6 +71,13 @@ pub struct Class {
     pub options: Vec<String>,
     /// Path of raftlab itself, which confines itself and then becomes another program.
     pub launcher: PathBuf,
+}
+
+impl Class {
+    /// Returns whether raftlab's Raft replaces that of each submission.
+    pub(super) fn has_reference_raft(&self) -> bool {
+        self.options.iter().any(|option| option == Manifest::REFERENCE_RAFT)
+    }
 }
 
 /// What the command line knows beyond a [`Class`]. Programs create that with all its fields, so it cannot get more.

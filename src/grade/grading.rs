@@ -164,7 +164,7 @@ fn crew(class: &Class, setup: &Setup, books: &[Book], places: &[usize], stop: &S
         parts: places.iter().filter_map(part).collect(),
         launcher: class.launcher.clone(),
         hello: hello(class),
-        job: Job::new(&class.tests),
+        job: Job::new(&class.tests, class.has_reference_raft()),
         policy: setup.policy.clone(),
         seed: class.seed,
         secret: class.secret,

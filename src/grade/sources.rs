@@ -35,6 +35,9 @@ impl Sources<'_> {
             (Language::Go, Some(go), _) => {
                 Ok(Sources::Go(GoSources::read(path, class.conditions.unsafe_code, completeness)?, go))
             }
+            (Language::Rust, ..) if class.has_reference_raft() => {
+                Err(Failure::Obstacle("--reference-raft is for Go; grade a hand-in in Rust without it".to_owned()))
+            }
             (Language::Rust, _, Some(library)) => {
                 let mut sources =
                     RustSources::read(path, name, &names_of(&class.conditions.dependencies)).map_err(Failure::Own)?;

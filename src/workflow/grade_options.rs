@@ -43,6 +43,10 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "DIR")]
     pub(crate) skeleton: Option<PathBuf>,
 
+    /// Grade services in Go on raftlab's Raft instead of the student's. Select only tests of services.
+    #[arg(long, conflicts_with_all = ["prepare", "write_lab"])]
+    pub(crate) reference_raft: bool,
+
     /// The students, as a CSV file with columns such as name, id, email and login. Canvas's exported gradebook works.
     #[arg(long, value_name = "FILE")]
     pub(super) roster: Option<PathBuf>,

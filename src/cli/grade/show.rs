@@ -59,6 +59,9 @@ impl Show {
             show.say(&format!("grading {} for {max} points", labs.titles()));
             show.say(&format!("policy: {}", labs.policy));
         }
+        if args.reference_raft {
+            show.say("the services run on the reference Raft");
+        }
         show.say(&format!("{submissions}, {} and {} each", count(tests, "test"), count(runs, "run")));
         if args.is_auto() {
             show.say(&format!("a test gets {MOST_RUNS} runs if some of its first {FIRST_RUNS} pass and some fail"));

@@ -13,6 +13,10 @@ const PARTS: &str = "RAFTLAB_PARTS";
 /// The variable that chooses the compiler for native code.
 const COMPILER: &str = "RAFTLAB_COMPILER";
 
+/// The variable that says whose Raft the services get.
+const RAFT: &str = "RAFTLAB_RAFT";
+const REFERENCE: &str = "reference";
+
 /// Estimated milliseconds of runs from which Cranelift's faster code makes up for its slower compilation.
 const WORTH_OPTIMISING: u64 = 7_000;
 
@@ -20,22 +24,32 @@ const WORTH_OPTIMISING: u64 = 7_000;
 pub(crate) struct Job {
     parts: String,
     compiler: String,
+    has_reference_raft: bool,
 }
 
 impl Job {
     /// Returns the job for these tests, each with its number of iterations.
-    pub(in crate::grade) fn new(tests: &[(Arc<Test>, u64)]) -> Job {
+    pub(in crate::grade) fn new(tests: &[(Arc<Test>, u64)], has_reference_raft: bool) -> Job {
         let needed: BTreeSet<LabKind> = tests.iter().flat_map(|(test, _)| test.lab().programs()).collect();
         let parts: Vec<&str> = needed.into_iter().map(LabKind::name).collect();
         let work =
             tests.iter().map(|(test, iterations)| iterations.saturating_mul(millis(test))).fold(0, u64::saturating_add);
         let fitting = if work < WORTH_OPTIMISING { "quick" } else { "cranelift" };
         let chosen = std::env::var(COMPILER).ok().filter(|compiler| !compiler.is_empty());
-        Job { parts: parts.join(","), compiler: chosen.unwrap_or_else(|| fitting.to_owned()) }
+        Job { parts: parts.join(","), compiler: chosen.unwrap_or_else(|| fitting.to_owned()), has_reference_raft }
     }
 
-    pub(in crate::grade) fn environment(&self) -> [(&'static str, &str); 2] {
-        [(PARTS, &self.parts), (COMPILER, &self.compiler)]
+    pub(in crate::grade) fn environment(&self) -> [(&'static str, &str); 3] {
+        [
+            (PARTS, &self.parts),
+            (COMPILER, &self.compiler),
+            (RAFT, if self.has_reference_raft { REFERENCE } else { "own" }),
+        ]
+    }
+
+    /// Returns whether the grader that has started this process replaces the student's Raft.
+    pub(crate) fn wants_reference_raft() -> bool {
+        std::env::var(RAFT).is_ok_and(|raft| raft == REFERENCE)
     }
 
     /// Returns whether the grader that has started this process needs a part.

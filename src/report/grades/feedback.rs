@@ -129,12 +129,15 @@ pub(super) fn other_errors(grade: &Grade, replay: &ReplayCommand) -> Vec<String>
 /// Says whether the submission builds, how far it has been graded, and how `-n auto` has chosen its runs.
 pub(super) fn progress(grade: &Grade) -> String {
     let runs: u64 = grade.tests().filter(|(_, mark)| mark::is_shown(mark)).map(|(test, _)| test.played).sum();
+    let mut state = state(grade).to_owned();
+    if grade.manifest.has_reference_raft() {
+        state.push_str(" This grading uses the reference Raft instead of yours.");
+    }
     if !grade.is_auto() || runs == 0 || grade.final_score().is_none() {
-        return state(grade).to_owned();
+        return state;
     }
     format!(
-        "{} {} decided these points: a test gets {FIRST_RUNS} runs, or {MOST_RUNS} if some of those pass and some fail.",
-        state(grade),
+        "{state} {} decided these points: a test gets {FIRST_RUNS} runs, or {MOST_RUNS} if some of those pass and some fail.",
         count(runs, "run")
     )
 }

@@ -15,7 +15,7 @@ use super::policy;
 use crate::grade::internal::{Class, ClassFolder, Details, Grade, read_roster};
 use crate::lab::{Policy, Test};
 use crate::report::count;
-use crate::runner::Manifest;
+use crate::runner::{Manifest, StoredCampaign};
 
 #[derive(Default)]
 pub(crate) struct Earlier {
@@ -56,6 +56,7 @@ impl Earlier {
                 if folder.class.is_auto { "with" } else { "without" }
             )));
         }
+        check_raft(folder, args)?;
         let mut earlier = Earlier::named(folder, &others)?;
         if others.is_empty() {
             // Damaged grades are reported when they are continued.
@@ -70,6 +71,7 @@ impl Earlier {
         let tests: Vec<Arc<Test>> = labs.lab.tests().cloned().collect();
         let own = Terms {
             seed: class.seed.to_string(),
+            has_reference_raft: args.reference_raft,
             tests: class
                 .tests
                 .iter()
@@ -90,6 +92,19 @@ impl Earlier {
         }
         Ok(())
     }
+}
+
+/// Refuses a folder whose runs have another Raft, before any of them is replaced.
+fn check_raft(folder: &ClassFolder, args: &GradeArgs) -> Result<(), Failed> {
+    let stored = folder.graded().iter().find_map(|name| StoredCampaign::open(&folder.path.join(name)).ok());
+    if stored.is_some_and(|stored| stored.manifest.has_reference_raft() != args.reference_raft) {
+        return Err(Failed::usage(format!(
+            "{} has been graded {} --reference-raft. Use the same options as then, or another --out",
+            folder.path.display(),
+            if args.reference_raft { "without" } else { "with" }
+        )));
+    }
+    Ok(())
 }
 
 /// Returns the policy of a grade, unless that is the default. A grading that was killed early seems to have this one.
@@ -118,6 +133,7 @@ fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy: &Policy) 
 /// What has to be equal for all submissions of a class.
 pub(super) struct Terms {
     seed: String,
+    has_reference_raft: bool,
     /// The number of runs is none with `-n auto`.
     tests: Vec<(String, Option<u64>)>,
 }
@@ -126,7 +142,7 @@ impl Terms {
     pub(crate) fn of(manifest: &Manifest, is_auto: bool) -> Terms {
         let tests =
             manifest.tests.iter().map(|test| (test.info.path(), test.iterations.filter(|_| !is_auto))).collect();
-        Terms { seed: manifest.seed.clone(), tests }
+        Terms { seed: manifest.seed.clone(), has_reference_raft: manifest.has_reference_raft(), tests }
     }
 
     pub(super) fn difference(&self, other: &Terms) -> Option<String> {
@@ -142,7 +158,10 @@ impl Terms {
             (0..self.tests.len().max(other.tests.len()))
                 .find_map(|place| differs(&format!("test {}", place + 1), &test(self, place), &test(other, place)))
         };
-        differs("the seed", &self.seed, &other.seed).or_else(tests)
+        let raft = |terms: &Terms| if terms.has_reference_raft { "on" } else { "off" };
+        differs("the seed", &self.seed, &other.seed)
+            .or_else(|| differs(Manifest::REFERENCE_RAFT, raft(self), raft(other)))
+            .or_else(tests)
     }
 }
 
@@ -165,6 +184,9 @@ pub(crate) fn recompute(args: &GradeArgs) -> Result<Exit, Failed> {
         )));
     }
     let mut folder = super::folder::open(&args.out)?;
+    if args.reference_raft {
+        check_raft(&folder, args)?;
+    }
     describe_class(args, &mut folder)?;
     let mut earlier = Earlier::all(&folder)?;
     let labs = (!args.lab.labs.is_empty()).then(|| labs::select(args, &[], &earlier.precedent)).transpose()?;

@@ -18,7 +18,7 @@ use crate::report::internal::{
     ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_html, feedback_markdown, grade_junit,
     grade_markdown, gradescope,
 };
-use crate::runner::Problem;
+use crate::runner::{Manifest, Problem};
 
 /// Minimum time between two updates of the class's files during grading.
 const CLASS_INTERVAL: Duration = Duration::from_secs(2);
@@ -238,7 +238,8 @@ impl Files {
 pub(super) fn at_home(grade: &Grade, details: &Details) -> ReplayCommand {
     let version =
         grade.manifest.go_version().into_iter().flat_map(|version| ["--go-version", version].map(str::to_owned));
-    let options: Vec<String> = version.chain(details.options_at_home.clone()).collect();
+    let raft = grade.manifest.has_reference_raft().then(|| Manifest::REFERENCE_RAFT.to_owned());
+    let options: Vec<String> = version.chain(raft).chain(details.options_at_home.clone()).collect();
     ReplayCommand::new(if details.is_go { "raftlab" } else { "cargo run --release --" }, &options)
 }
 

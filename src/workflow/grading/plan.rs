@@ -10,9 +10,11 @@ use super::intake::Intake;
 use super::labs::Labs;
 use super::secret;
 use crate::base::Seed;
+use crate::cluster::LabKind;
 use crate::grade::auto::FIRST_RUNS;
 use crate::grade::{Class, HandIn, Language, SubmissionFolder, Upload};
 use crate::lab::{Seeds, Test};
+use crate::runner::Manifest;
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::plan::{SEED, cores, fresh_seed};
 
@@ -33,7 +35,17 @@ pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, out: &Path) 
         SubmissionFolder { name: upload.name.clone(), path: hand_in.path.clone(), language }
     };
     let submissions: Vec<SubmissionFolder> = intake.hand_ins.iter().map(submission).collect();
-    let options = labs.options(args);
+    let mut options = labs.options(args);
+    if args.reference_raft {
+        if let Some(test) = labs.lab.tests().find(|test| test.lab() == LabKind::Raft) {
+            return Err(Failed::usage(format!(
+                "{} tests Raft alone, which --reference-raft replaces; select only services with --test, and grade Raft \
+                 into another --out",
+                test.path()
+            )));
+        }
+        options.push(Manifest::REFERENCE_RAFT.to_owned());
+    }
     Ok(Class {
         submissions,
         options,

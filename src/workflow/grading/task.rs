@@ -33,7 +33,8 @@ fn solution() -> Result<Solution, Failed> {
             "it has a library's `adapter.go` or TinyKV's `rawnode.go`, which raftlab does not grade",
         ));
     }
-    solution.ok_or_else(|| Failed::usage("there is no Raft package beside `labrpc`"))
+    let solution = solution.ok_or_else(|| Failed::usage("there is no Raft package beside `labrpc`"))?;
+    if Job::wants_reference_raft() { solution.on_reference_raft().map_err(Failed::usage) } else { Ok(solution) }
 }
 
 fn out() -> Result<PathBuf, Failed> {

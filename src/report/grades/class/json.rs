@@ -48,6 +48,7 @@ fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
         "max": mark::number(grade.max()),
         "build_error": grade.build_error.as_deref().map(feedback::build_error),
         "remarks": grade.remarks,
+        "reference_raft": grade.manifest.has_reference_raft(),
         "raftlab": grade.manifest.raftlab,
         "seed": summary.seed.to_string(),
         "digest": summary.digest().to_string(),
