@@ -11,6 +11,7 @@ mod explained;
 mod habits;
 mod library;
 mod lines;
+mod reference_raft;
 mod search;
 mod services;
 mod several;
