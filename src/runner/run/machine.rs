@@ -78,7 +78,7 @@ impl Run {
             return None;
         }
         let rarest = if test.service().is_some() { RAREST_FOR_SERVICES } else { RAREST };
-let cost = self.events.clamp(SHORT_RUN, rarest * SHORT_RUN);
+        let cost = self.events.clamp(SHORT_RUN, rarest * SHORT_RUN);
         seed.stream("slow machine").chance(SHORT_RUN, cost).then(|| seed.on_slow_machine())
     }
 

@@ -1,0 +1,135 @@
+"""Plants small mistakes in a copy of a solution in Go, and prints what raftlab reports, one line of JSON for each case.
+
+Usage: python3 benches/mutants/plant.py RAFTLAB labs/go/src raft -n 40 >results.jsonl
+
+score.py sums the lines up. docs/source-lines.md describes the method.
+"""
+
+import argparse
+import itertools
+import json
+import random
+import shutil
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+Record = dict[str, Any]
+
+TESTS = (
+    "re-election,many-elections,fail-agree,rejoin,persist1,persist3,unreliable-agree,snapshot-basic,"
+    "snapshot-install-un-crash,figure8-steps,vote-after-restart,late-messages,stale-replies,late-snapshot"
+)
+TESTER_FILES = {"config.go", "persister.go", "proxy.go", "test.go", "util.go"}
+
+
+@dataclass
+class Bench:
+    raftlab: Path
+    module: Path
+    tests: list[str]
+    timeout: int
+    rules: str = "all"
+
+    def run(self) -> list[Record] | None:
+        """Returns raftlab's messages, or None if the solution does not compile or takes too long."""
+        options = ["-n", "1", "-j", "1", "--traces", "none", "--message-format", "json", "--rules", self.rules]
+        command = [str(self.raftlab), "test", *self.tests, *options]
+        try:
+            result = subprocess.run(command, cwd=self.module, capture_output=True, timeout=self.timeout, check=False)
+        except subprocess.TimeoutExpired:
+            return None
+        return [json.loads(line) for line in result.stdout.splitlines()] if result.returncode in (0, 1) else None
+
+    def skip_own_errors(self) -> None:
+        """Few real solutions have no error. Turns off the rules that most runs break, and then the tests that fail."""
+        while messages := self.run():
+            runs = [message for message in messages if message["type"] == "run"]
+            broken = [run["failure"]["rule"] for run in runs if run["failure"]]
+            if not broken:
+                print(f"{len(runs)} tests, --rules {self.rules}", file=sys.stderr)
+                return
+            usual = max(broken, key=broken.count)
+            if broken.count(usual) > 2:
+                self.rules += ",-" + usual.replace(" ", "-")
+            else:
+                self.tests = [f"{run['part']}/{run['test']}" for run in runs if not run["failure"]]
+            if not self.tests or self.rules.count(",") > 3:
+                break
+        sys.exit("the solution has too many errors of its own; choose another one")
+
+    def plant(self, mistakes: list[Record]) -> Record:
+        originals = {mistake["file"]: (self.module / mistake["file"]).read_bytes() for mistake in mistakes}
+        for mistake in sorted(mistakes, key=lambda mistake: mistake["bytes"], reverse=True):
+            file = self.module / mistake["file"]
+            source = file.read_bytes()
+            start, end = mistake["bytes"]
+            file.write_bytes(source[:start] + mistake["text"].encode() + source[end:])
+        messages = self.run()
+        for name, source in originals.items():
+            (self.module / name).write_bytes(source)
+        case: Record = {"mistakes": mistakes, "rules": self.rules, "failed": [], "problems": None}
+        if messages:
+            runs = [message for message in messages if message["type"] == "run"]
+            case["failed"] = [f"{run['part']}/{run['test']}" for run in runs if run["failure"]]
+            case["problems"] = [problem for problem in messages[-1]["problems"] if problem["rank"] != "warning"]
+        return case
+
+
+def possible_mistakes(module: Path, package: str) -> list[Record]:
+    # Since 2025, the tester's server is in the package of Raft.
+    skipped = TESTER_FILES | ({"server.go"} if package.startswith("raft") else set())
+    files = [file for file in sorted((module / package).glob("*.go")) if file.name not in skipped]
+    command = ["go", "run", "mistakes.go", "--", *(str(file) for file in files if not file.stem.endswith("_test"))]
+    listed = subprocess.run(command, cwd=Path(__file__).parent, capture_output=True, check=True)
+    return [one | {"file": str(Path(one["file"]).relative_to(module))} for one in json.loads(listed.stdout)]
+
+
+def independent_pairs(cases: list[Record]) -> list[Record]:
+    """Combines mistakes in different functions, if neither alone has the rule of the other one's first report."""
+    pairs = []
+    for one, other in itertools.combinations(cases, 2):
+        leads = [case["problems"][0]["rule"] for case in (one, other)]
+        shares_rule = json.dumps(leads[0]) in json.dumps(other) or json.dumps(leads[1]) in json.dumps(one)
+        if not shares_rule and one["mistakes"][0]["function"] != other["mistakes"][0]["function"]:
+            mistakes = [case["mistakes"][0] | {"rule": lead} for case, lead in zip((one, other), leads, strict=True)]
+            failed = sorted({*one["failed"], *other["failed"]})
+            pairs.append({"mistakes": mistakes, "rules": one["rules"], "failed": failed})
+    return pairs
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("raftlab", type=Path)
+    parser.add_argument("module", type=Path, help="the folder with go.mod")
+    parser.add_argument("package", help="such as raft1")
+    parser.add_argument("-n", type=int, default=40, help="the number of cases")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--tests", default=TESTS, help="separated by commas")
+    parser.add_argument("--timeout", type=int, default=40, help="seconds for each case")
+    parser.add_argument("--again", type=Path, help="repeat the failed tests of the reported cases in this earlier output")
+    parser.add_argument("--pairs", action="store_true", help="with --again, plant two of these mistakes at a time")
+    options = parser.parse_args()
+
+    with tempfile.TemporaryDirectory() as scratch:
+        module = Path(scratch) / "src"
+        shutil.copytree(options.module, module, ignore=shutil.ignore_patterns("raftlab-runs", ".git"))
+        bench = Bench(options.raftlab.resolve(), module, options.tests.split(","), options.timeout)
+        if options.again:
+            cases = [case for case in map(json.loads, options.again.read_text().splitlines()) if case["problems"]]
+            cases = independent_pairs(cases) if options.pairs else cases
+        else:
+            bench.skip_own_errors()
+            cases = [{"mistakes": [mistake]} for mistake in possible_mistakes(module, options.package)]
+        random.Random(options.seed).shuffle(cases)
+        for case in cases[: options.n]:
+            bench.rules = case.get("rules", bench.rules)
+            bench.tests = case.get("failed", bench.tests)
+            print(json.dumps(bench.plant(case["mistakes"])), flush=True)
+
+
+if __name__ == "__main__":
+    main()
