@@ -13,6 +13,7 @@ lint() {
 unformatted=$(lint '\.go$' gofmt -l)
 [ -z "$unformatted" ] || { echo "run gofmt on $unformatted"; exit 1; }
 GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
+go vet benches/mutants/mistakes.go
 
 # Adapters import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
 gopath=$(mktemp -d)

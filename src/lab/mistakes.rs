@@ -9,6 +9,7 @@ use serde::Deserialize;
 
 use super::{Edition, Lab, Services, Sign, TestInfo};
 use crate::fact::{Terms, Text};
+use crate::oracle::internal::Shown;
 
 /// A common mistake, and how to recognise it.
 #[derive(Debug, Deserialize)]
@@ -36,11 +37,19 @@ pub fn mistakes() -> &'static [Mistake] {
     &MISTAKES.0
 }
 
-/// Returns the mistakes that a student can make in the lab and the edition of a test.
-pub(crate) fn mistakes_in(test: &TestInfo, terms: &Terms) -> impl Iterator<Item = &'static Mistake> {
+/// Returns the mistakes that a student can make in the lab and the edition of a test, and that can show in its run.
+pub(crate) fn mistakes_in(test: &TestInfo, terms: &Terms, shown: Shown) -> impl Iterator<Item = &'static Mistake> {
     let subject = subject_of(test);
     let (all, scopes) = &*MISTAKES;
-    all.iter().zip(scopes).filter(move |(_, scope)| scope.includes(subject, terms)).map(|(mistake, _)| mistake)
+    let is_possible = move |scope: &Scope| match scope.needs {
+        Some(Premise::Snapshot) => !shown.lacks_snapshots,
+        Some(Premise::Restart) => !shown.lacks_restarts,
+        None => true,
+    };
+    all.iter()
+        .zip(scopes)
+        .filter(move |(_, scope)| scope.includes(subject, terms) && is_possible(scope))
+        .map(|(mistake, _)| mistake)
 }
 
 static MISTAKES: LazyLock<(Vec<Mistake>, Vec<Scope>)> = LazyLock::new(|| match toml::from_str(EMBEDDED) {
@@ -69,13 +78,14 @@ struct Written {
     labs: Option<Vec<LabKind>>,
     editions: Option<Editions>,
     language: Option<String>,
+    needs: Option<Premise>,
     signs: Vec<Sign>,
 }
 
 impl Written {
     fn split(self) -> (Mistake, Scope) {
-        let Written { id, title, wrong, paper, look, labs, editions, language, signs } = self;
-        (Mistake { id, title, wrong, paper, look, signs }, Scope { labs, editions, language })
+        let Written { id, title, wrong, paper, look, labs, editions, language, needs, signs } = self;
+        (Mistake { id, title, wrong, paper, look, signs }, Scope { labs, editions, language, needs })
     }
 }
 
@@ -84,6 +94,7 @@ struct Scope {
     labs: Option<Vec<LabKind>>,
     editions: Option<Editions>,
     language: Option<String>,
+    needs: Option<Premise>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -104,6 +115,14 @@ enum Editions {
     Until2024,
     #[serde(rename = "since-2025")]
     Since2025,
+}
+
+/// What has to happen in a run before a mistake can show.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Premise {
+    Snapshot,
+    Restart,
 }
 
 impl Scope {
@@ -149,7 +168,8 @@ mod tests {
     fn mistakes_belong_to_the_lab_and_the_edition() {
         let has = |services, name: &str, id: &str| {
             let test = Lab::built_in(Edition::From2024, services).tests().find(|test| test.info.name == name);
-            mistakes_in(&test.expect("the edition has this test").info, &Terms::Rust).any(|mistake| mistake.id == id)
+            mistakes_in(&test.expect("the edition has this test").info, &Terms::Rust, Shown::default())
+                .any(|mistake| mistake.id == id)
         };
         assert!(has(Services::Of2024, "kv-basic", "no-duplicate-detection"));
         assert!(!has(Services::Since2025, "kv-basic", "no-duplicate-detection"));

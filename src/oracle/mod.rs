@@ -19,6 +19,7 @@
 //!
 //! Several rules share these files:
 //!
+//! - `allowed`: what one step must and must not do. The explanation of a failure uses it, too.
 //! - `world`, `tracking`: what the servers have shown
 //! - `heard`: sets of events, by which each rule says what it needs
 //! - `findings`: the first violation of each rule
@@ -28,6 +29,7 @@
 //!
 //! [`rules()`] returns the descriptions of all rules, for help texts.
 
+pub(crate) mod allowed;
 mod findings;
 #[cfg(test)]
 mod fixture;
@@ -52,7 +54,7 @@ mod world;
 pub use crate::compat::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
 pub(crate) use judged::Judged;
 pub(crate) use measured::Measured;
-pub(crate) use properties::{Properties, Rank, Scope, Stage, Subject};
+pub(crate) use properties::{Rank, Scope, Stage, Subject};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};
 pub(crate) use rules::elections::timer_rule::RULE as TIMER_RULE;
@@ -68,9 +70,10 @@ pub(crate) use rules::liveness::reelection::RULE as REELECTION;
 pub(crate) use rules::services::linearizable::{EXACTLY_ONCE, VERSION as VERSION_ORDER};
 pub use rules::services::size_limit::LIMIT_FACTOR;
 pub(crate) use rules::traffic::heartbeats::RULE as HEARTBEAT_RATE;
-pub(crate) use rules::{duties, properties, rule_named};
+pub(crate) use rules::{properties, rule_named};
 pub use rules::{rules, severity};
 pub use tracking::groups::SHARD_BOUND;
+pub(crate) use tracking::term_runs::TermRuns;
 pub(crate) use tracking::window::LIMIT as HEARTBEAT_BOUND;
 
 use heard::Heard;

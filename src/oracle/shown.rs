@@ -25,6 +25,11 @@ pub(crate) struct Shown {
     /// Whether no run has had a Raft, so that there was nothing to show.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     lacks_raft: bool,
+    /// Whether it is known that no run has had a snapshot, or a restart.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) lacks_snapshots: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) lacks_restarts: bool,
     /// The variables that the inspections did not contain.
     #[serde(default, skip_serializing_if = "Variables::is_empty")]
     unknown: Variables,
@@ -33,7 +38,7 @@ pub(crate) struct Shown {
 impl Shown {
     /// The initial value for a run with rules: the implementation has shown nothing yet.
     pub(super) fn watched() -> Shown {
-        Shown { watched: true, ..Shown::default() }
+        Shown { watched: true, lacks_snapshots: true, lacks_restarts: true, ..Shown::default() }
     }
 
     /// The value for a run with rules and without a Raft.
@@ -49,7 +54,12 @@ impl Shown {
             Event::Inspected { .. } => self.inspection = true,
             Event::SavedInspected { .. } => self.saved = true,
             Event::Unread { variables, .. } => self.unknown = self.unknown.and(*variables),
-            Event::Saved { .. } => self.saves = true,
+            Event::Saved { snapshot_len, .. } => {
+                self.saves = true;
+                self.lacks_snapshots &= snapshot_len.unwrap_or(0) == 0;
+            }
+            Event::SnapshotTaken { .. } => self.lacks_snapshots = false,
+            Event::Started { server } => self.lacks_restarts &= server.life == 1,
             Event::ShardsShown { .. } => self.shards = true,
             _ => {}
         }
@@ -64,6 +74,9 @@ impl Shown {
     /// Combines what was shown in different runs.
     #[must_use]
     pub(crate) fn or(self, other: Shown, profile: Profile) -> Shown {
+        let all_lack = |lacks: fn(Shown) -> bool| {
+            (lacks(self) || lacks(other)) && [self, other].into_iter().all(|one| lacks(one) || !one.watched)
+        };
         Shown {
             watched: self.watched | other.watched,
             requests: self.requests | other.requests,
@@ -73,8 +86,9 @@ impl Shown {
             saves: self.saves | other.saves,
             shards: self.shards | other.shards,
             groups: self.groups | other.groups,
-            lacks_raft: (self.lacks_raft || other.lacks_raft)
-                && [self, other].iter().all(|one| one.lacks_raft || !one.watched),
+            lacks_raft: all_lack(|one| one.lacks_raft),
+            lacks_snapshots: all_lack(|one| one.lacks_snapshots),
+            lacks_restarts: all_lack(|one| one.lacks_restarts),
             unknown: match (self.inspection, other.inspection) {
                 // Only a run with a leader reveals what a library leaves out.
                 (true, true) if !profile.declares_steps => self.unknown.among(other.unknown),

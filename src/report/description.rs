@@ -118,11 +118,11 @@ impl<'a> Description<'a> {
         let frequency = self.frequency().map(|frequency| format!("    {}", frequency.dimmed()));
         lines.add(Need::Always, &format!("  {}{}", rule_line(self.finding), frequency.unwrap_or_default()));
         self.add_locations(&mut lines);
-        self.add_evidence(&mut lines, detail);
         for (place, note) in self.found.iter().flat_map(|found| &found.notes).enumerate() {
             let (need, label) = if place == 0 { (Need::Always, "why") } else { (Need::First, "") };
             lines.labelled(need, label, Some(note.clone()));
         }
+        self.add_evidence(&mut lines, detail);
         lines
     }
 
@@ -185,10 +185,7 @@ impl<'a> Description<'a> {
 
     fn add_locations(&self, lines: &mut Lines) {
         if let Some((first, others)) = self.locations.split_first() {
-            let [arrow, gap, code] = snippet(first);
-            lines.add(Need::Always, &arrow);
-            lines.add(Need::Third, &gap);
-            lines.add(Need::Always, &code);
+            lines.add(Need::Always, &snippet(first).concat());
             for (other, need) in others.iter().zip([Need::First, Need::Second, Need::OnlyFull]) {
                 lines.add(need, &other_location(other, first));
             }
@@ -257,10 +254,12 @@ impl<'a> Description<'a> {
         let terms = &self.result.wording.terms;
         let is_error = self.finding.severity_in(&self.result.test).is_error();
         let behind = loss_behind(&self.result.run, self.finding).filter(|_| is_error).unwrap_or(self.finding);
-        // A line of the student says more than a guess among several mistakes.
-        let is_needed =
-            self.locations.is_empty() || super::internal::likely(behind, &self.result.test, terms).len() == 1;
-        let Mistake { title, id, look, .. } = supported(behind, &self.result.test, terms).filter(|_| is_needed)?;
+        // A wrong step says more than any guess, and a line more than a guess among several mistakes.
+        let is_needed = self.found.is_none_or(|found| found.duty.is_none())
+            && (self.locations.is_empty()
+                || super::internal::likely(behind, &self.result.test, terms, self.result.run.shown).len() == 1);
+        let Mistake { title, id, look, .. } =
+            supported(behind, &self.result.test, terms, self.result.run.shown).filter(|_| is_needed)?;
         let is_listed = detail == Detail::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
         (!is_listed).then(|| format!("{} ({id}); look {}", terms.fill(title), terms.fill(look)))
     }

@@ -26,8 +26,12 @@ pub(crate) fn located_block(
     replay: &ReplayCommand,
 ) -> String {
     let Some(run) = of_run(result, locations) else { return String::new() };
-    Description { explanation, mistakes: likely(run.finding, &result.test, &result.wording.terms), ..run }
-        .text(Detail::Full, replay)
+    Description {
+        explanation,
+        mistakes: likely(run.finding, &result.test, &result.wording.terms, result.run.shown),
+        ..run
+    }
+    .text(Detail::Full, replay)
 }
 
 /// Describes a failed run in one line.

@@ -53,7 +53,7 @@ pub(super) fn full_text(
     for (place, problem) in problems.iter().enumerate() {
         let lead = problem.lead();
         let explanation = if place < DESCRIBED { explain(lead) } else { None };
-        let mistakes = likely(&lead.finding, &lead.result.test, &lead.result.wording.terms);
+        let mistakes = likely(&lead.finding, &lead.result.test, &lead.result.wording.terms, lead.result.run.shown);
         // A missing lock is often missing in more places.
         let races = problem.symptoms.iter().skip(1).filter(|(symptom, _)| symptom.variable().is_some());
         let others = races.map(|(race, _)| &race.finding).collect();
@@ -85,7 +85,7 @@ pub(crate) fn run_text(summary: &Summary, explanation: Option<&Explanation>, rep
         if problem.all_symptoms().any(|symptom| result.run.outcome.finding() == Some(&symptom.finding)) {
             description.others = problem.all_symptoms().skip(1).map(|symptom| &symptom.finding).collect();
             description.explanation = explanation;
-            description.mistakes = likely(finding, &result.test, &result.wording.terms);
+            description.mistakes = likely(finding, &result.test, &result.wording.terms, result.run.shown);
             detail = Detail::Full;
         }
         blocks.push(description.text(detail, replay));

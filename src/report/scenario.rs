@@ -100,7 +100,7 @@ fn explained(finding: &Finding, origin: &Origin<'_>) -> String {
         comment(&mut text, &sentence, "  ");
     }
     let mistakes = if origin.run.profile.has_course_interface {
-        likely(finding, origin.test, &origin.wording.terms)
+        likely(finding, origin.test, &origin.wording.terms, origin.run.shown)
     } else {
         vec![]
     };

@@ -8,11 +8,10 @@ use crate::runner::Location;
 /// Longer lines of source are cut.
 const WIDTH: usize = 140;
 
-/// Formats a location in three parts: its position, an empty line, and its source with what it has done.
-pub(super) fn snippet(location: &Location) -> [String; 3] {
-    let source = source(location);
-    let (gap, code) = source.split_at(source.find('\n').map_or(0, |end| end + 1));
-    [format!("  {} {}\n", "-->".blue().bold(), position(location)), gap.to_owned(), code.to_owned()]
+/// Formats a location in two parts: its position, and its source with what it has done.
+pub(super) fn snippet(location: &Location) -> [String; 2] {
+    let source = if location.is_wrong { underlined(location) } else { plain(location) };
+    [format!("  {} {}\n", "-->".blue().bold(), position(location)), source]
 }
 
 /// Formats a location after the `first` one in one line.
@@ -29,12 +28,32 @@ pub(super) fn position(location: &Location) -> String {
     location.place() + &function.unwrap_or_default() + &at.unwrap_or_default()
 }
 
-fn source(Location { line, text, says, .. }: &Location) -> String {
-    let code = format!("    {}", text.trim());
-    let statement = AnnotationKind::Primary.span(4..code.len()).label(says.as_str());
-    let snippet = Snippet::source(code.as_str()).line_start(*line as usize).annotation(statement);
+fn plain(Location { line, text, says, .. }: &Location) -> String {
+    let margin = " ".repeat(line.to_string().len());
+    let code: String = text.trim().chars().take(WIDTH).collect();
+    let colon = if says.is_empty() { "" } else { ": " };
+    let [number, sign] = [format!("{line} |"), format!("{margin} =")].map(|text| text.blue().bold());
+    format!("  {number}     {code}\n  {sign} this is where it became visible{colon}{says}\n")
+}
+
+fn underlined(Location { line, text, says, around, .. }: &Location) -> String {
+    let lines = match around {
+        Some([before, after]) => vec![before, text, after],
+        None => vec![text],
+    };
+    let indentation = |text: &str| text.len() - text.trim_start_matches([' ', '\t']).len();
+    let common = lines.iter().filter(|text| !text.is_empty()).map(|text| indentation(text)).min().unwrap_or(0);
+    let lines: Vec<String> =
+        lines.iter().map(|text| format!("    {}\n", text.get(common..).unwrap_or_default())).collect();
+    let own = lines.len() / 2;
+    let end = lines[..=own].concat().len() - 1;
+    let statement = AnnotationKind::Primary.span(end - (text.len() - indentation(text))..end).label(says.as_str());
+    let snippet = Snippet::source(lines.concat())
+        .line_start((*line as usize).saturating_sub(own))
+        .fold(false)
+        .annotation(statement);
     let renderer =
         if colored::control::SHOULD_COLORIZE.should_colorize() { Renderer::styled() } else { Renderer::plain() };
     let drawn = renderer.term_width(WIDTH + says.len()).render(&[Group::with_level(Level::ERROR).element(snippet)]);
-    drawn.lines().take(3).flat_map(|line| ["  ", line.trim_end(), "\n"]).collect()
+    drawn.lines().skip(1).take(lines.len() + 1).flat_map(|line| ["  ", line.trim_end(), "\n"]).collect()
 }

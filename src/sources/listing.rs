@@ -9,18 +9,9 @@ use std::sync::{Arc, LazyLock};
 use regex::Regex;
 
 use super::Source;
-
-/// Maximum number of lines of a function that only does what its caller has decided.
-const SMALL: usize = 4;
+use super::line::{Line, pattern};
 
 static HEAD: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*func\s+(?:\([^)]*\)\s*)?(\w+)\s*[(\[]|\bfn\s+(\w+)"));
-static BRANCH: LazyLock<Regex> = LazyLock::new(|| pattern(r"\b(if|else|case|default|match|while)\b|\bfor\s+[^{\s]"));
-static EXIT: LazyLock<Regex> = LazyLock::new(|| pattern(r"\b(return|continue|break|goto)\b"));
-static LOGGING: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?i)print|debug|\blog\w*\.|logf|lock\(\)"));
-
-fn pattern(text: &str) -> Regex {
-    Regex::new(text).expect("the pattern is valid")
-}
 
 fn in_repository(folder: &Path) -> PathBuf {
     let folder = Path::new(".").join(folder).canonicalize().unwrap_or_default();
@@ -41,22 +32,6 @@ struct File {
     text: String,
     /// The same lines without comments and strings.
     code: String,
-}
-
-/// A line of a submission, with the function around it.
-#[derive(Clone, Debug)]
-pub struct Line<'a> {
-    /// The name of its file.
-    pub file: &'a str,
-    /// Its number, from 1.
-    pub number: u32,
-    /// Its text.
-    pub text: &'a str,
-    /// The name of its function or type. Empty if there is none.
-    pub function: &'a str,
-    /// The code of the function, and the line's position in it.
-    body: Vec<&'a str>,
-    position: usize,
 }
 
 impl Listing {
@@ -133,40 +108,6 @@ impl Listing {
     }
 }
 
-impl Line<'_> {
-    /// Returns whether the line's function has decided that it runs: it is in a branch, or behind a conditional exit.
-    pub fn is_guarded(&self) -> bool {
-        // For each open block, whether it is a branch.
-        let mut blocks: Vec<bool> = vec![];
-        let mut is_pending = false;
-        for line in self.body.iter().take(self.position).skip(1) {
-            is_pending |= BRANCH.is_match(line);
-            for brace in line.matches(['{', '}']) {
-                if brace == "{" { blocks.push(is_pending) } else { _ = blocks.pop() }
-            }
-            if EXIT.is_match(line) && (is_pending || blocks.contains(&true)) || line.trim_start().starts_with("case ") {
-                return true;
-            }
-            is_pending &= !line.contains('{');
-        }
-        blocks.contains(&true) || BRANCH.is_match(self.body[self.position])
-    }
-
-    /// Returns whether the line's function is so small that it only does what its caller has decided.
-    pub fn is_in_helper(&self) -> bool {
-        self.statements().count() <= SMALL && !self.is_guarded()
-    }
-
-    /// Returns whether the line is in a small function with at most one assignment.
-    pub(crate) fn is_in_setter(&self) -> bool {
-        self.is_in_helper() && self.statements().filter(|line| line.contains('=')).count() <= 1
-    }
-
-    fn statements(&self) -> impl Iterator<Item = &&str> {
-        self.body.iter().skip(1).filter(|line| line.contains(char::is_alphanumeric) && !LOGGING.is_match(line))
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -188,6 +129,13 @@ mod tests {
         assert_eq!([6, 9].map(|number| line(number).is_in_helper()), [true, false]);
         assert_eq!([6, 9].map(|number| line(number).is_in_setter()), [true, false]);
         assert_eq!(listing.declaration("raft", "vote").as_deref(), Some("raft/a.go:8"));
+    }
+
+    #[test]
+    fn first_line_of_a_block_stands_for_its_bare_end() {
+        let listing = listing();
+        let telling = |number: u32| listing.line(&format!("raft/a.go:{number}")).expect("it exists").telling_place();
+        assert_eq!([16, 18, 19].map(telling), ["raft/a.go:15", "raft/a.go:18", "raft/a.go:8"]);
     }
 
     #[test]

@@ -20,6 +20,7 @@
 
 mod containers;
 mod imports;
+pub(crate) mod line;
 mod listing;
 mod manifest;
 mod package;
@@ -29,7 +30,8 @@ mod signs;
 mod tests;
 mod tests_only;
 
-pub use listing::{Line, Listing};
+pub use line::Line;
+pub use listing::Listing;
 pub(crate) use manifest::OVERRIDES;
 pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manifest};
 pub use package::{Package, Source};

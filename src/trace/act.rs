@@ -53,6 +53,38 @@ pub enum Effect {
     /// The service has processed all that it has taken from Raft, and waits for more. The statement is the one that has
     /// last decoded a snapshot.
     Settles,
+    /// The server has run these statements since its last act of this kind.
+    Runs(Arc<[Access]>),
+}
+
+/// A statement that has used memory outside of its stack, or has waited. These show which branches a goroutine took.
+#[derive(Clone, Debug)]
+pub struct Access {
+    pub(crate) stack: Stack,
+    pub(crate) goroutine: u32,
+    /// Whether its goroutine has itself got a request or a reply.
+    pub(crate) has_message: bool,
+    pub(crate) usage: Usage,
+    /// For `nextIndex` and `matchIndex`, the follower means nothing.
+    pub(crate) variable: Option<Variable>,
+}
+
+impl Access {
+    pub(crate) fn is_to(&self, variable: Variable) -> bool {
+        self.variable.is_some_and(|own| std::mem::discriminant(&own) == std::mem::discriminant(&variable))
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go reveal it"))]
+pub(crate) enum Usage {
+    Reads,
+    /// It reads a field of the Raft that is zero, and that no statement has set since `Make`.
+    ReadsUnset,
+    /// It reads a field of a request or a reply that has arrived.
+    ReadsMessage,
+    Writes,
+    Waits,
 }
 
 /// A change of a number, a text or another single value in a service.

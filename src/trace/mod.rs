@@ -43,7 +43,8 @@ mod text;
 mod topic;
 mod variables;
 
-pub use act::{Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
+pub(crate) use act::Usage;
+pub use act::{Access, Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
 #[cfg(any(test, feature = "go"))]

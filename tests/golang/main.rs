@@ -15,6 +15,7 @@ mod reference_raft;
 mod search;
 mod services;
 mod several;
+mod steps;
 mod toolchains;
 mod verdict;
 mod watch;

@@ -43,7 +43,7 @@ pub fn group_block(
     let shortest = group.shortest.own();
     let Some(run) = of_run(&shortest, summary.locations_of(&group.shortest)) else { return String::new() };
     let frequency = Some(frequency(group.count, &group.tests, &summary.own()));
-    let mistakes = own::likely(run.finding, &shortest.test, &shortest.wording.terms);
+    let mistakes = own::likely(run.finding, &shortest.test, &shortest.wording.terms, shortest.run.shown);
     let explanation = explanation.map(Explanation::own);
     Description { frequency, explanation: explanation.as_ref(), mistakes, ..run }.text(Detail::Full, replay)
 }
@@ -55,7 +55,8 @@ pub fn warning_block(broken: &BrokenRule, summary: &Summary, replay: &ReplayComm
     let finding = broken.finding.own();
     let rule = Description::of(&first, &finding, summary.locations_for(&first, &finding));
     let frequency = Some(frequency(broken.runs, &broken.tests, &summary));
-    Description { frequency, mistakes: own::likely(&finding, &first.test, &terms()), ..rule }.text(Detail::Full, replay)
+    Description { frequency, mistakes: own::likely(&finding, &first.test, &terms(), Default::default()), ..rule }
+        .text(Detail::Full, replay)
 }
 
 /// Like [`failure_block`], but also explains the failure and names likely mistakes.
@@ -80,13 +81,13 @@ pub fn beside(finding: &Finding) -> String {
 /// Returns the mistakes that usually cause this finding in this test. The most likely one comes first. Equally likely
 /// ones are in the order of `labs/mistakes.toml`.
 pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
-    own::likely(&finding.own(), test, &terms())
+    own::likely(&finding.own(), test, &terms(), Default::default())
 }
 
 /// Returns the most likely mistake if it is the only one that causes this finding, or if the facts of the evidence
 /// indicate it clearly more than any other.
 pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
-    own::supported(&finding.own(), test, &terms())
+    own::supported(&finding.own(), test, &terms(), Default::default())
 }
 
 /// The run from which a search began.

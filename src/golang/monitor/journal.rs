@@ -10,13 +10,14 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::goroutine::{Id, Operation};
+use super::path::Accesses;
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
 use super::waits::Waits;
 use crate::base::Instant;
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::golang::memory::word;
-use crate::trace::{self, Act, Argument, Effect, Heard, History, ReplyDescription, Variable};
+use crate::trace::{self, Access, Act, Argument, Effect, Heard, History, ReplyDescription, Usage, Variable};
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
 const POLLS: u8 = 3;
@@ -61,6 +62,7 @@ pub(in crate::golang) struct Journal {
     /// The sends to the apply channel that nobody has taken yet.
     offers: VecDeque<(trace::Stack, History)>,
     has_restored: bool,
+    path: Accesses,
     pub(in crate::golang) waits: Waits,
     /// The acts that the run does not have yet.
     pub(in crate::golang) acts: Vec<Act>,
@@ -102,6 +104,7 @@ impl Journal {
             addresses: vec![],
             written: FxHashMap::default(),
             writes: 0,
+
             stale: FxHashMap::default(),
             goroutines: FxHashMap::default(),
             calls: FxHashMap::default(),
@@ -109,6 +112,7 @@ impl Journal {
             channel: 0,
             offers: VecDeque::new(),
             has_restored: false,
+            path: Accesses::default(),
             waits: Waits::default(),
             acts: vec![],
         }
@@ -193,8 +197,25 @@ impl Journal {
             self.written.insert(address.wrapping_add(offset), (self.writes, places.clone()));
         }
         let history = self.history(stack.goroutine);
+        self.path.write(address, self.at.root);
+        self.note_access(stack, &places, Usage::Writes, self.variable_at(address));
         self.note_source(address, &places, &history);
         self.last_write = Some(Write { stack: places, history, address, polls: POLLS });
+    }
+
+    fn variable_at(&self, address: u32) -> Option<Variable> {
+        self.watched[0].iter().find(|watched| watched.addresses[0].contains(&address)).map(|watched| watched.variable)
+    }
+
+    fn note_access(&mut self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) {
+        let goroutine = stack.goroutine;
+        let has_message = self.goroutines.get(&goroutine).is_some_and(|known| known.history.heard.is_some());
+        self.path.add(Access { stack: places.clone(), goroutine, has_message, usage, variable });
+    }
+
+    /// Adds the statements that have run since the last call to the acts.
+    pub(in crate::golang) fn end_path(&mut self) {
+        self.acts.push(self.path.take());
     }
 
     /// Notes whether a write stores what a reply of an earlier term has said, or updates such a value.
@@ -221,11 +242,9 @@ impl Journal {
         if let Some(source) = self.stale.get(&address) {
             self.goroutines.entry(stack.goroutine).or_default().history.stale_source = Some(source.clone());
         }
-        let Some(watched) = self.watched[0].iter().find(|watched| watched.addresses[0].contains(&address)) else {
-            return;
-        };
-        let variable = watched.variable;
-        let places = self.places(stack, symbols);
+        let (variable, places) = (self.variable_at(address), self.places(stack, symbols));
+        self.note_access(stack, &places, self.path.kind_of_read(stack, self.at.root), variable);
+        let Some(variable) = variable else { return };
         // A getter's caller can be the one that compares. A print or a save checks nothing.
         let lines = self.addresses.iter().flat_map(|address| symbols.lines_at(*address));
         let statements: Vec<&Line> = lines.take(2).map(|line| symbols.line(line)).collect();
@@ -277,6 +296,7 @@ impl Journal {
     /// Notes that a goroutine cannot go on, for whatever reason.
     pub(super) fn blocks(&mut self, stack: Stack<'_>, now: Instant, symbols: &Symbols) {
         let places = self.places(stack, symbols);
+        self.note_access(stack, &places, Usage::Waits, None);
         self.waits.blocks(stack.goroutine, places, now);
     }
 
@@ -301,7 +321,14 @@ impl Journal {
     }
 
     /// Notes that a goroutine has got a request with these facts, or the reply to a call.
-    pub(in crate::golang) fn hears(&mut self, goroutine: Id, call: Option<u32>, facts: &Facts) {
+    pub(in crate::golang) fn hears(
+        &mut self,
+        goroutine: Id,
+        call: Option<u32>,
+        facts: &Facts,
+        fields: &[(Argument, u32)],
+    ) {
+        self.path.arrive(fields.iter().map(|(_, address)| *address));
         let approves = matches!(
             facts.reply(),
             ReplyDescription::RequestVote { vote_granted: true, .. }

@@ -28,6 +28,9 @@ const FIRST_LOCKS: u32 = 200;
 /// How long a goroutine may wait for the calls of other goroutines, which can take 7 s.
 const LONGEST_WAIT: Duration = Duration::from_secs(8);
 
+/// How long a goroutine may sleep with a lock. That is several election timeouts.
+const LONGEST_SLEEP: Duration = Duration::from_secs(3);
+
 /// Maximum number of lines that are listed as waiting for one lock.
 const WAITERS: usize = 4;
 
@@ -215,7 +218,9 @@ impl Monitor {
                     .find(|next| Some(next.lock) == holder.wants)
                     .is_some_and(|next| self.is_stuck(next, now, path));
             }
-            Operation::Sleep | Operation::Call => return false,
+            // One sleep ends, but a loop can sleep again and again.
+            Operation::Sleep => return held.since + LONGEST_SLEEP < now,
+            Operation::Call => return false,
             // The tester's service can take 1 s for a message.
             Operation::Send => Duration::from_millis(1_500),
             _ => LONGEST_WAIT,
@@ -232,6 +237,7 @@ impl Monitor {
             Operation::Lock => names::lock(self.symbols.line(holder.wait.line)),
             Operation::Send => "a receiver".to_owned(),
             Operation::Receive | Operation::Select => "a channel".to_owned(),
+            Operation::Sleep => "the end of a sleep".to_owned(),
             _ => "another goroutine".to_owned(),
         };
         let (place, function) = self.symbols.describe(holder.wait.line);

@@ -16,6 +16,7 @@
 //! | `waste` | busy waiting, and goroutines that do not end |
 //! | `misuse` | mistakes in the use of gob |
 //! | `journal` | which line writes, sends, saves and applies |
+//! | `path` | which statements a step runs |
 //! | `waits` | where clerks and handlers wait |
 //! | `service` | which line changes which field of the service |
 
@@ -26,6 +27,7 @@ mod journal;
 mod locks;
 mod misuse;
 mod names;
+mod path;
 mod races;
 mod service;
 mod shadow;

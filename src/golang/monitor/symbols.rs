@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::pattern;
 use crate::golang::memory::word;
-use crate::sources::Listing;
+use crate::sources::{Listing, line};
 
 /// The position of a line in [`Symbols`]. 0 is an unknown line.
 pub(super) type LineId = u32;
@@ -59,13 +59,12 @@ pub(super) struct Line {
 impl Line {
     /// Returns whether the line compares something, or decides by it.
     pub(super) fn compares(&self) -> bool {
-        pattern!(r"[=!<>]=|>|<[^-]|\b(if|switch|case)\b").is_match(&self.code)
+        line::compares(&self.code)
     }
 
     /// Returns whether the line is a call that prints or logs.
     pub(super) fn prints(&self) -> bool {
-        pattern!(r"(?i)^(go |defer )?[\w.]*(print|debug|logf|logger|log\.(info|warn|fatal|panic)|trace)[\w.]*\(")
-            .is_match(&self.code)
+        line::prints(&self.code)
     }
 }
 

@@ -276,10 +276,15 @@ impl Instance {
     /// Reports that the program has ended. A correct program never ends.
     fn end(&self, end: wasmtime::Result<()>) -> ! {
         self.reporter.report();
-        let mailbox = self.guest.open();
-        let printed =
-            mailbox.deeds.iter().filter_map(|deed| if let Deed::Printed(line) = deed { Some(line) } else { None });
-        printed.for_each(|line| log(line));
+        let mut mailbox = self.guest.open();
+        mailbox.pass_path();
+        for deed in &mailbox.deeds {
+            match deed {
+                Deed::Printed(line) => log(line),
+                Deed::Executed(act) => self.executed(act),
+                _ => {}
+            }
+        }
         if mailbox.lacks_memory {
             drop(mailbox);
             std::panic::panic_any(OutOfMemory);

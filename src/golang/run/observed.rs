@@ -56,7 +56,12 @@ impl Mailbox {
             self.ends_campaign();
         }
         if let Some((journal, goroutine)) = self.monitor.journal_of(memory) {
-            journal.hears(goroutine, is_reply.then_some(id), &facts);
+            journal.hears(
+                goroutine,
+                is_reply.then_some(id),
+                &facts,
+                &self.glass.messages.addresses(memory, &place, is_reply),
+            );
         }
     }
 
@@ -72,7 +77,7 @@ impl Mailbox {
         if let Some(recorder) = self.recorder.as_mut().filter(|_| !self.deeds.is_empty()) {
             recorder.state = recorder.sample(memory, 0, self.whereabouts.root);
         }
-        self.pass_acts();
+        self.pass_path();
         let Some(layout) = &self.glass.layout else { return };
         let is_first = !self.state.was_read();
         layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
@@ -113,6 +118,12 @@ impl Mailbox {
     pub(super) fn look_at_service(&mut self, memory: &[u8]) {
         let acts = self.monitor.acts_of_service(memory, self.whereabouts.root);
         self.deeds.extend(acts.into_iter().map(|act| Deed::Executed(Box::new(act))));
+    }
+
+    /// Like `pass_acts`, but also adds the statements that have run.
+    pub(super) fn pass_path(&mut self) {
+        self.monitor.journal.iter_mut().for_each(|journal| journal.end_path());
+        self.pass_acts();
     }
 
     /// Adds what the journal has recorded to the actions.

@@ -13,7 +13,7 @@ struct Run {
 
 /// The terms of all entries of a log, and of the last compacted entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::oracle) struct TermRuns {
+pub(crate) struct TermRuns {
     base_index: Index,
     last_index: Index,
     /// Invariant: never empty. The first run begins at the base, and the others follow in order.
@@ -28,29 +28,29 @@ impl Default for TermRuns {
 
 impl TermRuns {
     /// Creates an empty log after a base.
-    pub(in crate::oracle) fn new(base_index: Index, base_term: Term) -> TermRuns {
+    pub(crate) fn new(base_index: Index, base_term: Term) -> TermRuns {
         TermRuns { base_index, last_index: base_index, runs: vec![Run { first: base_index, term: base_term }] }
     }
 
-    pub(in crate::oracle) fn base_index(&self) -> Index {
+    pub(crate) fn base_index(&self) -> Index {
         self.base_index
     }
 
     /// Returns the base index and the term of the entry there.
-    pub(in crate::oracle) fn base(&self) -> (Index, Term) {
+    pub(crate) fn base(&self) -> (Index, Term) {
         (self.base_index, self.runs.first().map_or(0, |run| run.term))
     }
 
-    pub(in crate::oracle) fn last_index(&self) -> Index {
+    pub(crate) fn last_index(&self) -> Index {
         self.last_index
     }
 
-    pub(in crate::oracle) fn last_term(&self) -> Term {
+    pub(crate) fn last_term(&self) -> Term {
         self.runs.last().map_or(0, |run| run.term)
     }
 
     /// Returns the term of the entry at `index`, or none if it is before the base or after the end.
-    pub(in crate::oracle) fn term(&self, index: Index) -> Option<Term> {
+    pub(crate) fn term(&self, index: Index) -> Option<Term> {
         if index < self.base_index || index > self.last_index {
             return None;
         }
@@ -60,20 +60,20 @@ impl TermRuns {
 
     /// Returns the first index of the run that contains `index`, and the term of the entry before that run. Returns
     /// none if the start of the run is compacted.
-    pub(in crate::oracle) fn run_of(&self, index: Index) -> Option<(Index, Term)> {
+    pub(crate) fn run_of(&self, index: Index) -> Option<(Index, Term)> {
         let place = self.runs.iter().rposition(|run| run.first <= index)?;
         let before = self.runs.get(place.checked_sub(1)?)?;
         Some((self.runs[place].first, before.term))
     }
 
     /// Returns the last index of the entries of `term`, or none if there are none after the base.
-    pub(in crate::oracle) fn end_of(&self, term: Term) -> Option<Index> {
+    pub(crate) fn end_of(&self, term: Term) -> Option<Index> {
         let place = self.runs.iter().rposition(|run| run.term == term)?;
         let end = self.runs.get(place + 1).map_or(self.last_index, |next| next.first - 1);
         (end > self.base_index).then_some(end)
     }
 
-    pub(in crate::oracle) fn push(&mut self, term: Term) {
+    pub(crate) fn push(&mut self, term: Term) {
         self.last_index += 1;
         if self.last_term() != term {
             self.runs.push(Run { first: self.last_index, term });
@@ -81,14 +81,14 @@ impl TermRuns {
     }
 
     /// Removes all entries after `index`.
-    pub(in crate::oracle) fn truncate(&mut self, index: Index) {
+    pub(crate) fn truncate(&mut self, index: Index) {
         self.last_index = self.last_index.min(index.max(self.base_index));
         let last = self.last_index;
         self.runs.truncate(self.runs.partition_point(|run| run.first <= last).max(1));
     }
 
     /// Makes `base_index` the base, and removes everything before it.
-    pub(in crate::oracle) fn rebase(&mut self, base_index: Index, base_term: Term) {
+    pub(crate) fn rebase(&mut self, base_index: Index, base_term: Term) {
         if base_index < self.base_index || base_index >= self.last_index {
             *self = TermRuns::new(base_index, base_term);
             return;
@@ -109,7 +109,7 @@ impl TermRuns {
     }
 
     /// Returns whether this log has the entry of `term` at `index`. A compacted entry is assumed to match.
-    pub(in crate::oracle) fn holds(&self, index: Index, term: Term) -> bool {
+    pub(crate) fn holds(&self, index: Index, term: Term) -> bool {
         index < self.base_index || self.term(index) == Some(term)
     }
 }

@@ -31,7 +31,7 @@ impl Sources {
                     Effect::Restores => "restores",
                     Effect::Writes { variable: Variable::Term | Variable::Role, .. } => "turns",
                     Effect::Writes { .. } => "writes",
-                    Effect::Sets(_) | Effect::Settles => return,
+                    Effect::Sets(_) | Effect::Settles | Effect::Runs(_) => return,
                 };
                 let next = self.stacks.len();
                 let stack = *self.stacks.entry(act.stack.clone()).or_insert(next);

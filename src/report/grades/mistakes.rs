@@ -15,7 +15,7 @@ impl Mistakes {
     /// Returns the likely mistakes behind a failure. Returns none if the same combination was returned before.
     pub(super) fn new_ones(&mut self, result: &RunResult) -> Vec<&'static Mistake> {
         let Some(finding) = result.run.outcome.finding() else { return vec![] };
-        let found = likely(finding, &result.test, &result.wording.terms);
+        let found = likely(finding, &result.test, &result.wording.terms, result.run.shown);
         let is_new = self.0.insert(found.iter().map(|mistake| &*mistake.id).collect());
         if is_new { found } else { vec![] }
     }

@@ -4,16 +4,19 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::cause::causes;
+use super::chain::Chain;
+use super::panic::Panic;
 use super::reading::Reading;
-use super::replay::Replayed;
+use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
-use super::steps::Step;
-use crate::base::{Instant, Seed};
+use crate::base::Seed;
 use crate::fact::internal::{Fact, Value};
 use crate::lab::Test;
-use crate::oracle::{Subject, TIMER_RULE, properties};
+use crate::oracle::{Subject, properties};
 use crate::runner::results::location::{Found, Location, MOST};
 use crate::runner::run::config::RunConfig;
+use crate::runner::run::data::Datum;
 use crate::runner::run::determinism::Pulse;
 use crate::runner::run::outcome::{Finding, Outcome};
 use crate::runner::run::run_result::Run;
@@ -59,20 +62,26 @@ impl LineFinder<'_> {
     ) -> Vec<Found> {
         let can_be_repeated = run.events > 0 && !matches!(run.outcome, Outcome::Nondeterministic(_));
         let has_sources = self.listing.names().next().is_some();
+        let without_replay = |finding: &Finding| self.read(finding, test, &History::default(), None);
+        // Only Go shows which values a statement has read before a panic.
+        let is_go = self.config.factory.terms().choose(false, true);
         let needs_steps = |finding: &Finding| {
-            can_be_repeated && has_sources && finding.at.is_some() && self.read(finding, &[], None).locations.is_empty()
+            let is_open = (is_go && Panic::of(finding, &[]).is_some()) || without_replay(finding).locations.is_empty();
+            can_be_repeated && has_sources && finding.at.is_some() && is_open
         };
         let wanted: Vec<&Finding> = findings.iter().copied().filter(|finding| needs_steps(finding)).collect();
         let replayed =
             if wanted.is_empty() { Ok(Replayed::default()) } else { self.replay(test, seed, run, &wanted, gives_up) };
         let find = |finding: &&Finding| {
             let mut found = match (wanted.iter().position(|other| other == finding), &replayed) {
-                (None, _) => self.read(finding, &[], None),
-                (Some(place), Ok(Replayed { steps, service })) => self.read(finding, &steps[place], service.as_ref()),
-                (Some(_), Err(search)) => Found { search: *search, ..Found::default() },
+                (None, _) => without_replay(finding),
+                (Some(place), Ok(Replayed { histories, service })) => {
+                    self.read(finding, test, &histories[place], service.as_ref())
+                }
+                (Some(_), Err(search)) => Found { search: *search, ..without_replay(finding) },
             };
             if let Some(loss) = loss_behind(run, finding).filter(|_| finding.severity_in(&test.info).is_error()) {
-                found.locations.splice(..0, self.read(loss, &[], None).locations);
+                found.locations.splice(..0, without_replay(loss).locations);
             }
             found.locations.truncate(MOST);
             found
@@ -80,52 +89,94 @@ impl LineFinder<'_> {
         findings.iter().map(find).collect()
     }
 
-    /// Returns the lines that the evidence names, or else those that it selects among the steps.
-    fn read(&self, finding: &Finding, steps: &[Step], service: Option<&ServiceRecord>) -> Found {
+    /// Returns the lines that the evidence names, or else those of the first wrong step.
+    fn read(&self, finding: &Finding, test: &Test, history: &History, service: Option<&ServiceRecord>) -> Found {
         let evidence = finding.evidence.iter().filter(|fact| !fact.is_note()).cloned().collect();
         let finding = &Finding { evidence, ..finding.clone() };
-        let terms = &self.config.factory.terms();
-        let mut reading = Reading { steps, terms, listing: self.listing, service, found: vec![], notes: vec![] };
-        named(&mut reading, finding);
-        if let Some(at) = finding.at.filter(|_| reading.found.is_empty()) {
-            if self.config.factory.profile().declares_steps {
-                // The other searches conclude from writes that are missing, and most of a library's variables are unknown.
-                reading.safety(&finding.evidence, at);
-            } else {
-                choose(&mut reading, finding, at);
-            }
+        let (steps, terms) = (&history.steps, &self.config.factory.terms());
+        let mut reading = Reading {
+            steps,
+            terms,
+            listing: self.listing,
+            lines: Default::default(),
+            service,
+            found: vec![],
+            notes: vec![],
+        };
+        let at = finding.at.unwrap_or_default();
+        if Panic::of(finding, steps).is_none() {
+            named(&mut reading, finding);
         }
-        if !reading.found.is_empty() {
-            return Found { locations: reading.found, notes: reading.notes, ..Found::default() };
+        if reading.found.is_empty() {
+            reading.of_service(finding, at);
         }
-        reading.last_steps(&finding.servers);
-        Found { last_steps: reading.found, notes: reading.notes, ..Found::default() }
+        let first = if reading.found.is_empty() { of_raft(&mut reading, finding, test, history) } else { None };
+        Found {
+            locations: reading.found,
+            notes: reading.notes,
+            duty: first.map(|(duty, _)| duty.to_owned()),
+            is_certain: first.is_some_and(|(_, is_certain)| is_certain),
+            ..Found::default()
+        }
     }
 }
 
-/// Adds the lines that a replay shows for a finding at `at`.
-fn choose(reading: &mut Reading<'_>, finding: &Finding, at: Instant) {
-    // No replay follows the writes to a timer, so any line would be a guess.
-    if finding.rule == TIMER_RULE {
-        return;
-    }
-    reading.hang(&finding.evidence, at);
-    if !reading.found.is_empty() || reading.steps.is_empty() || reading.duty(finding) {
-        return;
-    }
-    let is_of_service = finding.is_result_of_service();
-    if (is_of_service || finding.is_about(Subject::Applying)) && reading.wrong_state(finding, at).is_some() {
-        // Raft has only passed on a command that the service has changed. A wrong result still has the line that returned it.
-        if is_of_service {
-            finding.evidence.iter().find_map(|fact| reading.of_services(fact));
+/// Adds the lines of the first wrong step, and then those at which it has become visible. Returns the duty of that step,
+/// and whether it is certainly wrong.
+fn of_raft(
+    reading: &mut Reading<'_>,
+    finding: &Finding,
+    test: &Test,
+    history: &History,
+) -> Option<(&'static str, bool)> {
+    let chain = Chain::new(&history.steps, finding, test.servers, reading.terms);
+    let link = history.wrong.as_ref().and_then(|_| chain.missing_link(finding));
+    let panic = Panic::of(finding, &history.steps);
+    let wrong = history.wrong.as_deref().unwrap_or_default();
+    let at = finding.at.unwrap_or_default();
+    let mut steps = match (&link, &panic) {
+        (Some(link), _) => {
+            let earlier = wrong.partition_point(|other| other.step.number <= link.step.number);
+            causes(&wrong[..earlier], &link.uses, link.step.at)
         }
-        if !reading.found.is_empty() {
-            return;
+        (None, Some(panic)) => causes(wrong, &panic.data(&chain.servers), at),
+        (None, None) => {
+            let is_of_entries = [Subject::Log, Subject::Commits, Subject::Applying]
+                .into_iter()
+                .any(|subject| finding.is_about(subject));
+            let data: Vec<Datum> =
+                finding.data().into_iter().chain(is_of_entries.then_some(Datum::LeaderLogs)).collect();
+            causes(wrong, &data, at)
         }
+    };
+    steps.extend(&link);
+    if let [first, ..] = steps[..] {
+        reading.notes.extend_from_slice(&first.notes);
+        reading.show(first);
     }
-    if reading.safety(&finding.evidence, at).is_none() && reading.found.is_empty() {
-        reading.progress(&finding.evidence, &finding.servers);
+    // The reader also needs to see where it has shown.
+    if steps.len() > 1 || panic.is_some() {
+        reading.found.truncate(2);
     }
+    if let [first, .., last] = steps[..] {
+        if first.duty != last.duty {
+            reading.notes.push(format!("then, at {}, {}", last.step.end, last.notes[0]));
+        }
+        reading.show(last);
+    }
+    if let Some(panic) = &panic {
+        reading.show_panic(panic, finding);
+    }
+    let mut data = finding.data();
+    // A save is right more often than the value that it gets.
+    data.sort_by_key(|datum| matches!(datum, Datum::Saved(..)));
+    for datum in data {
+        reading.show_origin(datum);
+    }
+    if steps.first().is_none_or(|first| !first.is_certain) {
+        reading.show_unchecked(&finding.servers);
+    }
+    steps.first().map(|first| (first.duty, first.is_certain))
 }
 
 /// Adds the places that the evidence names.
@@ -137,7 +188,6 @@ fn named(reading: &mut Reading<'_>, finding: &Finding) {
     for fact in facts {
         let Some(Value::Text(place)) = fact.value("place") else { continue };
         let says = match fact {
-            Fact::Panicked { message, .. } => message.lines().next().unwrap_or_default().to_owned(),
             Fact::WriteThis { .. } => "write this here".to_owned(),
             Fact::Accessed { writes, locks, .. } => {
                 let holding = if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
@@ -146,6 +196,20 @@ fn named(reading: &mut Reading<'_>, finding: &Finding) {
             _ => fact.text(reading.terms),
         };
         reading.add_place(&place, finding.at, &says);
+    }
+    // Other facts only say where a goroutine waits or works.
+    let is_proof = |fact: &Fact| {
+        matches!(
+            fact,
+            Fact::DataRace { .. }
+                | Fact::EndedWithLock { .. }
+                | Fact::LowerCaseField { .. }
+                | Fact::ReplyReused { .. }
+                | Fact::WriteThis { .. }
+        )
+    };
+    if finding.evidence.iter().any(is_proof) {
+        reading.underline();
     }
     finding.place.iter().for_each(|place| _ = reading.add_place(place, finding.at, ""));
 }

@@ -4,26 +4,33 @@
 //! |---|---|
 //! | `locate` | Finds the lines behind a finding |
 //! | `replay` | Plays the run once for all findings, up to the last one |
-//! | `steps` | Records what each statement does during that play |
-//! | `reading` | Looks for steps, and turns them into locations |
-//! | `safety`, `lost`, `progress`, `duties` | Which steps explain which rule |
+//! | `record/` | Turns that play into steps |
+//! | `compare/` | Compares each step with what Raft allows |
+//! | `chain/` | Finds the missing link when nothing happens |
+//! | `wrong_step`, `words` | Describe what both have found |
+//! | `cause`, `panic` | Follow the data of a finding back to the first wrong step |
+//! | `cues`, `path`, `reading` | Turn steps into lines |
 //! | `services/` | Calls that do not return, and wrong results |
 //! | `explanation` | The trace lines and the states around a failure |
 //! | `inevitable` | Finds the event after which a run had to fail |
 //! | `symptom` | The first wrong step that the evidence of a finding names |
 
-mod duties;
+mod cause;
+mod chain;
+mod compare;
+mod cues;
 mod explanation;
 mod inevitable;
 mod locate;
-mod lost;
-mod progress;
+mod panic;
+mod path;
 mod reading;
+mod record;
 mod replay;
-mod safety;
 mod services;
-mod steps;
 mod symptom;
+mod words;
+mod wrong_step;
 
 use std::sync::mpsc;
 use std::thread;

@@ -7,9 +7,12 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
+use super::compare::Comparison;
 use super::locate::LineFinder;
+use super::panic::Panic;
+use super::record::{Recorder, Step};
 use super::services::ServiceRecord;
-use super::steps::{Step, Steps};
+use super::wrong_step::WrongStep;
 use crate::base::{Instant, Seed};
 use crate::lab::Test;
 use crate::oracle::Subject;
@@ -29,15 +32,44 @@ const FIELD_BUDGET: u64 = 20_000_000;
 /// What a replay has shown.
 #[derive(Default)]
 pub(super) struct Replayed {
-    /// The steps before each finding.
-    pub(super) steps: Vec<Vec<Step>>,
+    /// One for each finding.
+    pub(super) histories: Vec<History>,
     pub(super) service: Option<ServiceRecord>,
+}
+
+/// What has happened up to a finding.
+#[derive(Default)]
+pub(super) struct History {
+    pub(super) steps: Vec<Arc<Step>>,
+    /// None for a library. Most of its variables are unknown, and it has steps that Figure 2 lacks.
+    pub(super) wrong: Option<Vec<WrongStep>>,
+}
+
+struct Recording {
+    until: Instant,
+    recorder: Recorder,
+    comparison: Option<Comparison>,
+}
+
+impl Recording {
+    fn compare(&mut self) {
+        for step in self.recorder.ended.drain(..) {
+            self.comparison.iter_mut().for_each(|comparison| comparison.add(&step));
+        }
+    }
+
+    fn finish(mut self, finding: &Finding) -> History {
+        let dead = if Panic::of(finding, &[]).is_some() { &finding.servers[..] } else { &[] };
+        let steps = self.recorder.finish(dead);
+        self.compare();
+        History { steps, wrong: self.comparison.map(Comparison::finish) }
+    }
 }
 
 #[derive(Default)]
 struct Recordings {
     /// One for each finding.
-    steps: Vec<Steps>,
+    steps: Vec<Recording>,
     service: Option<ServiceRecord>,
 }
 
@@ -47,7 +79,10 @@ impl Sink for Recordings {
     }
 
     fn event(&mut self, at: Instant, event: &Event<'_>) {
-        self.steps.iter_mut().for_each(|steps| steps.event(at, event));
+        for recording in self.steps.iter_mut().filter(|recording| at <= recording.until) {
+            recording.recorder.event(at, event);
+            recording.compare();
+        }
         self.service.iter_mut().for_each(|service| service.event(at, event));
     }
 }
@@ -75,7 +110,13 @@ impl LineFinder<'_> {
         // A run can block when it is played again. So another thread plays it, and this one can stop waiting.
         let work = move || {
             let at = |finding: &Finding| finding.at.unwrap_or_default();
-            let steps = findings.iter().map(|finding| Steps::until(at(finding), finding.references(at(finding))));
+            let is_library = config.factory.profile().declares_steps;
+            let steps = findings.iter().map(|finding| Recording {
+                until: at(finding),
+                recorder: Recorder::default(),
+                comparison: (!is_library)
+                    .then(|| Comparison::new(&finding.group(test.servers), config.factory.terms())),
+            });
             let recordings =
                 Rc::new(RefCell::new(Recordings { steps: steps.collect(), service: ServiceRecord::of(&test) }));
             let until = findings.iter().map(at).max().unwrap_or_default();
@@ -87,7 +128,8 @@ impl LineFinder<'_> {
             if let Some(service) = &mut service {
                 service.final_state = final_state;
             }
-            let replayed = Replayed { steps: steps.into_iter().map(Steps::finish).collect(), service };
+            let histories = steps.into_iter().zip(&findings).map(|(recording, finding)| recording.finish(finding));
+            let replayed = Replayed { histories: histories.collect(), service };
             // Sending fails if the caller has stopped waiting. That is fine.
             let _ = sender.send(if is_same { Ok(replayed) } else { Err(Search::OtherRun) });
         };

@@ -1,7 +1,8 @@
 //! Finds the mistakes behind the symptoms of a campaign, and the order in which to fix them.
 //!
 //! A symptom that only ever follows others is their consequence. The remaining ones are the same mistake if they break the
-//! same rule, or begin at the same line. Races are the same mistake if they have the same variable, or lack the lock in the
+//! same rule, begin at the same line, or miss the same duty in one function.
+//! Races are the same mistake if they have the same variable, or lack the lock in the
 //! same function.
 
 use std::cmp::Reverse;
@@ -11,8 +12,7 @@ use super::location::Location;
 use super::summary::Summary;
 use super::symptoms::{Kind, Symptom};
 use crate::fact::internal::Fact;
-use crate::oracle::{Rank, Subject, properties};
-use crate::runner::run::consequence::DEADLOCK;
+use crate::oracle::{Rank, properties};
 
 /// One mistake, as far as raftlab can tell.
 pub(crate) struct Problem<'a> {
@@ -21,6 +21,8 @@ pub(crate) struct Problem<'a> {
     pub(crate) symptoms: Vec<(&'a Symptom, &'a [Location])>,
     /// What has only ever followed them.
     pub(crate) consequences: Vec<&'a Symptom>,
+    /// The duty, the file and the function of the first wrong step of each symptom.
+    wrong_steps: BTreeSet<[&'a str; 3]>,
 }
 
 impl Symptom {
@@ -67,7 +69,8 @@ impl<'a> Problem<'a> {
     }
 
     fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
-        self.symptoms.iter().any(|own| other.symptoms.iter().any(|other| have_one_cause(*own, *other)))
+        !self.wrong_steps.is_disjoint(&other.wrong_steps)
+            || self.symptoms.iter().any(|own| other.symptoms.iter().any(|other| have_one_cause(*own, *other)))
     }
 }
 
@@ -95,14 +98,15 @@ impl Summary {
             problems.push(origin);
             // A race can join two others, one by its variable and one by its function.
             while let Some((kept, merged)) = first_pair(&problems) {
-                let Problem { rank, symptoms, consequences } = problems.remove(merged);
+                let Problem { rank, symptoms, consequences, wrong_steps } = problems.remove(merged);
                 let kept = &mut problems[kept];
                 kept.rank = kept.rank.min(rank);
                 kept.symptoms.extend(symptoms);
+                kept.wrong_steps.extend(wrong_steps);
                 kept.consequences.extend(consequences);
             }
         }
-        sort(&mut problems);
+        self.sort(&mut problems);
         problems
     }
 
@@ -114,6 +118,7 @@ impl Summary {
             let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
             let mut problem = Problem {
                 rank: symptom.rank,
+                wrong_steps: self.wrong_step(symptom).into_iter().collect(),
                 symptoms: vec![(symptom, self.locations.of_finding(symptom.result.seed, &symptom.finding))],
                 consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
             };
@@ -123,7 +128,7 @@ impl Summary {
             }
             origins.push(problem);
         }
-        sort(&mut origins);
+        self.sort(&mut origins);
         origins
     }
 
@@ -147,26 +152,29 @@ impl Summary {
         owners
     }
 
-    fn always_follows(&self, symptom: &Symptom) -> bool {
-        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
-        let explained = known.filter(|(parent, _)| !self.is_coincidence(parent, symptom));
-        explained.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
+    /// Of equally urgent problems, one with a proven mistake comes first. Repairing it often removes the others.
+    fn sort(&self, problems: &mut [Problem<'_>]) {
+        problems.sort_by_cached_key(|problem| {
+            let found = self.locations.found(problem.lead().result.seed, &problem.lead().finding);
+            let is_proven = found.is_some_and(|found| found.is_certain);
+            (
+                problem.rank,
+                !is_proven,
+                Reverse(problem.failed_tests().len()),
+                Reverse(problem.runs().values().sum::<u64>()),
+            )
+        });
     }
 
-    /// Returns whether a failed check or a standstill only follows a broken rule because most runs break it. Almost any
-    /// mistake can cause these, so the rule must be more frequent in their runs than in the others.
-    fn is_coincidence(&self, parent: &Kind, symptom: &Symptom) -> bool {
-        let is_unspecific = properties(&symptom.finding.rule).is_none_or(|rule| rule.is_about(Subject::Progress));
-        let shares_subject = properties(&parent.rule)
-            .is_some_and(|rule| rule.subjects.iter().any(|subject| symptom.finding.is_about(*subject)));
-        if !is_unspecific || shares_subject || parent.rule == DEADLOCK {
-            return false;
-        }
-        let tests: BTreeSet<usize> = symptom.runs.keys().copied().collect();
-        let broken = self.symptoms.0.iter().filter(|(kind, _)| kind.rule == parent.rule);
-        let with_rule: u64 = broken.flat_map(|(_, other)| tests.iter().filter_map(|test| other.runs.get(test))).sum();
-        let other_runs = self.played_of(&tests).saturating_sub(symptom.count());
-        2 * with_rule.saturating_sub(symptom.count()) > other_runs
+    fn wrong_step(&self, symptom: &Symptom) -> Option<[&str; 3]> {
+        let found = self.locations.found(symptom.result.seed, &symptom.finding)?;
+        let first = found.locations.first()?;
+        Some([found.duty.as_ref()?, &first.file, &first.function])
+    }
+
+    fn always_follows(&self, symptom: &Symptom) -> bool {
+        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
+        known.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
     }
 }
 
@@ -174,10 +182,4 @@ impl Summary {
 fn first_pair(problems: &[Problem<'_>]) -> Option<(usize, usize)> {
     let mut pairs = (0..problems.len()).rev().flat_map(|later| (0..later).map(move |earlier| (earlier, later)));
     pairs.find(|(earlier, later)| problems[*earlier].is_same_mistake(&problems[*later]))
-}
-
-fn sort(problems: &mut [Problem<'_>]) {
-    problems.sort_by_cached_key(|problem| {
-        (problem.rank, Reverse(problem.failed_tests().len()), Reverse(problem.runs().values().sum::<u64>()))
-    });
 }

@@ -34,6 +34,12 @@ pub struct Location {
     pub at: Option<Instant>,
     /// What it has done, for people.
     pub says: String,
+    /// Whether the evidence shows that this line is wrong. Otherwise, the mistake has only become visible here.
+    #[serde(default, rename = "wrong")]
+    pub is_wrong: bool,
+    /// The lines before and after a wrong one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) around: Option<[String; 2]>,
 }
 
 impl Location {
@@ -42,8 +48,18 @@ impl Location {
         let line = listing.line(place)?;
         let [file, function, text, says] = [line.file, line.function, line.text.trim_end(), says].map(str::to_owned);
         Some(
-            Location { path: listing.path_in_repository(&file), file, line: line.number, function, text, at, says }
-                .cleaned(),
+            Location {
+                path: listing.path_in_repository(&file),
+                file,
+                line: line.number,
+                function,
+                text,
+                at,
+                says,
+                is_wrong: false,
+                around: None,
+            }
+            .cleaned(),
         )
     }
 
@@ -52,9 +68,17 @@ impl Location {
         format!("{}:{}", self.file, self.line)
     }
 
+    /// Marks the line as wrong.
+    pub(crate) fn underline(&mut self, listing: &Listing) {
+        let text = |number: u32| Some(cleaned(listing.line(&format!("{}:{number}", self.file))?.text.trim_end()));
+        self.around = text(self.line - 1).zip(text(self.line + 1)).map(Into::into);
+        self.is_wrong = true;
+    }
+
     /// Shortens the texts, which a submission controls, and removes what could control a terminal.
     fn cleaned(mut self) -> Location {
-        for text in [&mut self.file, &mut self.path, &mut self.function, &mut self.text, &mut self.says] {
+        let own = [&mut self.file, &mut self.path, &mut self.function, &mut self.text, &mut self.says];
+        for text in own.into_iter().chain(self.around.iter_mut().flatten()) {
             *text = cleaned(text);
         }
         self
@@ -74,12 +98,18 @@ pub struct Locations(BTreeMap<Key, Found>);
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Found {
     pub(crate) locations: Vec<Location>,
-    /// What the servers did last, if no statement is known to be wrong.
+    /// What the servers did last. Only the campaigns of earlier releases have these.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) last_steps: Vec<Location>,
     /// What the replay has shown beyond the evidence, for people.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) notes: Vec<String>,
+    /// What the first wrong step had to do, if one is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) duty: Option<String>,
+    /// Whether no correct Raft takes that step.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_certain: bool,
     #[serde(default, skip_serializing_if = "Search::is_complete")]
     pub(crate) search: Search,
 }

@@ -7,7 +7,7 @@ use crate::base::Instant;
 use crate::fact::race_in;
 use crate::oracle::{Rank, properties};
 use crate::runner::campaign::RunResult;
-use crate::runner::run::consequence::parent;
+use crate::runner::run::links::parent;
 use crate::runner::run::outcome::Finding;
 
 /// What findings of the same kind share.

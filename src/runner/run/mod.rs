@@ -19,7 +19,7 @@
 //! | `determinism` | compares two plays of the same run |
 //! | `suspects` | places in the sources that can make runs nondeterministic |
 //! | `finding_line` | the finding of a failed run in its trace |
-//! | `consequence` | which findings of a run can follow from another one |
+//! | `data`, `links` | What a finding is about, and from which other one it follows |
 //! | `traces` | the folder in which runs store their traces |
 //! | `migrate` | converts the results and traces of earlier formats |
 
@@ -27,10 +27,11 @@ pub(super) mod attempt;
 pub(super) mod blocked;
 pub(super) mod conclusion;
 pub(super) mod config;
-pub(super) mod consequence;
+pub(super) mod data;
 pub(super) mod determinism;
 pub(super) mod finding_line;
 pub(super) mod goroutines;
+pub(super) mod links;
 pub(super) mod machine;
 pub(super) mod member;
 pub(super) mod migrate;

@@ -1,10 +1,10 @@
 //! How a run can end.
 
 use crate::base::{Incarnation, Instant, ServerId};
-use crate::cluster::Circumstances;
+use crate::cluster::{Check, Circumstances, Demand};
 use crate::fact::internal::{Fact, References};
 use crate::lab::TestInfo;
-use crate::oracle::internal::{Rank, Severity, Stage, Violation, rule_named};
+use crate::oracle::internal::{Rank, Severity, Stage, Subject, Violation, properties, rule_named};
 
 /// The name of the finding for runs that ended at a `todo!`.
 pub const NOT_WRITTEN: &str = "not written yet";
@@ -14,6 +14,9 @@ pub(in crate::runner) const UNDECIDED: &str = "limit linearizability_search";
 
 /// The name of the finding for a server that has died after it needed something that raftlab lacks.
 pub(in crate::runner) const UNSUPPORTED: &str = "limit environment";
+
+/// The name of the finding for servers that wait for each other.
+pub(in crate::runner) const DEADLOCK: &str = "deadlock";
 
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -68,8 +71,34 @@ impl Finding {
     }
 
     /// Returns whether only the slow machine has shown it.
+    #[cfg(any(test, feature = "grade"))]
     pub(crate) fn is_of_slow_machine(&self) -> bool {
         self.evidence.iter().any(Fact::is_of_slow_machine)
+    }
+
+    /// Returns whether the finding has this subject, whether it is about a rule, a check or a limit.
+    pub(crate) fn is_about(&self, subject: Subject) -> bool {
+        if let Some(rule) = properties(&self.rule) {
+            return rule.is_about(subject);
+        }
+        match Check::named(&self.rule).map(Check::demand) {
+            Some(Demand::Traffic) => subject == Subject::Traffic,
+            Some(Demand::Size) => subject == Subject::Sizes,
+            Some(Demand::Progress) => subject == Subject::Progress,
+            Some(Demand::Result) => false,
+            None => self.rule == "limit messages" && subject == Subject::Traffic,
+        }
+    }
+
+    /// Returns whether the finding only says that a server sends too much.
+    pub(crate) fn is_only_traffic(&self) -> bool {
+        self.is_about(Subject::Traffic) && !self.is_about(Subject::Progress)
+    }
+
+    /// Returns whether the finding says that a client has got a wrong answer, if its test has clients.
+    pub(in crate::runner) fn is_result_of_service(&self) -> bool {
+        self.is_about(Subject::Service)
+            || Check::named(&self.rule).is_some_and(|check| check.demand() == Demand::Result)
     }
 
     pub(crate) fn is_race(&self) -> bool {

@@ -1,11 +1,11 @@
 //! Turns the findings of a run into its two verdicts: that of the course's tester, and its outcome with raftlab's rules.
 
-use super::consequence::parent;
+use super::links::parent;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::lab::Test;
 use crate::oracle::linearizability::internal::CourseHistory;
-use crate::oracle::{RuleSet, properties};
+use crate::oracle::{Rank, RuleSet, properties};
 use crate::scenario::Variant;
 
 /// Returns the rules that watch a run. Where the course's tester checks linearizability, no option turns that off.
@@ -50,15 +50,19 @@ pub(super) fn checks_met(test: &Test, own: Option<&Outcome>, history: Option<boo
 
 /// Returns the outcome of a run, and all its other findings, the most serious first.
 ///
-/// If the test's script has failed, the outcome is the finding with which that failure began. Otherwise, it is the most
-/// serious violation that fails the run.
+/// If the test has failed, the outcome is the finding with which that failure began. Otherwise, it is the most serious
+/// violation that fails the run. The problems of a campaign have the same order.
 pub(in crate::runner) fn judge(
     test: &Test,
     rules: Rules,
     own: Option<Outcome>,
     mut findings: Vec<Finding>,
 ) -> (Outcome, Vec<Finding>) {
-    findings.sort_by_key(|finding| (finding.severity_in(&test.info), finding.is_only_traffic(), finding.at));
+    let rank = |finding: &Finding| {
+        let fails_test = test.checks_history() && is_of_history(finding);
+        if fails_test { Rank::CourseFailure } else { finding.rank_in(&test.info) }
+    };
+    findings.sort_by_key(|finding| (rank(finding), finding.is_only_traffic(), finding.at));
     let own = own.unwrap_or(Outcome::Passed);
     let chosen = match own.finding() {
         Some(failure) => origin(failure, &findings, test),

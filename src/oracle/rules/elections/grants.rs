@@ -15,6 +15,7 @@
 
 use crate::base::{Incarnation, Instant};
 use crate::fact::internal::Fact;
+use crate::oracle::allowed::is_up_to_date;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
 use crate::trace::internal::{Description, Event, ReplyDescription};
@@ -98,7 +99,7 @@ fn granted(
         return violation(Fact::VotedForIs { voted_for: voter.now.voted_for });
     }
     let is_repeated = (state.current_term, state.voted_for) == (term, Some(candidate));
-    if shows_log && !is_repeated && last_log < voter_log && voter_log == voter.last_log() {
+    if shows_log && !is_repeated && !is_up_to_date(last_log, voter_log) && voter_log == voter.last_log() {
         let ((term, index), (own_term, own_index)) = (last_log, voter_log);
         return violation(Fact::CandidateLogIsOlder { candidate, term, index, own_term, own_index });
     }

@@ -16,6 +16,7 @@ use std::collections::BTreeSet;
 
 use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
+use crate::oracle::allowed::is_majority;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
@@ -67,11 +68,11 @@ impl Candidacy {
     fn miscounted(&self, servers: usize) -> Option<Fact> {
         let Candidacy { voters, before, late, .. } = self;
         let with_late: BTreeSet<ServerId> = voters | late;
-        if with_late.len() > servers / 2 {
+        if is_majority(with_late.len(), servers) {
             return Some(Fact::VotesWithLateOnes { voters: with_late.into_iter().collect() });
         }
         let with_all: BTreeSet<ServerId> = &with_late | before;
-        (with_all.len() > servers / 2)
+        is_majority(with_all.len(), servers)
             .then(|| Fact::VotesWithEarlierElections { voters: with_all.into_iter().collect() })
     }
 }
@@ -119,7 +120,7 @@ impl QuorumCertificate {
         world.count_judged();
         let led = candidacy.leads.replace(term);
         candidacy.voters.insert(server.server);
-        candidacy.won |= candidacy.voters.len() > servers / 2;
+        candidacy.won |= is_majority(candidacy.voters.len(), servers);
         if candidacy.won { Ok(()) } else { Err(minority(at, server, (candidacy, led), servers)) }
     }
 }

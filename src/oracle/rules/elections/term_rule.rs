@@ -18,6 +18,7 @@
 
 use crate::base::{Incarnation, Instant, PerServer, Term};
 use crate::fact::internal::Fact;
+use crate::oracle::allowed::is_stale;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::oracle::tracking::suspects::Suspects;
 use crate::oracle::tracking::unanswered::Unanswered;
@@ -91,7 +92,7 @@ impl TermRule {
         };
         world.count_judged();
         let answer = Answer { call, server, request };
-        if serves && request.reported > request.term {
+        if serves && is_stale(request.term, request.reported) {
             return Err(served_the_past(at, answer));
         }
         if must_adopt && self.report(server).term < request.term {

@@ -10,6 +10,7 @@
 
 use crate::base::{Incarnation, Instant, Term};
 use crate::fact::internal::Fact;
+use crate::oracle::allowed::is_majority;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
 use crate::trace::internal::Event;
@@ -27,8 +28,9 @@ impl CommitCertificate {
     fn has_replicated_own_entry(&self, world: &World, leader: &Seen, term: Term) -> bool {
         let mut uncommitted = leader.now.commit_index..=leader.log.last_index();
         let first = uncommitted.find(|index| leader.log.term(*index) == Some(term));
-        first
-            .is_some_and(|index| world.all().filter(|(_, seen)| seen.log.holds(index, term)).count() > self.servers / 2)
+        first.is_some_and(|index| {
+            is_majority(world.all().filter(|(_, seen)| seen.log.holds(index, term)).count(), self.servers)
+        })
     }
 
     fn judge(
@@ -53,7 +55,7 @@ impl CommitCertificate {
         if entry != term && copies < self.servers && !is_known && !self.has_replicated_own_entry(world, leader, term) {
             return violation(Fact::CountedEarlierTerm { term: entry });
         }
-        if copies > self.servers / 2 {
+        if is_majority(copies, self.servers) {
             return Ok(());
         }
         let holders = world.all().filter(|(_, seen)| holds(seen)).map(|(server, _)| server).collect();

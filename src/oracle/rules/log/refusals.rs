@@ -9,9 +9,10 @@
 //! - A request that begins before the follower's snapshot or commit index, or has nothing beyond them. Many correct
 //!   followers refuse it, and tell the leader where to continue.
 
-use super::reply_truth::{Answer, Append, Reply};
+use super::reply_truth::{Answer, Reply};
 use crate::base::Instant;
 use crate::fact::internal::Fact;
+use crate::oracle::allowed::Verdict;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
 use crate::trace::internal::{Event, ReplyDescription};
@@ -49,16 +50,8 @@ impl Oracle for Refusals {
 }
 
 fn judge(follower: &Seen, reply: &Reply<'_>) -> Result<(), Violation> {
-    let Append { prev_log_index: prev, prev_log_term, last_index } = reply.append;
-    if !reply.is_in_term(follower) {
-        return Ok(());
-    }
-    let settled = follower.log.base_index().max(follower.now.commit_index);
-    if prev < settled || last_index <= settled {
-        return Ok(());
-    }
-    if follower.log.term(prev) == Some(prev_log_term) {
-        return Err(reply.violation(RULE, Answer::Refused, Fact::HasThatEntry { term: prev_log_term }));
+    if reply.is_in_term(follower) && reply.append.verdict(&follower.log, follower.now.commit_index) == Verdict::Yes {
+        return Err(reply.violation(RULE, Answer::Refused, Fact::HasThatEntry { term: reply.append.prev_log_term }));
     }
     Ok(())
 }

@@ -9,25 +9,18 @@
 //! - A follower that entered a later term while the request was pending, or whose log changed for another reason.
 //! - Refusals. They do not endanger safety, and `refusals` checks them.
 
-use crate::base::{Incarnation, Index, Instant, Term};
+use crate::base::{Incarnation, Instant, Term};
 use crate::fact::internal::Fact;
+use crate::oracle::allowed::{Append, is_stale};
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Request, Seen, World};
-use crate::trace::internal::{Call, Description, Event, ReplyDescription, Role};
+use crate::trace::internal::{Call, Event, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "reply truth";
 
 /// Checks the replies to appends.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct ReplyTruth;
-
-/// The position of an append in the log.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::oracle) struct Append {
-    pub(in crate::oracle) prev_log_index: Index,
-    pub(in crate::oracle) prev_log_term: Term,
-    pub(in crate::oracle) last_index: Index,
-}
 
 impl Oracle for ReplyTruth {
     const RULES: &'static [Rule] = &[Rule {
@@ -55,18 +48,6 @@ impl Oracle for ReplyTruth {
     }
 }
 
-impl Append {
-    /// Returns the position of an append, or zeros for other requests.
-    fn of(what: &Description) -> Append {
-        match *what {
-            Description::AppendEntries { prev_log_index, prev_log_term, entries, .. } => {
-                Append { prev_log_index, prev_log_term, last_index: prev_log_index + entries as Index }
-            }
-            _ => Append { prev_log_index: 0, prev_log_term: 0, last_index: 0 },
-        }
-    }
-}
-
 /// A reply and the request that it answers.
 pub(super) struct Reply<'a> {
     at: Instant,
@@ -85,7 +66,7 @@ impl<'a> Reply<'a> {
         request: &'a Request,
         term: Term,
     ) -> Reply<'a> {
-        Reply { at, call, server, request, append: Append::of(&request.what), term }
+        Reply { at, call, server, request, append: Append::of(&request.what).unwrap_or_default(), term }
     }
 
     /// Returns whether the follower has answered in the request's term.
@@ -141,7 +122,7 @@ fn unchanged(follower: &Seen, reply: &Reply<'_>) -> Result<(), Violation> {
     let leads = [state.role, follower.now.role].contains(&Role::Leader);
     let alone = was_alone && at == reply.at && !leads;
     let changed = follower.log_version != log_version || follower.now.commit_index != state.commit_index;
-    if term < state.current_term && alone && changed {
+    if is_stale(term, state.current_term) && alone && changed {
         return Err(reply.violation(RULE, Answer::Any, Fact::ChangedLogInTerm { term: state.current_term }));
     }
     Ok(())

@@ -4,20 +4,35 @@ use super::refusals::{IgnoredRefusal, Reply};
 use crate::base::{Instant, ServerId};
 use crate::cluster::LabKind;
 use crate::fact::internal::{ClientOperation, Fact};
-use crate::oracle::EXACTLY_ONCE;
+use crate::oracle::{EXACTLY_ONCE, Subject};
 use crate::runner::explain::reading::Reading;
-use crate::runner::explain::steps::{Shown, Step};
+use crate::runner::explain::record::{Shown, Statement};
 use crate::runner::replicas::difference::Difference;
 use crate::runner::replicas::state::Change;
 use crate::runner::run::outcome::Finding;
 use crate::trace::{Effect, Writer};
 
 impl<'a> Reading<'a> {
+    /// Adds the lines of a call that does not return, or of a wrong result.
+    pub(in crate::runner::explain) fn of_service(&mut self, finding: &Finding, at: Instant) -> Option<()> {
+        self.service?;
+        self.hang(&finding.evidence, at);
+        if !self.found.is_empty() {
+            return Some(());
+        }
+        if finding.is_result_of_service() || finding.is_about(Subject::Applying) {
+            self.wrong_state(finding, at);
+        }
+        finding.evidence.iter().find_map(|fact| self.of_services(fact))
+    }
+
     /// Adds the lines at which the state of a service has gone wrong before a finding.
-    pub(in crate::runner::explain) fn wrong_state(&mut self, finding: &Finding, at: Instant) -> Option<()> {
+    fn wrong_state(&mut self, finding: &Finding, at: Instant) -> Option<()> {
         self.altered_command(at).or_else(|| {
             let states = &self.service.filter(|_| finding.is_result_of_service())?.states;
-            match states.first_difference(at) {
+            // Since 2025, the groups do not store the configurations.
+            let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
+            match states.first_difference(at).filter(|_| !finding.evidence.iter().any(is_query)) {
                 Some(difference) => self.different_replicas(&difference),
                 None if finding.rule == EXACTLY_ONCE => {
                     self.stored(finding.evidence.iter().find_map(Fact::read_operation)?)
@@ -92,11 +107,15 @@ impl<'a> Reading<'a> {
         self.add(&change.statement, change.at, &change.fact().text(self.terms))
     }
 
-    pub(in crate::runner::explain) fn of_services(&mut self, fact: &Fact) -> Option<()> {
+    fn of_services(&mut self, fact: &Fact) -> Option<()> {
         match fact {
             Fact::ReadWithoutPut { read, .. }
             | Fact::ReadWithoutAppend { read, .. }
             | Fact::ReadLeadsBack { read, .. } => self.answered(read, "returned the value of this read"),
+            Fact::ClientStillAsks { client, .. } => {
+                let answer = self.statements().find(|statement| statement.shown == Shown::Result(*client));
+                self.statement(answer, "answered without submitting a command")
+            }
             Fact::LockHeldTwice { .. } => {
                 self.declared("lock", "Acquire", "returned while another client held the lock")
             }
@@ -145,16 +164,16 @@ impl<'a> Reading<'a> {
     }
 
     /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
-    pub(in crate::runner::explain) fn taker(&mut self, server: Option<ServerId>) -> Option<()> {
-        let mut steps = self.steps.iter().rev().filter(|step| server.is_none_or(|server| server == step.server.server));
+    fn taker(&mut self, server: Option<ServerId>) -> Option<()> {
+        let mut steps = self.statements().filter(|step| server.is_none_or(|server| server == step.server.server));
         steps.find_map(|step| match &step.act.effect {
             Effect::Applies(taken) => self.add(taken, step.at, "takes the commands that the service executes"),
             _ => None,
         })
     }
 
-    fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Step> {
-        self.steps.iter().rfind(|step| {
+    fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Statement> {
+        self.statements().find(|step| {
             Some(step.at) <= operation.returned
                 && matches!(step.shown, Shown::Result(client) if client == operation.client)
         })

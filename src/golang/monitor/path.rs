@@ -1,0 +1,76 @@
+//! The statements that a server has run in one step, each only once.
+
+use std::collections::VecDeque;
+use std::mem::{Discriminant, discriminant};
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::goroutine::Id;
+use super::stack::Stack;
+use crate::trace::{Access, Act, Effect, History, Usage, Variable};
+
+/// Maximum number of different accesses in a step.
+const CAPACITY: usize = 2_048;
+
+/// Number of bytes from the address of a Raft within which its fields are.
+const RAFT: u32 = 512;
+
+/// Number of last fields of messages that are remembered.
+const FIELDS: usize = 32;
+
+/// The journal shares equal stacks, so an address identifies one.
+type Key = (usize, Id, Usage, Option<Discriminant<Variable>>);
+
+#[derive(Default)]
+pub(super) struct Accesses {
+    /// Each access has the number of its last occurrence.
+    accesses: FxHashMap<Key, (u64, Access)>,
+    count: u64,
+    /// The addresses of the fields of the last messages, and of those of the Raft that were written since `Make`.
+    messages: VecDeque<u32>,
+    written: FxHashSet<u32>,
+}
+
+impl Accesses {
+    pub(super) fn arrive(&mut self, fields: impl Iterator<Item = u32>) {
+        self.messages.extend(fields);
+        self.messages.drain(..self.messages.len().saturating_sub(FIELDS));
+    }
+
+    /// `raft` is the address of the Raft, or 0 until `Make` has returned.
+    pub(super) fn write(&mut self, address: u32, raft: u32) {
+        if address.wrapping_sub(raft) < RAFT {
+            self.written.insert(address);
+        }
+    }
+
+    pub(super) fn kind_of_read(&self, stack: Stack<'_>, raft: u32) -> Usage {
+        let address = stack.argument(0);
+        let may_be_field = raft == 0 || address.wrapping_sub(raft) < RAFT;
+        if self.messages.contains(&address) {
+            Usage::ReadsMessage
+        } else if may_be_field && stack.is_zero(address) && !self.written.contains(&address) {
+            Usage::ReadsUnset
+        } else {
+            Usage::Reads
+        }
+    }
+
+    pub(super) fn add(&mut self, access: Access) {
+        if access.stack.is_empty() || self.accesses.len() == CAPACITY {
+            return;
+        }
+        self.count += 1;
+        let variable = access.variable.as_ref().map(discriminant);
+        let key = (access.stack.as_ptr().addr(), access.goroutine, access.usage, variable);
+        self.accesses.insert(key, (self.count, access));
+    }
+
+    /// Returns the accesses so far, and begins again.
+    pub(super) fn take(&mut self) -> Act {
+        let mut accesses: Vec<(u64, Access)> = std::mem::take(&mut self.accesses).into_values().collect();
+        accesses.sort_unstable_by_key(|(number, _)| *number);
+        let effect = Effect::Runs(accesses.into_iter().map(|(_, access)| access).collect());
+        Act { effect, stack: Default::default(), history: History::default() }
+    }
+}

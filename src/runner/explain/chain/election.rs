@@ -1,0 +1,217 @@
+//! The chain of an election: a server times out, asks, gets votes, leads, and keeps the others from timing out.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::Chain;
+use crate::base::ServerId;
+use crate::oracle::allowed::is_majority;
+use crate::runner::explain::record::{Rpc, Step};
+use crate::runner::explain::words;
+use crate::runner::explain::wrong_step::{Cue, WrongStep};
+use crate::runner::run::data::Datum;
+use crate::trace::Argument;
+use crate::trace::Variable::{Next, Role, Term, Vote};
+
+/// No election timeout of the labs is shorter.
+const SHORTEST_TIMEOUT: Duration = Duration::from_millis(150);
+
+/// Number of elections in a row that a server with a working timer is unlikely to leave to others.
+const REFUSED: usize = 5;
+
+fn asks(step: &Step) -> Option<&Rpc> {
+    step.outputs.requests.iter().find(|rpc| rpc.is_for_votes())
+}
+
+fn times_out(step: &Step) -> bool {
+    step.after.term > step.before.term && (step.inputs.is_empty() || asks(step).is_some())
+}
+
+impl Chain<'_> {
+    pub(super) fn election(&self) -> Option<WrongStep> {
+        let recent: Vec<&Arc<Step>> = self.backwards().take_while(|step| self.is_recent(step)).collect();
+        if let Some(deposed) = recent.iter().find(|step| step.before.leads() && !step.after.leads()) {
+            return self.disturbance(deposed.server.server);
+        }
+        let Some(asker) = recent.iter().find(|step| !step.after.leads() && !step.outputs.requests.is_empty()) else {
+            return self.no_request();
+        };
+        let replies = || recent.iter().flat_map(|step| step.received_replies().map(move |rpc| (*step, rpc)));
+        if let Some(link) = replies().find_map(|(step, rpc)| self.uncounted_votes(step, rpc)) {
+            return Some(link);
+        }
+        let Some((step, rpc)) = replies().find(|(_, rpc)| rpc.approves() != Some(true)) else {
+            return self.unanswered(asker, asker.outputs.requests.first()?);
+        };
+        let votes = replies().flat_map(|(_, rpc)| [Datum::Reply(rpc.call.number), Datum::Request(rpc.call.number)]);
+        let voters = replies().flat_map(|(_, rpc)| [Vote, Term].map(|variable| Datum::Memory(rpc.call.to, variable)));
+        let link = self.servers.iter().find_map(|voter| self.passive_voter(*voter)).unwrap_or_else(|| {
+            WrongStep::doubtful(
+                step,
+                "get votes",
+                format!("asked for votes, but did not win; {} answered last", rpc.call.to),
+            )
+            .also_at(self.handler(rpc.call), [Cue::LastBranch])
+            .at([Cue::LastBranch])
+            .also_at(Some(asker), [Cue::Changed(Term), Cue::Field(rpc.call, Argument::Term)])
+        });
+        Some(link.using(votes).using(voters))
+    }
+
+    fn no_request(&self) -> Option<WrongStep> {
+        let campaign = self.backwards().find(|step| times_out(step));
+        if let Some(step) = campaign.filter(|step| self.is_recent(step)) {
+            let what = format!("went to term {}, but asked nobody for a vote", step.after.term);
+            return Some(WrongStep::doubtful(step, "ask for votes", what).at([Cue::Changed(Term), Cue::LastBranch]));
+        }
+        let is_tick = |step: &&Arc<Step>| step.inputs.is_empty() && !step.after.leads() && step.has_waited();
+        let tick = self.backwards().find(is_tick);
+        let step = tick.or(self.backwards().next())?;
+        let wrong = WrongStep::doubtful(step, "time out", "has no leader, but starts no election")
+            .also_at(tick, [Cue::LastBranch, Cue::Last])
+            .also_at(campaign, [Cue::Changed(Term)]);
+        Some(wrong.at([Cue::Function("Make")]))
+    }
+
+    /// Describes a request that has got no reply.
+    pub(super) fn unanswered(&self, sender: &Arc<Step>, rpc: &Rpc) -> Option<WrongStep> {
+        let handler = self.handler(rpc.call).filter(|step| step.outputs.replies.is_empty())?;
+        let what = format!("got {}, but did not answer it", rpc.name());
+        Some(WrongStep::doubtful(handler, "answer", what).at([Cue::Last]).also_at(Some(sender), [Cue::Sent(rpc.call)]))
+    }
+
+    /// Describes the reply that has completed a majority, if no leader has come of it.
+    fn uncounted_votes(&self, step: &Arc<Step>, last: &Rpc) -> Option<WrongStep> {
+        let (server, term) = (step.server.server, last.request.term().filter(|term| *term == step.before.term)?);
+        let is_vote =
+            |rpc: &&Rpc| rpc.is_for_votes() && rpc.approves() == Some(true) && rpc.request.term() == Some(term);
+        let in_term =
+            || self.of(server).skip_while(|one| one.before.term > term).take_while(|one| one.after.term >= term);
+        let so_far = in_term().filter(|one| one.number <= step.number).flat_map(|one| one.received_replies());
+        let voters: BTreeSet<ServerId> = so_far.filter(is_vote).map(|rpc| rpc.call.to).chain([server]).collect();
+        let is_decisive =
+            is_majority(voters.len(), self.servers.len()) && !is_majority(voters.len() - 1, self.servers.len());
+        if !is_vote(&last) || !is_decisive || in_term().any(|one| one.after.leads()) {
+            return None;
+        }
+        let what = format!(
+            "got {} of {} votes in term {term}, but did not become the leader",
+            voters.len(),
+            self.servers.len()
+        );
+        let wrong = WrongStep::doubtful(step, "count the votes", what)
+            .at([Cue::Used(Next(last.call.to)), Cue::LastBranch])
+            .also_at(in_term().last(), [Cue::Changed(Term)])
+            .also_at(self.handler(last.call), [Cue::Field(last.call, Argument::Term), Cue::Sent(last.call)]);
+        Some(wrong.using([
+            step.memory(Role),
+            step.memory(Vote),
+            Datum::Request(last.call.number),
+            Datum::Reply(last.call.number),
+        ]))
+    }
+
+    /// Describes a server that refuses all candidates, and never becomes one. Its log is better than theirs, so something
+    /// keeps its timer from ending.
+    fn passive_voter(&self, voter: ServerId) -> Option<WrongStep> {
+        let refuses = |rpc: &Rpc| rpc.is_for_votes() && rpc.approves() == Some(false);
+        let passive = self
+            .of(voter)
+            .take_while(|step| step.outputs.requests.is_empty() && step.outputs.replies.iter().all(refuses));
+        let adoptions: Vec<&Arc<Step>> = passive.filter(|step| step.after.term > step.before.term).collect();
+        let what = format!("refused its vote in {} terms in a row, and never campaigned", adoptions.len());
+        (adoptions.len() >= REFUSED)
+            .then(|| WrongStep::doubtful(adoptions[0], "time out", what).at([Cue::Changed(Term)]))
+    }
+
+    /// Explains why a server has left the term of a leader.
+    pub(super) fn disturbance(&self, server: ServerId) -> Option<WrongStep> {
+        let turn = self
+            .of(server)
+            .find(|step| step.before.leads() && !step.after.leads() || step.before.term < step.after.term)?;
+        let turn = self
+            .of(server)
+            .take_while(|step| self.is_recent(step))
+            .find(|step| step.before.leads() && !step.after.leads())
+            .unwrap_or(turn);
+        let campaign = self.backwards().filter(|step| times_out(step) && step.after.term == turn.after.term).last();
+        let Some(campaign) = campaign.filter(|step| turn.before.term < turn.after.term && !step.before.leads()) else {
+            let wrong =
+                WrongStep::doubtful(turn, "keep leading", format!("left its role in term {}", turn.before.term));
+            return Some(wrong.at([Cue::Decided(Role)]).using([turn.memory(Role)]));
+        };
+        let follower = campaign.server.server;
+        let is_of_leader =
+            |rpc: &Rpc| !rpc.is_for_votes() && rpc.request.term().is_none_or(|term| term >= campaign.before.term);
+        let mut earlier = self.of(follower).filter(|step| step.number <= campaign.number);
+        let heard = earlier.find_map(|step| Some((step, *step.outputs.replies.iter().find(|rpc| is_of_leader(rpc))?)));
+        let Some((handler, rpc)) = heard.filter(|(step, _)| campaign.at.since(step.at) < SHORTEST_TIMEOUT) else {
+            let leader = self.backwards().find(|step| step.after.leads() && step.number < campaign.number)?;
+            return self.up_to(campaign).silence(leader.server.server, follower);
+        };
+        let what = format!(
+            "started an election {} ms after a request of its leader",
+            campaign.at.since(handler.at).as_millis()
+        );
+        // A single request can have come just after the timeout.
+        let requests = self
+            .of(follower)
+            .skip_while(|step| step.number > campaign.number)
+            .take_while(|step| campaign.at.since(step.at) < 2 * SHORTEST_TIMEOUT);
+        let is_handler_suspect = handler.after.deadline.is_none()
+            && requests.flat_map(|step| &step.outputs.replies).filter(|rpc| is_of_leader(rpc)).count() > 1;
+        let wrong = WrongStep::doubtful(campaign, "wait for the timeout", what)
+            .also_at(Some(handler).filter(|_| is_handler_suspect), [Cue::Sent(rpc.call)])
+            .at([Cue::Decided(Term)])
+            .at(asks(campaign).map(|request| Cue::Woke(request.call)));
+        Some(wrong.using([Datum::Timer(follower), Datum::Reply(rpc.call.number), campaign.memory(Role)]))
+    }
+
+    /// Explains why a leader has sent a follower nothing lately.
+    pub(super) fn silence(&self, leader: ServerId, follower: ServerId) -> Option<WrongStep> {
+        let last = self.of(leader).find(|step| step.after.leads())?;
+        let Some((step, rpc)) =
+            self.requests(leader, follower).next().filter(|(step, _)| step.after.term == last.after.term)
+        else {
+            let elected = self.of(leader).find(|step| step.begins_to_lead())?;
+            let what = format!("became the leader of term {}, but sent {follower} nothing", last.after.term);
+            return Some(
+                WrongStep::doubtful(elected, "send heartbeats", what)
+                    .also_at(Some(last), [Cue::LastBranch])
+                    .at([Cue::Changed(Role)]),
+            );
+        };
+        if self.end.since(step.at) < SHORTEST_TIMEOUT {
+            return self.unanswered(step, rpc);
+        }
+        let is_tick = |one: &&Arc<Step>| one.inputs.is_empty() && one.after.leads() && one.outputs.accepted.is_empty();
+        let tick = self.of(leader).take_while(|one| one.number > step.number).find(is_tick);
+        let what = format!("leads, but has sent {follower} nothing since {}", step.at);
+        let wrong = WrongStep::doubtful(last, "send heartbeats", what)
+            .also_at(Some(step), [Cue::Woke(rpc.call)])
+            .also_at(tick, [Cue::LastBranch])
+            .also_at(Some(step), [Cue::Sent(rpc.call)]);
+        Some(wrong.using([last.memory(Next(follower))]))
+    }
+
+    /// Explains why a server has not learned of a higher term.
+    pub(super) fn stale_term(&self, server: ServerId) -> Option<WrongStep> {
+        let last = self.of(server).next()?;
+        self.backwards().find(|step| step.after.term > last.after.term)?;
+        let mut recent = self.of(server).take_while(|step| self.is_recent(step));
+        let Some((step, rpc)) = recent.find_map(|step| Some((step, step.received_replies().next()?))) else {
+            return self.servers.iter().filter(|peer| **peer != server).find_map(|peer| self.silence(server, *peer));
+        };
+        let wrong = WrongStep::doubtful(last, "adopt the term", format!("is still in term {}", last.after.term))
+            .row("request", words::request(&rpc.request))
+            .also_at(Some(step), [Cue::Used(Term), Cue::LastBranch]);
+        Some(wrong.using([last.memory(Term), last.memory(Role), Datum::ReplyTerm(rpc.call.number)]))
+    }
+
+    pub(super) fn hasty_election(&self, server: ServerId) -> Option<WrongStep> {
+        let step = self.of(server).find(|step| step.change_of(Term).is_some())?;
+        let wrong = WrongStep::doubtful(step, "wait for the timeout", "started the next election at once");
+        Some(wrong.at([Cue::Decided(Term), Cue::Changed(Term)]))
+    }
+}

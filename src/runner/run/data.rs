@@ -1,0 +1,227 @@
+//! The data that a finding is about. One thing can only cause another one through data that both share.
+
+use super::outcome::Finding;
+use crate::base::{Index, ServerId, Term};
+use crate::fact::internal::{Claim, Fact};
+use crate::trace::Variable::{self, Applied, Base, Commit, Log, Match, Next, Role, Vote};
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::runner) enum Datum {
+    /// The messages of the call with this number.
+    Request(u64),
+    Reply(u64),
+    /// The term in that reply. Many correct solutions leave it out where nobody reads it.
+    ReplyTerm(u64),
+    /// The entries from the first through the second index, on all servers.
+    Entries(Index, Index),
+    /// The requests and the votes of this term.
+    Election(Term),
+    /// That each term has one leader, which has all committed entries. Every step with entries relies on this.
+    LeaderLogs,
+    Memory(ServerId, Variable),
+    /// The saved value, which only matters after a restart.
+    Saved(ServerId, Variable),
+    Snapshot(ServerId),
+    Timer(ServerId),
+    /// What a server gives to its service.
+    Deliveries(ServerId),
+}
+
+impl Datum {
+    pub(in crate::runner) const fn entry(index: Index) -> Datum {
+        Datum::Entries(index, index)
+    }
+
+    pub(in crate::runner) fn overlaps(self, other: Datum) -> bool {
+        match (self, other) {
+            (Datum::Entries(first, last), Datum::Entries(from, to)) => first <= to && from <= last,
+            _ => self == other,
+        }
+    }
+
+    /// Returns whether it belongs to one server, whose next step can replace it.
+    pub(in crate::runner) const fn is_local(self) -> bool {
+        !matches!(
+            self,
+            Datum::Request(_)
+                | Datum::Reply(_)
+                | Datum::ReplyTerm(_)
+                | Datum::Entries(..)
+                | Datum::Election(_)
+                | Datum::LeaderLogs
+        )
+    }
+}
+
+impl Finding {
+    /// Returns the servers of the group that the finding is about, if each group has so many.
+    pub(in crate::runner) fn group(&self, size: usize) -> Vec<ServerId> {
+        let first = self.servers.first().map_or(0, |server| server.number() / size.max(1) * size);
+        (first..first + size).map(ServerId::new).collect()
+    }
+
+    /// Returns the data that the evidence shows to be wrong, the most telling first.
+    pub(in crate::runner) fn data(&self) -> Vec<Datum> {
+        let evidence = &self.evidence[..];
+        let of_state = of_elections(evidence).or_else(|| of_messages(evidence)).or_else(|| of_logs(evidence));
+        // Of two deliveries that contradict each other, the later one has shown it.
+        of_state.unwrap_or_else(|| evidence.iter().rev().flat_map(of_delivery).collect())
+    }
+}
+
+fn of_elections(evidence: &[Fact]) -> Option<Vec<Datum>> {
+    use Datum::{Election, Memory, Saved, Timer};
+    Some(match *evidence {
+        [Fact::Vote { voter, term, .. }, Fact::Vote { voter: again, .. }, ..] => {
+            let restart = (voter != again).then_some(Saved(voter.server, Vote));
+            [Memory(voter.server, Vote), Election(term)].into_iter().chain(restart).collect()
+        }
+        [Fact::BecameLeader { .. }, Fact::BecameLeader { leader, term, .. }, ..]
+        | [Fact::BecameLeader { leader, term, .. }, Fact::VotesReceived { .. }, ..] => {
+            vec![Memory(leader.server, Role), Election(term)]
+        }
+        [Fact::ReportedTerm { server, .. }, Fact::ReportedTerm { server: again, .. }, ..] => {
+            let restart = (server != again).then_some(Saved(server.server, Variable::Term));
+            std::iter::once(Memory(server.server, Variable::Term)).chain(restart).collect()
+        }
+        [Fact::GaveVote { server, term, .. } | Fact::VoteIsGiven { server, term, .. }, ..] => {
+            vec![Memory(server.server, Vote), Memory(server.server, Variable::Term), Election(term)]
+        }
+        [Fact::WentToTerm { server, .. }, ..] => {
+            vec![Memory(server.server, Variable::Term), Memory(server.server, Vote)]
+        }
+        [Fact::WasInRole { server, .. } | Fact::AnsweredLeaderInTerm { server, .. }, ..] => {
+            vec![Memory(server.server, Role), Memory(server.server, Vote)]
+        }
+        [Fact::LeadsWithoutMajority { leader } | Fact::StillLeads { leader, .. }, ..] => {
+            vec![Memory(leader, Role), Memory(leader, Variable::Term)]
+        }
+        [Fact::SeveralLead { term, .. }, ..] => vec![Election(term)],
+        [Fact::TermsDiffer { ref terms }, ..] => {
+            terms.iter().map(|(server, _)| Memory(*server, Variable::Term)).collect()
+        }
+        [Fact::AnsweredWithoutRestart { server, .. }, ..] => vec![Timer(server.server)],
+        _ => return None,
+    })
+}
+
+fn of_messages(evidence: &[Fact]) -> Option<Vec<Datum>> {
+    use Datum::{Memory, Reply, Request, Saved};
+    Some(match *evidence {
+        [
+            Fact::MessageSaid { server, is_answer, ref call, claim, .. },
+            Fact::SavedByThen { term, voted_for, .. },
+            ..,
+        ] => {
+            let variable = match claim {
+                Claim::Vote(candidate, _) if voted_for != Some(candidate) => Vote,
+                Claim::Term(said) | Claim::Vote(_, said) | Claim::Entry(said, ..) if said > term => Variable::Term,
+                _ => Log,
+            };
+            let message = if is_answer { Reply(call.number) } else { Request(call.number) };
+            let election = (variable == Vote).then_some(Datum::Election(term));
+            [Saved(server.server, variable), Memory(server.server, variable), message]
+                .into_iter()
+                .chain(election)
+                .collect()
+        }
+        [Fact::AcceptedRequest { server, ref call, .. }, Fact::EntryIsNotLeaders { index, .. }, ..] => {
+            vec![Reply(call.number), Request(call.number), Memory(server.server, Log), Datum::entry(index)]
+        }
+        [
+            Fact::AcceptedRequest { server, ref call, .. }
+            | Fact::RefusedRequest { server, ref call, .. }
+            | Fact::AnsweredRequest { server, ref call, .. },
+            ..,
+        ] => vec![Reply(call.number), Request(call.number), Memory(server.server, Log)],
+        [Fact::HadReportedTerm { ref call, .. } | Fact::RequestArrived { ref call, .. }, ..] => {
+            vec![Reply(call.number)]
+        }
+        [Fact::AnsweredWithTerm { ref call, .. }, ..] => vec![Datum::ReplyTerm(call.number)],
+        [
+            Fact::SentAsLeader { ref call, .. }
+            | Fact::SentRequestOfTerm { ref call, .. }
+            | Fact::SentRequest { ref call, .. }
+            | Fact::SentRequestSaying { ref call, .. },
+            ..,
+        ] => vec![Request(call.number)],
+        _ => return None,
+    })
+}
+
+fn of_logs(evidence: &[Fact]) -> Option<Vec<Datum>> {
+    use Datum::{Deliveries, Election, Memory, Saved, Snapshot};
+    let entry = Datum::entry;
+    Some(match *evidence {
+        [Fact::Acknowledged { server, .. }, Fact::RemovedAcknowledged { index, .. }, ..] => {
+            vec![Memory(server, Log), entry(index)]
+        }
+        [Fact::Acknowledged { server, index, .. }, ..] => vec![Memory(server, Log), Saved(server, Log), entry(index)],
+        [Fact::EntryFollowedByEarlierTerm { server, index, .. } | Fact::LogEndsWithTerm { server, index, .. }, ..]
+        | [_, Fact::TermBeginsElsewhere { server, index, .. }, ..]
+        | [
+            Fact::LeadsTerm { leader: server, .. } | Fact::LedUntilThen { leader: server, .. },
+            Fact::EntryIsGone { index, .. } | Fact::AppendedForeignTerm { index, .. },
+            ..,
+        ] => vec![Memory(server.server, Log), entry(index)],
+        [Fact::SavedLogBegins { server, .. }, ..] => {
+            vec![Snapshot(server.server), Memory(server.server, Base), Saved(server.server, Base)]
+        }
+        [Fact::LogBegins { server, .. }, ..] => vec![Memory(server.server, Base), Memory(server.server, Log)],
+        [Fact::LeaderBelieves { leader, follower, match_index, .. }, ..] => {
+            vec![Memory(leader.server, Match(follower)), Memory(leader.server, Next(follower)), entry(match_index)]
+        }
+        [Fact::CommittedInEarlierTerm { index, .. }, Fact::LedWithoutCommitted { leader, term, .. }, ..] => {
+            vec![entry(index), Election(term), Memory(leader.server, Role)]
+        }
+        [Fact::HasCommitIndex { server, .. }, Fact::AppliedUncommitted { index }, ..] => {
+            vec![Deliveries(server.server), Memory(server.server, Commit), entry(index)]
+        }
+        [Fact::HasCommitIndex { server, .. }, Fact::HasAppliedUncommitted { .. }, ..] => {
+            vec![Memory(server.server, Applied), Memory(server.server, Commit)]
+        }
+        [Fact::HasCommitIndex { server, .. }, Fact::CommitIndexWas { .. }, ..] => vec![Memory(server.server, Commit)],
+        [
+            Fact::LeaderCommitted { leader: server, index, .. }
+            | Fact::HasCommitIndex { server, commit_index: index, .. },
+            ..,
+        ] => {
+            vec![Memory(server.server, Commit), Memory(server.server, Log), entry(index)]
+        }
+        _ => return None,
+    })
+}
+
+fn of_delivery(fact: &Fact) -> Vec<Datum> {
+    use Datum::{Deliveries, Snapshot};
+    match *fact {
+        Fact::AppliedOutOfOrder { server, .. } | Fact::SnapshotLedBack { server, .. } => {
+            vec![Deliveries(server.server), Datum::Memory(server.server, Applied), Datum::Memory(server.server, Base)]
+        }
+        Fact::AppliedWithGap { server, .. }
+        | Fact::AppliedUnexpectedIndex { server, .. }
+        | Fact::AppliedImpossibleIndex { server, .. } => {
+            vec![Deliveries(server)]
+        }
+        Fact::Applied { server, index, .. } => vec![Deliveries(server.server), Datum::entry(index)],
+        Fact::AppliedOtherCommand { server, other, index, .. }
+        | Fact::AppliedDifferently { server, other, index, .. } => {
+            vec![Deliveries(server), Deliveries(other), Datum::entry(index)]
+        }
+        Fact::SnapshotApplied { server, .. } | Fact::SnapshotRestored { server, .. } => {
+            vec![Deliveries(server.server), Snapshot(server.server)]
+        }
+        Fact::GivenEmptySnapshot { server }
+        | Fact::GivenForeignSnapshot { server, .. }
+        | Fact::GivenWrongSnapshot { server, .. }
+        | Fact::SavedForeignSnapshot { server, .. } => vec![Deliveries(server), Snapshot(server)],
+        Fact::CommittedTooEarly { index, .. }
+        | Fact::OtherCommandApplied { index, .. }
+        | Fact::UnknownCommand { index, .. }
+        | Fact::WrongIndex { index, .. }
+        | Fact::AcceptedAtWrongIndex { index, .. }
+        | Fact::IndexFellBack { index, .. }
+        | Fact::CommandChanged { index, .. } => vec![Datum::entry(index)],
+        _ => vec![],
+    }
+}

@@ -1,0 +1,110 @@
+//! Links two findings of a run if their evidence shares a message, an entry or a restart.
+//!
+//! Coming later proves nothing, and neither does a common subject. Findings without a link stay apart, unless their replays
+//! lead to the same wrong step.
+
+use std::time::Duration;
+
+use super::data::Datum;
+use super::outcome::{DEADLOCK, Finding};
+use crate::lab::TestInfo;
+use crate::oracle::Subject::{Persistence, Progress, Service, Sizes, Traffic};
+use crate::oracle::{Rank, properties};
+
+/// The longest time for which a check waits for a leader or a command.
+const LONGEST_CHECK: Duration = Duration::from_secs(12);
+
+/// Returns the last finding before the one at `place` that has a link to it.
+pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &TestInfo) -> Option<usize> {
+    let effect = findings[place];
+    // A deadlock is only recognised when the run ends. Its server answers no message.
+    if effect.is_about(Progress)
+        && let Some(deadlock) = findings.iter().position(|finding| finding.rule == DEADLOCK)
+    {
+        return Some(deadlock);
+    }
+    // At the same instant, a step that is wrong by itself comes first, and a check comes last.
+    let order = |place: usize| {
+        let rule = properties(&findings[place].rule);
+        (findings[place].at, rule.is_none(), rule.is_some_and(|rule| !rule.is_at_once), place)
+    };
+    let is_cause = |cause: &Finding| {
+        let is_error = properties(&cause.rule).is_some() && cause.rank_in(test) != Rank::Warning;
+        is_error && effect.rule != DEADLOCK && (share_data(cause, effect) || restates(cause, effect))
+    };
+    let earlier = (0..findings.len()).filter(|other| order(*other) < order(place));
+    earlier.filter(|other| is_cause(findings[*other])).max_by_key(|other| order(*other))
+}
+
+fn share_data(cause: &Finding, effect: &Finding) -> bool {
+    // A server that has not saved its state goes on correctly, until it restarts.
+    let is_unsaved = |finding: &Finding| properties(&finding.rule).is_some_and(|rule| rule.subjects == [Persistence]);
+    let can_link = |datum: &Datum| match datum {
+        Datum::Saved(..) => true,
+        _ if is_unsaved(cause) || is_unsaved(effect) => false,
+        Datum::Deliveries(_) => true,
+        _ => !datum.is_local() || cause.at == effect.at,
+    };
+    let used = effect.data();
+    cause.data().into_iter().filter(can_link).any(|spoiled| used.iter().any(|datum| datum.overlaps(spoiled)))
+}
+
+/// Returns whether both findings measure the same thing: all messages, the saved bytes, one wait, or the replies to clients.
+fn restates(rule: &Finding, other: &Finding) -> bool {
+    let are_about = |subject| rule.is_about(subject) && other.is_about(subject);
+    let is_one_wait = rule.at.zip(other.at).is_some_and(|(first, second)| second.since(first) <= LONGEST_CHECK);
+    are_about(Traffic)
+        || are_about(Sizes)
+        || (are_about(Progress) && is_one_wait)
+        || (rule.is_about(Service) && other.is_result_of_service())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::{Incarnation, Instant, ServerId};
+    use crate::fact::internal::{Claim, Fact};
+    use crate::lab::{Edition, Lab};
+    use crate::trace::{Call, RpcKind};
+
+    const S0: Incarnation = Incarnation { server: ServerId::new_const(0), life: 1 };
+    const AT: Instant = Instant::START;
+
+    fn are_linked(cause: &Finding, effect: Finding) -> bool {
+        let cause = Finding { at: Some(AT), ..cause.clone() };
+        let effect = Finding { at: Some(Instant::from_millis(900)), ..effect };
+        let lab = Lab::course(Edition::To2023);
+        let test = lab.tests().find(|test| test.info.name == "figure8").expect("the course has this test");
+        parent(&[&cause, &effect], 1, &test.info).is_some()
+    }
+
+    #[test]
+    fn unsaved_vote_only_matters_after_a_restart() {
+        let call = Call { number: 1, name: "RequestVote", kind: RpcKind::RequestVote, from: S0, to: S0.server }.into();
+        let said = Fact::MessageSaid { server: S0, is_answer: true, call, at: AT, claim: Claim::Vote(S0.server, 1) };
+        let saved = Fact::SavedByThen { term: 1, voted_for: None, base_index: 0, last_index: None };
+        let unsaved = Finding::new("durable before visible", vec![said, saved]);
+        let vote = |life| Fact::Vote { voter: Incarnation { life, ..S0 }, candidate: S0.server, term: 1, at: AT };
+        assert!(are_linked(&unsaved, Finding::new("vote uniqueness", vec![vote(1), vote(2)])));
+        assert!(!are_linked(&unsaved, Finding::new("vote uniqueness", vec![vote(1), vote(1)])));
+    }
+
+    #[test]
+    fn early_commit_only_explains_its_own_entry() {
+        let commit =
+            Finding::new("commit certificate", vec![Fact::LeaderCommitted { at: AT, leader: S0, term: 1, index: 4 }]);
+        let lost = |index| {
+            let led = Fact::LedWithoutCommitted { at: AT, leader: S0, term: 3, entry: None, last_index: 1 };
+            Finding::new("leader completeness", vec![Fact::CommittedInEarlierTerm { term: 1, index }, led])
+        };
+        assert!(are_linked(&commit, lost(4)));
+        assert!(!are_linked(&commit, lost(9)));
+        assert!(!are_linked(&commit, Finding::new("one", vec![])));
+    }
+
+    #[test]
+    fn fast_heartbeats_only_explain_traffic() {
+        let follows = |rule| are_linked(&Finding::new("heartbeat rate", vec![]), Finding::new(rule, vec![]));
+        assert_eq!(["RPC count", "idle traffic", "one", "panic"].map(follows), [true, true, false, false]);
+    }
+}
