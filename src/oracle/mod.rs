@@ -54,6 +54,8 @@ mod world;
 pub use crate::compat::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
 pub(crate) use judged::Judged;
 pub(crate) use measured::Measured;
+#[cfg(test)]
+pub(crate) use properties::Properties;
 pub(crate) use properties::{Rank, Scope, Stage, Subject};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};

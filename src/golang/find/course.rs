@@ -111,6 +111,7 @@ mod tests {
             let edition = Edition::Spring2021;
             let mut lab = Lab::course(edition.numbering());
             Solution {
+                has_reference_raft: false,
                 root: root.path().into(),
                 package: "raft".into(),
                 edition,

@@ -131,6 +131,7 @@ fn unchanged(follower: &Seen, reply: &Reply<'_>) -> Result<(), Violation> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::Index;
     use crate::oracle::fixture::led;
     use crate::oracle::history::{History, Look, assert_says, candidate, follower, leader};
 
