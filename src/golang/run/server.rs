@@ -407,8 +407,10 @@ impl Server {
 
     /// Reads a higher term from the memory of a server that cannot answer. Its replies do not always contain its term.
     fn read_term(&self) {
-        let term = self.instance.guest.open().state.inspection.current_term;
-        if self.has_raft() && term > self.state.get().term {
+        // Until `Make` returns, the server has only the term that it has saved.
+        let term =
+            if self.has_raft() { self.instance.guest.open().state.inspection.current_term } else { self.saved_term() };
+        if term > self.state.get().term {
             self.state.set(ServerState { term, is_leader: false });
         }
     }
