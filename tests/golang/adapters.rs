@@ -44,7 +44,7 @@ fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
     assert!(!ended.stderr.contains("course tests"), "{}", ended.stderr);
 
     let etcd = etcd.with("adapter.go", "n.env.Store.Sync()", "defer n.env.Store.Sync()");
-    once(&etcd, "3A/initial-election").says(1, &["durable before visible", "--> go.etcd.io/", "and no save followed"]);
+    once(&etcd, "3A/initial-election").says(1, &["durable before visible", "--> go.etcd.io/", "changed from 0 to 1"]);
     let etcd = etcd.with("adapter.go", "n.raw.Tick()", "go n.raw.Tick()");
     once(&etcd, "3A/initial-election --rules data-race").says(1, &["data race", "--> go.etcd.io/"]);
     let etcd = etcd.with("adapter.go", "ElectionTick: 10", "ElectionTick: 1");

@@ -177,7 +177,7 @@ mod command {
         let link = report.split("<a href=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("it has a link");
         assert!(link.starts_with("last%20night-diagrams/initial-election-0x"), "{link}");
         let Some(found) = used(&bench, &link.replace("%20", " ")) else { return };
-        assert_eq!((&found["rule"], &found["broken"]), (&json!("vote uniqueness"), &json!([])), "{found}");
+        assert_eq!((&found["rule"], &found["broken"]), (&json!("one leader"), &json!([])), "{found}");
     }
 
     #[test]
@@ -186,6 +186,6 @@ mod command {
         bench.run(&["test", TEST, "-n", "1", "--traces", "none", "--html", "night.html"]).says(1, &[]);
         let report = fs::read_to_string(bench.path("night.html")).expect("the report was written");
         let command = report.lines().find_map(|line| line.strip_prefix("  view    ")).expect("it names the command");
-        bench.shell(&format!("{command} --out page.html")).says(0, &["VIOLATED 2A/initial-election"]);
+        bench.shell(&format!("{command} --out page.html")).says(0, &["FAILED 2A/initial-election"]);
     }
 }

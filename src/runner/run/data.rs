@@ -1,7 +1,7 @@
 //! The data that a finding is about. One thing can only cause another one through data that both share.
 
 use super::outcome::Finding;
-use crate::base::{Index, ServerId, Term};
+use crate::base::{Incarnation, Index, ServerId, Term};
 use crate::fact::internal::{Claim, Fact};
 use crate::trace::Variable::{self, Applied, Base, Commit, Log, Match, Next, Role, Vote};
 
@@ -22,6 +22,8 @@ pub(in crate::runner) enum Datum {
     /// The saved value, which only matters after a restart.
     Saved(ServerId, Variable),
     Snapshot(ServerId),
+    /// The snapshot through this index, on all servers that get it.
+    SnapshotThrough(Index),
     Timer(ServerId),
     /// What a server gives to its service.
     Deliveries(ServerId),
@@ -48,6 +50,7 @@ impl Datum {
                 | Datum::ReplyTerm(_)
                 | Datum::Entries(..)
                 | Datum::Election(_)
+                | Datum::SnapshotThrough(_)
                 | Datum::LeaderLogs
         )
     }
@@ -113,17 +116,20 @@ fn of_messages(evidence: &[Fact]) -> Option<Vec<Datum>> {
             Fact::SavedByThen { term, voted_for, .. },
             ..,
         ] => {
-            let variable = match claim {
-                Claim::Vote(candidate, _) if voted_for != Some(candidate) => Vote,
-                Claim::Term(said) | Claim::Vote(_, said) | Claim::Entry(said, ..) if said > term => Variable::Term,
-                _ => Log,
-            };
-            let message = if is_answer { Reply(call.number) } else { Request(call.number) };
-            let election = (variable == Vote).then_some(Datum::Election(term));
-            [Saved(server.server, variable), Memory(server.server, variable), message]
-                .into_iter()
-                .chain(election)
-                .collect()
+            let lacks_vote = matches!(claim, Claim::Vote(candidate, _) if voted_for != Some(candidate));
+            let lacks_term =
+                matches!(claim, Claim::Term(said) | Claim::Vote(_, said) | Claim::Entry(said, ..) if said > term);
+            let mut data = Vec::new();
+            for (variable, is_missing) in
+                [(Vote, lacks_vote), (Variable::Term, lacks_term), (Log, !lacks_vote && !lacks_term)]
+            {
+                if is_missing {
+                    data.extend([Saved(server.server, variable), Memory(server.server, variable)]);
+                }
+            }
+            data.push(if is_answer { Reply(call.number) } else { Request(call.number) });
+            data.extend(lacks_vote.then_some(Datum::Election(term)));
+            data
         }
         [Fact::AcceptedRequest { server, ref call, .. }, Fact::EntryIsNotLeaders { index, .. }, ..] => {
             vec![Reply(call.number), Request(call.number), Memory(server.server, Log), Datum::entry(index)]
@@ -164,8 +170,8 @@ fn of_logs(evidence: &[Fact]) -> Option<Vec<Datum>> {
             Fact::EntryIsGone { index, .. } | Fact::AppendedForeignTerm { index, .. },
             ..,
         ] => vec![Memory(server.server, Log), entry(index)],
-        [Fact::SavedLogBegins { server, .. }, ..] => {
-            vec![Snapshot(server.server), Memory(server.server, Base), Saved(server.server, Base)]
+        [Fact::SavedLogBegins { server: Incarnation { server, .. }, index, .. }, ..] => {
+            vec![Snapshot(server), Memory(server, Base), Saved(server, Base), Datum::SnapshotThrough(index)]
         }
         [Fact::LogBegins { server, .. }, ..] => vec![Memory(server.server, Base), Memory(server.server, Log)],
         [Fact::LeaderBelieves { leader, follower, match_index, .. }, ..] => {
@@ -208,8 +214,8 @@ fn of_delivery(fact: &Fact) -> Vec<Datum> {
         | Fact::AppliedDifferently { server, other, index, .. } => {
             vec![Deliveries(server), Deliveries(other), Datum::entry(index)]
         }
-        Fact::SnapshotApplied { server, .. } | Fact::SnapshotRestored { server, .. } => {
-            vec![Deliveries(server.server), Snapshot(server.server)]
+        Fact::SnapshotApplied { server, index, .. } | Fact::SnapshotRestored { server, index, .. } => {
+            vec![Deliveries(server.server), Snapshot(server.server), Datum::SnapshotThrough(index)]
         }
         Fact::GivenEmptySnapshot { server }
         | Fact::GivenForeignSnapshot { server, .. }

@@ -7,12 +7,14 @@ use std::time::Duration;
 
 use super::data::Datum;
 use super::outcome::{DEADLOCK, Finding};
+use crate::cluster::Check;
 use crate::lab::TestInfo;
 use crate::oracle::Subject::{Persistence, Progress, Service, Sizes, Traffic};
 use crate::oracle::{Rank, properties};
 
-/// The longest time for which a check waits for a leader or a command.
+/// The longest time for which a check waits for a leader or a command, and the same for the check `wait`.
 const LONGEST_CHECK: Duration = Duration::from_secs(12);
+const LONGEST_WAIT: Duration = Duration::from_secs(32);
 
 /// Returns the last finding before the one at `place` that has a link to it.
 pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &TestInfo) -> Option<usize> {
@@ -52,7 +54,8 @@ fn share_data(cause: &Finding, effect: &Finding) -> bool {
 /// Returns whether both findings measure the same thing: all messages, the saved bytes, one wait, or the replies to clients.
 fn restates(rule: &Finding, other: &Finding) -> bool {
     let are_about = |subject| rule.is_about(subject) && other.is_about(subject);
-    let is_one_wait = rule.at.zip(other.at).is_some_and(|(first, second)| second.since(first) <= LONGEST_CHECK);
+    let longest = if other.rule == Check::Wait.name() { LONGEST_WAIT } else { LONGEST_CHECK };
+    let is_one_wait = rule.at.zip(other.at).is_some_and(|(first, second)| second.since(first) <= longest);
     are_about(Traffic)
         || are_about(Sizes)
         || (are_about(Progress) && is_one_wait)
