@@ -24,6 +24,12 @@ TESTS = (
     "snapshot-install-un-crash,figure8-steps,vote-after-restart,late-messages,stale-replies,late-snapshot"
 )
 TESTER_FILES = {"config.go", "persister.go", "proxy.go", "test.go", "util.go"}
+# A planted mistake changes the runs, and can so uncover a rare error that the solution has had before.
+OWN_ITERATIONS = 3
+
+
+def name(run: Record) -> str:
+    return f"{run['part']}/{run['test']}"
 
 
 @dataclass
@@ -32,32 +38,34 @@ class Bench:
     module: Path
     tests: list[str]
     timeout: int
-    rules: str = "all"
+    # No planted mistake removes a lock, and the race detector doubles the time.
+    rules: str = "all,-data-race"
 
-    def run(self) -> list[Record] | None:
+    def run(self, iterations: int = 1) -> list[Record] | None:
         """Returns raftlab's messages, or None if the solution does not compile or takes too long."""
-        options = ["-n", "1", "-j", "1", "--traces", "none", "--message-format", "json", "--rules", self.rules]
-        command = [str(self.raftlab), "test", *self.tests, *options]
+        options = ["-n", str(iterations), "-j", "1", "--traces", "none", "--message-format", "json"]
+        command = [str(self.raftlab), "test", *self.tests, *options, "--rules", self.rules]
+        timeout = self.timeout * iterations
         try:
-            result = subprocess.run(command, cwd=self.module, capture_output=True, timeout=self.timeout, check=False)
+            result = subprocess.run(command, cwd=self.module, capture_output=True, timeout=timeout, check=False)
         except subprocess.TimeoutExpired:
             return None
         return [json.loads(line) for line in result.stdout.splitlines()] if result.returncode in (0, 1) else None
 
     def skip_own_errors(self) -> None:
         """Few real solutions have no error. Turns off the rules that most runs break, and then the tests that fail."""
-        while messages := self.run():
+        while messages := self.run(OWN_ITERATIONS):
             runs = [message for message in messages if message["type"] == "run"]
             broken = [run["failure"]["rule"] for run in runs if run["failure"]]
             if not broken:
-                print(f"{len(runs)} tests, --rules {self.rules}", file=sys.stderr)
+                print(f"{len(runs) // OWN_ITERATIONS} tests, --rules {self.rules}", file=sys.stderr)
                 return
             usual = max(broken, key=broken.count)
-            if broken.count(usual) > 2:
+            if broken.count(usual) > 2 * OWN_ITERATIONS:
                 self.rules += ",-" + usual.replace(" ", "-")
             else:
-                self.tests = [f"{run['part']}/{run['test']}" for run in runs if not run["failure"]]
-            if not self.tests or self.rules.count(",") > 3:
+                self.tests = sorted({name(run) for run in runs} - {name(run) for run in runs if run["failure"]})
+            if not self.tests or self.rules.count(",") > 4:
                 break
         sys.exit("the solution has too many errors of its own; choose another one")
 
@@ -69,12 +77,12 @@ class Bench:
             start, end = mistake["bytes"]
             file.write_bytes(source[:start] + mistake["text"].encode() + source[end:])
         messages = self.run()
-        for name, source in originals.items():
-            (self.module / name).write_bytes(source)
+        for path, source in originals.items():
+            (self.module / path).write_bytes(source)
         case: Record = {"mistakes": mistakes, "rules": self.rules, "failed": [], "problems": None}
         if messages:
             runs = [message for message in messages if message["type"] == "run"]
-            case["failed"] = [f"{run['part']}/{run['test']}" for run in runs if run["failure"]]
+            case["failed"] = [name(run) for run in runs if run["failure"]]
             case["problems"] = [problem for problem in messages[-1]["problems"] if problem["rank"] != "warning"]
         return case
 
