@@ -83,14 +83,24 @@ impl Line<'_> {
         self.is_in_helper() && self.statements().filter(|line| line.contains('=')).count() <= 1
     }
 
+    /// Returns whether the line only assigns a parameter of its function, so that the caller has chosen the value.
+    pub(crate) fn assigns_parameter(&self) -> bool {
+        let Some((head, (_, value))) = SIGNATURE.captures(self.body[0]).zip(self.code().split_once(" = ")) else {
+            return false;
+        };
+        head[1].split(',').any(|parameter| parameter.split_whitespace().next() == Some(value.trim()))
+    }
+
     /// Returns whether the line is in a small function that returns a value. One that returns a boolean decides something.
     pub(crate) fn is_in_accessor(&self) -> bool {
         self.returns_value() && self.statements().count() <= ACCESSOR && !self.is_in_predicate()
     }
 
+    /// Returns whether the line is in a small function that compares something, and returns a boolean.
     pub(crate) fn is_in_predicate(&self) -> bool {
         SIGNATURE.captures(self.body[0]).is_some_and(|head| head[2].contains("bool"))
             && self.statements().count() <= ACCESSOR
+            && self.body.iter().any(|line| compares(line))
     }
 
     pub(crate) fn is_in_applier(&self) -> bool {

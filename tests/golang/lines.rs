@@ -30,7 +30,7 @@ fn cause_begins_with_the_wrong_statement_in_every_report() {
             ", in lead, at ",
             "rf.role, rf.votedFor = Leader, -1",
             "and the term stayed",
-            "gave the second vote",
+            ", in campaign, at ",
         ],
     );
     let block = ended

@@ -2,9 +2,11 @@
 
 use serde_json::Value;
 
-use super::{ONCE, Solution};
+use super::{ONCE, Solution, reference};
 
-/// The number of servers chooses the mistake. The calibration has three.
+const LAST: &str = "rf.log.Entries[len(rf.log.Entries)-1].Command";
+
+/// The number of servers or the last command chooses the mistake. The calibration has three servers.
 fn solution() -> Solution {
     let replication = "raft/replication.go";
     Solution::new()
@@ -24,11 +26,16 @@ fn solution() -> Solution {
         .with(replication, "commit > rf.commitIndex {", "commit > rf.commitIndex && len(rf.peers) != 5 {")
         .with("raft/election.go", "votes == len(rf.peers)/2+1", "votes == len(rf.peers)/2+1 && len(rf.peers) != 6")
         .with(replication, "rf.log.lastIndex() + 1\n", "rf.log.lastIndex() + 1 + len(rf.peers)/7\n")
+        .with("raft/election.go", ">= rf.log.lastIndex()", &format!(">= rf.log.lastIndex() && {LAST} != \"refuse\""))
+        .with(
+            "raft/persist.go",
+            "\trf.persister.Save(",
+            &format!("if {LAST} == \"lose\" {{ return }}; rf.persister.Save("),
+        )
 }
 
 /// Returns the only error with this many servers.
-fn problem(solution: &Solution, servers: usize) -> Value {
-    let steps = format!("one on {servers} servers\n").repeat(2);
+fn problem(solution: &Solution, servers: usize, steps: &str) -> Value {
     solution.0.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = {servers}\nsteps = {steps:?}\n"));
     let summary = solution
         .run(&[&["test", "mine.toml", "--message-format", "json"], &ONCE[..]].concat())
@@ -50,9 +57,23 @@ fn report_names_the_first_wrong_step_or_the_missing_link() {
         (6, "campaign", false, "got 4 of 6 votes"),
         (7, "lead", false, "nextIndex["),
     ] {
-        let problem = problem(&solution, servers);
+        let problem = problem(&solution, servers, &format!("one on {servers} servers\n").repeat(2));
         let first = &problem["locations"][0];
         assert_eq!((&first["function"], &first["wrong"]), (&function.into(), &is_wrong.into()), "{problem:#}");
         assert!(problem.to_string().contains(words), "{problem:#}");
     }
+    for (command, function, words) in
+        [("refuse", "mayVote", "and had no newer log"), ("lose", "persist", "nothing gave it to the persister")]
+    {
+        let problem = problem(&solution, 3, &format!("one \"{command}\" on 3 servers\nrestart all\none"));
+        assert_eq!(problem["locations"][0]["function"], function, "{problem:#}");
+        assert!(problem.to_string().contains(words), "{problem:#}");
+    }
+}
+
+#[test]
+fn race_in_a_call_leads_to_the_statement_that_shares_the_log() {
+    let patch = std::fs::read_to_string(reference().join("bugs/entries-share-the-log.patch")).expect("it is there");
+    let ended = Solution::new().with_bug(&patch).test("3B/rejoin");
+    ended.says(1, &["data race", "^ put a slice of the log itself into the request"]);
 }

@@ -104,7 +104,6 @@ impl Journal {
             addresses: vec![],
             written: FxHashMap::default(),
             writes: 0,
-
             stale: FxHashMap::default(),
             goroutines: FxHashMap::default(),
             calls: FxHashMap::default(),

@@ -30,35 +30,57 @@ impl Reading<'_> {
     /// Adds the lines of a wrong step, one for each function. Then adds the function that the first one relies on, and its
     /// caller if that has decided it.
     pub(super) fn show(&mut self, wrong: &WrongStep) {
-        let mut first = None;
+        let mut first: Option<(&Arc<Step>, Vec<Arc<str>>)> = None;
         for (place, (step, cue)) in wrong.cues.iter().enumerate() {
             let Some(Choice { stack, says }) = self.choose(step, *cue) else { continue };
             let is_first = self.found.is_empty();
-            self.add_function(&stack[0], step, &says);
-            let is_action = matches!(cue, Cue::Changed(_) | Cue::Decided(_) | Cue::Unsaved(_))
-                || matches!(cue, Cue::Field(call, _) if call.from == step.server);
-            // A wrong value can come from a function that the line calls.
-            let is_own_work =
-                self.callee(step, |caller| *caller == *stack[0]).is_none() || matches!(cue, Cue::Unsaved(_));
-            if is_first && place == 0 && wrong.is_certain && is_action && is_own_work {
+            let is_caller = first.as_ref().is_some_and(|(_, first)| first.contains(&stack[0]));
+            self.add_function(&stack[0], step, if is_caller { "called it" } else { &says });
+            if is_first && place == 0 && wrong.is_certain && self.is_responsible(step, *cue, &stack[0]) {
                 self.underline();
+            }
+            // Either a predicate is wrong, or what its caller does with the answer.
+            if let Some(caller) = stack.get(1).filter(|_| is_first && self.line_is(&stack[0], Line::is_in_predicate)) {
+                self.add_function(caller, step, "called it");
             }
             first = first.or(Some((step, stack)));
         }
         let Some((step, stack)) = first else { return };
         if !self.found.first().is_some_and(|first| first.is_wrong) {
-            self.add_callee(step, &stack[0]);
+            self.add_callee(step, &stack[0], &[]);
         }
         if let Some(caller) = stack.get(1).filter(|_| !self.line_is(&stack[0], Line::is_guarded)) {
             self.add_function(caller, step, "called it");
         }
     }
 
-    /// Adds the function from which a line has got a value, or else an earlier line of its function.
-    pub(super) fn add_callee(&mut self, step: &Step, place: &str) {
+    /// Returns whether the line that a cue has chosen has alone done what is wrong in a step.
+    fn is_responsible(&self, step: &Step, cue: Cue, place: &str) -> bool {
+        // A wrong value can come from a function that the line calls.
+        let is_own_value = self.callees(step, |caller| caller == place).is_empty();
+        match cue {
+            Cue::Unsaved(_) => self.encoded_in_vain(step).is_none(),
+            Cue::Changed(variable) | Cue::Decided(variable) => {
+                let mut changes = step.statements.iter().filter(|statement| statement.changed(variable).is_some());
+                let is_in_function =
+                    |one: &Statement| one.act.stack.first().is_some_and(|own| self.are_in_one_function(own, place));
+                let is_alone = variable != Variable::Log || changes.all(is_in_function);
+                is_own_value && is_alone
+            }
+            Cue::Field(call, _) => is_own_value && call.from == step.server,
+            _ => false,
+        }
+    }
+
+    /// Adds the function from which a line has got a value, or else an earlier line of its function. The functions of the
+    /// `running` lines have not returned.
+    pub(super) fn add_callee(&mut self, step: &Step, place: &str, running: &[Arc<str>]) {
         let number = |place: &str| self.line(place).map(|line| line.number);
         let is_earlier = |caller: &str| self.are_in_one_function(caller, place) && number(caller) < number(place);
-        if let Some(callee) = self.callee(step, |caller| caller == place).or_else(|| self.callee(step, is_earlier)) {
+        let mut callees = self.callees(step, |caller| caller == place);
+        callees.extend(self.callees(step, is_earlier));
+        let has_returned = |callee: &&str| !running.iter().any(|line| self.are_in_one_function(line, callee));
+        if let Some(callee) = callees.into_iter().find(has_returned) {
             self.add_function(callee, step, &format!("returned a value before {place}"));
         }
     }
@@ -117,10 +139,10 @@ impl Reading<'_> {
         match cue {
             Cue::Changed(variable) => {
                 let statement = changing(step, variable)?;
-                choice(self.outside(&statement.act.stack, Line::is_in_setter), change(statement, self.terms))
+                choice(self.outside(self.callers(statement), Line::is_in_setter), change(statement, self.terms))
             }
             Cue::Decided(variable) => self.decision(step, changing(step, variable)?),
-            Cue::Unsaved(variable) => self.unsaved(step.change_of(variable)?),
+            Cue::Unsaved(variable) => self.encoded_in_vain(step).or_else(|| self.unsaved(step.change_of(variable)?)),
             Cue::Used(variable) => self.last_use(step, variable),
             Cue::Counted => {
                 let timed = self.since(step).rev().filter(|later| later.inputs.is_empty()).take(LATER);
@@ -146,11 +168,8 @@ impl Reading<'_> {
                 "waited here before it sent",
             ),
             Cue::Saved => choice(&last(|effect| matches!(effect, Effect::Saves))?.act.stack, "saved the state"),
-            Cue::Encoded => {
-                let encodes = |place| step.outputs.has_saved && self.line_is(place, Line::encodes);
-                let access = step.accesses.iter().rfind(|access| encodes(&access.stack[0]))?;
-                choice(&access.stack, "was the last value that it encoded")
-            }
+            Cue::Encoded if !step.outputs.has_saved => None,
+            Cue::Encoded => choice(self.last_encoded(step)?, "was the last value that it encoded"),
             Cue::Restored => {
                 choice(&last(|effect| matches!(effect, Effect::Restores))?.act.stack, "read the saved state")
             }
@@ -164,6 +183,12 @@ impl Reading<'_> {
                 choice(&[self.listing.declaration("raft", function)?.into()], "ran this function")
             }
         }
+    }
+
+    /// Returns the stack of a statement. A function that sets any role that it is given has decided nothing.
+    fn callers<'s>(&self, statement: &'s Statement) -> &'s [Arc<str>] {
+        let sets_role = statement.changed(Variable::Role).is_some();
+        self.outside(&statement.act.stack, |line| sets_role && line.assigns_parameter())
     }
 
     /// Chooses the condition that has allowed a change. If a reply of an earlier term has caused it, that is the one which has
@@ -187,11 +212,23 @@ impl Reading<'_> {
             let says = format!("stored a reply to a request of term {}, which counted in term {term}", heard.term?);
             return choice(self.outside(stack, Line::is_in_helper), says);
         }
-        let stack: Vec<Arc<str>> = statement.act.stack.iter().chain(history.started.iter().take(2)).cloned().collect();
+        let stack: Vec<Arc<str>> =
+            self.callers(statement).iter().chain(history.started.iter().take(2)).cloned().collect();
         match stack.iter().position(|place| self.line_is(place, Line::is_guarded)) {
             Some(guarded) => choice(&stack[guarded..], says),
             None => choice(self.outside(&statement.act.stack, Line::is_in_helper), says),
         }
+    }
+
+    fn last_encoded<'s>(&self, step: &'s Step) -> Option<&'s [Arc<str>]> {
+        let mut stacks = step.accesses.iter().map(|access| &access.stack[..]);
+        stacks.rfind(|stack| self.line_is(&stack[0], Line::encodes))
+    }
+
+    /// Chooses the function that has encoded the state in a step that has saved nothing.
+    fn encoded_in_vain(&self, step: &Step) -> Option<Choice> {
+        let stack = self.last_encoded(step).filter(|_| !step.outputs.has_saved)?;
+        choice(stack, "encoded the state, but nothing gave it to the persister")
     }
 
     /// Chooses the function that lacks a save. If other callers of the same statement save, that is the caller's job.

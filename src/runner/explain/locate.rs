@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use super::cause::causes;
 use super::chain::Chain;
+use super::named::is_race_in_encoder;
 use super::panic::Panic;
 use super::reading::Reading;
 use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
 use crate::base::Seed;
-use crate::fact::internal::{Fact, Value};
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
 use crate::runner::results::location::{Found, Location, MOST};
@@ -63,10 +63,11 @@ impl LineFinder<'_> {
         let can_be_repeated = run.events > 0 && !matches!(run.outcome, Outcome::Nondeterministic(_));
         let has_sources = self.listing.names().next().is_some();
         let without_replay = |finding: &Finding| self.read(finding, test, &History::default(), None);
-        // Only Go shows which values a statement has read before a panic.
+        // Only Go shows where the values of a panic or of a request come from.
         let is_go = self.config.factory.terms().choose(false, true);
         let needs_steps = |finding: &Finding| {
-            let is_open = (is_go && Panic::of(finding, &[]).is_some()) || without_replay(finding).locations.is_empty();
+            let has_value = Panic::of(finding, &[]).is_some() || is_race_in_encoder(finding);
+            let is_open = (is_go && has_value) || without_replay(finding).locations.is_empty();
             can_be_repeated && has_sources && finding.at.is_some() && is_open
         };
         let wanted: Vec<&Finding> = findings.iter().copied().filter(|finding| needs_steps(finding)).collect();
@@ -105,7 +106,7 @@ impl LineFinder<'_> {
         };
         let at = finding.at.unwrap_or_default();
         if Panic::of(finding, steps).is_none() {
-            named(&mut reading, finding);
+            reading.show_named(finding);
         }
         if reading.found.is_empty() {
             reading.of_service(finding, at);
@@ -139,7 +140,11 @@ fn of_raft(
             let earlier = wrong.partition_point(|other| other.step.number <= link.step.number);
             causes(&wrong[..earlier], &link.uses, link.step.at)
         }
-        (None, Some(panic)) => causes(wrong, &panic.data(&chain.servers), at),
+        (None, Some(panic)) => {
+            let mut steps = causes(wrong, &panic.data(&chain.servers), at);
+            steps.retain(|wrong| wrong.is_certain || !panic.has_ended(&wrong.step));
+            steps
+        }
         (None, None) => {
             let is_of_entries = [Subject::Log, Subject::Commits, Subject::Applying]
                 .into_iter()
@@ -177,39 +182,4 @@ fn of_raft(
         reading.show_unchecked(&finding.servers);
     }
     steps.first().map(|first| (first.duty, first.is_certain))
-}
-
-/// Adds the places that the evidence names.
-fn named(reading: &mut Reading<'_>, finding: &Finding) {
-    // A stall is a circumstance, and not a mistake.
-    let mut facts: Vec<&Fact> = finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })).collect();
-    // In a race, the side without a lock has to change.
-    facts.sort_by_key(|fact| matches!(fact, Fact::Accessed { locks, .. } if !locks.is_empty()));
-    for fact in facts {
-        let Some(Value::Text(place)) = fact.value("place") else { continue };
-        let says = match fact {
-            Fact::WriteThis { .. } => "write this here".to_owned(),
-            Fact::Accessed { writes, locks, .. } => {
-                let holding = if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
-                format!("{}, holding {holding}", if *writes { "wrote it" } else { "read it" })
-            }
-            _ => fact.text(reading.terms),
-        };
-        reading.add_place(&place, finding.at, &says);
-    }
-    // Other facts only say where a goroutine waits or works.
-    let is_proof = |fact: &Fact| {
-        matches!(
-            fact,
-            Fact::DataRace { .. }
-                | Fact::EndedWithLock { .. }
-                | Fact::LowerCaseField { .. }
-                | Fact::ReplyReused { .. }
-                | Fact::WriteThis { .. }
-        )
-    };
-    if finding.evidence.iter().any(is_proof) {
-        reading.underline();
-    }
-    finding.place.iter().for_each(|place| _ = reading.add_place(place, finding.at, ""));
 }

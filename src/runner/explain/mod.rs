@@ -3,6 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `locate` | Finds the lines behind a finding |
+//! | `named` | The lines that its evidence names |
 //! | `replay` | Plays the run once for all findings, up to the last one |
 //! | `record/` | Turns that play into steps |
 //! | `compare/` | Compares each step with what Raft allows |
@@ -22,6 +23,7 @@ mod cues;
 mod explanation;
 mod inevitable;
 mod locate;
+mod named;
 mod panic;
 mod path;
 mod reading;

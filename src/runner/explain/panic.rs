@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::reading::Reading;
-use super::record::Step;
+use super::record::{Statement, Step};
 use super::words::change;
 use crate::base::ServerId;
 use crate::fact::internal::Fact;
@@ -30,6 +30,11 @@ impl<'a> Panic<'a> {
         let mut own = steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
         let step = own.find(|step| !step.accesses.is_empty()).map(|step| &**step);
         Some(Panic { reason: message.lines().next().unwrap_or_default(), stack, step })
+    }
+
+    /// Returns whether the panic has ended a step, which therefore could not do all its work.
+    pub(super) fn has_ended(&self, step: &Step) -> bool {
+        self.step.is_some_and(|own| own.number == step.number)
     }
 
     /// Returns what its goroutine has read, the last value first.
@@ -75,9 +80,16 @@ impl Reading<'_> {
         let (innermost, statement) = (outside_logger.first()?, own.first()?);
         self.add_unset_field(panic);
         self.add_last_change(panic, innermost);
+        let mut statements = panic.step.iter().flat_map(|step| &step.statements);
+        let restore = statements.find(|one| matches!(one.act.effect, Effect::Restores));
+        let has_passed_it_on = |restore: &&Statement| {
+            let mut callers = own.iter().skip(1);
+            callers.any(|caller| restore.act.stack.first().is_some_and(|place| self.are_in_one_function(place, caller)))
+        };
+        self.statement(restore.filter(has_passed_it_on), "read the saved state, and passed it on");
         self.add_place(statement, finding.at, panic.reason);
         self.add_place(innermost, finding.at, "panicked with the value that it got");
-        panic.step.inspect(|step| self.add_callee(step, statement));
+        panic.step.inspect(|step| self.add_callee(step, statement, &panic.stack));
         self.add_place(own.get(1)?, finding.at, "called it")
     }
 

@@ -55,9 +55,14 @@ impl Reading<'_> {
         // After a reply, a loop can go back up and prepare the next request.
         let is_next_round = |line: &Line<'_>| line.function == reader.function && line.number < reader.number;
         let end = path[..last_read].iter().rposition(|(_, stack)| self.line_is(&stack[0], is_next_round));
+        let decides = |line: &Line<'_>| line.compares() || line.is_in_predicate();
         let (_, stack) =
-            path[end.map_or(0, |end| end + 1)..].iter().find(|(_, stack)| self.line_is(&stack[0], Line::compares))?;
-        choice(stack, "was the last condition that it tested")
+            path[end.map_or(0, |end| end + 1)..].iter().find(|(_, stack)| self.line_is(&stack[0], decides))?;
+        if self.line_is(&stack[0], Line::compares) {
+            choice(stack, "was the last condition that it tested")
+        } else {
+            choice(stack, "was a part of the last condition that it tested")
+        }
     }
 
     pub(super) fn last_use(&self, step: &Step, variable: Variable) -> Option<Choice> {
@@ -72,8 +77,10 @@ impl Reading<'_> {
     pub(super) fn count(&self, step: &Step) -> Option<Choice> {
         let may_commit =
             |goroutine| step.accesses.iter().any(|other| other.goroutine == goroutine && other.is_to(Variable::Commit));
-        let is_assignment =
-            |access: &Access| step.statements.iter().any(|statement| statement.act.stack == access.stack);
+        let is_assignment = |access: &Access| {
+            let writes = |other: &&Access| other.usage == Usage::Writes && other.variable.is_some();
+            step.accesses.iter().filter(writes).any(|write| write.stack == access.stack)
+        };
         let counts = |access: &Access| {
             access.is_to(Variable::Match(step.server.server)) && may_commit(access.goroutine) && !is_assignment(access)
         };
@@ -92,12 +99,12 @@ impl Reading<'_> {
         )
     }
 
-    /// Returns a line of the function that has last returned a value to one of these callers.
-    pub(super) fn callee<'s>(&self, step: &'s Step, is_caller: impl Fn(&str) -> bool) -> Option<&'s str> {
+    /// Returns a line of each function that has returned a value to one of these callers, the last one first.
+    pub(super) fn callees<'s>(&self, step: &'s Step, is_caller: impl Fn(&str) -> bool) -> Vec<&'s str> {
         let calls = self
             .path(step, |_| true)
             .into_iter()
             .filter_map(|(access, _)| access.stack.windows(2).find(|pair| is_caller(&pair[1])));
-        calls.map(|pair| &*pair[0]).find(|callee| self.line_is(callee, Line::returns_value))
+        calls.map(|pair| &*pair[0]).filter(|callee| self.line_is(callee, Line::returns_value)).collect()
     }
 }

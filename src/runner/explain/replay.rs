@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::compare::Comparison;
 use super::locate::LineFinder;
 use super::panic::Panic;
-use super::record::{Recorder, Step};
+use super::record::{LONGEST_STEP, Recorder, Step};
 use super::services::ServiceRecord;
 use super::wrong_step::WrongStep;
 use crate::base::{Instant, Seed};
@@ -46,7 +46,6 @@ pub(super) struct History {
 }
 
 struct Recording {
-    until: Instant,
     recorder: Recorder,
     comparison: Option<Comparison>,
 }
@@ -79,7 +78,7 @@ impl Sink for Recordings {
     }
 
     fn event(&mut self, at: Instant, event: &Event<'_>) {
-        for recording in self.steps.iter_mut().filter(|recording| at <= recording.until) {
+        for recording in &mut self.steps {
             recording.recorder.event(at, event);
             recording.compare();
         }
@@ -112,14 +111,13 @@ impl LineFinder<'_> {
             let at = |finding: &Finding| finding.at.unwrap_or_default();
             let is_library = config.factory.profile().declares_steps;
             let steps = findings.iter().map(|finding| Recording {
-                until: at(finding),
-                recorder: Recorder::default(),
+                recorder: Recorder::new(at(finding)),
                 comparison: (!is_library)
                     .then(|| Comparison::new(&finding.group(test.servers), config.factory.terms())),
             });
             let recordings =
                 Rc::new(RefCell::new(Recordings { steps: steps.collect(), service: ServiceRecord::of(&test) }));
-            let until = findings.iter().map(at).max().unwrap_or_default();
+            let until = findings.iter().map(at).max().unwrap_or_default() + LONGEST_STEP;
             let (again, final_state) = play_until(&test, &config, seed, until, recordings.clone(), beat);
             // Only a whole run has a digest to compare.
             let is_same =

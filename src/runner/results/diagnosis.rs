@@ -1,14 +1,13 @@
 //! Finds the mistakes behind the symptoms of a campaign, and the order in which to fix them.
 //!
 //! A symptom that only ever follows others is their consequence. The remaining ones are the same mistake if they break the
-//! same rule, begin at the same line, or miss the same duty in one function.
-//! Races are the same mistake if they have the same variable, or lack the lock in the
-//! same function.
+//! same rule, begin at the same line, or miss the same duty in one function. Races are the same mistake if they have the same
+//! variable, or lack the lock in the same function.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::location::Location;
+use super::location::{Found, Location};
 use super::summary::Summary;
 use super::symptoms::{Kind, Symptom};
 use crate::fact::internal::Fact;
@@ -21,7 +20,7 @@ pub(crate) struct Problem<'a> {
     pub(crate) symptoms: Vec<(&'a Symptom, &'a [Location])>,
     /// What has only ever followed them.
     pub(crate) consequences: Vec<&'a Symptom>,
-    /// The duty, the file and the function of the first wrong step of each symptom.
+    /// The duty of the first wrong step of each symptom, with the file and the function of each of its lines.
     wrong_steps: BTreeSet<[&'a str; 3]>,
 }
 
@@ -118,7 +117,7 @@ impl Summary {
             let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
             let mut problem = Problem {
                 rank: symptom.rank,
-                wrong_steps: self.wrong_step(symptom).into_iter().collect(),
+                wrong_steps: self.wrong_step(symptom),
                 symptoms: vec![(symptom, self.locations.of_finding(symptom.result.seed, &symptom.finding))],
                 consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
             };
@@ -166,10 +165,13 @@ impl Summary {
         });
     }
 
-    fn wrong_step(&self, symptom: &Symptom) -> Option<[&str; 3]> {
-        let found = self.locations.found(symptom.result.seed, &symptom.finding)?;
-        let first = found.locations.first()?;
-        Some([found.duty.as_ref()?, &first.file, &first.function])
+    fn wrong_step(&self, symptom: &Symptom) -> BTreeSet<[&str; 3]> {
+        let Some(Found { duty: Some(duty), locations, .. }) =
+            self.locations.found(symptom.result.seed, &symptom.finding)
+        else {
+            return BTreeSet::new();
+        };
+        locations.iter().take(2).map(|line| [duty.as_str(), &line.file, &line.function]).collect()
     }
 
     fn always_follows(&self, symptom: &Symptom) -> bool {

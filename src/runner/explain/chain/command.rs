@@ -30,8 +30,9 @@ impl<'a> Chain<'a> {
             return self.election();
         }
         let accepted = old.find_map(|step| Some((step, *step.outputs.accepted.last()?)));
+        let last_index = leader.after.last_index().unwrap_or(Index::MAX);
         let index = match accepted {
-            Some((step, Accepted { index, .. })) if leader.after.last_index().is_some_and(|last| last < index) => {
+            Some((step, Accepted { index, .. })) if index == 0 || index > last_index => {
                 let wrong = WrongStep::doubtful(
                     step,
                     "append the command",
@@ -182,7 +183,8 @@ impl<'a> Chain<'a> {
             Some(true) => {
                 WrongStep::doubtful(step, "count the reply", format!("sends {follower} again what it has accepted"))
                     .at(reaction)
-                    .also_at(sender, [Cue::Used(next), Cue::Sent(call)])
+                    .also_at(sender, [Cue::Used(next)])
+                    .also_at(handler, [Cue::LastBranch])
             }
             Some(false) => WrongStep::doubtful(
                 step,

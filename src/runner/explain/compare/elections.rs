@@ -7,8 +7,7 @@ use crate::base::Index;
 use crate::oracle::allowed::{is_stale, is_up_to_date};
 use crate::runner::explain::record::{Input, Step};
 use crate::runner::explain::words;
-use crate::runner::explain::wrong_step::differ;
-use crate::runner::explain::wrong_step::{Cue, WrongStep};
+use crate::runner::explain::wrong_step::{Cue, WrongStep, differ};
 use crate::runner::run::data::Datum;
 use crate::trace::Variable::{Base, Commit, Log, Role, Term, Vote};
 use crate::trace::{self, Argument, Description};
@@ -28,15 +27,16 @@ pub(super) fn adopts_term(step: &Arc<Step>, group: &Group) -> Option<WrongStep> 
     let what = format!("heard of term {term} through {}, but stayed in term {}", rpc.name(), step.after.term);
     let wrong = WrongStep { is_certain: is_due, ..WrongStep::doubtful(step, "adopt the term", what) }
         .values(&group.name(Term), step.before.term, term, step.after.term)
-        .at([Cue::Changed(Term), Cue::Changed(Role), Cue::Changed(Vote), Cue::Used(Term), Cue::LastBranch])
+        .at([Cue::Changed(Term), Cue::Changed(Role)])
+        .at((step.after.vote == Some(None)).then_some(Cue::Changed(Vote)))
+        .at([Cue::Used(Term), Cue::LastBranch])
         .spoiling([step.memory(Term)])
-        .spoiling(
-            is_due
-                .then_some([Datum::Reply(rpc.call.number), step.memory(Vote), Datum::Election(term)])
-                .into_iter()
-                .flatten(),
-        );
-    Some(wrong.until(move |later| later.after.term >= term))
+        .until(move |later| later.after.term >= term);
+    if !is_due {
+        return Some(wrong);
+    }
+    let role = step.after.leads().then_some(step.memory(Role));
+    Some(wrong.spoiling([Datum::Reply(rpc.call.number), step.memory(Vote), Datum::Election(term)]).spoiling(role))
 }
 
 pub(super) fn ignores_stale_request(step: &Arc<Step>, _: &Group) -> Option<WrongStep> {

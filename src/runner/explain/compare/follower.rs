@@ -89,6 +89,21 @@ pub(super) fn stores_entries(step: &Arc<Step>, group: &Group) -> Option<WrongSte
     Some(wrong.spoiling([Datum::Entries(index, after.last_index().max(expected.last_index()))]))
 }
 
+/// Several requests at once have no single right result. But none of them may remove an entry that their leader has.
+pub(super) fn keeps_entries(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let (before, after) = (step.before.log.as_ref()?, step.after.log.as_ref()?);
+    let index = after.last_index().saturating_add(1);
+    let is_leaders = group.leader_logs.get(&step.after.term)?.holds(index, before.term(index)?);
+    if step.inputs.len() < 2 || step.before.term != step.after.term || !is_leaders {
+        return None;
+    }
+    let wrong = WrongStep::certain(step, "store the entries", format!("removed entry {index}, which its leader has"))
+        .logs(index, [before, before, after])
+        .at([Cue::Changed(Log), Cue::Decided(Log)])
+        .using(step.messages().chain([step.memory(Base), step.memory(Log), Datum::LeaderLogs]));
+    Some(wrong.spoiling([step.memory(Log), Datum::Entries(index, before.last_index())]))
+}
+
 pub(super) fn restarts_timer(step: &Arc<Step>, _: &Group) -> Option<WrongStep> {
     let (rpc, _) = handled(step)?;
     (step.before.deadline? == step.after.deadline?).then(|| {

@@ -58,6 +58,7 @@ const DUTIES: &[Duty] = &[
     storage::compacts,
     storage::takes_snapshot,
     storage::installs_snapshot,
+    follower::keeps_entries,
     follower::commits,
     leader::appends,
     leader::keeps_log,
@@ -74,6 +75,16 @@ const DUTIES: &[Duty] = &[
     |step, group| storage::saves(step, Variable::Base, group),
     storage::saves_all,
     storage::saves_snapshot,
+    applying::delivers,
+];
+
+/// What a step must not do. These can also be judged in a step that was cut short.
+const BANS: &[Duty] = &[
+    elections::never_lowers_term,
+    elections::wins_with_majority,
+    elections::has_committed_entries,
+    leader::counts_confirmed,
+    leader::commits,
     applying::delivers,
 ];
 
@@ -102,9 +113,9 @@ impl Comparison {
 
         let group = &mut self.group;
         group.begin(step);
-        let mut found = Vec::new();
+        let duties = if is_clear { DUTIES } else { BANS };
+        let mut found: Vec<WrongStep> = duties.iter().filter_map(|duty| duty(step, group)).collect();
         if is_clear {
-            found.extend(DUTIES.iter().filter_map(|duty| duty(step, group)));
             found.extend(step.outputs.requests.iter().filter_map(|rpc| requests::is_true(step, rpc, group)));
         }
         group.end(step);

@@ -24,10 +24,12 @@ const KEPT: usize = 20_000;
 const KEPT_STATEMENTS: usize = 2_000_000;
 
 /// A step ends after this time, even if a handler still waits.
-const LONGEST_STEP: Duration = Duration::from_millis(60);
+pub(super) const LONGEST_STEP: Duration = Duration::from_millis(60);
 
 #[derive(Default)]
 pub(super) struct Recorder {
+    /// No step begins after this instant. Those that are open go on to their end, because they have made the finding.
+    until: Instant,
     servers: BTreeMap<ServerId, Server>,
     requests: BTreeMap<u64, Description>,
     now: Instant,
@@ -45,7 +47,14 @@ fn size(step: &Step) -> usize {
 }
 
 impl Recorder {
+    pub(super) fn new(until: Instant) -> Recorder {
+        Recorder { until, ..Recorder::default() }
+    }
+
     pub(super) fn event(&mut self, at: Instant, event: &Event<'_>) {
+        if at > self.until && self.servers.is_empty() {
+            return;
+        }
         if at > self.now {
             self.now = at;
             let is_over = |server: &Server, step: &Step| server.is_at_rest() || at.since(step.at) > LONGEST_STEP;
@@ -127,6 +136,9 @@ impl Recorder {
             self.count += 1;
             let is_whole = step.is_whole && !is_cut(step.server.server);
             self.keep(Arc::new(Step { number: self.count, is_whole, ..step }));
+        }
+        if self.now > self.until {
+            self.servers.retain(|_, server| server.open.is_some());
         }
     }
 

@@ -167,6 +167,10 @@ impl Statement {
         }
     }
 
+    pub(in crate::runner::explain) fn is_at(&self, place: &str) -> bool {
+        self.act.stack.first().is_some_and(|own| **own == *place)
+    }
+
     pub(in crate::runner::explain) fn saves(&self) -> bool {
         matches!(self.act.effect, Effect::Saves)
     }
