@@ -96,11 +96,17 @@ impl Line<'_> {
         self.returns_value() && self.statements().count() <= ACCESSOR && !self.is_in_predicate()
     }
 
-    /// Returns whether the line is in a small function that compares something, and returns a boolean.
+    /// Returns whether the line is in a small function that compares something, and returns a boolean. A getter such as
+    /// `isLeader` is none.
     pub(crate) fn is_in_predicate(&self) -> bool {
         SIGNATURE.captures(self.body[0]).is_some_and(|head| head[2].contains("bool"))
             && self.statements().count() <= ACCESSOR
             && self.body.iter().any(|line| compares(line))
+            && (self.has_parameters() || self.statements().count() > 1)
+    }
+
+    pub(crate) fn is_declaration(&self) -> bool {
+        self.position == 0
     }
 
     pub(crate) fn is_in_applier(&self) -> bool {

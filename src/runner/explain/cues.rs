@@ -137,7 +137,7 @@ impl Reading<'_> {
     fn choose(&self, step: &Step, cue: Cue) -> Option<Choice> {
         let last = |is_it: fn(&Effect) -> bool| step.statements.iter().rfind(|statement| is_it(&statement.act.effect));
         match cue {
-            Cue::Changed(variable) => {
+            Cue::Changed(variable) | Cue::Beside(variable) => {
                 let statement = changing(step, variable)?;
                 choice(self.outside(self.callers(statement), Line::is_in_setter), change(statement, self.terms))
             }
@@ -228,7 +228,8 @@ impl Reading<'_> {
     /// Chooses the function that has encoded the state in a step that has saved nothing.
     fn encoded_in_vain(&self, step: &Step) -> Option<Choice> {
         let stack = self.last_encoded(step).filter(|_| !step.outputs.has_saved)?;
-        choice(stack, "encoded the state, but nothing gave it to the persister")
+        // A function that returns the bytes leaves the save to its caller.
+        choice(self.outside(stack, Line::returns_value), "encoded the state, but nothing gave it to the persister")
     }
 
     /// Chooses the function that lacks a save. If other callers of the same statement save, that is the caller's job.

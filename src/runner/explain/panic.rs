@@ -76,7 +76,9 @@ impl Reading<'_> {
     pub(super) fn show_panic(&mut self, panic: &Panic<'_>, finding: &Finding) -> Option<()> {
         let outside_logger =
             self.outside(&panic.stack, |line| line.is_in_logger() || line.file.ends_with("/persister.go"));
-        let own = self.outside(outside_logger, |line| line.is_in_accessor() && line.has_parameters());
+        // A handler that labrpc refuses is named by its declaration, and has got no value.
+        let own = self
+            .outside(outside_logger, |line| line.is_in_accessor() && line.has_parameters() && !line.is_declaration());
         let (innermost, statement) = (outside_logger.first()?, own.first()?);
         self.add_unset_field(panic);
         self.add_last_change(panic, innermost);
@@ -95,7 +97,7 @@ impl Reading<'_> {
 
     fn add_unset_field(&mut self, panic: &Panic<'_>) -> Option<()> {
         // These are the words of Go's runtime.
-        let is_nil = ["nil pointer", "nil map"].iter().any(|words| panic.reason.contains(words));
+        let is_nil = ["nil pointer", "nil map", "with length 0"].iter().any(|words| panic.reason.contains(words));
         let accesses = &panic.step?.accesses;
         let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
         let reads_unset = accesses.iter().any(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user);

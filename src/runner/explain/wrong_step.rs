@@ -13,6 +13,8 @@ use crate::trace::{Argument, Call, Variable};
 pub(super) enum Cue {
     /// The one that has changed this variable.
     Changed(Variable),
+    /// The same, if that change is right and another one is missing beside it.
+    Beside(Variable),
     /// The innermost call that has led to this change, and that a condition guards.
     Decided(Variable),
     /// The change that no save has followed.

@@ -82,7 +82,7 @@ pub(super) fn follows(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
         _ => return None,
     };
     let wrong = WrongStep { is_certain: step.after.leads(), ..WrongStep::doubtful(step, "become a follower", what) }
-        .at([Cue::Changed(Term), Cue::Used(Role), Cue::Used(Term)])
+        .at([Cue::Beside(Term), Cue::Used(Role), Cue::Used(Term)])
         .spoiling([step.memory(Role)]);
     Some(wrong.spoiling(step.after.leads().then_some(Datum::Election(term))))
 }
