@@ -11,7 +11,7 @@ use crate::base::ServerId;
 use crate::fact::CallId;
 use crate::runner::run::data::Datum;
 use crate::sources::Line;
-use crate::trace::{Call, Effect, RpcKind, Variable};
+use crate::trace::{Argument, Call, Effect, RpcKind, Variable};
 
 /// Number of later steps of a server in which another goroutine is searched.
 const LATER: usize = 200;
@@ -59,7 +59,8 @@ impl Reading<'_> {
         // A wrong value can come from a function that the line calls.
         let is_own_value = self.callees(step, |caller| caller == place).is_empty();
         match cue {
-            Cue::Unsaved(_) => self.encoded_in_vain(step).is_none(),
+            // If the line is a caller, the save can also belong into the function that it calls.
+            Cue::Unsaved(variable) => step.change_of(variable).is_some_and(|statement| statement.is_at(place)),
             Cue::Changed(variable) | Cue::Decided(variable) => {
                 let mut changes = step.statements.iter().filter(|statement| statement.changed(variable).is_some());
                 let is_in_function =
@@ -67,7 +68,10 @@ impl Reading<'_> {
                 let is_alone = variable != Variable::Log || changes.all(is_in_function);
                 is_own_value && is_alone
             }
-            Cue::Field(call, _) => is_own_value && call.from == step.server,
+            // The term and the data of a request are only copied from elsewhere.
+            Cue::Field(call, Argument::Index | Argument::EntryTerm | Argument::Commit) => {
+                is_own_value && call.from == step.server
+            }
             _ => false,
         }
     }

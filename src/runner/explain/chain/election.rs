@@ -66,7 +66,9 @@ impl Chain<'_> {
             return Some(WrongStep::doubtful(step, "ask for votes", what).at([Cue::Changed(Term), Cue::LastBranch]));
         }
         let is_tick = |step: &&Arc<Step>| step.inputs.is_empty() && !step.after.leads() && step.has_waited();
-        let tick = self.backwards().find(is_tick);
+        // An applier can poll, too, but has no interest in the role.
+        let ticks = || self.backwards().filter(is_tick);
+        let tick = ticks().find(|step| step.uses(Role)).or_else(|| ticks().next());
         let step = tick.or(self.backwards().next())?;
         let wrong = WrongStep::doubtful(step, "time out", "has no leader, but starts no election")
             .also_at(tick, [Cue::LastBranch, Cue::Last])

@@ -86,6 +86,10 @@ const BANS: &[Duty] = &[
     leader::counts_confirmed,
     leader::commits,
     applying::delivers,
+    // A handler that has answered has had its time to save.
+    |step, group| step.handled().and(storage::saves(step, Variable::Term, group)),
+    |step, group| step.handled().and(storage::saves(step, Variable::Vote, group)),
+    |step, group| step.handled().and(storage::saves(step, Variable::Log, group)),
 ];
 
 pub(super) struct Comparison {

@@ -96,6 +96,7 @@ fn of_snapshot(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> 
     };
     let wrong = if group.member(step).lacks_snapshot(index, size) {
         wrong_field(step, rpc, Argument::Entries, &format!("no snapshot through index {index} has had {size} bytes"))
+            .using([Datum::Saved(step.server.server, Base)])
     } else {
         let term = step.after.term_at(index).filter(|term| *term != last_included_term)?;
         wrong_field(step, rpc, Argument::EntryTerm, &format!("its entry {index} is of term {term}"))
