@@ -20,19 +20,28 @@ fn shows(impostor: &'static str, test: &str, rule: &str, evidence: &str) {
     opens_at_the_failure(&bench, &drawn, rule, evidence);
 }
 
+/// The same for an impostor that would also fail a course's test in another way. Its run only has these steps.
+#[track_caller]
+fn shows_in(impostor: &'static str, servers: usize, steps: &str, rule: &str, evidence: &str) {
+    let bench = Bench::impostor(impostor);
+    bench.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = {servers}\nsteps = {steps:?}\n"));
+    let drawn = bench.run(&["view", "mine.toml", "--iteration", "1", "--out", "page.html"]);
+    opens_at_the_failure(&bench, &drawn, rule, evidence);
+}
+
 mod page {
     use super::*;
 
     #[test]
     #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn shows_a_wrong_vote() {
-        shows("votes-twice", TEST, "vote uniqueness", "S1.1 voted for S2 in term 1");
+        shows_in("votes-twice", 3, "sleep 100 ms", "vote uniqueness", "S1.1 voted for S2 in term 1");
     }
 
     #[test]
     #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn shows_a_leader_without_a_majority() {
-        shows("wins-with-one-vote", "2B/backup", "quorum certificate", "it had 2 of 5 votes in that term");
+        shows_in("wins-with-one-vote", 5, "sleep 100 ms", "quorum certificate", "it had 2 of 5 votes in that term");
     }
 
     #[test]
@@ -52,7 +61,8 @@ mod page {
     #[test]
     #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn shows_a_term_lost_in_a_crash() {
-        shows("forgets-everything", "2C/persist1", "term monotonicity", "S0.2 reported term 0");
+        let steps = "sleep 1 s\nrestart S0\nsleep 100 ms";
+        shows_in("forgets-everything", 3, steps, "term monotonicity", "S0.2 reported term 0");
     }
 
     #[test]
@@ -92,7 +102,7 @@ mod page {
         for (source, has_states) in [(&*trace, false), ("2C/persist1 --iteration 1", true)] {
             bench.shell(&format!("\"$PROGRAM\" view {source} --out page.html")).says(0, &[]);
             let Some(found) = used(&bench, "page.html") else { return };
-            assert_eq!(found["rule"], "term monotonicity", "{found}");
+            assert_eq!(found["rule"], "durable acknowledgements", "{found}");
             assert_eq!((&found["hasStates"], &found["broken"]), (&json!(has_states), &json!([])), "{found}");
         }
     }
