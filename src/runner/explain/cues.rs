@@ -59,7 +59,7 @@ impl Reading<'_> {
         // A wrong value can come from a function that the line calls.
         let is_own_value = self.callees(step, |caller| caller == place).is_empty();
         match cue {
-            // If the line is a caller, the save can also belong into the function that it calls.
+            // If the line is a caller, the save can also belong in the function that it calls.
             Cue::Unsaved(variable) => step.change_of(variable).is_some_and(|statement| statement.is_at(place)),
             Cue::Changed(variable) | Cue::Decided(variable) => {
                 let mut changes = step.statements.iter().filter(|statement| statement.changed(variable).is_some());

@@ -79,7 +79,8 @@ pub(super) fn stores_entries(step: &Arc<Step>, group: &Group) -> Option<WrongSte
     // raftlab only knows the number of entries in a request. If that many are stored, their terms can be the sender's.
     let sender = group.senders.get(&rpc.call.number);
     let entries = [Cue::Field(rpc.call, Argument::Entries)];
-    if after.last_index() == append.last_index && after.term(index) != before.term(index) {
+    let is_stored = after.term(index).is_some() && after.term(index) != before.term(index);
+    if is_stored && after.last_index() == append.last_index {
         wrong = WrongStep { is_certain: false, ..wrong.also_at(sender, entries) };
     }
     let wrong = wrong
