@@ -105,8 +105,9 @@ impl Line<'_> {
             && (self.has_parameters() || self.statements().count() > 1)
     }
 
+    /// Returns whether the line only opens its function. A function of one line also has a statement there.
     pub(crate) fn is_declaration(&self) -> bool {
-        self.position == 0
+        self.position == 0 && !self.code().contains("return ")
     }
 
     pub(crate) fn is_in_applier(&self) -> bool {
