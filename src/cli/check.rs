@@ -1,13 +1,23 @@
 //! `raftlab check`: `raftlab test` with a fixed amount of work instead of a number of iterations.
 
-use super::args::{CheckArgs, TestArgs};
+use super::args::TestArgs;
 use super::test;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
 
-pub(super) fn run(args: CheckArgs, own: Own<'_>) -> Result<Exit, Failed> {
-    let CheckArgs { names, filter, seed, jobs, fail_fast, subject, lab, rules, out, reports, output } = args;
-    let preset = TestArgs { is_check: true, ..TestArgs::defaults() };
-    let args = TestArgs { names, filter, seed, jobs, fail_fast, subject, lab, rules, out, reports, output, ..preset };
-    test::run(crate::cli::resolve::resolve(args, own)?)
+pub(super) fn run(args: TestArgs, own: Own<'_>) -> Result<Exit, Failed> {
+    let only_for_test = [
+        ("--failed", args.failed.is_some()),
+        ("--until-failure", args.until_failure),
+        ("--resume", args.resume),
+        ("--partition", args.partition.is_some()),
+        ("--baseline", args.gate.baseline.is_some()),
+        ("--save-baseline", args.gate.save_baseline.is_some()),
+    ];
+    if let Some((option, _)) = only_for_test.into_iter().find(|(_, is_used)| *is_used) {
+        return Err(Failed::usage(format!(
+            "`check` chooses its runs itself, so it has no {option}; use `raftlab test` with it"
+        )));
+    }
+    test::run(crate::cli::resolve::resolve(TestArgs { is_check: true, ..args }, own)?)
 }

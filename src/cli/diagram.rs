@@ -23,10 +23,11 @@ use crate::workflow::output;
 /// The exit code does not depend on the run's outcome, only on whether the page was written.
 pub(super) fn run(mut args: DiagramArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let target = Target { out: args.out.take(), opens: !args.no_open };
-    if args.run.seed.is_none() && args.run.iteration.is_none() {
-        return target.take(&stored(&args.source)?);
+    let is_file = |name: &&str| !args.run.names_run() && (name.parse::<usize>().is_err() || Path::new(name).is_file());
+    if let Some(file) = args.source.as_deref().filter(is_file) {
+        return target.take(&stored(file)?);
     }
-    let single = SingleRun::find(&args.source, &mut args.run, own, 1)?;
+    let single = SingleRun::find(args.source.as_deref(), &mut args.run, own, 1)?;
     install_logger();
     play(single, target)
 }
@@ -72,7 +73,8 @@ fn play(single: SingleRun, target: Target) -> Result<Exit, Failed> {
 }
 
 fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> Result<Exit, Failed> {
-    let result = single.result(run);
+    let focused = single.wanted(&run).map(|finding| run.focused_on(finding));
+    let result = single.result(focused.unwrap_or(run));
     let explanation = single.explain(&result.run);
     output::say(&if result.run.outcome.passed() {
         format!("passed {}, seed {}", result.test.path(), result.seed)

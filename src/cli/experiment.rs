@@ -1,32 +1,36 @@
-//! The last step of `raftlab check`: is it the Raft or the service?
+//! A step of `raftlab check`: is it the Raft or the service?
 
-use crate::report::{ReplayCommand, count, experiment_text, without_commands};
-use crate::runner::internal::{Manifest, Summary};
+use crate::report::{ReplayCommand, count, experiment_line, experiment_text};
+use crate::runner::internal::{Manifest, Problem, Summary};
 use crate::workflow::campaign::experiment::Experiment;
 use crate::workflow::campaign::steps::Campaign;
 use crate::workflow::error::Failed;
 use crate::workflow::output;
 
 /// Tries failed tests of services with the reference Raft. This is only a help, so no error changes the verdict.
-pub(super) fn run(campaign: &Campaign, summary: &Summary) {
+/// Returns the counts of each test.
+pub(super) fn run(campaign: &Campaign, summary: &Summary) -> Vec<String> {
+    let mut counts = Vec::new();
     let experiments = Experiment::all(&campaign.plan, summary);
-    if experiments.is_empty() || campaign.is_interrupted() {
-        return;
+    let is_unwritten = summary.problems().first().is_some_and(Problem::is_unwritten);
+    if experiments.is_empty() || is_unwritten || campaign.is_interrupted() {
+        return counts;
     }
-    output::say("\nIs it your Raft or your service? Trying the reference Raft; Ctrl-C keeps the results above");
+    output::say("\nIs it your Raft or your service? Trying the reference Raft; Ctrl-C skips this");
     for experiment in experiments {
-        let shown = show(campaign, experiment);
+        let shown = show(campaign, experiment, &mut counts);
         // Ctrl-C also ends Go's compiler, which is no error of the solution.
         if campaign.is_interrupted() {
-            return;
+            break;
         }
         if let Err(failed) = shown {
-            output::say(&without_commands(&format!("  {}", failed.message)));
+            output::note(&format!("  {}", failed.message));
         }
     }
+    counts
 }
 
-fn show(campaign: &Campaign, mut experiment: Experiment<'_>) -> Result<(), Failed> {
+fn show(campaign: &Campaign, mut experiment: Experiment<'_>, counts: &mut Vec<String>) -> Result<(), Failed> {
     let plan = &campaign.plan;
     experiment.build(plan)?;
     let replay = ReplayCommand::of_this_program(&[&plan.options[..], &[Manifest::REFERENCE_RAFT.to_owned()]].concat());
@@ -34,6 +38,7 @@ fn show(campaign: &Campaign, mut experiment: Experiment<'_>) -> Result<(), Faile
         let reference = experiment.run(campaign, test).map_err(Failed::trouble)?;
         if reference.played > 0 {
             output::say(&experiment_text(own, &reference, &replay));
+            counts.push(experiment_line(own, &reference));
         }
     }
     if experiment.left_out > 0 {

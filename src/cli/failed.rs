@@ -23,15 +23,24 @@ pub(super) struct Last {
 
 /// Parses the options that a campaign has stored about its implementation, labs and rules.
 #[derive(clap::Parser)]
-struct Options {
+pub(super) struct Options {
     #[command(flatten)]
-    subject: SubjectArgs,
+    pub(super) subject: SubjectArgs,
 
     #[command(flatten)]
-    lab: LabArgs,
+    pub(super) lab: LabArgs,
 
     #[command(flatten)]
-    rules: RulesArgs,
+    pub(super) rules: RulesArgs,
+}
+
+impl Options {
+    pub(super) fn of(StoredCampaign { folder, manifest }: &StoredCampaign) -> Result<Options, Failed> {
+        Options::try_parse_from([&"raftlab".to_owned()].into_iter().chain(&manifest.options)).map_err(|_| {
+            let (folder, options) = (folder.display(), manifest.options.join(" "));
+            Failed::usage(format!("cannot repeat the campaign in {folder}: its options were {options}"))
+        })
+    }
 }
 
 impl Last {
@@ -56,13 +65,8 @@ impl Last {
 
     /// Fills in the options that the user has not set, so that the campaign is repeated as it was.
     pub(super) fn fill(&self, args: &mut TestArgs) -> Result<(), Failed> {
-        let StoredCampaign { folder, manifest } = &self.campaign;
-        let typed = Options::try_parse_from([&"raftlab".to_owned()].into_iter().chain(&manifest.options));
-        let unknown = |_| {
-            let (folder, options) = (folder.display(), manifest.options.join(" "));
-            Failed::usage(format!("cannot repeat the campaign in {folder}: its options were {options}"))
-        };
-        let Options { subject, lab, rules } = typed.map_err(unknown)?;
+        let manifest = &self.campaign.manifest;
+        let Options { subject, lab, rules } = Options::of(&self.campaign)?;
         // With another Raft, the failures would appear to be fixed.
         if args.subject.reference_raft && !subject.reference_raft {
             return Err(self.refused("it ran without --reference-raft; name the tests instead of --failed"));

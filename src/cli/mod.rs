@@ -7,13 +7,15 @@
 //! |---|---|
 //! | `args`, `spelling`, `colour` | Arguments, and their help texts |
 //! | `resolve`, `failed` | From the arguments of `raftlab test` to a plan; `--failed` |
-//! | `single_run` | The run that `raftlab replay`, `shrink` and `view` repeat |
+//! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
+//! | `answer`, `experiment` | The end of `raftlab check` |
 //! | `view` | Options for viewing traces as text |
 //! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |
 //! | `trace_files` | Stored traces and their names |
 //!
 //! Each of the other files and folders contains the subcommand of the same name.
 
+mod answer;
 mod args;
 mod bugs;
 mod check;
@@ -30,6 +32,7 @@ mod failed;
 #[cfg(all(unix, feature = "grade"))]
 mod grade;
 mod grep;
+mod last_problem;
 mod list;
 mod merge;
 mod new;
@@ -89,11 +92,12 @@ fn command_line(own: Own<'_>, bugs: Option<Bugs>) -> ExitCode {
     if let Some(exit) = serve_a_grader() {
         return exit;
     }
-    let args = match Args::try_parse_from(spelling::arguments()) {
-        Ok(args) => args,
-        Err(error) => return usage(&error),
+    let ended = match spelling::arguments(std::env::args_os()).map(Args::try_parse_from) {
+        Ok(Ok(args)) => dispatch(args, own, bugs),
+        Ok(Err(error)) => return usage(&error),
+        Err(failed) => Err(failed),
     };
-    match dispatch(args, own, bugs) {
+    match ended {
         Ok(exit) => exit.into(),
         Err(Failed { exit, message }) => {
             output::error(&message);

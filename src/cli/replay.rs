@@ -11,8 +11,8 @@ use super::view;
 use crate::api::install_logger;
 use crate::base::Instant;
 use crate::cluster::Figures;
-use crate::report::{Fields, ReplayCommand, View, run_text};
-use crate::runner::internal::{Explanation, RunResult, Summary};
+use crate::report::{Fields, Page, Prints, ReplayCommand, View, run_text, terminal_width};
+use crate::runner::internal::{Explanation, Outcome, RunResult, Summary, Symptom};
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;
@@ -20,10 +20,10 @@ use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
-    let single = SingleRun::find(&args.test, &mut args.run, own, 1)?;
+    let single = SingleRun::find(args.test.as_deref(), &mut args.run, own, 1)?;
     let mut output = Output::open(args, color)?;
     // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
-    let is_whole = args.until.is_none() && args.field.is_empty() && output.view.is_plain();
+    let is_whole = args.until.is_none() && args.field.is_empty() && args.prints.is_none() && output.view.is_plain();
     let whole_trace = args.out.as_deref().filter(|path| is_whole && path.is_file() && !path.is_symlink());
     install_logger();
     let shows_fields = args.until.is_some() || !args.field.is_empty();
@@ -50,6 +50,14 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         let text =
             scene.as_ref().map_or_else(|| fields.changes().to_owned(), |scene| scene_text(scene) + &fields.values());
         (run, Destination::write(&mut output, text.as_bytes()).and_then(|()| output.close()))
+    } else if let Some(most) = args.prints {
+        // A run goes on after a broken rule, so only a first play tells where the lines must end.
+        let first = play(Rc::new(RefCell::new(Prints::new(None, 0))));
+        let until = single.wanted(&first).or(first.outcome.finding()).and_then(|finding| finding.at);
+        let sink = Rc::new(RefCell::new(Prints::new(until, most)));
+        let run = play(sink.clone());
+        let text = sink.borrow().text(&single.test.path());
+        (run, Destination::write(&mut output, text.as_bytes()).and_then(|()| output.close()))
     } else {
         // Write line by line. If a run never ends, its last lines matter most.
         let scene = args.states.then(Scene::default);
@@ -62,18 +70,27 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         let place = args.out.as_ref().map_or_else(|| "stdout".to_owned(), |path| path.display().to_string());
         return Err(Failed::trouble(format!("cannot write the trace to {place}: {error}")));
     }
-    if args.check_determinism {
+    let is_random = |problem: &Symptom| matches!(problem.result.run.outcome, Outcome::Nondeterministic(_));
+    if args.check_determinism || single.problem.as_ref().is_some_and(is_random) {
         run = single.confirm(run);
     }
     let result = single.result(run);
-    let explanation = single.explain(&result.run);
+    let wanted = single.wanted(&result.run);
+    let explanation = if wanted.is_some() { None } else { single.explain(&result.run) };
     let inevitable = explanation.as_ref().and_then(|explanation| explanation.inevitable.as_ref());
     if let (Some(inevitable), Some(trace)) = (inevitable, whole_trace) {
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
     let summary = single.diagnose(&result);
-    tell(&result, &summary, explanation.as_ref(), &single.replay);
+    let problems = summary.problems();
+    match problems.iter().position(|problem| problem.all_symptoms().any(|symptom| Some(&symptom.finding) == wanted)) {
+        Some(place) => {
+            let text = Page::new(terminal_width(), &single.listing).problem(&problems, place, &summary, usize::MAX);
+            output::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
+        }
+        None => tell(&result, &summary, explanation.as_ref(), &single.replay),
+    }
     if summary.is_only_unsupported() {
         return Ok(Exit::Trouble);
     }

@@ -12,13 +12,13 @@ use super::args::{TestArgs, Traces};
 use super::failed::Last;
 use crate::base::Seed;
 use crate::lab::Test;
-use crate::report::ReplayCommand;
+use crate::report::{Outline, ReplayCommand, count};
 use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
 use crate::workflow::campaign::plan::{Plan, SEED, cores, fresh_seed};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::runs::RUNS;
-use crate::workflow::options::{MessageFormat, Partition, SeedChoice};
+use crate::workflow::options::{MessageFormat, Partition, SeedChoice, SubjectArgs};
 use crate::workflow::{output, partition};
 
 /// Default number of iterations of each test.
@@ -34,7 +34,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         last.fill(&mut args)?;
     }
     let mut subject = Subject::find(&args.subject, own)?;
-    let tests = select(&args, &subject)?;
+    let (tests, outline) = select(&args, &subject)?;
     if let Some(folder) = args.out.as_deref().filter(|_| !args.resume) {
         // A solution in Go takes seconds to compile. The user should learn this before.
         Store::check_free(folder).map_err(Failed::usage)?;
@@ -59,8 +59,15 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
     let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
     let selection = selection(&args);
-    if args.coverage.is_some() {
+    let solution_options = SubjectArgs { go_version: None, reference_raft: false, ..args.subject.clone() }.options();
+    if let Some(file) = &args.coverage {
         subject.measure_coverage()?;
+        file.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(|error| {
+            Failed::usage(format!(
+                "cannot create the folder of {}: {error}; choose another file with --coverage=FILE",
+                file.display()
+            ))
+        })?;
     }
     subject.prepare(&tests, &mut args.subject, jobs)?;
     let title = title(&tests, &args, &subject.name, (seed, slice), jobs);
@@ -100,6 +107,10 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         note,
         seed,
         is_check: args.is_check,
+        skips_later_parts: args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty(),
+        outline,
+        solution_options,
+        prints: args.output.prints,
         selection,
         slice,
         jobs,
@@ -152,7 +163,7 @@ fn iterations(args: &TestArgs) -> Option<u64> {
     args.iterations.or((!args.until_failure).then_some(ITERATIONS))
 }
 
-fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> {
+fn select(args: &TestArgs, subject: &Subject) -> Result<(Vec<Arc<Test>>, Outline), Failed> {
     let filter = args.filter.as_deref().map(pattern).transpose()?;
     let mut tests = subject.select(&args.lab, &args.names, filter.as_ref())?;
     let all = tests.clone();
@@ -173,7 +184,14 @@ fn select(args: &TestArgs, subject: &Subject) -> Result<Vec<Arc<Test>>, Failed> 
         let filter = args.filter.as_deref().unwrap_or_default();
         return Err(Failed::nothing(format!("no test matches `{filter}`; `raftlab list` shows all tests")));
     }
-    Ok(tests)
+    let mut outline = Outline::default();
+    if args.is_check {
+        outline.titles = subject.part_titles(&args.lab)?;
+        for test in all.iter().filter(|test| test.info.is_of_course() && subject.has_not_started(test)) {
+            *outline.not_started.entry(test.info.part.clone()).or_default() += 1;
+        }
+    }
+    Ok((tests, outline))
 }
 
 /// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.
@@ -224,6 +242,10 @@ fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed,
         [one] => one.path(),
         many => format!("{}: {} tests", parts(many).join(" "), many.len()),
     };
+    // A random seed is needed to repeat the campaign.
+    if args.is_check && !args.output.verbose && args.seed.is_none() {
+        return format!("{tests} of {name}");
+    }
     let slice = if slice == Slice::WHOLE { String::new() } else { format!(", {slice}") };
     let often = match iterations(args) {
         _ if args.is_check => String::new(),
@@ -232,7 +254,7 @@ fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed,
     };
     let budget = args.time_budget.map(|budget| format!(", {} at most", humantime::format_duration(budget)));
     let budget = budget.unwrap_or_default();
-    format!("{tests}{often} of {name}, seed {seed}{slice}, {jobs} workers{budget}")
+    format!("{tests}{often} of {name}, seed {seed}{slice}, {}{budget}", count(jobs as u64, "worker"))
 }
 
 fn parts(tests: &[Arc<Test>]) -> Vec<&str> {

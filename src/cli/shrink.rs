@@ -15,7 +15,8 @@ use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
 use crate::report::internal::{Origin, count, quoted, scenario_file, scenario_name};
 use crate::runner::internal::{
-    Effort, FailedSteps, Finding, Obstacle, Run, RunConfig, Shrunk, fails_alike, play, shrink, story, write_whole,
+    Effort, FailedSteps, Finding, Obstacle, Rules, Run, RunConfig, Shrunk, Symptom, fails_alike, play, shrink, story,
+    write_whole,
 };
 use crate::workflow::campaign::plan::cores;
 use crate::workflow::campaign::subject::Own;
@@ -39,7 +40,18 @@ pub(super) enum Destination<'a> {
 
 pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let jobs = args.jobs.map_or_else(cores, usize::from);
-    let SingleRun { test, config, seed, .. } = SingleRun::find(&args.test, &mut args.run, own, jobs)?;
+    let SingleRun { test, mut config, seed, problem, .. } =
+        SingleRun::find(args.test.as_deref(), &mut args.run, own, jobs)?;
+    if let Some(problem) = problem.filter(|problem| problem.result.run.outcome.finding() != Some(&problem.finding)) {
+        config = config.with_rules(rules_for(&problem, config.rules));
+        let run = play(&test, &config, seed, None, None);
+        if let Some(other) = run.outcome.finding().filter(|other| other.rule != problem.finding.rule) {
+            return Err(Failed::usage(format!(
+                "cannot shrink this problem, because its run ends with another one ({}); fix that first",
+                other.rule
+            )));
+        }
+    }
     install_logger();
     let interrupted = stop_on_ctrl_c()?;
     let effort = Effort { jobs, time_budget: args.time_budget, interrupted: interrupted.clone() };
@@ -47,6 +59,17 @@ pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
     shrink_to(&destination, &FailedRun { test, config, seed }, &effort, args.run.subject.reference_raft)?;
     let was_interrupted = interrupted.load(Ordering::Relaxed);
     Ok(if was_interrupted { Exit::Interrupted } else { Exit::Passed })
+}
+
+/// Returns the rules with which a run ends at a problem that is not its outcome.
+fn rules_for(Symptom { result, finding, .. }: &Symptom, rules: Rules) -> Rules {
+    let others: Vec<&str> =
+        result.run.findings().map(|other| other.rule.as_str()).filter(|rule| *rule != finding.rule).collect();
+    Rules {
+        watching: rules.watching.without(&others),
+        strict: !finding.severity_in(&result.test).is_error(),
+        keep_going: false,
+    }
 }
 
 /// Writes the smallest scenario that fails like this run.

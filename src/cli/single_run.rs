@@ -11,15 +11,16 @@ use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::ReplayCommand;
 use crate::runner::internal::{
-    Explanation, LineFinder, Location, Pulse, Run, RunConfig, RunResult, Summary, Suspects, confirm, explain,
-    play_watched,
+    Explanation, Finding, LineFinder, Location, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom, confirm,
+    explain, play_watched,
 };
 use crate::sources::Listing;
 use crate::trace::internal::Sink;
-use crate::workflow::campaign::locate::{lines_of, summary_of};
+use crate::workflow::campaign::locate::{best_examples, lines_of, summary_of};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::options::LabArgs;
+use crate::workflow::output;
 
 /// A run that is ready to be played.
 #[derive(Clone)]
@@ -33,13 +34,29 @@ pub(super) struct SingleRun {
     pub(super) listing: Listing,
     /// Creates the command that plays the run again.
     pub(super) replay: ReplayCommand,
+    /// The problem that the user has asked for by its number, as its campaign has seen it.
+    pub(super) problem: Option<Symptom>,
 }
 
 impl SingleRun {
     /// Finds the test and the implementation. `own` is the implementation that this program was built with. Without
-    /// `--seed`, this is the run of `--iteration`. `jobs` workers can play variants of it.
-    pub(super) fn find(test: &str, args: &mut RunArgs, own: Own<'_>, jobs: usize) -> Result<SingleRun, Failed> {
-        let mut names = vec![test.to_owned()];
+    /// `--seed` and `--iteration`, `test` is the number of a problem. `jobs` workers can play variants of it.
+    pub(super) fn find(test: Option<&str>, args: &mut RunArgs, own: Own<'_>, jobs: usize) -> Result<SingleRun, Failed> {
+        let (name, problem) = match test {
+            Some(name) if args.names_run() => (name.to_owned(), None),
+            None if args.names_run() => return Err(Failed::usage("name the test to which this run belongs")),
+            _ => {
+                let name = test.unwrap_or("1");
+                let lacks_seed = |_| {
+                    Failed::usage(format!(
+                        "which run of {name}? Add --seed or --iteration, or give the number of a problem instead"
+                    ))
+                };
+                let problem = super::last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
+                (problem.result.test.path(), Some(problem))
+            }
+        };
+        let mut names = vec![name];
         args.lab.take_files(&mut names);
         let mut subject = Subject::find(&args.subject, own)?;
         let test = find_test(&args.lab, names.first().map_or("all", String::as_str), &subject)?;
@@ -54,6 +71,7 @@ impl SingleRun {
             patience: args.stuck_after,
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
+            problem,
         })
     }
 
@@ -67,6 +85,19 @@ impl SingleRun {
     /// Plays the run again to check that it only depends on the seed.
     pub(super) fn confirm(&self, run: Run) -> Run {
         confirm(&self.test, &self.config, self.seed, run, &Pulse::default(), &Suspects::default())
+    }
+
+    /// Returns the finding of a run that the user has asked for, if any. Warns if the run has changed since its campaign.
+    pub(super) fn wanted<'a>(&self, run: &'a Run) -> Option<&'a Finding> {
+        let Symptom { result, finding, .. } = self.problem.as_ref()?;
+        let alike = run.findings().filter(|own| own.rule == finding.rule);
+        let wanted = alike.min_by_key(|own| own.place != finding.place);
+        if wanted.is_none() && run.digest != result.run.digest {
+            output::warning(
+                "this run no longer has that problem. After an edit, a seed gives another run, so only `raftlab check` can confirm a fix",
+            );
+        }
+        wanted
     }
 
     /// Explains a failure.
@@ -84,7 +115,8 @@ impl SingleRun {
     pub(super) fn diagnose(&self, result: &RunResult) -> Summary {
         let locator = LineFinder { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None };
         let mut summary = summary_of(result);
-        summary.locations = lines_of(locator, std::slice::from_ref(&self.test), &summary, usize::MAX, &|| false);
+        summary.locations =
+            lines_of(locator, std::slice::from_ref(&self.test), &best_examples(&summary, usize::MAX), &|| false);
         summary
     }
 

@@ -1,16 +1,21 @@
 //! `raftlab test` and `raftlab check`: runs a campaign and reports the results.
 
+use std::cell::RefCell;
 use std::io;
 use std::path::Path;
+use std::rc::Rc;
 use std::time::Duration;
 
 use super::report;
 use super::shrink::{Destination, FailedRun, shrink_to};
 use crate::gate::{Comparison, Verdict};
-use crate::report::internal::{Account, Human, Json, comparison_text, count, fixes_text, quoted, vet_text};
-use crate::runner::internal::{Effort, Explanation, Listener, RunResult, Summary, Symptom, explain, write_whole};
+use crate::report::internal::{
+    Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, terminal_width,
+    vet_text, wrap,
+};
+use crate::runner::internal::{Effort, Explanation, Listener, RunResult, Summary, Symptom, explain, play, write_whole};
 use crate::workflow::campaign::estimate;
-use crate::workflow::campaign::locate::first_cause;
+use crate::workflow::campaign::locate::{EarlyLines, diagnose};
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::campaign::results::Results;
 use crate::workflow::campaign::steps::{Campaign, Finished};
@@ -26,6 +31,9 @@ const SHRUNK: usize = 5;
 /// Number of seconds that a user can wait for the explanation of a failure.
 const SOON: f64 = 3.0;
 
+/// A check that ends within this time only explains its failure on the last screen.
+const SHORT_CHECK: Duration = Duration::from_secs(8);
+
 pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     let (campaign, progress, results) = Campaign::open(plan)?;
     let mut reporter = Reporter::new(&campaign, results, progress.played());
@@ -33,19 +41,21 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
 
     let mut finished = campaign.run(progress, reporter.human.bar(), &mut reporter)?;
     reporter.store(|results| results.set_ending(&finished.summary));
-    campaign.locate(&mut finished.summary);
+    campaign.locate(&mut finished.summary, reporter.early.take().unwrap_or_default().found);
     reporter.store(|results| results.add_locations(&finished.summary));
 
     reporter.show_findings(&mut finished);
-    reporter.show_fixes(&finished.summary);
+    if reporter.shows_details {
+        reporter.show_fixes(&finished.summary);
+    }
     if campaign.plan.shrinks {
         shrink_groups(&campaign, &finished.summary);
     }
     let comparison = reporter.compare(&finished.summary);
     reporter.conclude(&finished, comparison.as_ref());
     // A quiet report has to end with its summary.
-    if campaign.plan.is_check && !campaign.plan.quiet && finished.failed_build.is_none() {
-        super::experiment::run(&campaign, &finished.summary);
+    if campaign.plan.is_check && !campaign.plan.quiet {
+        super::answer::show(&campaign, &finished);
     }
     match finished.failed_build {
         Some(failed) => Err(failed),
@@ -74,6 +84,17 @@ fn explain_symptom(plan: &Plan, symptom: &Symptom) -> Option<Explanation> {
     Some(explanation)
 }
 
+/// Repeats the run that shows a symptom, and returns the last lines that the solution has printed before it.
+fn prints_before(plan: &Plan, Symptom { result, finding, .. }: &Symptom, most: usize) -> String {
+    let planned = plan.tests.iter().find(|planned| planned.test.info == result.test);
+    let Some(planned) = planned.filter(|_| result.run.events > 0) else {
+        return format!("This run does not end. Its trace has your prints: {}", plan.replay.of_run(result));
+    };
+    let prints = Rc::new(RefCell::new(Prints::new(finding.at, most)));
+    play(&planned.test, plan.config(), result.seed, Some(prints.clone()), None);
+    prints.borrow().text(&result.test.path())
+}
+
 /// Writes the smallest test for each cause, until the user interrupts the search.
 fn shrink_groups(campaign: &Campaign, summary: &Summary) {
     let Campaign { plan, interrupted, .. } = campaign;
@@ -96,10 +117,16 @@ struct Reporter<'a> {
     results: Results,
     /// Number of runs that an earlier command has stored.
     before: u64,
+    /// Whether all problems and the statistics are shown. `check` has its last screen instead.
+    shows_details: bool,
+    /// None if lines are only searched at the end.
+    early: Option<EarlyLines>,
     /// Whether the next failure is explained at once, if the campaign goes on.
     explains_early: bool,
     /// The same for the next run that fails its test. The first failure may only have broken a rule.
     explains_failed_test: bool,
+    /// Such an explanation, until it is clear that the last screen of a check will not repeat it in a moment.
+    pending: Option<String>,
     human: Human,
     json: Option<Json<io::Stdout>>,
     /// Whether a trace, a result or a report could not be written.
@@ -120,16 +147,27 @@ impl<'a> Reporter<'a> {
             human = human.with_checklist();
         }
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
-        // Whoever reads a log afterwards finds the same at its end.
-        let is_followed = plan.campaign().is_search() || plan.is_check || plan.progress;
-        let explains_early = is_followed && !plan.quiet && !plan.verbose && !plan.verdict_only;
+        let explains_early = plan.is_followed() && !plan.quiet && !plan.verbose && !plan.verdict_only;
         let explains_failed_test = explains_early && plan.is_check;
-        Reporter { campaign, results, before, explains_early, explains_failed_test, human, json, lost_something: false }
+        let shows_details = !plan.is_check || plan.verbose || plan.quiet;
+        Reporter {
+            campaign,
+            results,
+            before,
+            shows_details,
+            early: (plan.is_followed() && !plan.verdict_only).then(EarlyLines::default),
+            explains_early,
+            explains_failed_test,
+            pending: None,
+            human,
+            json,
+            lost_something: false,
+        }
     }
 
     fn show_plan(&self) {
         let plan = &self.campaign.plan;
-        self.human.begin(&plan.title);
+        self.human.begin(&if self.shows_details { plan.title.clone() } else { wrap(&plan.title, terminal_width(), 2) });
         if let Some(note) = &plan.note {
             self.human.begin(note);
         }
@@ -144,10 +182,17 @@ impl<'a> Reporter<'a> {
 
     fn show_findings(&mut self, Finished { summary, elapsed, coverage, .. }: &mut Finished) {
         let Campaign { plan, traces, .. } = self.campaign;
-        self.human
-            .problems(summary, |symptom| (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom))?);
+        self.human.bar().finish_and_clear();
+        if let (Some(most), Some(first)) = (plan.prints, summary.problems().first()) {
+            self.human.line(&prints_before(plan, first.lead(), most));
+        }
+        if self.shows_details {
+            self.human.problems(summary, |symptom| {
+                (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom))?
+            });
+        }
         // The report does not wait for `go vet`. But a quiet one has to end with its summary.
-        if !plan.quiet {
+        if self.shows_details && !plan.quiet {
             self.human.show_summary(summary, self.before, *elapsed, traces);
         }
         if let (Some(file), Some((profile, text))) = (&plan.coverage, coverage) {
@@ -174,11 +219,8 @@ impl<'a> Reporter<'a> {
         self.lost_something |= !report::write(&plan.reports, &account);
         if let Some(comparison) = comparison {
             self.show_comparison(comparison);
-        } else if !plan.quiet || plan.shrinks {
+        } else if self.shows_details && (!plan.quiet || plan.shrinks) {
             self.human.line(&format!("tested {}", plan.subject.name));
-        }
-        if plan.is_check {
-            self.human.answers(summary, &plan.selection);
         }
     }
 
@@ -225,12 +267,29 @@ impl<'a> Reporter<'a> {
 
     /// Shows what has become of the mistakes of the previous campaign. This is only a help, so a damaged one is no error.
     fn show_fixes(&self, summary: &Summary) {
-        let Some(previous) = self.campaign.previous.as_ref().filter(|_| !self.campaign.is_interrupted()) else {
-            return;
-        };
+        let Some(previous) = &self.campaign.previous else { return };
         let Ok(before) = previous.read_progress() else { return };
         let text = fixes_text(&previous.folder, &before.summary, summary, self.campaign.plan.rules.watching);
         text.lines().for_each(|line| self.human.line(line));
+    }
+
+    /// Describes the most urgent mistake of a failed run, while the campaign goes on.
+    fn show_early(&mut self, result: &RunResult) {
+        let plan = &self.campaign.plan;
+        let known = self.early.as_ref().map(|early| early.found.clone()).unwrap_or_default();
+        let summary = diagnose(plan, result, known);
+        if plan.is_check {
+            let page = Page::new(terminal_width(), &plan.subject.listing());
+            self.pending = Some(format!("\n{}", page.first_problem(&summary, &plan.replay)));
+        } else {
+            self.human.line(&first_text(&summary, &plan.replay));
+        }
+    }
+
+    fn show_pending(&mut self) {
+        if let Some(text) = self.pending.take_if(|_| self.human.bar().elapsed() >= SHORT_CHECK) {
+            self.human.line(&text);
+        }
     }
 
     /// Returns whether the summary is still some seconds away.
@@ -284,15 +343,19 @@ impl<'a> Reporter<'a> {
 impl Listener for Reporter<'_> {
     fn run_finished(&mut self, result: &RunResult, summary: &Summary) {
         self.human.show_run(result, summary);
+        self.show_pending();
         self.store(|results| results.add(result));
         if let Some(json) = &mut self.json {
             json.write_run(result);
         }
+        let Campaign { plan, interrupted, .. } = self.campaign;
+        let Some(early) = &mut self.early else { return };
+        early.add(plan, result, summary, interrupted);
         let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
         let is_first_failed_test =
             result.run.checks_met == Some(false) && std::mem::take(&mut self.explains_failed_test);
         if (is_first_error || is_first_failed_test) && self.goes_on(summary) {
-            self.human.line(&first_cause(&self.campaign.plan, result));
+            self.show_early(result);
         }
     }
 
@@ -315,5 +378,6 @@ impl Listener for Reporter<'_> {
 
     fn tick(&mut self) {
         self.human.tick();
+        self.show_pending();
     }
 }

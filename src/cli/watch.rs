@@ -78,6 +78,7 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
         leftovers.add_build(began);
         while saves.events.recv_timeout(QUIET).is_ok() && !interrupted.load(Ordering::Relaxed) {}
         task.number += 1;
+        task.width = crate::report::terminal_width();
     }
     Ok(Exit::Interrupted)
 }

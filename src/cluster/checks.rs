@@ -85,7 +85,6 @@ impl Check {
     }
 
     /// Says what has happened if the check fails, for readers who do not know its name.
-    #[cfg(feature = "grade")]
     pub(crate) fn title(self) -> &'static str {
         CHECKS[self as usize].3
     }

@@ -64,12 +64,18 @@ pub(crate) struct Concurrency {
     pub(crate) field_budget: Cell<u64>,
     /// Whether a crash ends the calls of `Submit`, even in an edition whose killed servers must return from them.
     pub(crate) crash_ends_calls: Cell<bool>,
+    /// Whether the run ends if a server starts goroutines without a pause, and the server that has done so.
+    pub(crate) ends_storms: Cell<bool>,
+    pub(crate) storm: RefCell<Option<Observation>>,
     probes: RefCell<Vec<Weak<dyn Probe>>>,
     /// The first one of each rule, and of each pair of lines that race.
     pub(crate) observations: RefCell<Vec<Observation>>,
 }
 
 impl Concurrency {
+    /// Tells the log lines about findings from those that a solution prints.
+    pub(crate) const LOG_TARGET: &str = module_path!();
+
     fn level(&self, rule: &str) -> Option<log::Level> {
         self.rules.borrow().iter().find(|(name, _)| *name == rule).map(|(_, level)| *level)
     }
@@ -109,7 +115,7 @@ impl Concurrency {
         let Some(level) = self.level(new.rule).filter(|_| !is_known && all.len() < OBSERVATIONS) else { return };
         // The rules ignore log lines, so a run is the same with and without this one.
         if let Some(cluster) = self.clusters.borrow().first().and_then(Weak::upgrade) {
-            log::log!(level, "{}", cluster.describe(new.rule, &new.evidence));
+            log::log!(target: Self::LOG_TARGET, level, "{}", cluster.describe(new.rule, &new.evidence));
         }
         all.push(new);
     }

@@ -118,6 +118,16 @@ impl LabKind {
         !matches!(self.layout(), Layout::OneServer)
     }
 
+    /// Returns whether its tests need the code of the `other` lab.
+    pub(crate) fn uses(self, other: LabKind) -> bool {
+        use LabKind::*;
+        match (self, other) {
+            (_, Raft) => self.has_raft(),
+            (Sharded, Controller) | (Lock | MovingShards, Single) | (Replicated | MovingShards, Machine) => true,
+            _ => self == other,
+        }
+    }
+
     /// Returns whether its service takes snapshots if the test limits the size of Raft's state.
     pub(crate) const fn takes_snapshots(self) -> bool {
         self.has_raft() && !matches!(self, LabKind::Raft | LabKind::Controller)

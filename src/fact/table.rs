@@ -17,6 +17,7 @@ facts! {
         let task = terms.choose("task", "goroutine");
         let reported_state = terms.choose("`Raft::state`", "`GetState`");
         let shown_state = terms.choose("`Raft::inspect` showed", "its memory contained");
+        let endless = terms.choose("a loop without `.await`, or a wait that blocks the thread", "a loop that never sleeps or blocks");
         let vote_name = terms.variable("voted_for");
         let commit_name = terms.variable("commit_index");
         let next_name = terms.variable("next_index");
@@ -36,7 +37,8 @@ facts! {
     NotRestarted { server: Incarnation }
         => "it did not restart in between, so it went back to an earlier term";
     TermsRose { rise: Term }
-        => "since then their highest term has risen by {rise}";
+        => "since then {}", if *rise == 0 { "none of them has begun a new term".to_owned() }
+            else { format!("their highest term has risen by {rise}") };
     LeaderlessSinceStart { at: Instant, servers: Vec<ServerId>, all: usize }
         => "all servers were running at {at}; since then {} of {all} servers {servers:?} could communicate, but had \
             no leader", servers.len();
@@ -428,7 +430,7 @@ facts! {
     AppliedByTooFew { servers: usize, index: Index, expected: usize }
         => "only {servers} servers have applied index {index}; {expected} should have applied it";
     NobodyLed { servers: Vec<ServerId>, looks: usize }
-        => "none of the connected servers {servers:?} led at any of {looks} looks";
+        => "the tester asked the connected servers {servers:?} {looks} times, and {reported_state} never reported a leader";
     SeveralLead { servers: Vec<ServerId>, term: Term }
         => "{servers:?} all lead in term {term}";
     TermsDiffer { terms: Vec<(ServerId, Term)> }
@@ -475,7 +477,7 @@ facts! {
     OtherCommandApplied { command: String, index: Index, expected: String }
         => "{command} was applied at index {index}; expected {expected}";
     NoLaterLeader { term: Term, looks: usize }
-        => "no server led a term after {term} at any of {looks} looks";
+        => "the tester asked {looks} times, and no server was the leader of a term after {term}";
     BackgroundNotEnded { time: Duration }
         => "the steps in the background have not ended {time:?} later";
     InStep { line: usize, step: String }
@@ -704,8 +706,8 @@ facts! {
     CallsInFlight { count: usize, place: String }
         => "{count} calls in flight were made at {place}";
     StepTooLong { seconds: u64, is_processor_time: bool }
-        => "one step of the run took more than {seconds} s of {} time, so the run was aborted: look for a loop \
-            without `.await`, or a wait that blocks the thread", if *is_processor_time { "processor" } else { "real" };
+        => "one step of the run took more than {seconds} s of {} time, so the run was aborted: look for {endless}",
+            if *is_processor_time { "processor" } else { "real" };
     AtWork { who: Option<String>, spawned: Option<String>, steps: u64 }
         => "{} was running, {}, after {steps} steps", who.as_deref().unwrap_or("raftlab itself"),
             spawned.as_ref().map_or_else(|| format!("in a call from outside of any {task}"),
@@ -878,4 +880,10 @@ facts! {
         => "the server has needed {lacks}, which raftlab does not provide; `go test` may pass";
     AppendContradicts { client: ClientId, key: String, position: usize }
         => "the value that an Append of {client} has returned for {key:?} contradicts an earlier Append's, from byte {position} on";
+    RequestStorm { server: Incarnation, to: ServerId, method: String, count: usize, since: Instant }
+        => "{server} has sent {to} {count} requests such as {method} since {since}, and few commands explain them";
+    GoroutineStorm { count: usize, place: String, started: String }
+        => "{count} goroutines have started within a second and not ended, the last one at {started}";
+    StormEndedRun {}
+        => "raftlab has ended the run here; `--rules none` lets it go on to the test's verdict";
 }

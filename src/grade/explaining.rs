@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::processes::crew::{Crew, Part, Turn};
 use super::processes::protocol::Attachment;
 use super::scores::score::{Grade, State, diagram_of};
-use crate::runner::internal::{Outcome, Problem, RunResult, Symptom};
+use crate::runner::internal::{Problem, RunResult, Symptom};
 
 /// Maximum numbers of symptoms whose lines are searched, and of mistakes that are drawn.
 const LOCATED: usize = 8;
@@ -50,12 +50,7 @@ pub(super) fn is_due(grade: &Grade, folder: &Path) -> bool {
 
 /// Returns the run of a symptom with this symptom as its outcome.
 fn focused(Symptom { result, finding, .. }: &Symptom) -> RunResult {
-    let mut focused = result.clone();
-    if result.run.outcome.finding() != Some(finding) {
-        focused.run.outcome = Outcome::Violated(finding.clone());
-        focused.run.also = result.run.findings().filter(|other| *other != finding).cloned().collect();
-    }
-    focused
+    RunResult { run: result.run.focused_on(finding), ..result.clone() }
 }
 
 /// Adds the lines to the grade, and writes the diagrams.

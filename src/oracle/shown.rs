@@ -97,6 +97,11 @@ impl Shown {
         }
     }
 
+    /// Whether it is known that servers have run without ever saving anything.
+    pub(crate) fn lacks_saves(self) -> bool {
+        self.replies && !self.saves
+    }
+
     /// Whether any rule was checked at all.
     pub(crate) fn is_watched(self) -> bool {
         self.watched

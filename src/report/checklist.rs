@@ -31,11 +31,10 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary) -> Option<Strin
         line += &test.path();
     }
     if *iteration > 1 {
-        line += &format!(" in iteration {iteration}");
+        line += &format!(" in run {iteration}");
     }
-    if let Some(finding) = run.outcome.finding() {
-        let link = if run.checks_met == Some(true) { ", but has an error" } else { "" };
-        line += &format!("{link}: {}", finding.rule);
+    if run.checks_met == Some(true) && !run.outcome.passed() {
+        line += ", with an error";
     }
     Some(line)
 }
@@ -43,11 +42,11 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary) -> Option<Strin
 /// Returns the course's verdict if this run has completed the first pass.
 pub(super) fn first_pass_line(result: &RunResult, summary: &Summary) -> Option<String> {
     let course: Vec<_> = summary.tests.iter().filter(|test| test.test.is_of_course()).collect();
-    if !result.test.is_of_course() || course.iter().any(|test| test.played != 1) {
+    if !result.test.is_of_course() || result.iteration > 1 || course.iter().any(|test| test.played == 0) {
         return None;
     }
-    let passed: u64 = course.iter().map(|test| test.checks_met).sum();
+    let passed = course.iter().filter(|test| test.checks_met == test.played).count();
     let verdict = format!("{passed} of {} passed in one pass", count(course.len() as u64, "course test"));
     let rest = if course.len() < summary.tests.len() { " and raftlab's own tests" } else { "" };
-    Some(format!("\n{}. More seeds{rest} follow; Ctrl-C shows the results so far\n", verdict.bold()))
+    Some(format!("\n{}.\nMore runs{rest} follow; Ctrl-C shows the results so far\n", verdict.bold()))
 }

@@ -6,6 +6,7 @@ use super::ReplayCommand;
 use super::explanation::explanation_text;
 use super::finding::{beside, rule_line};
 use super::likely::supported;
+use super::lines::{Lines, Need};
 use super::snippet::{other_location, position, snippet};
 use super::units::{count, percent};
 use crate::cluster::Circumstances;
@@ -13,7 +14,7 @@ use crate::fact::internal::Fact;
 use crate::lab::{Mistake, Wording};
 use crate::oracle::rule_named;
 use crate::runner::internal::{
-    Explanation, Finding, Found, Location, RunResult, Search, failure_rate_upper_95, loss_behind,
+    Explanation, Finding, Found, Location, Piece, RunResult, Search, failure_rate_upper_95, loss_behind,
 };
 
 /// Maximum number of likely mistakes that are named.
@@ -25,16 +26,6 @@ pub(crate) enum Detail {
     /// The most important lines, up to this number. Some lines are always shown.
     Lines(usize),
     Full,
-}
-
-/// How important a line is. A short description drops the last ones first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Need {
-    Always,
-    First,
-    Second,
-    Third,
-    OnlyFull,
 }
 
 /// How often a finding has occurred.
@@ -110,20 +101,32 @@ impl<'a> Description<'a> {
     /// Returns the rule, the source lines and the evidence in full. They do not reveal the run's seed.
     #[cfg(feature = "grade")]
     pub(crate) fn body(&self) -> String {
-        self.body_lines(Detail::Full).0.into_iter().map(|(_, line)| line + "\n").collect()
+        let mut lines = Lines::default();
+        self.add_body(&mut lines, Detail::Full);
+        lines.text()
     }
 
-    fn body_lines(&self, detail: Detail) -> Lines {
-        let mut lines = Lines(vec![]);
+    fn add_body(&self, lines: &mut Lines, detail: Detail) {
         let frequency = self.frequency().map(|frequency| format!("    {}", frequency.dimmed()));
         lines.add(Need::Always, &format!("  {}{}", rule_line(self.finding), frequency.unwrap_or_default()));
-        self.add_locations(&mut lines);
+        self.add_locations(lines);
+        if let Some(piece) = self.unwritten() {
+            lines.labelled(
+                Need::Always,
+                "why",
+                Some(format!("not written yet: {}; {}", piece.name(), piece.evidence())),
+            );
+            lines.labelled(Need::Always, "next", Some(piece.task().to_owned()));
+        }
         for (place, note) in self.found.iter().flat_map(|found| &found.notes).enumerate() {
             let (need, label) = if place == 0 { (Need::Always, "why") } else { (Need::First, "") };
             lines.labelled(need, label, Some(note.clone()));
         }
-        self.add_evidence(&mut lines, detail);
-        lines
+        self.add_evidence(lines, detail);
+    }
+
+    fn unwritten(&self) -> Option<Piece> {
+        self.found?.unwritten
     }
 
     /// Returns the outcome that the run has because of the finding, or would have without the others.
@@ -142,23 +145,18 @@ impl<'a> Description<'a> {
 
     /// Returns the description as several lines.
     pub(crate) fn text(&self, detail: Detail, replay: &ReplayCommand) -> String {
-        let mut lines = self.lines(detail, replay);
-        if let Detail::Lines(most) = detail {
-            lines.retain(|(need, _)| *need != Need::OnlyFull);
-            while lines.len() > most
-                && let Some((place, _)) = lines.iter().enumerate().max_by_key(|(_, (need, _))| *need)
-                && lines[place].0 != Need::Always
-            {
-                lines.remove(place);
-            }
+        let lines = self.lines(detail, replay);
+        match detail {
+            Detail::Lines(most) => lines.text_within(most),
+            Detail::Full => lines.text(),
         }
-        lines.into_iter().map(|(_, line)| line + "\n").collect()
     }
 
-    fn lines(&self, detail: Detail, replay: &ReplayCommand) -> Vec<(Need, String)> {
+    fn lines(&self, detail: Detail, replay: &ReplayCommand) -> Lines {
         let Description { result, finding, .. } = *self;
-        let mut lines = self.body_lines(detail);
-        lines.0.insert(0, (Need::Always, self.head()));
+        let mut lines = Lines::default();
+        lines.add(Need::Always, &self.head());
+        self.add_body(&mut lines, detail);
         lines.labelled(Need::Always, "fails", self.fails.clone());
         lines.labelled(Need::First, "also", self.also.clone());
         lines.labelled(Need::First, "causes", self.leads_to.clone());
@@ -168,9 +166,8 @@ impl<'a> Description<'a> {
         if let Some(explanation) = self.explanation {
             lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations, &result.wording.terms));
         }
-        // The usual mistakes are those of students with the course's interface.
-        if result.run.profile.has_course_interface {
-            lines.labelled(Need::Second, "hint", self.hint(detail));
+        lines.labelled(Need::Second, "hint", self.hint(detail));
+        if self.can_have_usual_mistakes() {
             lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes, &result.wording));
         }
         lines.labelled(
@@ -180,7 +177,7 @@ impl<'a> Description<'a> {
         );
         lines.labelled(Need::Third, "trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
         lines.labelled(Need::Always, "repeat", (!self.is_secret).then(|| replay.of_run(result)));
-        lines.0
+        lines
     }
 
     fn add_locations(&self, lines: &mut Lines) {
@@ -205,7 +202,7 @@ impl<'a> Description<'a> {
     }
 
     /// Adds the evidence. A short description leaves out what the locations say, and most of a long text.
-    fn add_evidence(&self, lines: &mut Lines, detail: Detail) {
+    pub(super) fn add_evidence(&self, lines: &mut Lines, detail: Detail) {
         let terms = &self.result.wording.terms;
         let is_said = |fact: &&Fact| {
             self.locations.iter().take(2).any(|shown| match fact {
@@ -244,39 +241,30 @@ impl<'a> Description<'a> {
         Some(format!("{} (95 % confidence: at most {})", percent(runs as f64 / played as f64), percent(bound)))
     }
 
-    fn not_demanded_yet(&self) -> Option<String> {
+    pub(super) fn not_demanded_yet(&self) -> Option<String> {
         let rule = rule_named(&self.finding.rule)?;
         let is_early = self.finding.severity() != self.finding.severity_in(&self.result.test);
         is_early.then(|| format!("this is an error from part {} on", rule.properties().first_part.letter()))
     }
 
-    fn hint(&self, detail: Detail) -> Option<String> {
+    /// The usual mistakes are those of students with the course's interface, in code that they have written.
+    fn can_have_usual_mistakes(&self) -> bool {
+        self.result.run.profile.has_course_interface && self.unwritten().is_none()
+    }
+
+    pub(super) fn hint(&self, detail: Detail) -> Option<String> {
         let terms = &self.result.wording.terms;
         let is_error = self.finding.severity_in(&self.result.test).is_error();
         let behind = loss_behind(&self.result.run, self.finding).filter(|_| is_error).unwrap_or(self.finding);
         // A wrong step says more than any guess, and a line more than a guess among several mistakes.
-        let is_needed = self.found.is_none_or(|found| found.duty.is_none())
+        let is_needed = self.can_have_usual_mistakes()
+            && self.found.is_none_or(|found| found.duty.is_none())
             && (self.locations.is_empty()
                 || super::internal::likely(behind, &self.result.test, terms, self.result.run.shown).len() == 1);
         let Mistake { title, id, look, .. } =
             supported(behind, &self.result.test, terms, self.result.run.shown).filter(|_| is_needed)?;
         let is_listed = detail == Detail::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
         (!is_listed).then(|| format!("{} ({id}); look {}", terms.fill(title), terms.fill(look)))
-    }
-}
-
-/// The lines of a description, each with its importance.
-struct Lines(Vec<(Need, String)>);
-
-impl Lines {
-    fn add(&mut self, need: Need, text: &str) {
-        self.0.extend(text.lines().map(|line| (need, line.to_owned())));
-    }
-
-    fn labelled(&mut self, need: Need, label: &str, text: Option<String>) {
-        if let Some(text) = text {
-            self.add(need, &format!("  {}{text}", format!("{label:8}").cyan()));
-        }
     }
 }
 

@@ -1,13 +1,11 @@
 //! What a failed test of a service does with the reference Raft.
 
 use super::ReplayCommand;
+use super::wrap::{terminal_width, wrap};
 use crate::runner::internal::TestSummary;
 
 /// Compares the runs with the student's `own` Raft and with the `reference`. `replay` repeats the latter.
 pub(crate) fn experiment_text(own: &TestSummary, reference: &TestSummary, replay: &ReplayCommand) -> String {
-    let (before, runs_before) = result(own);
-    let (now, runs) = result(reference);
-    let also = if before == now { "also " } else { "" };
     let meaning = if reference.checks_failed() > 0 {
         "look at your service: it has a mistake, or relies on something that only your Raft does"
     } else if reference.cut_short > 0 {
@@ -19,9 +17,16 @@ pub(crate) fn experiment_text(own: &TestSummary, reference: &TestSummary, replay
     };
     let failure = reference.failures.iter().min_by_key(|failure| failure.run.checks_met != Some(false));
     let repeat = failure.map(|failure| format!("\n    repeat  {}", replay.of_run(failure))).unwrap_or_default();
+    format!("  {}\n{}{repeat}", experiment_line(own, reference), wrap(&format!("    {meaning}"), terminal_width(), 4))
+}
+
+/// Returns only the two counts.
+pub(crate) fn experiment_line(own: &TestSummary, reference: &TestSummary) -> String {
+    let (before, runs_before) = result(own);
+    let (now, runs) = result(reference);
+    let also = if before == now { "also " } else { "" };
     format!(
-        "  {} {before} with your Raft ({runs_before} of {}), and {also}{now} with a correct Raft ({runs} of {})\n    \
-         {meaning}{repeat}",
+        "{} {before} with your Raft ({runs_before} of {}),\n  and {also}{now} with a correct Raft ({runs} of {})",
         own.test.path(),
         own.played,
         reference.played

@@ -45,7 +45,7 @@ pub struct Human {
     failed: u64,
     /// The name of the implementation.
     tested: Option<String>,
-    /// Whether results appear as they come, and the verdicts only with [`Human::answers`].
+    /// Whether results appear as they come.
     is_checklist: bool,
 }
 
@@ -176,17 +176,6 @@ impl Human {
         self.traces(traces, summary);
     }
 
-    /// Ends a checklist with the verdicts, and with the command that searches longer among the same `selection` of tests.
-    pub(crate) fn answers(&self, summary: &Summary, selection: &[String]) {
-        let selection: String = selection.iter().map(|argument| format!(" {}", quoted(argument))).collect();
-        let mut lines = vec![String::new()];
-        lines.extend(verdicts(summary).map(|line| line.bold().to_string()));
-        lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
-        lines.extend(rates(summary));
-        lines.push(format!("to search longer: {} test{selection} --until-failure --seed random", program()));
-        self.begin(&lines.join("\n"));
-    }
-
     /// Shows a campaign that was merged from slices.
     pub(crate) fn show_merged(&self, summary: &Summary) {
         self.problems(summary, |_| None);
@@ -199,17 +188,16 @@ impl Human {
             return coloured_verdict(summary, time) + &tested.unwrap_or_default();
         }
         let has_many_problems = summary.problems().len() >= MANY_PROBLEMS;
-        let is_crowded = !self.verbose && summary.tests.len() > FEW_ROWS && (has_many_problems || self.is_checklist);
+        let is_crowded = !self.verbose && summary.tests.len() > FEW_ROWS && has_many_problems;
         let rows = if is_crowded { short_table(summary) } else { full_table(summary) };
         let mut lines = vec![rows, String::new(), coloured_verdict(summary, time)];
-        if self.is_checklist {
-            lines.extend(limits(summary, self.rules));
-        } else {
+        // These count runs, so they would hide that a check has not reached all its tests.
+        if !self.is_checklist || summary.tests.iter().all(|test| test.played > 0) {
             lines.extend(verdicts(summary));
-            lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
-            lines.extend(limits(summary, self.rules));
-            lines.extend(rates(summary));
         }
+        lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
+        lines.extend(limits(summary, self.rules));
+        lines.extend(rates(summary));
         if self.verbose {
             lines.extend(pairs_table(summary.measured.pairs));
         }

@@ -6,11 +6,15 @@
 //! |---|---|
 //! | `human` | a campaign on the terminal |
 //! | `checklist` | the results of `raftlab check`, as they come |
+//! | `answer` | its last screen |
 //! | `watch` | the screen of `raftlab watch` |
 //! | `formats`, `html` | a campaign as JSON lines, JUnit, Markdown, annotations for GitHub, and HTML |
 //! | `grades` | reports about grades |
 //! | `account` | the input of reports |
 //! | `description`, `finding`, `explanation` | the description of a finding, short or full |
+//! | `headline` | a finding in plain words |
+//! | `lines`, `wrap` | fit a text into the rows and the columns of a terminal |
+//! | `prints` | what a solution has printed |
 //! | `problems` | the mistakes of a campaign, in the order in which to fix them |
 //! | `failure` | single runs and broken rules |
 //! | `fixes` | what has changed since the last campaign |
@@ -30,6 +34,7 @@
 //! | `diagram` | a run as an interactive page |
 
 mod account;
+mod answer;
 pub(crate) mod blindness;
 mod checklist;
 mod comparison;
@@ -46,12 +51,15 @@ mod fixes;
 mod formats;
 #[cfg(feature = "grade")]
 mod grades;
+mod headline;
 mod html;
 mod human;
 mod likely;
 mod limits;
+mod lines;
 mod pairs;
 mod plain;
+mod prints;
 mod problems;
 mod replay;
 mod row;
@@ -63,12 +71,14 @@ mod verdict;
 mod view;
 #[cfg(feature = "go")]
 pub(crate) mod watch;
+mod wrap;
 
+pub(crate) use answer::{parts::Outline, problem::Page, screen::Answer};
 pub use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};
-pub(crate) use experiment::experiment_text;
+pub(crate) use experiment::{experiment_line, experiment_text};
 pub(crate) use fields::Fields;
 pub(crate) use fixes::fixes_text;
 pub use formats::json::Json;
@@ -78,11 +88,13 @@ pub use grades::ClassroomContext;
 pub(crate) use grades::{Gradebook, Row, Verdicts, feedback_html};
 pub use human::Human;
 pub(crate) use plain::{link, without_commands};
+pub(crate) use prints::Prints;
 pub use problems::vet_text;
 pub(crate) use problems::{first_text, run_text};
 pub use replay::{ReplayCommand, quoted};
 pub use units::count;
 pub use view::{Filter, UnknownTopic, View, topics_named};
+pub(crate) use wrap::{terminal_width, wrap};
 
 pub use crate::compat::report::*;
 

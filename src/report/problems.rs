@@ -115,6 +115,7 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
 fn reason(problem: &Problem<'_>) -> &'static str {
     let is_rule = properties(&problem.lead().finding.rule).is_some();
     match problem.rank {
+        _ if problem.unwritten.is_some() => "not written yet",
         Rank::CourseFailure => "fails a course test",
         Rank::Safety if is_rule => "can lose data",
         Rank::Safety => "fails a test",

@@ -3,6 +3,7 @@
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use colored::Colorize as _;
 
+use super::wrap::wrap;
 use crate::runner::Location;
 
 /// Longer lines of source are cut.
@@ -10,8 +11,24 @@ const WIDTH: usize = 140;
 
 /// Formats a location in two parts: its position, and its source with what it has done.
 pub(super) fn snippet(location: &Location) -> [String; 2] {
-    let source = if location.is_wrong { underlined(location) } else { plain(location) };
+    let source = if location.is_wrong { underlined(location, WIDTH + location.says.len()) } else { plain(location) };
     [format!("  {} {}\n", "-->".blue().bold(), position(location)), source]
+}
+
+/// Like [`snippet`], within a width. What the line has done goes below it, unless there is room beside it.
+pub(super) fn narrow_snippet(location: &Location, width: usize) -> String {
+    let head = format!("  {} {}\n", "-->".blue().bold(), position(location));
+    let indent = location.line.to_string().len() + "   = ".len();
+    if !location.is_wrong {
+        let code = code_line(location, width.saturating_sub(indent + "    …".chars().count()));
+        return head + &code + &wrap(&remark(location, &visible(location)), width, indent);
+    }
+    let whole = underlined(location, WIDTH + location.says.len());
+    if whole.lines().all(|row| textwrap::core::display_width(row) <= width) {
+        return head + &whole;
+    }
+    let bare = underlined(&Location { says: String::new(), ..location.clone() }, width - "  ".len());
+    head + &bare + &wrap(&remark(location, &location.says), width, indent)
 }
 
 /// Formats a location after the `first` one in one line.
@@ -28,15 +45,28 @@ pub(super) fn position(location: &Location) -> String {
     location.place() + &function.unwrap_or_default() + &at.unwrap_or_default()
 }
 
-fn plain(Location { line, text, says, .. }: &Location) -> String {
-    let margin = " ".repeat(line.to_string().len());
-    let code: String = text.trim().chars().take(WIDTH).collect();
-    let colon = if says.is_empty() { "" } else { ": " };
-    let [number, sign] = [format!("{line} |"), format!("{margin} =")].map(|text| text.blue().bold());
-    format!("  {number}     {code}\n  {sign} this is where it became visible{colon}{says}\n")
+fn plain(location: &Location) -> String {
+    code_line(location, WIDTH) + &remark(location, &visible(location))
 }
 
-fn underlined(Location { line, text, says, around, .. }: &Location) -> String {
+fn code_line(Location { line, text, .. }: &Location, longest: usize) -> String {
+    let code: String = text.trim().chars().take(longest).collect();
+    let cut = if code.len() < text.trim().len() { "…" } else { "" };
+    format!("  {}     {code}{cut}\n", format!("{line} |").blue().bold())
+}
+
+/// Returns a row below the code.
+fn remark(location: &Location, text: &str) -> String {
+    let margin = " ".repeat(location.line.to_string().len());
+    format!("  {} {text}\n", format!("{margin} =").blue().bold())
+}
+
+fn visible(Location { says, .. }: &Location) -> String {
+    let colon = if says.is_empty() { "" } else { ": " };
+    format!("this is where it became visible{colon}{says}")
+}
+
+fn underlined(Location { line, text, says, around, .. }: &Location, width: usize) -> String {
     let lines = match around {
         Some([before, after]) => vec![before, text, after],
         None => vec![text],
@@ -54,6 +84,6 @@ fn underlined(Location { line, text, says, around, .. }: &Location) -> String {
         .annotation(statement);
     let renderer =
         if colored::control::SHOULD_COLORIZE.should_colorize() { Renderer::styled() } else { Renderer::plain() };
-    let drawn = renderer.term_width(WIDTH + says.len()).render(&[Group::with_level(Level::ERROR).element(snippet)]);
+    let drawn = renderer.term_width(width).render(&[Group::with_level(Level::ERROR).element(snippet)]);
     drawn.lines().skip(1).take(lines.len() + 1).flat_map(|line| ["  ", line.trim_end(), "\n"]).collect()
 }

@@ -5,8 +5,10 @@ use std::io::{self, IsTerminal as _, Write as _};
 use colored::Colorize as _;
 use serde::{Deserialize, Serialize};
 
+use super::headline::title;
 use super::plain::plain;
 use super::units::{count, percent};
+use super::wrap::wrap;
 use crate::runner::failure_rate_upper_95;
 
 /// What is known since the last save.
@@ -60,9 +62,9 @@ impl Activity {
         match self {
             Activity::Building => "building".to_owned(),
             Activity::Broken => "waiting for the next save".red().to_string(),
-            Activity::Repeating(Symptom { test, rule }) => format!("repeating {rule} in {test}"),
+            Activity::Repeating(Symptom { test, rule }) => format!("repeating {test}: {}", title(rule)),
             Activity::Confirming { symptom: Symptom { test, rule }, passed, needed } => {
-                format!("{rule} in {test} may be fixed: {passed} of {needed} fresh runs have passed")
+                format!("may be fixed: {}; {passed} of {needed} fresh runs of {test} have passed", title(rule))
             }
             Activity::Searching { passed, fewest } => {
                 let bound = failure_rate_upper_95(0, *fewest).map_or_else(
@@ -105,7 +107,7 @@ impl Screen {
     pub(crate) fn show(&mut self, status: &Status, notes: &[String]) {
         let mut lines: Vec<String> = vec![];
         lines.extend(status.fixed.iter().map(|(Symptom { test, rule }, runs)| {
-            format!("{} {rule} in {test}: {} passed", "FIXED".green().bold(), count(*runs, "fresh run"))
+            format!("{} {}: {} of {test} passed", "FIXED".green().bold(), title(rule), count(*runs, "fresh run"))
         }));
         lines.extend(status.cause.iter().flat_map(|cause| cause.lines()).map(str::to_owned));
         lines.extend(notes.iter().map(|note| plain(note)));
@@ -118,8 +120,9 @@ impl Screen {
     fn page(&self, lines: &[String], status: &Status) -> String {
         let size = terminal_size::terminal_size_of(io::stderr());
         let (width, height) = size.map_or((80, 24), |(width, height)| (usize::from(width.0), usize::from(height.0)));
-        let head =
-            [format!("{}  {}", self.title.bold(), "Ctrl-C ends".dimmed()), status.activity.line(), String::new()];
+        let mut head = vec![format!("{}  {}", self.title.bold(), "Ctrl-C ends".dimmed())];
+        head.extend(wrap(&status.activity.line(), width, 0).lines().map(str::to_owned));
+        head.push(String::new());
         let mut rows = 0;
         let fitting = head.iter().chain(lines).take_while(|line| {
             rows += textwrap::core::display_width(line).div_ceil(width.max(1)).max(1);

@@ -24,6 +24,8 @@ fn in_repository(folder: &Path) -> PathBuf {
 pub struct Listing {
     /// The folder to which the names are relative, from the top of its repository.
     folder: PathBuf,
+    /// The same folder, as this process finds it.
+    root: PathBuf,
     files: BTreeMap<String, Arc<File>>,
 }
 
@@ -39,6 +41,7 @@ impl Listing {
     pub fn of_go(folder: &Path, files: impl Iterator<Item = (String, String, String)>) -> Listing {
         Listing {
             folder: in_repository(folder),
+            root: folder.to_owned(),
             files: files.map(|(name, text, code)| (name, Arc::new(File { text, code }))).collect(),
         }
     }
@@ -49,14 +52,18 @@ impl Listing {
             let code = text.lines().flat_map(|line| [line.split("//").next().unwrap_or(line), "\n"]).collect();
             (path.to_string_lossy().replace('\\', "/"), Arc::new(File { text, code }))
         };
-        Listing { folder: in_repository(folder), files: sources.into_iter().map(file).collect() }
+        Listing {
+            folder: in_repository(folder),
+            root: folder.to_owned(),
+            files: sources.into_iter().map(file).collect(),
+        }
     }
 
     /// Returns the files of both listings, which have the same folder.
     #[must_use]
     pub fn and(mut self, other: &Listing) -> Listing {
         self.files.extend(other.files.clone());
-        Listing { folder: other.folder.clone(), ..self }
+        Listing { folder: other.folder.clone(), root: other.root.clone(), ..self }
     }
 
     /// Returns the names of all files.
@@ -72,6 +79,21 @@ impl Listing {
     /// Returns the path of a file from the top of its Git repository, as GitHub needs it. Without one, returns its name.
     pub fn path_in_repository(&self, name: &str) -> String {
         self.folder.join(name).to_string_lossy().replace('\\', "/")
+    }
+
+    /// Returns the way from the current folder to the one to which the names are relative.
+    pub(crate) fn folder_from_here(&self) -> PathBuf {
+        let (Ok(root), Ok(here)) = (dunce::canonicalize(&self.root), dunce::canonicalize(".")) else {
+            return self.root.clone();
+        };
+        let mut way = PathBuf::new();
+        for shared in here.ancestors().filter(|folder| folder.parent().is_some()) {
+            match root.strip_prefix(shared) {
+                Ok(below) => return way.join(below),
+                Err(_) => way.push(".."),
+            }
+        }
+        root
     }
 
     /// Returns the line at a place such as `raft/raft.go:88` or `src/log.rs:3:9`, or none if that is no line of the

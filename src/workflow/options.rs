@@ -156,7 +156,7 @@ pub(crate) struct GateArgs {
 
     /// Save this campaign as a baseline, and create its folder. The file is compressed if its name ends in .zst.
     #[arg(long, value_name = "FILE")]
-    pub(super) save_baseline: Option<PathBuf>,
+    pub(crate) save_baseline: Option<PathBuf>,
 
     /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
     #[arg(long, value_name = "FILE", requires = "baseline")]

@@ -1,17 +1,22 @@
 //! Writes to stdout for programs, and to stderr for people.
 
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 
 use colored::Colorize as _;
 
 use super::error::{Exit, Failed};
-use crate::report::without_commands;
+use crate::report::{terminal_width, without_commands, wrap};
 use crate::runner::write_whole;
 
 /// Prints a message.
 pub(crate) fn say(text: &str) {
     // If stderr is closed, the message is lost.
     let _ = writeln!(io::stderr(), "{}", without_commands(text));
+}
+
+/// Prints sentences. A terminal gets them wrapped between words, and a log keeps them in one line for searching.
+pub(crate) fn note(text: &str) {
+    if io::stderr().is_terminal() { say(&wrap(text, terminal_width(), 2)) } else { say(text) }
 }
 
 /// Prints an error.
@@ -21,7 +26,7 @@ pub(crate) fn error(message: &str) {
 
 /// Prints a warning.
 pub(crate) fn warning(message: &str) {
-    say(&format!("{} {message}", "warning:".yellow().bold()));
+    note(&format!("{} {message}", "warning:".yellow().bold()));
 }
 
 /// Writes to stdout.

@@ -24,9 +24,9 @@ fn search_begins_with_the_last_failure_and_explains_at_once() {
 fn lab_is_compiled_when_its_first_test_is_due() {
     let solution =
         Solution::new().with_services().with("kvraft/server.go", "package kvraft", "package kvraft\nimport \"os\"");
-    let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-j", "1"]);
-    ended.says(2, &["passed  TestInitialElection3A", "incomplete", "does not compile", "kvraft/server.go:"]);
-    ended.says(2, &["course tests: 1/1 passed"]);
+    let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-n", "2"]);
+    ended.says(2, &["passed  TestInitialElection3A", "does not compile", "kvraft/server.go:"]);
+    ended.says(2, &["1 of 1 test passes", "not run, because the code does not compile"]);
     assert!(!ended.stderr.contains("course tests passed in one pass"), "{}", ended.stderr);
 
     let solution = solution.with("raft/replication.go", WINS, FORGETS_VOTE);
@@ -126,7 +126,7 @@ mod terminal {
         save(&correct.replace(WINS, &format!("{FORGETS_VOTE}; for range 9000 {{\n}}")));
         terminal.shows(&["--> raft/replication.go:", "a fix must pass"]);
         std::fs::write(&file, &correct).expect("it can be written");
-        terminal.shows(&["FIXED vote uniqueness in 3A/many-elections", "runs passed"]);
+        terminal.shows(&["FIXED a second vote in one term", "runs passed"]);
         terminal.script.stdin.as_mut().expect("it is a pipe").write_all(b"\x03").expect("it reads");
         assert_eq!(terminal.script.wait().expect("it ends").code(), Some(130));
         assert_eq!(std::fs::read_dir(temporary).expect("it is there").count(), 0, "files are left");

@@ -14,15 +14,15 @@ fn course_comes_first_and_the_answers_last() {
     let ended = Bench::new().run(&[&["check", "-j", "1", "--message-format", "json"], &tests[..]].concat());
     ended.says(
         0,
-        &["passed  TestBasicAgree2B (2B/basic-agree)\npassed  TestReElection2A", "2 of 2 course tests passed"],
+        &["passed  TestReElection2A (2A/re-election)\npassed  TestBasicAgree2B", "2 of 2 course tests passed"],
     );
     let runs = runs(&ended);
-    assert_eq!(runs[..2], ["basic-agree 1", "re-election 1"]);
+    assert_eq!(runs[..2], ["re-election 1", "basic-agree 1"]);
     assert_eq!(runs.len(), 300);
     let end = format!(
-        "course tests: 200/200 passed · other tests: 100/100 passed · rules: no findings\n\
-         failure rate (95 % confidence): each test at most 3.0 %\n\
-         to search longer: {} test {} --until-failure --seed random\n",
+        "2X  Beyond the course  1 of 1 test passes\n\n\
+         No errors. Each test has had at least 100 runs, so a rare failure may remain.\n\n\
+         To search longer: {} test {} --until-failure --seed random\n",
         env!("CARGO_BIN_EXE_raftlab"),
         tests.join(" ")
     );
@@ -35,7 +35,7 @@ fn expensive_test_gets_fewer_runs_which_workers_do_not_change() {
     let check = |jobs: &str| {
         let tests = ["2B/basic-agree", "3B/kv-snapshot-recover-many"];
         let ended =
-            bench.run(&[&["check", "-j", jobs, "--out", jobs, "--message-format", "json"], &tests[..]].concat());
+            bench.run(&[&["check", "-v", "-j", jobs, "--out", jobs, "--message-format", "json"], &tests[..]].concat());
         ended.says(0, &["and half of them at most 3.0 %"]);
         let mut runs = runs(&ended);
         runs.sort();
@@ -54,5 +54,23 @@ fn expensive_test_gets_fewer_runs_which_workers_do_not_change() {
 fn failure_is_shown_under_the_name_of_the_course() {
     let ended =
         Bench::impostor("wrong-command").run(&["check", "2B/basic-agree", "2X/swarm-3", "--fail-fast", "-j", "1"]);
-    ended.says(1, &["FAILED  TestBasicAgree2B (2B/basic-agree): ", "failing: TestBasicAgree2B (1 of 1)", "incomplete"]);
+    ended.says(
+        1,
+        &["FAILED  TestBasicAgree2B (2B/basic-agree)\n", "TestBasicAgree2B fails 1 of 1 run", "course  not run\n"],
+    );
+}
+
+#[test]
+fn certain_failure_gets_three_runs_and_later_parts_none() {
+    let bench = Bench::impostor("wrong-command");
+    bench.run(&["replay"]).says(2, &["has no results yet"]);
+    let ended = bench.run(&["check", "-count=5", "-json", "--stuck-after", "1m"]);
+    ended.says(1, &["3 of 3 tests pass", "TestBasicAgree2B fails 3 of 3 runs", "not run, because 2B must work first"]);
+    assert!(ended.json_of("run").iter().all(|run| run["part"] == "2A" || run["part"] == "2B"));
+
+    bench.run(&["replay"]).says(1, &["problem 1 of", "\nerror: "]);
+    bench.run(&["view", "1", "--out", "run.html"]).says(0, &["problem 1 of"]);
+    bench.run(&["shrink", "--time-budget", "1s"]).says(0, &["written to"]);
+    bench.run(&["replay", "99"]).says(2, &["there is no problem 99"]);
+    bench.run(&["check", "--until-failure"]).says(2, &["use `raftlab test`"]);
 }

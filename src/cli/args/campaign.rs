@@ -88,7 +88,7 @@ pub(in crate::cli) struct TestArgs {
     /// Write a cover profile of a Go solution for `go tool cover`, and name the code that no run has reached. The default file
     /// is cover.out. The runs stay the same.
     #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true, default_missing_value = "cover.out")]
-    #[arg(conflicts_with = "resume", help_heading = "Traces and results")]
+    #[arg(conflicts_with = "resume", overrides_with = "coverage", help_heading = "Traces and results")]
     pub(in crate::cli) coverage: Option<PathBuf>,
 
     /// Which runs write a trace.
@@ -142,46 +142,19 @@ impl TestArgs {
     }
 }
 
-#[derive(clap::Args)]
-pub(in crate::cli) struct CheckArgs {
-    /// Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started.
-    #[arg(value_name = "PART|TEST|FILE")]
-    pub(in crate::cli) names: Vec<String>,
-
-    /// Run only tests whose name matches this regular expression.
-    #[arg(short = 'k', long = "filter", value_name = "REGEX")]
-    pub(in crate::cli) filter: Option<String>,
-
-    /// The seed of the campaign: a number, or `random`. The default is 0x5eed.
-    #[arg(long, value_name = "SEED", value_parser = parse_seed)]
-    pub(in crate::cli) seed: Option<SeedChoice>,
-
-    /// Number of threads. The default is one per core.
-    #[arg(short, long, value_name = "N", value_parser = parse_jobs)]
-    pub(in crate::cli) jobs: Option<u16>,
-
-    /// Stop after the first failure.
-    #[arg(long)]
-    pub(in crate::cli) fail_fast: bool,
-
-    /// Write results to this folder instead of a new one in raftlab-runs.
-    #[arg(long, value_name = "DIR")]
-    pub(in crate::cli) out: Option<PathBuf>,
-
-    #[command(flatten, next_help_heading = "Solution and labs")]
-    pub(in crate::cli) subject: SubjectArgs,
-
-    #[command(flatten, next_help_heading = "Solution and labs")]
-    pub(in crate::cli) lab: LabArgs,
-
-    #[command(flatten, next_help_heading = "Rules")]
-    pub(in crate::cli) rules: RulesArgs,
-
-    #[command(flatten, next_help_heading = "Reports")]
-    pub(in crate::cli) reports: Reports,
-
-    #[command(flatten)]
-    pub(in crate::cli) output: OutputArgs,
+/// Adapts the help of an option of `raftlab test` to `raftlab check`, which refuses those that it hides.
+pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
+    match option.get_id().as_str() {
+        "names" => option.help(
+            "Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started",
+        ),
+        "iterations" => option.help("Run each test at most N times. The default is 100"),
+        "time_budget" => option.help("Start no new runs after this time, for example 10m"),
+        "failed" | "until_failure" | "resume" | "partition" | "baseline" | "allow_known" | "save_baseline" | "gate" => {
+            option.hide(true)
+        }
+        _ => option,
+    }
 }
 
 #[derive(clap::Args)]
@@ -228,6 +201,11 @@ pub(in crate::cli) struct OutputArgs {
     /// Show every run, and all details of each cause.
     #[arg(short, long, help_heading = "Output")]
     pub(in crate::cli) verbose: bool,
+
+    /// Show the last N lines that your code has printed before the first problem. The default is 50.
+    #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "50")]
+    #[arg(value_parser = parse_positive::<usize>, help_heading = "Output")]
+    pub(in crate::cli) prints: Option<usize>,
 
     /// Show no progress bar, and no lines about the progress without a terminal.
     #[arg(long, help_heading = "Output")]

@@ -47,9 +47,10 @@ pub(super) enum Command {
     New(NewArgs),
     /// Find out in minutes whether a solution passes, and what is wrong with it.
     ///
-    /// Runs each of the course's tests once, the cheapest first. Then it spends a fixed amount of work on more seeds and on
+    /// Runs each of the course's tests once, part by part. Then it spends a fixed amount of work on more seeds and on
     /// raftlab's own tests. The same solution always gets the same runs.
-    Check(Box<CheckArgs>),
+    #[command(mut_args = campaign::for_check)]
+    Check(Box<TestArgs>),
     /// Run tests many times.
     Test(Box<TestArgs>),
     /// Test a Go solution whenever a file is saved, and show the first failure.

@@ -36,6 +36,10 @@ pub(in crate::cli) struct RunArgs {
 }
 
 impl RunArgs {
+    pub(in crate::cli) fn names_run(&self) -> bool {
+        self.seed.is_some() || self.iteration.is_some()
+    }
+
     /// Returns the options that play the same run.
     pub(in crate::cli) fn options(&self) -> Vec<String> {
         [self.subject.options(), self.lab.options(), self.rules.options()].concat()
@@ -43,11 +47,11 @@ impl RunArgs {
 }
 
 #[derive(clap::Args)]
-#[command(group(clap::ArgGroup::new("which").args(["seed", "iteration"]).required(true)))]
 pub(in crate::cli) struct ReplayArgs {
-    /// The test, or a file with one test (mine.toml).
-    #[arg(value_name = "TEST")]
-    pub(in crate::cli) test: String,
+    /// The number of a problem in your last results; the default is 1. Or, with --seed or --iteration, a test or a file
+    /// with one test (mine.toml).
+    #[arg(value_name = "NUMBER|TEST")]
+    pub(in crate::cli) test: Option<String>,
 
     #[command(flatten)]
     pub(in crate::cli) run: RunArgs,
@@ -73,17 +77,22 @@ pub(in crate::cli) struct ReplayArgs {
     #[arg(long, value_name = "FIELD", conflicts_with_all = ["states", "client"])]
     pub(in crate::cli) field: Vec<String>,
 
+    /// Instead of the trace, show the last N lines that your code has printed before the problem. The default is 50.
+    #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "50")]
+    #[arg(value_parser = parse_positive::<usize>, conflicts_with_all = ["until", "states", "field", "columns"])]
+    pub(in crate::cli) prints: Option<usize>,
+
     // This is the last field, because clap puts all later options below its heading.
     #[command(flatten)]
     pub(in crate::cli) view: ViewArgs,
 }
 
 #[derive(clap::Args)]
-#[command(group(clap::ArgGroup::new("which").args(["seed", "iteration"]).required(true)))]
 pub(in crate::cli) struct ShrinkArgs {
-    /// The test, or a file with one test (mine.toml).
-    #[arg(value_name = "TEST")]
-    pub(in crate::cli) test: String,
+    /// The number of a problem in your last results; the default is 1. Or, with --seed or --iteration, a test or a file
+    /// with one test (mine.toml).
+    #[arg(value_name = "NUMBER|TEST")]
+    pub(in crate::cli) test: Option<String>,
 
     #[command(flatten)]
     pub(in crate::cli) run: RunArgs,
@@ -103,9 +112,10 @@ pub(in crate::cli) struct ShrinkArgs {
 
 #[derive(clap::Args)]
 pub(in crate::cli) struct DiagramArgs {
-    /// A test with --seed or --iteration, or the file of a stored trace. The file can be compressed.
-    #[arg(value_name = "TEST|FILE")]
-    pub(in crate::cli) source: String,
+    /// The number of a problem in your last results; the default is 1. Or a test with --seed or --iteration, or the file
+    /// of a stored trace, which can be compressed.
+    #[arg(value_name = "NUMBER|TEST|FILE")]
+    pub(in crate::cli) source: Option<String>,
 
     #[command(flatten)]
     pub(in crate::cli) run: RunArgs,

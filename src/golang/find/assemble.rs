@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::edition::year_of;
 use super::labs::is_skeleton;
-use super::solution::code;
+use super::solution::imports_network;
 use super::source::{Source, is_test};
 use crate::cluster::LabKind;
 use crate::lab;
@@ -53,8 +53,8 @@ pub(crate) fn raft_in(files: &Files) -> Option<Raft> {
     let raft = |package: &str| {
         let own = files.iter().filter(|(path, _)| is_go(path) && path.parent() == Some(Path::new(package)));
         let sources: Vec<(PathBuf, Source)> = own.map(|(path, bytes)| (path.clone(), source(bytes))).collect();
-        let is_started = !is_skeleton(LabKind::Raft, &code(&sources)?);
-        Some(Raft { services: year_of(&sources, None).services(), is_started })
+        let is_started = !is_skeleton(LabKind::Raft, &sources);
+        imports_network(&sources).then(|| Raft { services: year_of(&sources, None).services(), is_started })
     };
     ["raft", "raft1"].into_iter().filter_map(raft).max_by_key(|raft| raft.is_started)
 }

@@ -1,8 +1,8 @@
 //! Where the packages of each lab are, and whether the student has started them.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use super::source::{is_test, sources};
+use super::source::{Source, is_test, sources};
 use crate::cluster::LabKind;
 use crate::lab::Year;
 
@@ -26,14 +26,16 @@ pub(super) const fn folders(lab: LabKind) -> &'static [&'static str] {
 }
 
 /// Returns whether the code with which students begin a lab is still as empty as in the course's skeleton.
-pub(super) fn is_skeleton(lab: LabKind, code: &str) -> bool {
-    let code: String = code.split_whitespace().collect();
+pub(super) fn is_skeleton(lab: LabKind, files: &[(PathBuf, Source)]) -> bool {
+    let code: String = files.iter().flat_map(|(_, source)| source.code.split_whitespace()).collect();
     let empty = match lab {
         LabKind::Raft => {
             // The skeleton only calls this handler. In 2016, it takes its arguments as a value.
             let handlers =
                 ["*", ""].map(|star| format!(")RequestVote(args{star}RequestVoteArgs,reply*RequestVoteReply){{}}"));
-            return handlers.iter().any(|handler| code.contains(handler)) && code.matches(".Call(\"").count() <= 1;
+            // The tester's files have calls of their own, but none of these goes to Raft.
+            let calls: usize = files.iter().map(|(_, source)| source.text.matches("\"Raft.").count()).sum();
+            return handlers.iter().any(|handler| code.contains(handler)) && calls <= 1;
         }
         LabKind::KeyValue | LabKind::Sharded | LabKind::Single2024 => ")Get(args*GetArgs,reply*GetReply){}",
         LabKind::Controller => ")Join(args*JoinArgs,reply*JoinReply){}",
@@ -54,9 +56,8 @@ pub(super) fn labs_in(root: &Path, year: Year) -> Vec<(LabKind, bool)> {
         let folder = folders(lab)[usize::from(lab == LabKind::MovingShards)];
         let mut files = sources(&root.join(folder));
         files.retain(|(file, _)| !is_test(file));
-        let code: String = files.iter().map(|(_, source)| source.code.as_str()).collect();
-        if !code.is_empty() {
-            labs.push((lab, !is_skeleton(lab, &code)));
+        if !files.is_empty() {
+            labs.push((lab, !is_skeleton(lab, &files)));
         }
     }
     labs

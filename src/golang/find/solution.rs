@@ -91,14 +91,16 @@ impl Solution {
             return None;
         }
         let files = sources(folder);
-        let code = code(&files)?;
+        if !imports_network(&files) {
+            return None;
+        }
         if !is_usual && !files.iter().any(|(_, source)| source.names().any(|name| ["Make", "NewPeer"].contains(&name)))
         {
             return None;
         }
         let year = year_of(&files, Some(&root));
         let interface = Interface::of(&files);
-        let is_started = !is_skeleton(LabKind::Raft, &code);
+        let is_started = !is_skeleton(LabKind::Raft, &files);
         // The services do not import a copy of the package.
         let services = if is_usual && interface.has_persister && !year.has_tester_package() {
             Service::all_in(&root)
@@ -235,8 +237,9 @@ impl Service {
     /// Returns the services in the folder `root`, one of each kind.
     fn all_in(root: &Path) -> Vec<Service> {
         let found = SERVICES.into_iter().filter_map(|(kind, folder)| {
-            let code = code(&sources(&root.join(folder)))?;
-            Some(Service { kind, folder, is_started: !is_skeleton(LabKind::of_service(Some(kind)), &code) })
+            let files = sources(&root.join(folder));
+            let is_started = !is_skeleton(LabKind::of_service(Some(kind)), &files);
+            imports_network(&files).then_some(Service { kind, folder, is_started })
         });
         let mut services: Vec<Service> = found.collect();
         services.dedup_by_key(|service| service.kind);
@@ -244,11 +247,9 @@ impl Service {
     }
 }
 
-/// Returns all code of a package, or none if it does not belong to the course's labs, which import `labrpc`.
-pub(super) fn code(files: &[(PathBuf, Source)]) -> Option<String> {
-    let sources = || files.iter().map(|(_, source)| source);
+/// Returns whether a package belongs to the course's labs, which import `labrpc`.
+pub(super) fn imports_network(files: &[(PathBuf, Source)]) -> bool {
     let network = format!("/{}", Interface::of(files).network);
     let is_network = |path: &str| path.ends_with("labrpc") || path.ends_with(&network) && path != "net/rpc";
-    let is_lab = sources().flat_map(|source| &source.imports).any(|import| is_network(import));
-    is_lab.then(|| sources().map(|source| source.code.as_str()).collect())
+    files.iter().flat_map(|(_, source)| &source.imports).any(|import| is_network(import))
 }

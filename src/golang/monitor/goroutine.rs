@@ -79,6 +79,7 @@ impl Monitor {
 
     /// Notes that the running goroutine is the handler of a request.
     pub(in crate::golang) fn handles(&mut self, memory: &[u8], request: u32) {
+        self.last_message = self.now;
         let running = self.runtime.goroutine(memory);
         if let Some(goroutine) = self.goroutines.get_mut(&running) {
             goroutine.request = Some(request);

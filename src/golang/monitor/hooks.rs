@@ -77,7 +77,7 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
     tells(linker, "lock", Monitor::lock)?;
     tells(linker, "unlock", Monitor::unlock)?;
     tells(linker, "wait", Monitor::wait)?;
-    tells(linker, "busy", Monitor::busy)?;
+    asks(linker, "busy", 0, |guest, stack| guest.monitor().busy(stack).as_nanos() as u64)?;
     tells(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
     tells(linker, "mark", |monitor, stack| {
@@ -104,6 +104,7 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         if Operation::of(stack.argument(0)) == Operation::Go {
             let child = guest.monitor().last_id;
             guest.monitor().record_in_journal(|journal, symbols| journal.spawned(stack, child, symbols));
+            guest.monitor().look_for_storm(stack);
         }
         let time = match Operation::of(stack.argument(0)) {
             Operation::Woken => guest.wake_up_time(stack.goroutine),

@@ -70,6 +70,8 @@ pub(super) struct Monitor {
     runtime: stack::Runtime,
     /// When the current step began.
     pub(super) now: Instant,
+    /// When a request was last sent or handled.
+    last_message: Instant,
     killed: Option<Instant>,
     goroutines: FxHashMap<Id, Goroutine>,
     last_id: Id,
@@ -86,6 +88,9 @@ pub(super) struct Monitor {
     /// The addresses that have received a reply.
     replies: FxHashSet<u32>,
     next_census: Instant,
+    next_storm_check: Id,
+    /// Set when goroutines are started much faster than they end.
+    pub(super) storm: Option<Box<Found>>,
     reported: FxHashSet<(&'static str, LineId, LineId)>,
     found: Vec<Found>,
 }
@@ -136,6 +141,7 @@ impl Monitor {
 
     /// Notes that a call has left the instance.
     pub(super) fn has_sent(&mut self, call: u32, client: Option<ClientId>) {
+        self.last_message = self.now;
         if let Some(journal) = &mut self.journal {
             journal.waits.sent(call, client, self.now);
         }

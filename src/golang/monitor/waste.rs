@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::Monitor;
-use super::goroutine::Operation;
+use super::goroutine::{Goroutine, Operation};
 use super::stack::Stack;
-use super::symbols::LineId;
+use super::symbols::{LineId, Owner};
+use super::{Found, Monitor};
 use crate::base::Instant;
 use crate::fact::internal::Fact;
 use crate::oracle::goroutines::{BUSY_WAITING, GOROUTINE_LEAK, LOOP_AFTER_KILL};
@@ -14,23 +14,64 @@ use crate::oracle::goroutines::{BUSY_WAITING, GOROUTINE_LEAK, LOOP_AFTER_KILL};
 /// Number of interruptions in a row that mean busy waiting. They take about 100 ms, which no real work needs.
 const INTERRUPTIONS: u32 = 100;
 
+/// The longest pause of such a loop. The lab's handout suggests this sleep for it.
+const LONGEST_PAUSE: Duration = Duration::from_millis(10);
+
 /// Goroutines leak if this many of one line are older than any call can be, and if they began in three different seconds.
 const LEAKED: usize = 50;
 const AGE: Duration = Duration::from_secs(10);
+
+/// So many living goroutines from the last second are a storm. They are counted after every so many starts.
+const STORM: usize = 8_000;
+const STORM_INTERVAL: u32 = 1_024;
 
 /// Number of waits at one line after `Kill` that mean a loop.
 const ROUNDS: u32 = 3;
 
 impl Monitor {
-    /// Notes that the runtime interrupts a goroutine, because it does not wait.
-    pub(super) fn busy(&mut self, stack: Stack<'_>) {
-        let Some(goroutine) = self.goroutines.get_mut(&stack.goroutine) else { return };
-        (goroutine.is_interrupted, goroutine.interruptions) = (true, goroutine.interruptions + 1);
+    /// Notes that the runtime interrupts a goroutine, because it does not wait. Returns the least time for which it pauses.
+    ///
+    /// Busy waiting would take most of a run's processor time. So such a loop pauses longer while its server is idle.
+    pub(super) fn busy(&mut self, stack: Stack<'_>) -> Duration {
+        let Some(goroutine) = self.goroutines.get_mut(&stack.goroutine) else { return Duration::ZERO };
+        goroutine.is_interrupted = true;
+        goroutine.interruptions += 1;
+        if goroutine.interruptions > INTERRUPTIONS {
+            return (self.now.since(self.last_message) / 2).min(LONGEST_PAUSE);
+        }
         if goroutine.interruptions == INTERRUPTIONS
             && let Some(line) = stack.line(&self.symbols)
         {
             self.report(BUSY_WAITING, line, |place, function| Fact::BusyWaiting { function, place });
         }
+        Duration::ZERO
+    }
+
+    /// Looks for a loop that starts goroutines without a pause. `stack` is that of a `go` statement that has just run.
+    pub(super) fn look_for_storm(&mut self, stack: Stack<'_>) {
+        if self.goroutines.len() < STORM || self.last_id < self.next_storm_check {
+            return;
+        }
+        let Some(origin) = self.goroutines.get(&self.last_id).map(|new| new.origin).filter(|line| *line != 0) else {
+            return;
+        };
+        self.next_storm_check = self.last_id + STORM_INTERVAL;
+        let is_young =
+            |goroutine: &&Goroutine| goroutine.origin != 0 && self.now < goroutine.born + Duration::from_secs(1);
+        let count = self.goroutines.values().filter(is_young).count();
+        if count < STORM {
+            return;
+        }
+        // Go wraps a goroutine's function in one that has the line of its `go` statement.
+        let wrapper = self.goroutines.get(&stack.goroutine).map(|parent| parent.origin);
+        let outermost = stack
+            .frames(&self.symbols)
+            .filter(|(owner, line)| *owner == Owner::Student && Some(*line) != wrapper)
+            .last();
+        let (place, _) = self.symbols.describe(outermost.map_or(origin, |(_, line)| line));
+        let (started, _) = self.symbols.describe(origin);
+        let evidence = vec![Fact::GoroutineStorm { count, place: place.clone(), started }, Fact::StormEndedRun {}];
+        self.storm = Some(Box::new(Found { rule: "limit tasks", place, evidence }));
     }
 
     /// Looks for leaked goroutines once per second.

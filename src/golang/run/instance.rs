@@ -262,6 +262,10 @@ impl Instance {
             if let Poll::Ready(end) = polled {
                 self.end(end);
             }
+            // One step can fill the memory with goroutines, so the run cannot wait for its end.
+            if self.reporter.report_storm() {
+                std::panic::panic_any(OutOfMemory);
+            }
             let mut mailbox = self.guest.open();
             let instructions = std::mem::take(&mut mailbox.clock.instructions);
             self.environment.count_instructions(instructions);

@@ -55,6 +55,14 @@ impl Reporter {
         (0..ended).for_each(|_| self.run.show(server, |server| Event::StallEnded { server }));
     }
 
+    /// Returns whether the run must end, because goroutines pile up.
+    pub(super) fn report_storm(&self) -> bool {
+        let storm = self.guest.open().monitor.storm.take().filter(|_| self.run.ends_storms.get());
+        let Some(storm) = storm else { return false };
+        self.run.storm.replace(Some(self.observation(*storm)));
+        true
+    }
+
     pub(super) fn executed(&self, act: &Act) {
         self.server.iter().for_each(|server| self.run.show(*server, |server| Event::Executed { server, act }));
     }

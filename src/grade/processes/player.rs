@@ -75,7 +75,7 @@ impl Supervised {
 
     /// Plays runs on request until the grader closes the connection.
     pub(crate) fn serve_with(mut self, implementation: Implementation) -> ExitCode {
-        match self.play_all(RunConfig::new(implementation, RULES)) {
+        match self.play_all(RunConfig::new(implementation, RULES).allowing_storms()) {
             Ok(()) => ExitCode::SUCCESS,
             // The grader is gone.
             Err(_) => ExitCode::FAILURE,

@@ -12,9 +12,11 @@ use super::reading::Reading;
 use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
 use crate::base::Seed;
+use crate::fact::Terms;
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
 use crate::runner::results::location::{Found, Location, MOST};
+use crate::runner::results::piece::Piece;
 use crate::runner::run::config::RunConfig;
 use crate::runner::run::data::Datum;
 use crate::runner::run::determinism::Pulse;
@@ -77,11 +79,16 @@ impl LineFinder<'_> {
             let mut found = match (wanted.iter().position(|other| other == finding), &replayed) {
                 (None, _) => without_replay(finding),
                 (Some(place), Ok(Replayed { histories, service })) => {
-                    self.read(finding, test, &histories[place], service.as_ref())
+                    let found = self.read(finding, test, &histories[place], service.as_ref());
+                    match self.missing_piece(finding, test, run, &histories[place]) {
+                        Some(piece) => self.unwritten(piece, found),
+                        None => found,
+                    }
                 }
                 (Some(_), Err(search)) => Found { search: *search, ..without_replay(finding) },
             };
-            if let Some(loss) = loss_behind(run, finding).filter(|_| finding.severity_in(&test.info).is_error()) {
+            let is_mistake = found.unwritten.is_none() && finding.severity_in(&test.info).is_error();
+            if let Some(loss) = loss_behind(run, finding).filter(|_| is_mistake) {
                 found.locations.splice(..0, without_replay(loss).locations);
             }
             found.locations.truncate(MOST);
@@ -119,6 +126,32 @@ impl LineFinder<'_> {
             is_certain: first.is_some_and(|(_, is_certain)| is_certain),
             ..Found::default()
         }
+    }
+
+    /// Returns what the student has not written yet, if that explains an error.
+    fn missing_piece(&self, finding: &Finding, test: &Test, run: &Run, history: &History) -> Option<Piece> {
+        // The skeleton in Rust marks what is missing with `todo!`.
+        let has_skeleton = self.config.factory.terms() != Terms::Rust && run.profile.has_course_interface;
+        let is_error = finding.severity_in(&test.info).is_error();
+        (has_skeleton && is_error).then(|| history.activity.missing_piece(finding, run, test.lab(), self.listing))?
+    }
+
+    /// Replaces what the steps have shown. They would blame correct code for the absence of other code.
+    fn unwritten(&self, piece: Piece, found: Found) -> Found {
+        let locations = match piece.function() {
+            Some(function) => {
+                let place = self.listing.declaration("raft", function);
+                let mut line = place.and_then(|place| Location::of(self.listing, &place, None, "begin here"));
+                line.iter_mut().for_each(|line| line.underline(self.listing));
+                line.into_iter().collect()
+            }
+            // A wrong step can keep finished code from running.
+            None if found.is_certain && matches!(piece, Piece::Elections | Piece::Heartbeats) => return found,
+            // These lines would be those of the election that has replaced the leader.
+            None if piece == Piece::Heartbeats => vec![],
+            None => found.locations.into_iter().map(|line| Location { is_wrong: false, ..line }).collect(),
+        };
+        Found { locations, unwritten: Some(piece), ..Found::default() }
     }
 }
 

@@ -8,6 +8,7 @@
 //! | `record/` | Turns that play into steps |
 //! | `compare/` | Compares each step with what Raft allows |
 //! | `chain/` | Finds the missing link when nothing happens |
+//! | `unwritten` | Recognises that a piece of the lab is not written yet |
 //! | `wrong_step`, `words` | Describe what both have found |
 //! | `cause`, `panic` | Follow the data of a finding back to the first wrong step |
 //! | `cues`, `path`, `reading` | Turn steps into lines |
@@ -31,6 +32,7 @@ mod record;
 mod replay;
 mod services;
 mod symptom;
+mod unwritten;
 mod words;
 mod wrong_step;
 

@@ -12,6 +12,7 @@ use super::locate::LineFinder;
 use super::panic::Panic;
 use super::record::{LONGEST_STEP, Recorder, Step};
 use super::services::ServiceRecord;
+use super::unwritten::Activity;
 use super::wrong_step::WrongStep;
 use crate::base::{Instant, Seed};
 use crate::lab::Test;
@@ -43,11 +44,15 @@ pub(super) struct History {
     pub(super) steps: Vec<Arc<Step>>,
     /// None for a library. Most of its variables are unknown, and it has steps that Figure 2 lacks.
     pub(super) wrong: Option<Vec<WrongStep>>,
+    pub(super) activity: Activity,
 }
 
 struct Recording {
     recorder: Recorder,
     comparison: Option<Comparison>,
+    activity: Activity,
+    /// The instant of the finding.
+    until: Instant,
 }
 
 impl Recording {
@@ -61,7 +66,7 @@ impl Recording {
         let dead = if Panic::of(finding, &[]).is_some() { &finding.servers[..] } else { &[] };
         let steps = self.recorder.finish(dead);
         self.compare();
-        History { steps, wrong: self.comparison.map(Comparison::finish) }
+        History { steps, wrong: self.comparison.map(Comparison::finish), activity: self.activity }
     }
 }
 
@@ -81,6 +86,9 @@ impl Sink for Recordings {
         for recording in &mut self.steps {
             recording.recorder.event(at, event);
             recording.compare();
+            if at <= recording.until {
+                recording.activity.observe(at, event);
+            }
         }
         self.service.iter_mut().for_each(|service| service.event(at, event));
     }
@@ -112,6 +120,8 @@ impl LineFinder<'_> {
             let is_library = config.factory.profile().declares_steps;
             let steps = findings.iter().map(|finding| Recording {
                 recorder: Recorder::new(at(finding)),
+                activity: Activity::default(),
+                until: at(finding),
                 comparison: (!is_library)
                     .then(|| Comparison::new(&finding.group(test.servers), config.factory.terms())),
             });

@@ -8,10 +8,12 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::location::{Found, Location};
+use super::piece::Piece;
 use super::summary::Summary;
 use super::symptoms::{Kind, Symptom};
 use crate::fact::internal::Fact;
 use crate::oracle::{Rank, properties};
+use crate::runner::run::outcome::NOT_WRITTEN;
 
 /// One mistake, as far as raftlab can tell.
 pub(crate) struct Problem<'a> {
@@ -20,6 +22,8 @@ pub(crate) struct Problem<'a> {
     pub(crate) symptoms: Vec<(&'a Symptom, &'a [Location])>,
     /// What has only ever followed them.
     pub(crate) consequences: Vec<&'a Symptom>,
+    /// What the student has not written yet, if that is all that is wrong.
+    pub(crate) unwritten: Option<Piece>,
     /// The duty of the first wrong step of each symptom, with the file and the function of each of its lines.
     wrong_steps: BTreeSet<[&'a str; 3]>,
 }
@@ -67,7 +71,15 @@ impl<'a> Problem<'a> {
         self.symptoms.iter().map(|(symptom, _)| *symptom).chain(self.consequences.iter().copied())
     }
 
+    /// Returns whether it is missing code, and no mistake.
+    pub(crate) fn is_unwritten(&self) -> bool {
+        self.unwritten.is_some() || self.lead().finding.rule == NOT_WRITTEN
+    }
+
     fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
+        if self.unwritten.is_some() || other.unwritten.is_some() {
+            return self.unwritten == other.unwritten;
+        }
         !self.wrong_steps.is_disjoint(&other.wrong_steps)
             || self.symptoms.iter().any(|own| other.symptoms.iter().any(|other| have_one_cause(*own, *other)))
     }
@@ -97,7 +109,7 @@ impl Summary {
             problems.push(origin);
             // A race can join two others, one by its variable and one by its function.
             while let Some((kept, merged)) = first_pair(&problems) {
-                let Problem { rank, symptoms, consequences, wrong_steps } = problems.remove(merged);
+                let Problem { rank, symptoms, consequences, wrong_steps, .. } = problems.remove(merged);
                 let kept = &mut problems[kept];
                 kept.rank = kept.rank.min(rank);
                 kept.symptoms.extend(symptoms);
@@ -115,7 +127,9 @@ impl Summary {
         let mut origins = Vec::new();
         for (kind, symptom) in self.symptoms.0.iter().filter(|(kind, _)| owners[kind] == *kind) {
             let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
+            let found = self.locations.found(symptom.result.seed, &symptom.finding);
             let mut problem = Problem {
+                unwritten: found.and_then(|found| found.unwritten),
                 rank: symptom.rank,
                 wrong_steps: self.wrong_step(symptom),
                 symptoms: vec![(symptom, self.locations.of_finding(symptom.result.seed, &symptom.finding))],
@@ -151,13 +165,29 @@ impl Summary {
         owners
     }
 
+    /// Returns the first part in which a problem fails a test of the course, or else the first in which it shows.
+    fn first_part(&self, problem: &Problem<'_>) -> Option<&str> {
+        let failed = problem.failed_tests();
+        let tests = if failed.is_empty() { problem.runs().into_keys().collect() } else { failed };
+        tests.into_iter().map(|test| self.tests[test].test.part.as_str()).min()
+    }
+
+    /// Missing code comes after the errors of earlier parts, and before all others. Failed tests have the course's order.
     /// Of equally urgent problems, one with a proven mistake comes first. Repairing it often removes the others.
     fn sort(&self, problems: &mut [Problem<'_>]) {
+        let unwritten = problems.iter().filter(|problem| problem.is_unwritten());
+        let current_part = unwritten.filter_map(|problem| self.first_part(problem)).min();
         problems.sort_by_cached_key(|problem| {
             let found = self.locations.found(problem.lead().result.seed, &problem.lead().finding);
             let is_proven = found.is_some_and(|found| found.is_certain);
+            let part = self.first_part(problem);
+            let is_earlier_error = problem.rank != Rank::Warning && part < current_part;
             (
+                !is_earlier_error,
+                !problem.is_unwritten(),
+                problem.unwritten,
                 problem.rank,
+                part.filter(|_| problem.rank == Rank::CourseFailure),
                 !is_proven,
                 Reverse(problem.failed_tests().len()),
                 Reverse(problem.runs().values().sum::<u64>()),

@@ -67,6 +67,9 @@ fn played_in(campaign: &Summary, other: &Summary, test: usize) -> u64 {
 
 /// Returns whether one problem has any of the other's own symptoms. Lines move, so only names count.
 fn shows(one: &Problem<'_>, other: &Problem<'_>) -> bool {
+    if one.unwritten.is_some() || other.unwritten.is_some() {
+        return one.unwritten == other.unwritten;
+    }
     other.symptoms.iter().any(|(wanted, lines)| {
         let is_own = one.symptoms.iter().any(|(own, own_lines)| identity(own, own_lines) == identity(wanted, lines));
         is_own || one.consequences.iter().any(|own| own.finding.rule == wanted.finding.rule)

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::piece::Piece;
 use crate::base::{Instant, Seed};
 use crate::runner::run::outcome::Finding;
 use crate::sources::Listing;
@@ -110,6 +111,9 @@ pub(crate) struct Found {
     /// Whether no correct Raft takes that step.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_certain: bool,
+    /// What the student has not written yet, if that is the reason for the finding.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) unwritten: Option<Piece>,
     #[serde(default, skip_serializing_if = "Search::is_complete")]
     pub(crate) search: Search,
 }
@@ -169,6 +173,11 @@ impl Locations {
     /// Returns the result of the search for a finding, or none if nobody has looked for its lines.
     pub(crate) fn found(&self, seed: Seed, finding: &Finding) -> Option<&Found> {
         self.0.get(&Key::of(seed, finding))
+    }
+
+    /// Returns whether a search for the lines of a finding has come to its end.
+    pub(crate) fn has_searched(&self, seed: Seed, finding: &Finding) -> bool {
+        self.found(seed, finding).is_some_and(|found| found.search != Search::GivenUp)
     }
 
     /// Keeps the result of a search, even if it has no locations.

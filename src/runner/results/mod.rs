@@ -8,6 +8,7 @@
 //! | `summary` | sums up all runs of a campaign |
 //! | `symptoms` | counts the findings of a campaign by kind |
 //! | `diagnosis` | the mistakes behind the symptoms, in the order in which to fix them |
+//! | `piece` | what a student may not have written yet |
 //! | `blindness` | which rules were blind |
 //! | `fixes` | compares these mistakes with those of the last campaign |
 //! | `cause` | what failed runs have in common |
@@ -21,6 +22,7 @@ pub(super) mod fixes;
 pub(super) mod groups;
 pub(super) mod histogram;
 pub(super) mod location;
+pub(super) mod piece;
 pub(super) mod rate;
 pub(super) mod scoring;
 pub(super) mod summary;

@@ -1,6 +1,6 @@
 //! Sums up all runs of a campaign. The size of a summary does not depend on the number of runs.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -39,9 +39,20 @@ pub(crate) struct Summary {
     /// The lines behind the findings that reports describe, as far as they are known.
     pub(crate) locations: Locations,
     pub(crate) symptoms: Symptoms,
+    /// The tests that `raftlab check` has left out, by their index.
+    pub(crate) skipped: BTreeMap<usize, Skip>,
     /// How the runs earn points, if they are those of a graded submission.
     #[cfg(feature = "grade")]
     pub(crate) scoring: Option<crate::runner::Scoring>,
+}
+
+/// Why a test gets no run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Skip {
+    /// Its lab does not compile.
+    NotCompiled,
+    /// It builds on the test with this index, which always fails or does not compile.
+    After(usize),
 }
 
 /// The summary of one test.
@@ -91,6 +102,7 @@ impl Summary {
             obstacle: None,
             locations: Locations::default(),
             symptoms: Symptoms::default(),
+            skipped: BTreeMap::new(),
             #[cfg(feature = "grade")]
             scoring: None,
         }
@@ -154,6 +166,11 @@ impl Summary {
             own.played = all.played;
         }
         Summary { locations: self.locations.clone(), symptoms: self.symptoms.of_tests(is_kept), ..part }
+    }
+
+    pub(crate) fn set_locations(&mut self, locations: Locations) {
+        self.symptoms.prefer_located(&locations);
+        self.locations = locations;
     }
 
     /// Returns the source lines of a run's failure, if they are known.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::cause::Cause;
+use super::location::Locations;
 use crate::base::Instant;
 use crate::fact::race_in;
 use crate::oracle::{Rank, properties};
@@ -35,6 +36,8 @@ pub(crate) struct Symptom {
     /// The number of runs in which it can follow from a finding of another kind.
     pub(super) parents: BTreeMap<Kind, u64>,
     clarity: Clarity,
+    /// The first run that has ended with it, and in which it follows from nothing else.
+    pub(crate) earliest: Option<(RunResult, Finding)>,
     /// The runs whose outcome it is.
     pub(super) failures: BTreeMap<Cause, Group>,
     /// The number of runs in which it is the first finding of its rule. One run can have several data races.
@@ -89,6 +92,8 @@ struct Clarity {
     has_parent: bool,
     passes_course: bool,
     is_slow: bool,
+    /// A later part can also fail for code that is not written yet.
+    part: String,
     at: Option<Instant>,
     test: usize,
     iteration: u64,
@@ -121,6 +126,19 @@ impl Symptoms {
         self.0.get(&Kind::of(finding, result))
     }
 
+    /// Takes the earliest run of a symptom as its example, if only that one has lines. Ctrl-C leaves no time to find others.
+    pub(super) fn prefer_located(&mut self, known: &Locations) {
+        for symptom in self.0.values_mut() {
+            if let Some((result, finding)) = &symptom.earliest
+                && known.has_searched(result.seed, finding)
+                && !known.has_searched(symptom.result.seed, &symptom.finding)
+            {
+                symptom.result = result.clone();
+                symptom.finding = finding.clone();
+            }
+        }
+    }
+
     /// Returns what is known from some tests.
     #[cfg(feature = "grade")]
     pub(super) fn of_tests(&self, is_kept: impl Fn(usize) -> bool) -> Symptoms {
@@ -131,6 +149,7 @@ impl Symptoms {
             symptom.failed_tests.retain(|test| is_kept(*test));
             symptom.result.trace = None;
             symptom.failures.clear();
+            symptom.earliest = None;
         }
         Symptoms(kept)
     }
@@ -152,6 +171,7 @@ impl Symptoms {
                 has_parent: parent.is_some(),
                 passes_course: !fails_course,
                 is_slow: result.run.measured.slow_runs > 0,
+                part: result.test.part.clone(),
                 at: finding.at,
                 test,
                 iteration: result.iteration,
@@ -166,10 +186,14 @@ impl Symptoms {
                 failed_tests: BTreeSet::new(),
                 parents: BTreeMap::new(),
                 clarity: clarity(),
+                earliest: None,
                 failures: BTreeMap::new(),
                 runs_of_rule: 0,
                 first: first(),
             });
+            if parent.is_none() {
+                symptom.earliest.get_or_insert_with(|| (result.clone(), finding.clone()));
+            }
             if order < symptom.first.order {
                 symptom.first = first();
             }

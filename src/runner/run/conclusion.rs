@@ -114,6 +114,10 @@ impl RunParts {
 
     /// Returns how the run ended, regardless of the rules. Returns none if a broken rule ended it.
     fn own_outcome(&self, test: &Test, ended: Result<End, Panic>) -> Option<Outcome> {
+        let of_goroutines = self.sim.shared::<Concurrency>().storm.take().map(Finding::from);
+        if let Some(storm) = of_goroutines.or_else(|| self.storm.as_ref()?.borrow_mut().found.take()) {
+            return Some(Outcome::OverLimit(storm));
+        }
         match ended {
             Err(panic) => Some(self.panicked(&panic)),
             Ok(end) => self.ended(test, end),

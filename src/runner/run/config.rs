@@ -16,6 +16,8 @@ pub struct RunConfig {
     pub(super) field_budget: u64,
     /// Whether a test of the course runs on the machine that its seed names.
     pub(super) has_machines: bool,
+    /// Whether a run in Go ends at a storm of requests or goroutines, although its test might still pass.
+    pub(super) ends_storms: bool,
     /// The labs of the user's year, if that is known.
     labs: Option<Services>,
 }
@@ -24,7 +26,10 @@ impl RunConfig {
     /// Creates the configuration in which `rules` check an implementation.
     pub fn new(implementation: impl Into<Implementation>, rules: Rules) -> RunConfig {
         let factory = implementation.into().0;
-        RunConfig { has_machines: factory.predicts_go_test(), factory, rules, field_budget: 0, labs: None }
+        let has_machines = factory.predicts_go_test();
+        // Without rules, the user only asks for the course's verdict.
+        let ends_storms = has_machines && !rules.watching.is_empty();
+        RunConfig { has_machines, ends_storms, factory, rules, field_budget: 0, labs: None }
     }
 
     pub(crate) fn in_year(self, labs: Services) -> RunConfig {
@@ -35,7 +40,13 @@ impl RunConfig {
         Wording { terms: self.factory.terms(), labs: self.labs }
     }
 
-    pub(in crate::runner) fn with_rules(&self, rules: Rules) -> RunConfig {
+    /// Lets every run reach the course's verdict. A grader limits time and memory in its own way.
+    #[cfg(all(unix, feature = "grade"))]
+    pub(crate) fn allowing_storms(self) -> RunConfig {
+        RunConfig { ends_storms: false, ..self }
+    }
+
+    pub(crate) fn with_rules(&self, rules: Rules) -> RunConfig {
         RunConfig { rules, ..self.clone() }
     }
 

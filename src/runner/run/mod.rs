@@ -10,6 +10,7 @@
 //! | `machine` | the normal and the slow machine |
 //! | `member` | the clusters of a run, each with its rules |
 //! | `referee` | ends a run when a rule is broken, or notes it in the trace |
+//! | `storm` | ends a run whose servers send requests without a pause |
 //! | `verdict` | the course's verdict on a run, and its outcome |
 //! | `outcome` | how a run can end |
 //! | `panics` | catches panics of an implementation |
@@ -41,6 +42,7 @@ pub(super) mod parts;
 pub(super) mod play;
 pub(super) mod referee;
 pub(super) mod run_result;
+mod storm;
 pub(super) mod suspects;
 pub(super) mod traces;
 mod unsupported;

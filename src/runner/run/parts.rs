@@ -6,6 +6,7 @@ use std::rc::Rc;
 use super::config::RunConfig;
 use super::member::Member;
 use super::referee::{Referee, Rules};
+use super::storm::RequestStorm;
 use super::verdict;
 use crate::base::{Clock, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
@@ -31,6 +32,7 @@ pub(super) struct RunParts {
     pub(super) replicas: Option<Rc<RefCell<States>>>,
     /// The calls that the course's model with versions judges, if the test has that check.
     pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
+    pub(super) storm: Option<Rc<RefCell<RequestStorm>>>,
     tester: Tester,
     /// The result of the test's script.
     pub(in crate::runner) verdict: Rc<OnceCell<Step>>,
@@ -65,8 +67,11 @@ impl RunParts {
         if reads_fields {
             sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
         }
-        let listeners: Vec<Listener> =
+        sim.shared::<Concurrency>().ends_storms.set(config.ends_storms);
+        let storm = config.ends_storms.then(|| Rc::new(RefCell::new(RequestStorm::new(sim.clone()))));
+        let mut listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
+        listeners.extend(storm.clone().map(|storm| storm as Listener));
         let history = (lab.is_go_only() && test.checks_history()).then(Rc::<RefCell<CourseHistory>>::default);
         let mut across = None;
         let output = match scope_across_groups(lab) {
@@ -96,7 +101,7 @@ impl RunParts {
         });
         let deployment = Deployment::new(lab, test.servers, shared_trace, make);
         let tester = Tester::of(&deployment, test.parameters.clone());
-        RunParts { sim, deployment, members, across, replicas, history, tester, verdict: Rc::default(), rules }
+        RunParts { sim, deployment, members, across, replicas, history, storm, tester, verdict: Rc::default(), rules }
     }
 
     pub(super) fn members(&self) -> Vec<Rc<Member>> {

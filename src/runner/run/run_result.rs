@@ -54,6 +54,15 @@ impl Run {
         self.outcome.finding().into_iter().chain(&self.also)
     }
 
+    /// Returns the same run with one of its findings as the outcome.
+    pub(crate) fn focused_on(&self, finding: &Finding) -> Run {
+        if self.outcome.finding() == Some(finding) {
+            return self.clone();
+        }
+        let also = self.findings().filter(|other| *other != finding).cloned().collect();
+        Run { outcome: Outcome::Violated(finding.clone()), also, ..self.clone() }
+    }
+
     /// The result of a run that had to be aborted. Only its outcome is known.
     pub(crate) fn without_end(outcome: Outcome) -> Run {
         Run {

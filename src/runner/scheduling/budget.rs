@@ -3,9 +3,14 @@
 //! Work is counted, not timed. The runs are planned in rounds, each from the work of all earlier ones. So a campaign plays the
 //! same runs on every machine, and with any number of workers.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
+use crate::cluster::Check;
+use crate::lab::Test;
 use crate::runner::campaign::Planned;
+use crate::runner::results::summary::Skip;
 use crate::runner::run::run_result::Run;
 
 /// Work, in units that take about a nanosecond.
@@ -22,6 +27,17 @@ const LARGEST_SHARE: Work = 4_000_000_000;
 /// A round multiplies the runs of a test by at most this factor, because its first runs can be unusually short.
 const GROWTH: u64 = 4;
 
+/// A test that has failed this often in the same way gets no more runs.
+const ENOUGH_FAILURES: u64 = 3;
+
+/// While a test always fails, rare failures can wait. The shares of its part and of those that build on it are then this
+/// much smaller, and the same for the others.
+const HURRY: Work = 16;
+const HURRY_OF_OTHERS: Work = 4;
+
+/// No test waits for one with more events than this, whose run can take a minute.
+const LONG_TEST: u64 = 200_000;
+
 /// Returns the work of a run in which a solution in Go has executed this many instructions.
 pub(in crate::runner) fn work(run: &Run, instructions: u64) -> Work {
     run.events * EVENT + run.figures.bytes * BYTE + instructions
@@ -35,71 +51,175 @@ pub(super) struct Budget {
 
 /// What one test has got so far.
 struct Account {
-    is_of_course: bool,
+    test: Arc<Test>,
+    /// The tests that must not always fail if this one is to run.
+    foundations: Vec<usize>,
     /// Maximum number of runs.
     limit: u64,
     runs: u64,
     spent: Work,
+    /// The numbers of runs that have not passed the test's own checks, by the rule or check of their outcome.
+    failures: BTreeMap<String, u64>,
+    /// Whether a run has shown that the solution does what the test demands, even if it is too slow or sends too much.
+    has_worked: bool,
+    skip: Option<Skip>,
 }
 
 impl Budget {
-    /// The iterations of the tests are upper limits.
-    pub(in crate::runner) fn new(tests: &[Planned]) -> Budget {
-        let account = |planned: &Planned| Account {
-            is_of_course: planned.test.info.is_of_course(),
-            limit: planned.iterations.unwrap_or(u64::MAX),
+    /// The iterations of the tests are upper limits. With `skips_later_parts`, a test waits for those on which it builds.
+    pub(in crate::runner) fn new(tests: &[Planned], skips_later_parts: bool) -> Budget {
+        let account = |Planned { test, iterations }: &Planned| Account {
+            test: test.clone(),
+            foundations: (0..tests.len())
+                .filter(|other| {
+                    skips_later_parts && comes_first(&tests[*other].test) && test.builds_on(&tests[*other].test)
+                })
+                .collect(),
+            limit: iterations.unwrap_or(u64::MAX),
             runs: 0,
             spent: 0,
+            failures: BTreeMap::new(),
+            has_worked: false,
+            skip: None,
         };
         let share = LARGEST_SHARE.min(TOTAL / tests.len().max(1) as u64);
         Budget { share, accounts: tests.iter().map(account).collect() }
     }
 
     /// Counts a run of the campaign's `test`-th test.
-    pub(super) fn spend(&mut self, test: usize, work: Work) {
-        let spent = &mut self.accounts[test].spent;
-        *spent = spent.saturating_add(work);
+    pub(super) fn count(&mut self, test: usize, run: &Run, work: Work) {
+        let account = &mut self.accounts[test];
+        account.spent = account.spent.saturating_add(work);
+        match run.outcome.finding().filter(|_| run.checks_met != Some(true)) {
+            Some(failure) => {
+                *account.failures.entry(failure.rule.clone()).or_default() += 1;
+                account.has_worked |=
+                    run.checks_met.is_some() && (failure.is_only_traffic() || failure.rule == Check::Speed.name());
+            }
+            None => account.has_worked = true,
+        }
+    }
+
+    /// Takes back the runs of a test whose lab does not compile.
+    pub(super) fn withdraw(&mut self, test: usize) {
+        self.accounts[test].runs = 0;
+        self.accounts[test].skip = Some(Skip::NotCompiled);
+    }
+
+    /// Returns the number of runs in all rounds so far.
+    pub(super) fn runs(&self) -> u64 {
+        self.accounts.iter().map(|account| account.runs).sum()
+    }
+
+    pub(super) fn skipped(&self) -> BTreeMap<usize, Skip> {
+        self.accounts.iter().enumerate().filter_map(|(test, account)| Some((test, account.skip?))).collect()
     }
 
     /// Returns the iterations of each test in the next round, or none if all shares are used up. Call it when all runs of the
-    /// last round are counted. The first round only has the course's tests.
+    /// last round are counted.
     pub(super) fn next_round(&mut self) -> Option<Vec<RangeInclusive<u64>>> {
-        let is_for_course = self.accounts.iter().any(|account| account.is_of_course && account.runs == 0);
+        let tests = 0..self.accounts.len();
+        for test in tests.clone() {
+            self.accounts[test].skip = self.accounts[test].skip.or_else(|| self.obstacle(test));
+        }
+        let mut more: Vec<u64> = tests.clone().map(|test| self.runs_for_verdict(test)).collect();
+        if more.iter().all(|runs| *runs == 0) {
+            more = tests.map(|test| self.accounts[test].more(self.share_of(test))).collect();
+        }
         let mut round = Vec::new();
-        for account in &mut self.accounts {
-            let more = if is_for_course && !account.is_of_course { 0 } else { account.more(self.share) };
+        for (account, more) in self.accounts.iter_mut().zip(more) {
             round.push(account.runs + 1..=account.runs + more);
             account.runs += more;
         }
         round.iter().any(|iterations| !iterations.is_empty()).then_some(round)
     }
+
+    /// Returns why the foundations of a test make its runs pointless.
+    fn obstacle(&self, test: usize) -> Option<Skip> {
+        self.accounts[test].foundations.iter().find_map(|&other| match self.accounts[other].skip {
+            Some(Skip::NotCompiled) => Some(Skip::After(other)),
+            None if self.accounts[other].always_fails() => Some(Skip::After(other)),
+            earlier => earlier,
+        })
+    }
+
+    /// Returns the runs that come before all others: the first one of each of the course's tests, and those that show
+    /// whether a failure is certain.
+    fn runs_for_verdict(&self, test: usize) -> u64 {
+        let account = &self.accounts[test];
+        let is_due = account.foundations.iter().all(|other| self.accounts[*other].has_worked);
+        if !is_due || account.skip.is_some() || account.has_worked || !comes_first(&account.test) {
+            return 0;
+        }
+        if account.runs == 0 {
+            return 1;
+        }
+        let is_awaited = self.accounts.iter().any(|other| other.skip.is_none() && other.foundations.contains(&test));
+        let missing = ENOUGH_FAILURES.min(account.limit).saturating_sub(account.runs);
+        if is_awaited { missing } else { missing.min(account.more(self.share)) }
+    }
+
+    fn share_of(&self, test: usize) -> Work {
+        let own = &self.accounts[test].test;
+        let failing = self.accounts.iter().filter(|other| other.test.info.is_of_course() && other.always_fails());
+        let is_affected = |other: &Account| other.test.info.part == own.info.part || own.builds_on(&other.test);
+        self.share / failing.map(|other| if is_affected(other) { HURRY } else { HURRY_OF_OTHERS }).max().unwrap_or(1)
+    }
+}
+
+fn comes_first(test: &Test) -> bool {
+    test.info.is_of_course() && test.prospect().events <= LONG_TEST
 }
 
 impl Account {
+    /// A run that is stuck has spent everything. It keeps its worker, so it is not tried again.
+    fn always_fails(&self) -> bool {
+        !self.has_worked && (self.runs >= ENOUGH_FAILURES.min(self.limit) || self.spent == Work::MAX)
+    }
+
     /// Returns the number of further runs. Every test gets one, whatever it costs.
     fn more(&self, share: Work) -> u64 {
+        if self.skip.is_some() {
+            return 0;
+        }
         let affordable = match self.spent.checked_div(self.runs) {
             None => 1,
             Some(each) => (share.saturating_sub(self.spent) / each.max(1)).min(self.runs * (GROWTH - 1)),
         };
-        affordable.min(self.limit - self.runs)
+        // At the rate so far, so many runs bring the missing failures.
+        let useful = match self.failures.values().max() {
+            Some(alike) => (ENOUGH_FAILURES.saturating_sub(*alike) * self.runs).div_ceil(*alike),
+            None => u64::MAX,
+        };
+        affordable.min(useful).min(self.limit - self.runs)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::lab::{Edition, Lab};
+    use crate::runner::run::outcome::{Finding, Outcome};
 
-    /// Returns each test's number of runs after each round. A test has its kind, and the work of its first and its other runs.
-    fn rounds(tests: &[(bool, Work, Work)]) -> Vec<Vec<u64>> {
-        let accounts = tests.iter().map(|test| Account { is_of_course: test.0, limit: 100, runs: 0, spent: 0 });
-        let mut budget = Budget { share: 1_000, accounts: accounts.collect() };
+    fn budget(names: &[&str], skips_later_parts: bool) -> Budget {
+        let lab = Lab::course(Edition::To2023);
+        let plan = |name: &&str| {
+            let test = lab.tests().find(|test| test.info.name == *name).expect("there is such a test");
+            Planned { test: test.clone(), iterations: Some(100) }
+        };
+        Budget { share: 1_000, ..Budget::new(&names.iter().map(plan).collect::<Vec<_>>(), skips_later_parts) }
+    }
+
+    /// Returns each test's number of runs after each round. `play` gives the work and the failed check of an iteration.
+    fn rounds(budget: &mut Budget, play: impl Fn(usize, u64) -> (Work, Option<&'static str>)) -> Vec<Vec<u64>> {
         let mut all = Vec::new();
         while let Some(round) = budget.next_round() {
             all.push(round.iter().map(|iterations| *iterations.end()).collect());
             for (test, iterations) in round.into_iter().enumerate() {
-                let (_, first, other) = tests[test];
-                iterations.for_each(|iteration| budget.spend(test, if iteration == 1 { first } else { other }));
+                for (work, check) in iterations.map(|iteration| play(test, iteration)) {
+                    let outcome = check.map_or(Outcome::Passed, |check| Outcome::Failed(Finding::new(check, vec![])));
+                    budget.count(test, &Run { checks_met: Some(check.is_none()), ..Run::without_end(outcome) }, work);
+                }
             }
         }
         all
@@ -107,14 +227,35 @@ mod tests {
 
     #[test]
     fn course_comes_first_and_shares_are_equal() {
-        let played = rounds(&[(true, 100, 100), (false, 50, 50), (true, 5_000, 5_000), (true, 0, 0)]);
+        let mut budget = budget(&["rejoin", "pauses", "backup", "count"], false);
+        let played = rounds(&mut budget, |test, _| ([100, 50, 5_000, 0][test], None));
         assert_eq!(played[0], [1, 0, 1, 1]);
         assert_eq!(played[played.len() - 1], [10, 20, 1, 100]);
     }
 
     #[test]
     fn short_first_run_buys_few_long_ones() {
-        assert_eq!(rounds(&[(false, 1, 900)]), [[1], [4]]);
-        assert_eq!(rounds(&[(true, 1, Work::MAX)]), [[1], [4]]);
+        for long in [900, Work::MAX] {
+            let play = |_, iteration| (if iteration == 1 { 1 } else { long }, None);
+            assert_eq!(rounds(&mut budget(&["rejoin"], false), play), [[1], [4]]);
+        }
+    }
+
+    #[test]
+    fn certain_failure_ends_its_test_hurries_its_part_and_skips_later_ones() {
+        let mut budget = budget(&["re-election", "rejoin", "backup", "persist1", "kv-basic"], true);
+        let played = rounds(&mut budget, |test, _| (10, (test == 2).then_some("one")));
+        assert_eq!(played[..2], [[1, 0, 0, 0, 0], [1, 1, 1, 0, 0]]);
+        assert_eq!(played[played.len() - 1], [25, 6, 3, 0, 0]);
+        assert_eq!(budget.skipped(), [(3, Skip::After(2)), (4, Skip::After(2))].into());
+    }
+
+    #[test]
+    fn occasional_failure_traffic_and_unneeded_snapshots_skip_nothing() {
+        let mut budget = budget(&["backup", "count", "snapshot-basic", "kv-basic"], true);
+        let play = |test: usize, iteration| {
+            (10, [(iteration % 2 == 1).then_some("one"), Some("RPC count"), Some("log size"), None][test])
+        };
+        assert_eq!(rounds(&mut budget, play).pop(), Some(vec![5, 3, 3, 25]));
     }
 }

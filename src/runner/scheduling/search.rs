@@ -10,7 +10,7 @@ use crate::lab::Prospect;
 const START: u64 = 1_000;
 
 /// The work of compiling a lab in Go, in events.
-pub(super) const BUILD: u64 = 50_000;
+const BUILD: u64 = 50_000;
 
 /// Factor for the weight of a test that has failed in the campaign before.
 const SUSPECTED: u64 = 25;

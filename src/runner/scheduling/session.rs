@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use super::budget::{self, Budget, Work};
 use super::engine::{Event, Worker, Workers};
 use super::schedule::{Next, Order, Schedule, Todo};
-use super::search::{BUILD, Claim};
+use super::search::Claim;
 use super::stop::Stop;
 use crate::api::install_logger;
 use crate::base::Seed;
@@ -32,8 +32,10 @@ const EXPENSIVE: u64 = 50_000_000;
 pub(crate) trait Builder: Send + Sync {
     /// Returns whether a test can be played at once.
     fn is_built(&self, test: &Test) -> bool;
-    /// Compiles what a test needs. Returns false if the campaign has to end.
+    /// Compiles what a test needs. Returns false if that fails.
     fn build(&self, test: &Test) -> bool;
+    /// Returns whether that has failed.
+    fn is_broken(&self, test: &Test) -> bool;
 }
 
 /// How a campaign is played.
@@ -41,6 +43,8 @@ pub(crate) trait Builder: Send + Sync {
 pub(crate) struct Options {
     /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
     pub(crate) has_budget: bool,
+    /// Whether such a campaign leaves out the tests that build on one that always fails.
+    pub(crate) skips_later_parts: bool,
     /// None if everything is compiled.
     pub(crate) builder: Option<Arc<dyn Builder>>,
 }
@@ -82,7 +86,7 @@ pub(crate) fn run_with(
     campaign: CampaignSpec,
     mut progress: Progress,
     controls: Controls,
-    Options { has_budget, builder }: Options,
+    Options { has_budget, skips_later_parts, builder }: Options,
     listener: &mut dyn Listener,
 ) -> io::Result<Summary> {
     install_logger();
@@ -96,17 +100,19 @@ pub(crate) fn run_with(
         stop,
         suspects: Suspects::default(),
         repeats_first,
+        has_budget,
         builder,
     });
     if has_budget {
-        session.perform_in_rounds(&mut summary, listener)?;
+        let budget = Budget::new(&session.campaign.tests, skips_later_parts);
+        session.perform_in_rounds(budget, &mut summary, listener)?;
         return Ok(summary);
     }
     let runs: u64 = first.iter().map(|iterations| iterations.len() as u64).sum();
     if runs > 0 {
         let before = summary.played();
         let todo = first.iter().cloned().map(|iterations| Box::new(iterations.into_iter()) as Todo);
-        session.perform(Schedule::new(Order::InTurn, todo), &mut summary, listener)?;
+        session.perform(Schedule::new(Order::InTurn, todo), None, &mut summary, listener)?;
         let (played, failed) = (summary.played() - before, summary.failed());
         if played == runs {
             listener.first_finished(played, failed);
@@ -121,7 +127,7 @@ pub(crate) fn run_with(
         }
         done.iter_mut().zip(first).for_each(|(done, mut first)| done.append(&mut first));
     }
-    session.perform(session.rest(done, suspected), &mut summary, listener)?;
+    session.perform(session.rest(done, suspected), None, &mut summary, listener)?;
     Ok(summary)
 }
 
@@ -132,6 +138,7 @@ struct Session {
     stop: Stop,
     suspects: Suspects,
     repeats_first: bool,
+    has_budget: bool,
     builder: Option<Arc<dyn Builder>>,
 }
 
@@ -169,44 +176,58 @@ impl Session {
         claim.unbuilt(of_lab.map(|other| other.prospect().weight).sum())
     }
 
-    /// Plays the rounds of a [`Budget`], each with the cheapest test first.
-    fn perform_in_rounds(self: &Arc<Session>, summary: &mut Summary, listener: &mut dyn Listener) -> io::Result<()> {
+    /// Plays the rounds of a [`Budget`], each in the order of the parts, and there with the cheapest test first.
+    fn perform_in_rounds(
+        self: &Arc<Session>,
+        mut budget: Budget,
+        summary: &mut Summary,
+        listener: &mut dyn Listener,
+    ) -> io::Result<()> {
         let tests = &self.campaign.tests;
-        let cost = |test: &Test| test.prospect().events + if self.is_built(test) { 0 } else { BUILD };
-        let costs: Vec<u64> = tests.iter().map(|planned| cost(&planned.test)).collect();
-        let mut budget = Budget::new(tests);
+        let order: Vec<_> =
+            tests.iter().map(|Planned { test, .. }| (&test.info.part, test.prospect().events)).collect();
+        let ranks: Vec<u64> =
+            order.iter().map(|own| order.iter().filter(|other| *other < own).count() as u64).collect();
         while let Some(round) = budget.next_round() {
             // A test that waits for a later round is still planned.
             for (test, iterations) in summary.tests.iter_mut().zip(&round) {
                 test.planned = Some((*iterations.end()).max(1));
             }
             listener.planned(summary);
-            let runs: u64 = round.iter().map(|iterations| *iterations.end()).sum();
-            let schedule = Schedule::ranked(round.into_iter().map(|iterations| Box::new(iterations) as Todo), &costs);
-            for (test, work) in self.perform(schedule, summary, listener)?.into_iter().enumerate() {
-                budget.spend(test, work);
+            let schedule = Schedule::ranked(round.into_iter().map(|iterations| Box::new(iterations) as Todo), &ranks);
+            self.perform(schedule, Some(&mut budget), summary, listener)?;
+            // Ctrl-C also ends Go's compiler, which is no error of the solution.
+            if let Some(builder) = self.builder.as_ref().filter(|_| self.stop.reason() != Some(Ending::Interrupted)) {
+                (0..tests.len())
+                    .filter(|test| builder.is_broken(&tests[*test].test))
+                    .for_each(|test| budget.withdraw(test));
             }
-            if summary.played() < runs {
+            if summary.played() < budget.runs() {
                 break;
             }
+        }
+        summary.skipped = budget.skipped();
+        if summary.played() == budget.runs() && !summary.has_all() {
+            summary.ending = Some(Ending::Failures);
         }
         Ok(())
     }
 
-    /// Plays the runs of a schedule, until every worker has left or is stuck. Returns the work of each test.
+    /// Plays the runs of a schedule, until every worker has left or is stuck.
     fn perform(
         self: &Arc<Session>,
         schedule: Schedule,
+        mut budget: Option<&mut Budget>,
         summary: &mut Summary,
         listener: &mut dyn Listener,
-    ) -> io::Result<Vec<Work>> {
+    ) -> io::Result<()> {
         let CampaignSpec { jobs, patience, .. } = self.campaign;
         let session = self.clone();
         let play = move |next, (): &mut (), worker: &Worker<'_, Report>| session.play(next, worker);
-        let mut spent: Vec<Work> = vec![0; summary.tests.len()];
         let mut finish = |result: &RunResult, work: Work, listener: &mut dyn Listener| {
-            let test = summary.place_of(result);
-            spent[test] = spent[test].saturating_add(work);
+            if let Some(budget) = &mut budget {
+                budget.count(summary.place_of(result), &result.run, work);
+            }
             summary.add(result);
             listener.run_finished(result, summary);
         };
@@ -232,7 +253,7 @@ impl Session {
         }
         let ending = || self.stop.reason().unwrap_or(Ending::Stuck);
         summary.ending = Some(if summary.has_all() { Ending::Complete } else { ending() });
-        Ok(spent)
+        Ok(())
     }
 
     /// Plays a run in a worker. Returns false if nobody needs its result.
@@ -242,7 +263,11 @@ impl Session {
             // On a thread outside of the workers' pool, the compilers can use all cores.
             let build = || std::thread::scope(|scope| scope.spawn(|| builder.build(test)).join());
             if !worker.unwatched(next, build).unwrap_or_else(|panic| std::panic::resume_unwind(panic)) {
-                return false;
+                // A check still gives the other labs their verdicts.
+                if !self.has_budget {
+                    self.stop.end_with_failure();
+                }
+                return worker.finish();
             }
         }
         let seed = self.seed_of(next);

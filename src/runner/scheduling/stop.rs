@@ -14,6 +14,7 @@ pub struct Stop {
     deadline: Option<Instant>,
     max_failures: Option<u64>,
     failures: Arc<AtomicU64>,
+    has_failed: Arc<AtomicBool>,
 }
 
 impl Stop {
@@ -30,6 +31,11 @@ impl Stop {
     /// Ends the campaign, as if the user had interrupted it.
     pub fn interrupt(&self) {
         self.interrupted.store(true, Ordering::Relaxed);
+    }
+
+    /// Ends the campaign, however many runs have failed.
+    pub(super) fn end_with_failure(&self) {
+        self.has_failed.store(true, Ordering::Relaxed);
     }
 
     /// Counts a failure. Workers do this at once, because many more runs could start before the campaign's thread
@@ -50,7 +56,7 @@ impl Stop {
         let late = || self.deadline.is_some_and(|deadline| Instant::now() >= deadline + grace);
         if is_interrupted {
             Some(Ending::Interrupted)
-        } else if enough {
+        } else if enough || self.has_failed.load(Ordering::Relaxed) {
             Some(Ending::Failures)
         } else {
             late().then_some(Ending::TimeBudget)

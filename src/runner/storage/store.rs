@@ -339,7 +339,7 @@ impl StoredCampaign {
         self.read_runs(|result| {
             progress.add(&result);
         })?;
-        progress.summary.locations = self.locations();
+        progress.summary.set_locations(self.locations());
         Ok(progress)
     }
 

@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use indicatif::ProgressBar;
 
 use crate::cluster::LabKind;
-use crate::golang::{Loaded, Loader, Prepared, Programs, Solution, Trouble};
+use crate::golang::{Loaded, Loader, Prepared, Programs, Solution};
 use crate::lab::Test;
 use crate::runner::Builder;
 use crate::workflow::error::Failed;
@@ -18,8 +18,6 @@ pub(super) struct Builds {
     parts: BTreeMap<LabKind, Part>,
     /// The notes that the user has seen. Most are about the Raft, which every part contains.
     notes: Mutex<BTreeSet<String>>,
-    /// The first error of a build during the campaign.
-    failure: OnceLock<Failed>,
     /// The campaign's progress, above which notes appear.
     pub(crate) progress: OnceLock<ProgressBar>,
 }
@@ -27,64 +25,65 @@ pub(super) struct Builds {
 struct Part {
     /// The line that announces its build.
     title: String,
-    prepared: Mutex<Prepared>,
-    /// The hash of its compiled code, once it is loaded.
-    loaded: OnceLock<String>,
+    /// Its sources, or why they cannot be read.
+    prepared: Result<Mutex<Prepared>, Failed>,
+    /// The hash of its compiled code or the compiler's error, once a test has needed it.
+    loaded: OnceLock<Result<String, Failed>>,
 }
 
 impl Builds {
     /// Reads these parts, so that edits during the campaign do not change them.
-    pub(crate) fn read(loader: &Loader<'_>, programs: &Programs, parts: &BTreeSet<LabKind>) -> Result<Builds, Trouble> {
+    pub(crate) fn read(loader: &Loader<'_>, programs: &Programs, parts: &BTreeSet<LabKind>) -> Builds {
         let solution = loader.solution;
         let mut builds = Builds {
             programs: programs.clone(),
             parts: BTreeMap::new(),
             notes: Mutex::default(),
-            failure: OnceLock::new(),
             progress: OnceLock::new(),
         };
         for part in parts {
-            let prepared = Mutex::new(loader.read(*part, &mut |note| builds.tell(note))?);
+            let prepared = loader.read(*part, &mut |note| builds.tell(note)).map(Mutex::new).map_err(Failed::from);
             let title = format!("Go {} ({})", name_of(solution, *part), origin_of(solution));
             builds.parts.insert(*part, Part { title, prepared, loaded: OnceLock::new() });
         }
-        Ok(builds)
+        builds
     }
 
     /// Returns a text that changes with the programs. Compiles those for which their sources do not tell.
-    pub(crate) fn digest(&self) -> Result<String, Trouble> {
+    pub(crate) fn digest(&self) -> String {
         let mut digests = Vec::new();
         for (target, part) in &self.parts {
-            let of_sources = open(&part.prepared).digest();
-            digests.push(of_sources.map_or_else(|| self.load(*target), Ok)?);
+            let of_sources = part.prepared.as_ref().ok().and_then(|prepared| open(prepared).digest());
+            digests.extend(of_sources.or_else(|| self.load(*target).ok()));
         }
-        Ok(digests.join(" "))
+        digests.join(" ")
     }
 
     /// Compiles and loads what a test needs, unless that has happened.
-    pub(super) fn load_for(&self, test: &Test) -> Result<(), Trouble> {
+    pub(super) fn load_for(&self, test: &Test) -> Result<(), Failed> {
         test.lab().programs().into_iter().try_for_each(|target| self.load(target).map(drop))
     }
 
-    /// Returns the error that has ended the campaign, if a build has.
+    /// Returns the error of the first lab that has not compiled.
     pub(crate) fn failure(&self) -> Option<Failed> {
-        self.failure.get().cloned()
+        self.parts.values().find_map(|part| part.loaded.get()?.clone().err())
     }
 
     /// Returns what `go vet` finds in the loaded parts. That is an addition, so only `raftlab doctor` reports its errors.
     pub(crate) fn vet(&self) -> Vec<(String, String)> {
         let mut done = BTreeSet::new();
-        let loaded = self.parts.values().filter(|part| part.loaded.get().is_some());
-        loaded.flat_map(|part| open(&part.prepared).vet(&mut done).unwrap_or_default()).collect()
+        let loaded = self.parts.values().filter(|part| part.is_loaded()).flat_map(|part| &part.prepared);
+        loaded.flat_map(|prepared| open(prepared).vet(&mut done).unwrap_or_default()).collect()
     }
 
     /// Loads a part, and returns the hash of its code. Other threads that need it wait meanwhile.
-    fn load(&self, target: LabKind) -> Result<String, Trouble> {
+    fn load(&self, target: LabKind) -> Result<String, Failed> {
+        self.parts[&target].loaded.get_or_init(|| self.compile(target)).clone()
+    }
+
+    fn compile(&self, target: LabKind) -> Result<String, Failed> {
         let part = &self.parts[&target];
-        let mut prepared = open(&part.prepared);
-        if let Some(digest) = part.loaded.get() {
-            return Ok(digest.clone());
-        }
+        let mut prepared = open(part.prepared.as_ref().map_err(Failed::clone)?);
         if open(&self.notes).insert(part.title.clone()) {
             self.above_progress(|| output::say(&part.title));
         }
@@ -97,7 +96,7 @@ impl Builds {
             let advice = "rules that need these do not watch, and `raftlab doctor` says why";
             self.tell(format!("not recognised: {}; {advice}", missing.join(", ")));
         }
-        Ok(part.loaded.get_or_init(|| digest).clone())
+        Ok(digest)
     }
 
     fn tell(&self, note: String) {
@@ -114,19 +113,23 @@ impl Builds {
     }
 }
 
+impl Part {
+    fn is_loaded(&self) -> bool {
+        matches!(self.loaded.get(), Some(Ok(_)))
+    }
+}
+
 impl Builder for Builds {
     fn is_built(&self, test: &Test) -> bool {
-        let is_loaded = |target: &LabKind| self.parts.get(target).is_none_or(|part| part.loaded.get().is_some());
-        self.failure.get().is_none() && test.lab().programs().iter().all(is_loaded)
+        test.lab().programs().iter().all(|target| self.parts.get(target).is_none_or(Part::is_loaded))
     }
 
     fn build(&self, test: &Test) -> bool {
-        if self.failure.get().is_none()
-            && let Err(trouble) = self.load_for(test)
-        {
-            let _ = self.failure.set(trouble.into());
-        }
-        self.failure.get().is_none()
+        self.load_for(test).is_ok()
+    }
+
+    fn is_broken(&self, test: &Test) -> bool {
+        test.lab().programs().iter().filter_map(|target| self.parts.get(target)?.loaded.get()).any(Result::is_err)
     }
 }
 

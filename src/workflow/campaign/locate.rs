@@ -9,8 +9,7 @@ use rayon::prelude::*;
 
 use super::plan::Plan;
 use crate::lab::Test;
-use crate::report::first_text;
-use crate::runner::internal::{Finding, LineFinder, Locations, RunResult, Summary};
+use crate::runner::internal::{Finding, LineFinder, Locations, Problem, RunResult, Summary};
 
 /// Maximum number of findings whose lines need another play of their run.
 const REPLAYED: usize = 16;
@@ -18,18 +17,43 @@ const REPLAYED: usize = 16;
 /// How long the search goes on after Ctrl-C.
 const GRACE: Duration = Duration::from_secs(1);
 
-/// Returns the lines of the symptoms that are no consequence of others.
-pub(crate) fn locate(plan: &Plan, summary: &Summary, interrupted: &AtomicBool) -> Locations {
-    let noticed = OnceLock::new();
-    let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
-    lines_in_plan(plan, summary, REPLAYED, &gives_up)
+/// A finding, and its run.
+type Example<'a> = (&'a RunResult, &'a Finding);
+
+/// Adds the lines of the symptoms that are no consequence of others to the `known` ones.
+pub(crate) fn locate(plan: &Plan, summary: &Summary, mut known: Locations, interrupted: &AtomicBool) -> Locations {
+    let mut examples = best_examples(summary, REPLAYED);
+    examples.retain(|(result, finding)| !known.has_searched(result.seed, finding));
+    known.extend(lines_in_plan(plan, &examples, interrupted));
+    known
 }
 
-/// Describes the most urgent mistake of a failed run, with its source lines.
-pub(crate) fn first_cause(plan: &Plan, result: &RunResult) -> String {
+/// The lines that are found while a campaign runs, so that Ctrl-C loses none.
+#[derive(Default)]
+pub(crate) struct EarlyLines {
+    pub(crate) found: Locations,
+    /// Number of runs that were played again for them.
+    replays: usize,
+}
+
+impl EarlyLines {
+    /// Locates the symptoms that a run is the first to show. `summary` already contains it.
+    pub(crate) fn add(&mut self, plan: &Plan, result: &RunResult, summary: &Summary, interrupted: &AtomicBool) {
+        let earliest = summary.symptoms.all().filter_map(|symptom| symptom.earliest.as_ref());
+        let new = earliest.filter(|(first, _)| first.iteration == result.iteration && first.test == result.test);
+        let new: Vec<Example<'_>> = new.map(|(first, finding)| (first, finding)).collect();
+        if !new.is_empty() && self.replays < REPLAYED {
+            self.replays += usize::from(new.iter().any(|(_, finding)| finding.place.is_none()));
+            self.found.extend(lines_in_plan(plan, &new, interrupted));
+        }
+    }
+}
+
+/// Returns the summary of a failed run, with the source lines of its mistakes.
+pub(crate) fn diagnose(plan: &Plan, result: &RunResult, known: Locations) -> Summary {
     let mut summary = summary_of(result);
-    summary.locations = lines_in_plan(plan, &summary, 1, &|| false);
-    first_text(&summary, &plan.replay)
+    summary.locations = locate(plan, &summary, known, &AtomicBool::new(false));
+    summary
 }
 
 /// Returns the summary of a single run.
@@ -39,34 +63,38 @@ pub(crate) fn summary_of(result: &RunResult) -> Summary {
     summary
 }
 
-fn lines_in_plan(plan: &Plan, summary: &Summary, most: usize, gives_up: &(dyn Fn() -> bool + Sync)) -> Locations {
+/// Returns the examples of the `most` urgent symptoms, and of all that name their own lines and so need no replay.
+pub(crate) fn best_examples(summary: &Summary, most: usize) -> Vec<Example<'_>> {
+    let (named, unnamed): (Vec<_>, Vec<_>) =
+        summary.origins().iter().map(Problem::lead).partition(|symptom| symptom.finding.place.is_some());
+    unnamed.into_iter().take(most).chain(named).map(|symptom| (&symptom.result, &symptom.finding)).collect()
+}
+
+fn lines_in_plan(plan: &Plan, examples: &[Example<'_>], interrupted: &AtomicBool) -> Locations {
     // Reading the sources of a package in Rust takes a moment.
-    if summary.origins().is_empty() {
+    if examples.is_empty() {
         return Locations::default();
     }
+    let noticed = OnceLock::new();
+    let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
     let config = &plan.config();
     let locator = LineFinder { config, listing: &plan.subject.listing(), patience: plan.patience, pulse: None };
     let tests: Vec<Arc<Test>> = plan.tests.iter().map(|planned| planned.test.clone()).collect();
-    lines_of(locator, &tests, summary, most, gives_up)
+    lines_of(locator, &tests, examples, &gives_up)
 }
 
-/// Plays each run once that shows one of the `most` urgent symptoms. Those that name their own lines need no replay.
+/// Plays the run of each example at most once.
 pub(crate) fn lines_of(
     locator: LineFinder<'_>,
     tests: &[Arc<Test>],
-    summary: &Summary,
-    most: usize,
+    examples: &[Example<'_>],
     gives_up: &(dyn Fn() -> bool + Sync),
 ) -> Locations {
-    let origins = summary.origins();
-    let (named, unnamed): (Vec<_>, Vec<_>) =
-        origins.iter().map(|origin| origin.lead()).partition(|symptom| symptom.finding.place.is_some());
     let mut runs: Vec<(&RunResult, Vec<&Finding>)> = Vec::new();
-    for symptom in unnamed.into_iter().take(most).chain(named) {
-        let result = &symptom.result;
+    for &(result, finding) in examples {
         match runs.iter_mut().find(|(known, _)| known.seed == result.seed && known.test == result.test) {
-            Some((_, findings)) => findings.push(&symptom.finding),
-            None => runs.push((result, vec![&symptom.finding])),
+            Some((_, findings)) => findings.push(finding),
+            None => runs.push((result, vec![finding])),
         }
     }
     let search = |(result, findings): &(&RunResult, Vec<&Finding>)| {

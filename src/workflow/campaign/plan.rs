@@ -11,8 +11,8 @@ use rand::rngs::SysRng;
 use super::subject::Subject;
 use crate::base::Seed;
 use crate::lab::{Services, Test};
-use crate::report::ReplayCommand;
-use crate::runner::{CampaignSpec, Planned, Rules, RunConfig, Slice, TraceOptions};
+use crate::report::{Outline, ReplayCommand};
+use crate::runner::{CampaignSpec, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::{history, runs};
 use crate::workflow::options::{GateArgs, Reports};
@@ -38,6 +38,14 @@ pub(crate) struct Plan {
     pub(crate) seed: Seed,
     /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
     pub(crate) is_check: bool,
+    /// Whether a check leaves out the tests that build on one that always fails.
+    pub(crate) skips_later_parts: bool,
+    /// The parts that a check lists.
+    pub(crate) outline: Outline,
+    /// The options with which another command finds the same solution.
+    pub(crate) solution_options: Vec<String>,
+    /// How many of the solution's own lines are shown before the first problem.
+    pub(crate) prints: Option<usize>,
     /// The arguments that select the same tests, solution and rules, without a version of Go that the user has not typed.
     pub(crate) selection: Vec<String>,
     pub(crate) slice: Slice,
@@ -93,6 +101,20 @@ impl Plan {
         }
     }
 
+    /// Returns whether somebody probably waits for the first results, and may interrupt the campaign.
+    pub(crate) fn is_followed(&self) -> bool {
+        self.is_check || self.progress || self.campaign().is_search()
+    }
+
+    /// Builds that are due during the campaign report to `bar`.
+    pub(crate) fn run_options(&self, bar: Option<indicatif::ProgressBar>) -> Options {
+        Options {
+            has_budget: self.is_check,
+            skips_later_parts: self.skips_later_parts,
+            builder: self.subject.builder(bar),
+        }
+    }
+
     /// Compiles the labs that the campaign needs. A check, and a campaign that can end early, begin with only one of them.
     /// `urgent` are tests that it plays before all others.
     pub(crate) fn build(&self, urgent: &[Arc<Test>]) -> Result<(), Failed> {
@@ -101,7 +123,12 @@ impl Plan {
         // Reports need the solution's names of Raft's variables, so the first lab has a Raft.
         let has_raft = |test: &&Arc<Test>| test.lab().has_raft();
         let first = urgent.iter().chain(earlier).chain(all.clone()).find(has_raft);
-        self.subject.build(first.unwrap_or(&self.tests[0].test))?;
+        let first = first.unwrap_or(&self.tests[0].test);
+        let built = self.subject.build(first);
+        // A check reports the error after the labs that do not need this one.
+        if !self.is_check || all.clone().all(|test| test.lab().uses(first.lab())) {
+            built?;
+        }
         if self.is_check || self.max_failures.is_some() || self.campaign().is_search() {
             return Ok(());
         }

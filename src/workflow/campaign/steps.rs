@@ -13,7 +13,7 @@ use super::locate::locate;
 use super::plan::Plan;
 use super::results::Results;
 use crate::runner::internal::{
-    Controls, Ending, Listener, Manifest, Options, Progress, StoredCampaign, Summary, TraceFolder, run_with,
+    Controls, Ending, Listener, Locations, Manifest, Progress, StoredCampaign, Summary, TraceFolder, run_with,
 };
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::previous_campaign;
@@ -74,7 +74,7 @@ impl Campaign {
         let plan = &self.plan;
         let began = Instant::now();
         let controls = Controls { interrupted: self.interrupted.clone(), traces: self.traces.clone() };
-        let options = Options { has_budget: plan.is_check, builder: plan.subject.builder(Some(bar)) };
+        let options = plan.run_options(Some(bar));
         let mut summary = run_with(plan.campaign(), progress, controls, options, listener).map_err(Failed::trouble)?;
 
         let failed_build = plan.subject.failed_build();
@@ -94,10 +94,10 @@ impl Campaign {
         Ok(Finished { manifest, summary, elapsed, coverage, failed_build })
     }
 
-    /// Adds the source lines of the findings.
-    pub(crate) fn locate(&self, summary: &mut Summary) {
+    /// Adds the source lines of the findings. Those that are `known` are not searched again.
+    pub(crate) fn locate(&self, summary: &mut Summary, known: Locations) {
         if !self.plan.verdict_only {
-            summary.locations = locate(&self.plan, summary, &self.interrupted);
+            summary.set_locations(locate(&self.plan, summary, known, &self.interrupted));
         }
     }
 }

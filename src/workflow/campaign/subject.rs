@@ -1,6 +1,7 @@
 //! The implementation under test: the one that this program was built with, a Go solution, or a compiled Rust
 //! submission.
 
+use std::collections::BTreeMap;
 #[cfg(feature = "go")]
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -156,6 +157,12 @@ impl Subject {
         Ok(tests)
     }
 
+    /// Returns the titles of the parts, by their names.
+    pub(crate) fn part_titles(&self, args: &LabArgs) -> Result<BTreeMap<String, String>, Failed> {
+        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        Ok(lab.parts.into_iter().map(|part| (part.name, part.title)).collect())
+    }
+
     /// Returns the labs whose numbers its tests have.
     pub(crate) fn labs(&self, args: &LabArgs) -> Services {
         labs_of(args, self.solution.as_ref())
@@ -175,14 +182,14 @@ impl Subject {
         let foreign: Vec<String> = tests.iter().filter(|test| is_foreign(test)).map(|test| test.path()).collect();
         if !foreign.is_empty() && foreign.len() < tests.len() {
             tests.retain(|test| !is_foreign(test));
-            crate::workflow::output::say(&format!(
+            crate::workflow::output::note(&format!(
                 "not in the {}, so only played by name: {}",
                 if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.origin() },
                 foreign.join(" ")
             ));
         }
         for note in deviations::notes(solution, tests, names) {
-            crate::workflow::output::say(&note);
+            crate::workflow::output::note(&note);
         }
     }
 
@@ -386,11 +393,14 @@ impl Subject {
         let parts: BTreeSet<LabKind> = tests.iter().flat_map(|test| test.lab().programs()).collect();
         let has_raft = parts.iter().any(|part| part.has_raft());
         if !solution.is_started && has_raft {
-            return Err(Failed::usage(format!(
-                "Raft is not started: {} in {} is still empty",
-                if solution.has_adapter() { "`NewRawNode`" } else { "the handler `RequestVote`" },
-                solution.place().display()
-            )));
+            let folder = solution.place().display().to_string();
+            return Err(Failed::usage(if solution.has_adapter() {
+                format!("Raft is not started: `NewRawNode` in {folder} is still empty")
+            } else {
+                let task = format!("Next: {}.", crate::runner::Piece::Elections.task());
+                let task = crate::report::wrap(&task, crate::report::terminal_width(), 0);
+                format!("Raft is not started: the handler `RequestVote` in {folder} is still empty\n{task}")
+            }));
         }
         let cache = cache::folder();
         self.lease = Some(Lease::take(&solution.build_folder(&cache))?);
@@ -400,17 +410,17 @@ impl Subject {
         check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
         loader.prepare(crate::workflow::output::setting_up_go)?;
         super::new_go::check(&loader)?;
-        let builds = Builds::read(&loader, programs, &parts)?;
+        let builds = Builds::read(&loader, programs, &parts);
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), origin_of(solution));
-        self.program = Some(builds.digest()? + &self.implementation.0.tester().mark());
+        self.program = Some(builds.digest() + &self.implementation.0.tester().mark());
         self.builds = Some(Arc::new(builds));
         Ok(())
     }
 
     /// Compiles what one of the prepared tests needs.
     pub(crate) fn build(&self, test: &Test) -> Result<(), Failed> {
-        Ok(self.builds.as_ref().map_or(Ok(()), |builds| builds.load_for(test))?)
+        self.builds.as_ref().map_or(Ok(()), |builds| builds.load_for(test))
     }
 
     /// Returns what compiles the other labs during a campaign. It prints its notes above the `progress`.
@@ -422,7 +432,7 @@ impl Subject {
         Some(builds)
     }
 
-    /// Returns the error with which the builder has ended a campaign.
+    /// Returns the error of the first lab that has not compiled.
     pub(crate) fn failed_build(&self) -> Option<Failed> {
         self.builds.as_ref()?.failure()
     }

@@ -26,29 +26,34 @@ pub(crate) fn newest_campaign(folder: &Path) -> Option<PathBuf> {
 /// Returns the newest campaign that has run one of the same tests with the same implementation. `folder` is that of the
 /// new campaign, and `sources` that of the implementation, if it is known.
 pub(crate) fn previous_campaign(folder: &Path, sources: Option<&Path>, manifest: &Manifest) -> Option<StoredCampaign> {
-    let key = sources.map(key_of);
-    let is_same_solution = |other: &StoredCampaign| match fs::read_to_string(other.folder.join(SOLUTION)) {
-        Ok(noted) => Some(noted) == key,
-        // Earlier releases only stored the name, which means the same solution in the same current folder.
-        Err(_) => {
-            (key.is_none() || other.folder.starts_with(RUNS))
-                && other.manifest.implementation == manifest.implementation
-        }
-    };
     let is_comparable = |other: &StoredCampaign| {
         let is_planned = |test: &TestPlan| manifest.tests.iter().any(|own| own.info.path() == test.info.path());
         // Other slices are parts of the same campaign.
-        is_same_solution(other)
-            && other.manifest.has_reference_raft() == manifest.has_reference_raft()
+        other.manifest.has_reference_raft() == manifest.has_reference_raft()
             && other.manifest.slice == manifest.slice
             && other.manifest.tests.iter().any(is_planned)
     };
     let parent = folder.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    campaigns_of(parent, sources, &manifest.implementation).find(is_comparable)
+}
+
+/// Returns the recent campaigns of the implementation with this name, the newest first. It also looks in `parent`.
+pub(crate) fn campaigns_of(parent: &Path, sources: Option<&Path>, name: &str) -> impl Iterator<Item = StoredCampaign> {
+    let key = sources.map(key_of);
     let mut candidates: Vec<PathBuf> = campaigns_in(parent).into_iter().rev().take(RECENT).collect();
     // The report shows the path, so a campaign nearby keeps its short one.
     let nearby: Vec<PathBuf> = candidates.iter().filter_map(|folder| dunce::canonicalize(folder).ok()).collect();
     candidates.extend(key.iter().flat_map(|key| listed(key)).filter(|folder| !nearby.contains(folder)));
-    oldest_first(candidates).iter().rev().filter_map(|other| StoredCampaign::open(other).ok()).find(is_comparable)
+    let is_same_solution = move |other: &StoredCampaign| match fs::read_to_string(other.folder.join(SOLUTION)) {
+        Ok(noted) => Some(noted) == key,
+        // Earlier releases only stored the name, which means the same solution in the same current folder.
+        Err(_) => (key.is_none() || other.folder.starts_with(RUNS)) && other.manifest.implementation == name,
+    };
+    oldest_first(candidates)
+        .into_iter()
+        .rev()
+        .filter_map(|other| StoredCampaign::open(&other).ok())
+        .filter(is_same_solution)
 }
 
 /// Notes that the campaign in `folder` tests the implementation in `sources`.

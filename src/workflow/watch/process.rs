@@ -26,6 +26,8 @@ pub(crate) struct Task {
     /// The failures that do not count as fixed, the latest first.
     pub(crate) failures: Vec<Known>,
     pub(crate) is_coloured: bool,
+    /// The number of the terminal's columns.
+    pub(crate) width: usize,
 }
 
 /// A failure that has been seen.
@@ -54,7 +56,13 @@ pub(crate) enum Message {
 impl Task {
     pub(crate) fn first(folder: &Path) -> Task {
         let is_coloured = colored::control::SHOULD_COLORIZE.should_colorize();
-        Task { number: 0, folder: folder.to_owned(), failures: vec![], is_coloured }
+        Task {
+            number: 0,
+            folder: folder.to_owned(),
+            failures: vec![],
+            is_coloured,
+            width: crate::report::terminal_width(),
+        }
     }
 
     /// Returns the task if this process plays a round. It then ends with its parent, which holds its stdin open.

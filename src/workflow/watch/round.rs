@@ -9,14 +9,14 @@ use std::time::{Duration, Instant};
 use super::process::{Known, Task};
 use crate::base::Seed;
 use crate::lab::Test;
-use crate::report::internal::{Origin, ReplayCommand, scenario_file};
+use crate::report::internal::{Origin, Page, ReplayCommand, scenario_file};
 use crate::report::watch::{Activity, Status, Symptom};
 use crate::runner::internal::{
-    CampaignSpec, Controls, Effort, Listener, Options, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
+    CampaignSpec, Controls, Effort, Listener, Locations, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
     run_with, runs_to_confirm, shrink, story, write_whole,
 };
 use crate::trace::Digest;
-use crate::workflow::campaign::locate::first_cause;
+use crate::workflow::campaign::locate::diagnose;
 use crate::workflow::campaign::plan;
 use crate::workflow::campaign::plan::Plan;
 use crate::workflow::error::{Exit, Failed};
@@ -142,7 +142,7 @@ impl Round {
             })?;
             if let Some(result) = found {
                 self.plan.replay = ReplayCommand::of_this_program(&[self.plan.options.clone(), lab.options()].concat());
-                self.status.cause = Some(first_cause(&self.plan, &result));
+                self.show_cause(&result);
                 return Ok(true);
             }
         }
@@ -180,7 +180,7 @@ impl Round {
         self.task.failures.insert(0, known);
         let forgotten = self.task.failures.split_off(KNOWN.min(self.task.failures.len()));
         forgotten.iter().flat_map(|known| &known.shrunk).for_each(|file| _ = std::fs::remove_file(file));
-        self.status.cause = Some(first_cause(&self.plan, &result));
+        self.show_cause(&result);
         if !self.task.failures[0].is_studied {
             self.tell(Activity::Studying);
             self.measure()?;
@@ -220,6 +220,12 @@ impl Round {
             .map_err(Failed::trouble)?;
         self.task.failures[0].shrunk = Some(file);
         Ok(())
+    }
+
+    fn show_cause(&mut self, result: &RunResult) {
+        let summary = diagnose(&self.plan, result, Locations::default());
+        let page = Page::new(self.task.width, &self.plan.subject.listing());
+        self.status.cause = Some(page.first_problem(&summary, &self.plan.replay));
     }
 
     fn wait(&mut self, &Known { failed, played, ref shrunk, .. }: &Known) {
@@ -273,9 +279,10 @@ impl Round {
         let ended = Arc::<AtomicBool>::default();
         let traces = Arc::new(TraceFolder::create(self.plan.traces.clone()).map_err(Failed::trouble)?);
         let controls = Controls { interrupted: ended.clone(), traces };
-        let options = Options { has_budget: self.plan.is_check, builder: self.plan.subject.builder(None) };
+        let options = self.plan.run_options(None);
         let mut listener = EachRun(|result: &RunResult, summary: &Summary| {
-            ended.fetch_or(!goes_on(self, result, summary), Ordering::Relaxed);
+            let is_over = !goes_on(self, result, summary) || self.plan.subject.failed_build().is_some();
+            ended.fetch_or(is_over, Ordering::Relaxed);
         });
         let summary = run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
         self.plan.subject.failed_build().map_or(Ok(summary), Err)

@@ -57,7 +57,8 @@ impl Node {
         let mut has_ended = false;
         let waits = (0..SLICES).any(|_| {
             has_ended = self.life.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready();
-            has_ended || self.guest.open().wait.is_some()
+            let mailbox = self.guest.open();
+            has_ended || mailbox.wait.is_some() || mailbox.monitor.storm.is_some()
         });
         let mut mailbox = self.guest.open();
         if has_ended {
@@ -72,6 +73,9 @@ impl Node {
                 .take(200)
                 .collect();
             self.end = Some(format!("a server fails at {}: {message}", died.place));
+        } else if mailbox.monitor.storm.is_some() {
+            self.end = Some("a server starts goroutines without a pause".to_owned());
+            mailbox.deeds.clear();
         } else if !waits {
             self.end = Some("a server computes for a second without waiting".to_owned());
         }

@@ -261,7 +261,7 @@ mod tests {
         history.at(1_000).disconnect(0).at(6_000).state(1, 2, true);
         let violation = history.illegal(6_000, &[1, 2]);
         assert_says(&violation, "S0 crashed or was disconnected at 001.000000; since then 2 of 3 servers [S1, S2]");
-        assert_says(&violation, "since then their highest term has risen by 0");
+        assert_says(&violation, "since then none of them has begun a new term");
         assert_says(&violation, "5 s later, none of them serves yet: S1.1 in term 1, S2.1 in term 1");
     }
 

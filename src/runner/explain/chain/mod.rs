@@ -47,6 +47,7 @@ impl<'a> Chain<'a> {
             Fact::TooManyHeartbeats { leader, to, first, .. } | Fact::TooManyIdleRequests { leader, to, first, .. } => {
                 self.too_frequent(leader.server, to, first)
             }
+            Fact::RequestStorm { server, to, since, .. } => self.storm(server.server, to, since),
             Fact::HastyElections { .. } => self.hasty_election(first?),
             Fact::TooSlow { .. } => self.too_slow(),
             Fact::RepeatedAppend { leader, to, .. } | Fact::SentSnapshot { leader, to, .. } => {

@@ -18,6 +18,15 @@ const COMMANDS: usize = 21;
 const SLOW: Duration = Duration::from_millis(15);
 
 impl Chain<'_> {
+    /// Explains requests without a pause: each reply causes the next one, or a loop does not wait for them.
+    pub(super) fn storm(&self, server: ServerId, to: ServerId, first: Instant) -> Option<WrongStep> {
+        match self.requests(server, to).next().filter(|(step, _)| step.end >= first) {
+            None => self.hasty_election(server),
+            Some((step, _)) if step.received_replies().next().is_some() => self.transfer(server, to),
+            Some(_) => self.too_frequent(server, to, first),
+        }
+    }
+
     /// Describes the wait that most requests to a follower have followed since `first`.
     pub(super) fn too_frequent(&self, leader: ServerId, to: ServerId, first: Instant) -> Option<WrongStep> {
         let mut by_wait: BTreeMap<_, Vec<(&Arc<Step>, &Statement, Call)>> = BTreeMap::new();
@@ -27,6 +36,21 @@ impl Chain<'_> {
             }
         }
         let sends = by_wait.into_values().max_by_key(Vec::len)?;
+        // Such a goroutine only inherits the wait of the one that has started it.
+        let reactions: Vec<_> = sends
+            .iter()
+            .filter(|(step, ..)| step.received_replies().any(|rpc| rpc.call.to == to && !rpc.is_for_votes()))
+            .collect();
+        if let [(step, _, call), ..] = reactions[..]
+            && 2 * reactions.len() > sends.len()
+        {
+            let what = format!("sends {to} the next request as soon as it has a reply");
+            return Some(WrongStep::doubtful(step, "wait between heartbeats", what).at([
+                Cue::Started(*call),
+                Cue::LastBranch,
+                Cue::Sent(*call),
+            ]));
+        }
         let mut loops: BTreeMap<u32, Vec<Instant>> = BTreeMap::new();
         for (_, send, _) in &sends {
             loops.entry(send.act.history.waiter).or_default().push(send.at);

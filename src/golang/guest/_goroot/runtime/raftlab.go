@@ -20,8 +20,14 @@ func raftlabCount(times *uint32) {
 		*times = 0
 		pause := int64(50_000) << min(raftlabForced, 4)
 		raftlabForced++
-		raftlabBusy()
-		timeSleep(pause)
+		// A loop that neither locks nor reads the clock may be computing.
+		if idle := raftlabBusy(); idle > 0 && times == &raftlabCalls {
+			timeSleep(max(pause, idle))
+			// A dozen calls show it whether anything is new.
+			raftlabCalls = 50_000>>9 - 12
+		} else {
+			timeSleep(pause)
+		}
 	}
 }
 

@@ -1,0 +1,49 @@
+//! Finds the run that shows a problem of a solution's last campaign, so that nobody has to type a seed.
+
+use std::path::Path;
+
+use super::args::RunArgs;
+use super::failed::Options;
+use crate::report::count;
+use crate::runner::Symptom;
+use crate::workflow::campaign::subject::{Own, Subject};
+use crate::workflow::error::Failed;
+use crate::workflow::folders::history::campaigns_of;
+use crate::workflow::folders::runs::RUNS;
+use crate::workflow::output;
+
+/// Returns the example of the problem with this number, counted from 1. Adds the campaign's options to `args`.
+pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<Symptom, Failed> {
+    let solution = Subject::find(&args.subject, own)?;
+    let Some(campaign) = campaigns_of(Path::new(RUNS), solution.sources().as_deref(), &solution.name).next() else {
+        return Err(Failed::usage(
+            "this solution has no results yet: run `raftlab check` first, or name a test and its --seed",
+        ));
+    };
+    let summary = campaign.read_progress().map_err(Failed::usage)?.summary;
+    let (problems, folder) = (summary.problems(), campaign.folder.display());
+    let Some(problem) = number.checked_sub(1).and_then(|place| problems.get(place)) else {
+        return Err(Failed::usage(format!(
+            "there is no problem {number}: the last results, in {folder}, have {}. For any other run, name a test and its --seed or --iteration",
+            count(problems.len() as u64, "problem")
+        )));
+    };
+    let Options { subject, lab, rules } = Options::of(&campaign)?;
+    args.subject.reference_raft |= subject.reference_raft;
+    args.subject.go_version = args.subject.go_version.take().or(subject.go_version);
+    if args.lab.options().is_empty() {
+        args.lab = lab;
+    }
+    if args.rules.is_default() {
+        args.rules = rules;
+    }
+    let result = &problem.lead().result;
+    args.seed = Some(result.seed);
+    output::note(&format!(
+        "problem {number} of {} in {folder}: `{} --seed {}`",
+        problems.len(),
+        result.test.path(),
+        result.seed
+    ));
+    Ok(problem.lead().clone())
+}

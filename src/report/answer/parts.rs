@@ -1,0 +1,140 @@
+//! One row for each part: how many of its tests pass, or why they have not run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use colored::{Color, Colorize as _};
+
+use crate::lab::TestInfo;
+use crate::oracle::Stage;
+use crate::report::plain::line;
+use crate::report::units::count;
+use crate::report::wrap::wrap;
+use crate::runner::internal::{Problem, Skip, Summary, TestSummary};
+
+/// With more parts than this, neighbours in the same state share a row.
+const FEW_ROWS: usize = 5;
+
+/// Longer titles would leave no room for the results.
+const LONGEST_TITLE: usize = 26;
+
+/// What a summary does not know about the parts.
+#[derive(Default)]
+pub(crate) struct Outline {
+    pub(crate) titles: BTreeMap<String, String>,
+    /// The number of tests in each part that are left out, because their package is still the course's skeleton.
+    pub(crate) not_started: BTreeMap<String, usize>,
+}
+
+#[derive(PartialEq)]
+enum State {
+    /// With the number of its tests.
+    Passed(usize),
+    Unwritten,
+    /// These have the text of their row.
+    NotRun(String),
+    Open(String),
+    Failed(String),
+}
+
+/// Returns the name under which the student knows a test.
+pub(super) fn name_of(test: &TestInfo) -> String {
+    if test.is_of_course() { test.course_name.clone() } else { test.path() }
+}
+
+impl Outline {
+    pub(super) fn rows(&self, summary: &Summary, problems: &[Problem<'_>], width: usize) -> Vec<String> {
+        let parts: BTreeSet<&String> =
+            summary.tests.iter().map(|test| &test.test.part).chain(self.not_started.keys()).collect();
+        let mut groups: Vec<(Vec<&String>, State)> = Vec::new();
+        for part in &parts {
+            let state = self.state(part, summary, problems);
+            match (groups.last_mut().filter(|_| parts.len() > FEW_ROWS), state) {
+                (Some((names, State::Passed(sum))), State::Passed(tests)) => {
+                    names.push(part);
+                    *sum += tests;
+                }
+                (Some((names, last)), state @ (State::Unwritten | State::NotRun(_))) if *last == state => {
+                    names.push(part)
+                }
+                (_, state) => groups.push((vec![part], state)),
+            }
+        }
+        let labels: Vec<String> = groups.iter().map(|(names, _)| self.label(names)).collect();
+        let indent = labels.iter().map(|label| label.chars().count() + 2).max().unwrap_or_default();
+        let row = |(label, (_, state)): (&String, (_, State))| {
+            let (text, colour) = match state {
+                State::Passed(tests) => (passing(tests, tests), Color::Green),
+                State::Unwritten => ("not written yet".to_owned(), Color::Yellow),
+                State::NotRun(text) | State::Open(text) => (text, Color::Yellow),
+                State::Failed(text) => (text, Color::Red),
+            };
+            wrap(&format!("{label:indent$}{}", text.color(colour)), width, indent)
+        };
+        labels.iter().zip(groups).map(row).collect()
+    }
+
+    fn label(&self, parts: &[&String]) -> String {
+        if let [first, .., last] = parts {
+            return format!("{first} to {last}");
+        }
+        let title = self.titles.get(parts[0]).filter(|title| title.len() <= LONGEST_TITLE);
+        format!("{:2}  {}", parts[0], title.map(|title| line(title)).unwrap_or_default()).trim_end().to_owned()
+    }
+
+    fn state(&self, part: &str, summary: &Summary, problems: &[Problem<'_>]) -> State {
+        let places: Vec<usize> =
+            (0..summary.tests.len()).filter(|place| summary.tests[*place].test.part == part).collect();
+        let played: Vec<&TestSummary> =
+            places.iter().map(|place| &summary.tests[*place]).filter(|test| test.played > 0).collect();
+        // Some tests of persistence restart no server.
+        let lacks_saves =
+            summary.shown.lacks_saves() && played.iter().any(|test| test.test.stage() == Stage::Persistence);
+        if places.is_empty() || lacks_saves || problems.iter().any(|problem| begins_part(problem, part)) {
+            return State::Unwritten;
+        }
+        let reason = places.iter().find_map(|place| summary.skipped.get(place)).map(|skip| match *skip {
+            Skip::NotCompiled => ", because the code does not compile".to_owned(),
+            Skip::After(test) => format!(", because {} must work first", summary.tests[test].test.part),
+        });
+        let not_run = format!("not run{}", reason.unwrap_or_default());
+        if played.is_empty() {
+            return State::NotRun(not_run);
+        }
+        let not_started = self.not_started.get(part).copied().unwrap_or(0);
+        let failing: Vec<&TestSummary> = played.iter().copied().filter(|test| test.checks_met < test.played).collect();
+        let mut texts = vec![passing(played.len() - failing.len(), places.len() + not_started)];
+        texts.extend(failing.first().map(|test| failure(test)));
+        if failing.is_empty() && played.iter().any(|test| test.failed() > 0) {
+            texts.push("some runs have errors".to_owned());
+        }
+        if played.len() < places.len() {
+            texts.push(format!("{} {not_run}", places.len() - played.len()));
+        }
+        if not_started > 0 {
+            texts.push(format!("the code for {not_started} is not written yet"));
+        }
+        match texts.len() {
+            1 => State::Passed(places.len()),
+            _ if failing.is_empty() => State::Open(texts.join("; ")),
+            _ => State::Failed(texts.join("; ")),
+        }
+    }
+}
+
+/// Returns whether a problem shows that the student has not begun a part.
+fn begins_part(problem: &Problem<'_>, part: &str) -> bool {
+    let mut tests = problem.symptoms.iter().map(|(symptom, _)| &symptom.result.test).filter(|test| test.part == part);
+    problem.is_unwritten() && tests.any(|test| problem.unwritten.is_none_or(|piece| piece.begins_part_of(test)))
+}
+
+fn passing(passed: usize, all: usize) -> String {
+    format!("{passed} of {} {}", count(all as u64, "test"), if all == 1 { "passes" } else { "pass" })
+}
+
+fn failure(test: &TestSummary) -> String {
+    let (name, runs) = (name_of(&test.test), count(test.played, "run"));
+    match test.checks_failed() {
+        0 => format!("{name} has no verdict in {} of {runs}", test.cut_short),
+        failed => format!("{name} fails {failed} of {runs}"),
+    }
+}

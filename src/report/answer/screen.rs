@@ -1,0 +1,155 @@
+//! The parts, the first problem, what else there is, and the next commands.
+
+use colored::Colorize as _;
+
+use super::parts::Outline;
+use super::problem::Page;
+use crate::oracle::{Rank, RuleSet, rules};
+use crate::report::ReplayCommand;
+use crate::report::blindness::partly_blind_rules;
+use crate::report::headline::short_name;
+use crate::report::replay::{program, quoted};
+use crate::report::units::count;
+use crate::report::wrap::wrap;
+use crate::runner::internal::{Change, Problem, Summary, changes};
+
+/// The rows of a small terminal, less one for the prompt.
+const ROWS: usize = 23;
+
+/// Maximum number of problems that a line names.
+const NAMED: usize = 3;
+
+/// What the last screen says.
+pub(crate) struct Answer<'a> {
+    pub(crate) page: Page,
+    pub(crate) outline: &'a Outline,
+    pub(crate) summary: &'a Summary,
+    /// The last campaign of the same solution.
+    pub(crate) previous: Option<&'a Summary>,
+    pub(crate) rules: RuleSet,
+    pub(crate) is_interrupted: bool,
+    /// Further sentences about the results.
+    pub(crate) notes: Vec<String>,
+    /// The arguments that select the same tests.
+    pub(crate) selection: &'a [String],
+    /// The options with which a command finds this campaign, or none if it needs the seed of a run.
+    pub(crate) solution_options: Option<&'a [String]>,
+    pub(crate) replay: &'a ReplayCommand,
+}
+
+impl Answer<'_> {
+    pub(crate) fn text(&self) -> String {
+        let problems = self.summary.problems();
+        let mut top = self.outline.rows(self.summary, &problems, self.page.width);
+        if self.is_interrupted {
+            top.insert(0, "Interrupted. These are the results so far:".yellow().to_string());
+        }
+        let notes = self.notes(&problems).iter().map(|note| wrap(note, self.page.width, 2)).collect();
+        let mut blocks: Vec<String> = [top, notes, self.commands(&problems)].map(|rows| rows.join("\n")).into();
+        blocks.retain(|block| !block.is_empty());
+        if !problems.is_empty() {
+            let taken: usize = blocks.iter().map(|block| block.lines().count() + 1).sum();
+            let first = self.page.problem(&problems, 0, self.summary, ROWS.saturating_sub(taken));
+            blocks.insert(1, first.trim_end().to_owned());
+        }
+        blocks.join("\n\n")
+    }
+
+    fn notes(&self, problems: &[Problem<'_>]) -> Vec<String> {
+        let mut notes = self.notes.clone();
+        if let [_, others @ ..] = problems
+            && !others.is_empty()
+        {
+            let kind = if others[0].rank == Rank::Warning { "more warning" } else { "more problem" };
+            notes.push(format!("{}: {}", count(others.len() as u64, kind), names(others.iter())));
+        }
+        notes.extend(self.fixes());
+        // Rules cannot watch what is not written.
+        if !problems.iter().any(Problem::is_unwritten) {
+            notes.extend(self.blindness());
+        }
+        if self.has_passed() {
+            notes.push(self.confidence());
+            if let Some(part) = self.outline.not_started.keys().next() {
+                notes.push(format!("Next: write part {part}. `{} explain {part}` says what its tests do.", program()));
+            }
+        }
+        notes
+    }
+
+    fn has_passed(&self) -> bool {
+        self.summary.failed() == 0 && self.summary.tests.iter().all(|test| test.played > 0)
+    }
+
+    fn confidence(&self) -> String {
+        let fewest = self.summary.tests.iter().map(|test| test.played).min().unwrap_or_default();
+        format!("No errors. Each test has had at least {}, so a rare failure may remain.", count(fewest, "run"))
+    }
+
+    fn fixes(&self) -> Vec<String> {
+        let changes = self.previous.map(|before| changes(before, self.summary, self.rules)).unwrap_or_default();
+        let line = |title: &str, is_meant: fn(&Change) -> bool| {
+            let names = names(changes.iter().filter(|(change, _)| is_meant(change)).map(|(_, problem)| problem));
+            (!names.is_empty()).then(|| format!("{title} {names}"))
+        };
+        let lines = [
+            line("Fixed since the last check:", |change| matches!(change, Change::Gone { .. })),
+            line("Not seen this time, which can be luck:", |change| matches!(change, Change::Unconfirmed { .. })),
+            line("New since the last check:", |change| *change == Change::New),
+        ];
+        lines.into_iter().flatten().collect()
+    }
+
+    fn blindness(&self) -> Option<String> {
+        let Answer { summary, rules: chosen, .. } = *self;
+        let off = rules().filter(|rule| !chosen.has(rule.name)).count();
+        let played = summary.tests.iter().filter(|test| test.played > 0);
+        let stage = played.map(|test| test.test.stage()).max()?;
+        let blind = summary.not_watched().filter(|rule| chosen.has(rule.name) && rule.properties().first_part <= stage);
+        let what = match (blind.count() as u64, off as u64) {
+            (0, 0) if partly_blind_rules(summary, chosen).is_empty() => return None,
+            (0, 0) => "Some rules could only check a part of the runs".to_owned(),
+            (0, off) => format!("--rules has turned off {}", count(off, "rule")),
+            (blind, 0) => format!("{} could not check your code", count(blind, "rule")),
+            (blind, off) => format!("{} did not check your code", count(blind + off, "rule")),
+        };
+        Some(format!("{what}; --verbose has details."))
+    }
+
+    /// Returns the rows with the next commands. They are never broken.
+    fn commands(&self, problems: &[Problem<'_>]) -> Vec<String> {
+        let mut commands: Vec<(String, String)> = Vec::new();
+        match (problems.first().filter(|first| !first.is_unwritten()), self.solution_options) {
+            (Some(first), Some(options)) => {
+                let test = first.lead().result.test.path();
+                commands.push((command("replay", options), format!("print this run of {test}")));
+                commands.push((command("view", options), "draw it".to_owned()));
+            }
+            (Some(first), None) => commands.push((self.replay.of_run(&first.lead().result), String::new())),
+            (None, _) => {}
+        }
+        if let Some(options) = self.solution_options.filter(|_| problems.len() > 1) {
+            commands.push((command("replay 2", options), "show the next problem".to_owned()));
+        }
+        let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
+        let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
+        let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();
+        if self.has_passed() {
+            rows.push(format!("To search longer: {} --until-failure --seed random", command("test", self.selection)));
+        }
+        rows
+    }
+}
+
+fn command(name: &str, arguments: &[String]) -> String {
+    let arguments: String = arguments.iter().map(|argument| format!(" {}", quoted(argument))).collect();
+    format!("{} {name}{arguments}", program())
+}
+
+fn names<'a>(problems: impl Iterator<Item = &'a Problem<'a>>) -> String {
+    let mut names: Vec<String> = problems.map(short_name).collect();
+    if names.len() > NAMED {
+        names.splice(NAMED.., ["…".to_owned()]);
+    }
+    names.join("; ")
+}

@@ -1,0 +1,126 @@
+//! Ends a run whose servers send requests without a pause. Playing it to its end can take minutes, and shows nothing new.
+//!
+//! Each request adds to the excess of its link. Time and new commands, which explain requests, reduce it.
+
+use std::hash::BuildHasher as _;
+
+use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use super::outcome::Finding;
+use crate::base::{Instant, ServerId};
+use crate::fact::internal::Fact;
+use crate::sim::Sim;
+use crate::trace::internal::{Call, Event, Sink};
+
+/// What a request adds if it equals a recent one, and otherwise. A leader that backs up by single entries sends
+/// thousands of different ones.
+const REPEATED: u64 = 4_000;
+const DIFFERENT: u64 = REPEATED / 4;
+
+/// A repeated request counts once more for each so many bytes, up to a factor.
+const BYTES: u64 = 1_000;
+const HEAVIEST: u64 = 4;
+
+/// What a new command takes away. A microsecond takes away 1, so 250 equal requests per second build up no excess.
+const COMMAND: u64 = 10 * REPEATED;
+
+/// The excess of a link at which the run ends.
+const STORM: u64 = 2_500 * REPEATED;
+
+/// Number of a link's last requests with which a new one is compared.
+const RECENT: usize = 4;
+
+/// The requests of one server to another.
+#[derive(Default)]
+struct Link {
+    excess: u64,
+    last: Instant,
+    /// When the excess was last 0, and the number of requests since then.
+    since: Instant,
+    requests: usize,
+    hashes: [u64; RECENT],
+}
+
+impl Link {
+    /// Adds a request. Returns whether the link has a storm.
+    fn add(&mut self, at: Instant, bytes: &[u8]) -> bool {
+        self.excess = self.excess.saturating_sub(at.as_micros() - self.last.as_micros());
+        self.last = at;
+        if self.excess == 0 {
+            self.since = at;
+            self.requests = 0;
+        }
+        let hash = FxBuildHasher.hash_one(bytes);
+        let weight = HEAVIEST.min(1 + bytes.len() as u64 / BYTES);
+        self.excess += if self.hashes.contains(&hash) { REPEATED * weight } else { DIFFERENT };
+        self.hashes[self.requests % RECENT] = hash;
+        self.requests += 1;
+        self.excess >= STORM
+    }
+}
+
+pub(super) struct RequestStorm {
+    sim: Sim,
+    links: FxHashMap<(ServerId, ServerId), Link>,
+    pub(super) found: Option<Finding>,
+}
+
+impl RequestStorm {
+    pub(super) fn new(sim: Sim) -> RequestStorm {
+        RequestStorm { sim, links: FxHashMap::default(), found: None }
+    }
+
+    fn sent(&mut self, at: Instant, Call { from, to, name, .. }: Call, bytes: &[u8]) {
+        let link = self.links.entry((from.server, to)).or_default();
+        if link.add(at, bytes) && self.found.is_none() {
+            let storm = Fact::RequestStorm {
+                server: from,
+                to,
+                method: name.to_owned(),
+                count: link.requests,
+                since: link.since,
+            };
+            let finding = Finding::new("limit messages", vec![storm, Fact::StormEndedRun {}]);
+            self.found = Some(Finding { at: Some(at), servers: vec![from.server, to], ..finding });
+            self.sim.stop();
+        }
+    }
+}
+
+impl Sink for RequestStorm {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        match *event {
+            Event::RequestSent { call, bytes, .. } => self.sent(at, call, bytes),
+            Event::CommandAccepted { server, .. } => {
+                for (_, link) in self.links.iter_mut().filter(|((from, _), _)| *from == server.server) {
+                    link.excess = link.excess.saturating_sub(COMMAND);
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the number of the request that makes a storm, if one of so many does. They have `kinds` of contents.
+    fn storm(requests: u64, interval_us: u64, kinds: u64) -> Option<u64> {
+        let mut link = Link::default();
+        (0..requests)
+            .find(|number| link.add(Instant::from_micros(number * interval_us), &(number % kinds).to_le_bytes()))
+    }
+
+    #[test]
+    fn loop_without_a_pause_is_a_storm() {
+        for kinds in [1, 2] {
+            assert!(storm(3_000, 550, kinds).is_some_and(|number| number > 2_500));
+        }
+    }
+
+    #[test]
+    fn fast_heartbeats_and_backing_up_by_single_entries_are_none() {
+        assert_eq!([storm(24_000, 5_000, 1), storm(10_000, 550, u64::MAX)], [None, None]);
+    }
+}
