@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::io;
 use std::path::Path;
+use std::string::FromUtf8Error;
 
 /// Removes a byte order mark. If it is that of UTF-16, which Windows PowerShell writes, converts the text to UTF-8.
 pub(crate) fn utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
@@ -18,8 +19,14 @@ pub(crate) fn utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
     }
 }
 
+/// Decodes a file. A CR that ends a line alone becomes LF, because TOML only allows it before one.
+pub(super) fn decoded(bytes: &[u8]) -> Result<String, FromUtf8Error> {
+    let text = String::from_utf8(utf8(bytes).into_owned())?;
+    Ok(text.split("\r\n").map(|lines| lines.replace('\r', "\n")).collect::<Vec<_>>().join("\r\n"))
+}
+
 /// Reads a file that a user may have saved.
 pub(crate) fn read_text(path: &Path) -> io::Result<String> {
     let invalid = |error| io::Error::new(io::ErrorKind::InvalidData, format!("{error}; save it as UTF-8"));
-    String::from_utf8(utf8(&std::fs::read(path)?).into_owned()).map_err(invalid)
+    decoded(&std::fs::read(path)?).map_err(invalid)
 }

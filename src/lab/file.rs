@@ -13,10 +13,11 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml::Spanned;
 
+use super::encoding::decoded;
 use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
 use super::policy::Statement;
-use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former, utf8};
+use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former};
 use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
@@ -130,7 +131,7 @@ pub(super) fn read(path: &Path) -> Result<Source, LabError> {
     if text.len() as u64 > SIZE {
         return Err(LabError(format!("the lab file {name} is larger than 256 KiB")));
     }
-    let text = String::from_utf8(utf8(&text).into_owned())
+    let text = decoded(&text)
         .map_err(|error| LabError(format!("the lab file {name} is not text: {error}; save it as UTF-8")))?;
     Ok(Source { name, text })
 }
@@ -430,13 +431,18 @@ impl Source {
         if let Some(place) = error.span() {
             let line = self.line(place.start);
             let _ = write!(text, ":{line}");
-            let shown = self.text.lines().nth(line - 1).unwrap_or_default().trim();
+            let shown = self.text.lines().nth(line - 1).unwrap_or_default().trim_ascii();
             if shown.contains(['“', '”', '„', '‘', '’']) {
                 hint = "; TOML needs straight quotes, not typographic ones";
             }
+            // Text from a web page or a PDF has these, and they look like spaces.
+            let marked = shown.replace(['\u{a0}', '\u{2007}', '\u{202f}'], "␣");
+            if marked != shown {
+                hint = "; ␣ marks a no-break space, which TOML only allows in strings and comments";
+            }
             // The line of a missing key can be empty.
             if !shown.is_empty() {
-                let _ = write!(text, ": in `{shown}`");
+                let _ = write!(text, ": in `{marked}`");
             }
         }
         let _ = write!(text, ": {}{hint}", error.message());

@@ -56,6 +56,8 @@ fn one_server_is_a_cluster() {
 #[test]
 fn mistakes_name_their_cause() {
     play("servers = 3\nsteps = “one”").says(2, &["mine.toml:4", "straight quotes"]);
+    play("servers =\u{a0}3").says(2, &["mine.toml:3: in `servers =␣3`", "no-break space"]);
+    play("servers = 3\rsteps = 'one'\r\npoints = x\r").says(2, &["mine.toml:5: in `points = x`"]);
     play("servers = 5\nscenario = 'churn'\nparameters = { rounds = 1, clients = 1001 }").says(2, &["at most 1000"]);
 }
 
