@@ -94,7 +94,7 @@ impl Solution {
 }
 
 /// Returns whether a test of a service has this name in the files. Its part can be another one, or be missing.
-fn has_name(test: &Test, name: &str, files: &TestFiles<'_>) -> bool {
+pub(super) fn has_name(test: &Test, name: &str, files: &TestFiles<'_>) -> bool {
     let usual = test.info.course_name.as_str();
     let plain = usual.strip_suffix(&test.info.part).unwrap_or(usual);
     // The first revision of 2024 has shorter names for two tests of memory.

@@ -2,12 +2,14 @@
 //!
 //! Other courses keep MIT's names of tests, and change the part at their end. `deviations` compares their steps.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::deviations::TestFiles;
+use super::deviations::{TestFiles, has_name};
 use super::interface::USUAL;
 use super::solution::Solution;
 use super::source::{pattern, sources};
+use crate::cluster::LabKind;
 use crate::lab::{Edition, Lab, Part, Test};
 
 /// Tests that a course has renamed, each with MIT's name.
@@ -19,6 +21,8 @@ pub(crate) struct Syllabus {
     /// Whether the tests are not those of one of MIT's editions since 2018.
     is_foreign: bool,
     has_persister: bool,
+    /// The packages of the sharded service until 2024. Only some editions end the names of its tests with the part.
+    sharded: Vec<(LabKind, PathBuf)>,
 }
 
 struct Known {
@@ -35,7 +39,9 @@ impl Solution {
         let names: Vec<&str> = TestFiles::among(&files).tests().collect();
         let mut syllabus = Syllabus::of(&names, self.numbering());
         syllabus.is_foreign |= *self.interface != USUAL;
-        Syllabus { has_persister: self.interface.has_persister, ..syllabus }
+        let sharded =
+            [LabKind::Controller, LabKind::Sharded].map(|lab| (lab, self.packages(lab).swap_remove(0))).into();
+        Syllabus { has_persister: self.interface.has_persister, sharded, ..syllabus }
     }
 }
 
@@ -58,7 +64,7 @@ impl Syllabus {
             }
         }
         // Students also rename single tests, to skip them.
-        Syllabus { is_foreign: 2 * moved > known.len(), known, has_persister: true }
+        Syllabus { is_foreign: 2 * moved > known.len(), known, has_persister: true, sharded: vec![] }
     }
 
     /// Returns raftlab's name of a test in the files, if it has that test.
@@ -81,8 +87,27 @@ impl Syllabus {
         }
     }
 
-    /// Gives MIT's labs the tests and the parts of another course. A test that it lacks is only played by name.
+    /// Gives the tests the names that they have in the repository.
     pub(crate) fn rename(&self, lab: &mut Lab) {
+        self.rename_sharded(lab);
+        self.rename_raft(lab);
+    }
+
+    fn rename_sharded(&self, lab: &mut Lab) {
+        for (kind, package) in &self.sharded {
+            let files = sources(package);
+            let files = TestFiles::among(&files);
+            let tests = lab.parts.iter_mut().flat_map(|part| &mut part.tests);
+            for test in tests.filter(|test| test.lab() == *kind && test.info.is_of_course()) {
+                if let Some(name) = files.tests().find(|name| has_name(test, name, &files)) {
+                    name.clone_into(&mut Arc::make_mut(&mut Arc::make_mut(test).info).course_name);
+                }
+            }
+        }
+    }
+
+    /// Gives MIT's labs the tests and the parts of another course. A test that it lacks is only played by name.
+    fn rename_raft(&self, lab: &mut Lab) {
         if !self.is_foreign || self.known.is_empty() {
             return;
         }
@@ -157,6 +182,21 @@ mod tests {
     #[test]
     fn tests_without_a_part_stay_in_mits() {
         assert_eq!(tests("TestReElection TestPersist2 TestFigure8").0, ["2A/re-election", "2C/persist2", "2C/figure8"]);
+    }
+
+    #[test]
+    fn sharded_tests_have_the_names_in_their_files() {
+        let root = tempfile::tempdir().unwrap();
+        for (package, test) in [("raft", "ReElection2A"), ("shardctrler", "Basic"), ("shardkv", "Unreliable3")] {
+            std::fs::create_dir(root.path().join(package)).unwrap();
+            let text = format!("package {package}\nimport \"../labrpc\"\nfunc Test{test}() {{}}");
+            std::fs::write(root.path().join(package).join("test_test.go"), text).unwrap();
+        }
+        let mut lab = Lab::course(Edition::To2023);
+        Solution::find(root.path()).unwrap().syllabus().rename(&mut lab);
+        for name in ["TestBasic3A", "TestBasic", "TestUnreliable3"] {
+            assert_eq!(lab.tests().filter(|test| test.info.course_name == name).count(), 1, "{name}");
+        }
     }
 
     #[test]
