@@ -81,6 +81,8 @@ pub struct Row {
     pub verdict: Option<Verdict>,
     /// If this is set, the row counts the runs without this problem instead of those that pass.
     pub(crate) problem: Option<String>,
+    /// Whether chance alone hardly explains the change.
+    pub(crate) is_significant: bool,
     evidence: Evidence,
     is_paired: bool,
 }
@@ -307,6 +309,7 @@ impl Row {
             chance: None,
             verdict: None,
             problem: None,
+            is_significant: false,
             evidence,
             is_paired: true,
         }
@@ -337,6 +340,7 @@ fn judge(comparison: &mut Comparison, thresholds: &Thresholds) {
         let (worse, better) = corrected.next().unwrap_or((1.0, 1.0));
         row.chance = Some(worse.min(better));
         let is_sure = |chance: f64| chance <= thresholds.false_alarms;
+        row.is_significant = is_sure(worse.min(better));
         row.verdict = Some(if row.evidence.is_proof || is_sure(worse) && row.has_moved(Verdict::Worse, thresholds) {
             Verdict::Worse
         } else if is_sure(better) && row.has_moved(Verdict::Better, thresholds) {
@@ -364,13 +368,14 @@ fn judge_cpu(comparison: &mut Comparison, thresholds: &Thresholds) {
     }
 }
 
-/// Adds a remark if so few pairs differ that no figure could get a verdict other than `Same`.
+/// Adds a remark if so few pairs differ that statistics cannot give a verdict other than `Same`.
 fn remark_on_certainty(comparison: &mut Comparison, questions: &[Evidence], thresholds: &Thresholds) {
     let Some(most) = questions.iter().map(|evidence| evidence.pairs).max() else { return };
     let surest = f64::powf(0.5, most as f64) * questions.len() as f64;
     if surest > thresholds.false_alarms && (comparison.is_paired() || comparison.verdict() == Verdict::Same) {
+        let other = if comparison.verdict() == Verdict::Same { "" } else { " other" };
         comparison.remarks.push(format!(
-            "too few runs differ to call any figure better or worse ({most} at most); use more --iterations"
+            "too few runs differ to call any{other} figure better or worse ({most} at most); use more --iterations"
         ));
     }
 }

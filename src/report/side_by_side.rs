@@ -40,6 +40,8 @@ pub(super) struct Figures {
     pub(super) change: String,
     /// None if the figure is not judged.
     pub(super) verdict: Option<Verdict>,
+    /// The verdict in words.
+    pub(super) word: String,
 }
 
 /// Failures that are new, gone or shared.
@@ -61,7 +63,7 @@ impl SideBySide {
             verdict: comparison.verdict(),
             head,
             detail,
-            rows: rows.map(|(test, row)| Figures::of(test, row)).collect(),
+            rows: rows.map(|(test, row)| Figures::of(comparison, test, row)).collect(),
             failures: failures(comparison, replay),
             remarks: comparison.remarks.iter().map(|remark| line(remark)).collect(),
             pairs: if comparison.is_paired() {
@@ -73,35 +75,51 @@ impl SideBySide {
     }
 }
 
-/// Returns whether a row is shown. All changes are. Totals are shown, too, unless all runs are identical.
+/// Returns whether a row is shown. All changes are. Totals are shown, too, unless all runs are identical or no run
+/// has the figure.
 fn is_worth_a_line(comparison: &Comparison, (test, row): &(Option<&TestComparison>, &Row)) -> bool {
     let has_changed = row.verdict.is_some_and(|verdict| verdict != Verdict::Same);
     let sums_up = test.is_none() || comparison.tests.len() == 1;
-    has_changed || (sums_up && comparison.identical() < comparison.pairs())
+    has_changed || (sums_up && row.change.or(row.campaign).is_some() && comparison.identical() < comparison.pairs())
 }
 
 impl Figures {
-    fn of(test: Option<&TestComparison>, row: &Row) -> Figures {
-        let value = |value: Option<f64>| value.map_or_else(String::new, |value| shown(row.figure, value));
-        Figures {
-            test: name(test),
-            figure: title(row),
-            baseline: value(row.baseline),
-            now: value(row.campaign),
-            change: change(row),
-            verdict: row.verdict,
-        }
-    }
-
-    /// Returns the verdict as text.
-    pub(super) fn word(&self) -> &'static str {
-        self.verdict.map_or("not judged", Verdict::name)
+    fn of(comparison: &Comparison, test: Option<&TestComparison>, row: &Row) -> Figures {
+        let value = |value: Option<f64>| value.map_or_else(|| "unknown".to_owned(), |value| shown(row.figure, value));
+        let (figure, [baseline, now]) = match (row.baseline, row.change) {
+            // Different tests have no common mean, only a mean of their changes.
+            (None, Some(change)) => (format!("{}, % of baseline", subject(row)), [1.0, 1.0 + change].map(percent)),
+            _ => (title(row), [row.baseline, row.campaign].map(value)),
+        };
+        let word = word(comparison, test, row);
+        Figures { test: name(test), figure, baseline, now, change: change(row), verdict: row.verdict, word }
     }
 
     /// Returns the text of each column.
     pub(super) fn cells(&self) -> [&str; 6] {
-        [&self.test, &self.figure, &self.baseline, &self.now, &self.change, self.word()]
+        [&self.test, &self.figure, &self.baseline, &self.now, &self.change, &self.word]
     }
+}
+
+/// Returns a row's verdict in words. If the values differ and the verdict is `Same`, says why.
+pub(super) fn word(comparison: &Comparison, test: Option<&TestComparison>, row: &Row) -> String {
+    if row.verdict != Some(Verdict::Same) {
+        return row.verdict.map_or("not judged", Verdict::name).to_owned();
+    }
+    if test.is_none() {
+        let alike = comparison.rows().filter(|(_, other)| (other.figure, &other.problem) == (row.figure, &row.problem));
+        let worse = alike.filter(|(_, other)| other.verdict == Some(Verdict::Worse)).count();
+        if worse > 0 {
+            return format!("worse in {}", count(worse as u64, "test"));
+        }
+    }
+    let word = match (row.change, row.campaign) {
+        (None, None) => "not judged",
+        (Some(0.0), _) => "same",
+        _ if row.is_significant || row.chance.is_none() => "within the threshold",
+        _ => "could be chance",
+    };
+    word.to_owned()
 }
 
 /// Returns the test's path, or `all tests`.
@@ -130,12 +148,16 @@ fn title(row: &Row) -> String {
 /// Formats a value in the unit of [`title`].
 fn shown(figure: Figure, value: f64) -> String {
     match figure {
-        Figure::Passed | Figure::Clean => format!("{:.1}", value * 100.0),
+        Figure::Passed | Figure::Clean => percent(value),
         Figure::VirtualTime => format!("{:.2}", value / 1e6),
         Figure::Reelection | Figure::LongestReelection => format!("{:.0}", value / 1e3),
         Figure::Cpu => format!("{:.2}", value / 1e3),
         Figure::Rpcs | Figure::Bytes | Figure::Ops => format!("{value:.1}"),
     }
+}
+
+fn percent(share: f64) -> String {
+    format!("{:.1}", share * 100.0)
 }
 
 /// Formats the relative change of a figure. Returns an empty text if there is none.

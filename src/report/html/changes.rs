@@ -3,10 +3,10 @@
 
 use super::plot::{LEFT, Tick, WIDTH, tenths};
 use crate::gate::{Comparison, Figure, Row, TestComparison, Verdict};
-use crate::report::side_by_side::{change, name};
+use crate::report::side_by_side::{change, name, word};
 
 /// Width of the area for bars. The rest of the plot contains the changes as text.
-const BARS: f64 = WIDTH - 130.0;
+const BARS: f64 = WIDTH - 200.0;
 /// Distance between two tests.
 const STEP: f64 = 20.0;
 /// Approximate number of ticks on an axis.
@@ -63,7 +63,7 @@ impl Changes {
         figures.dedup();
         let all = figures.into_iter().map(|figure| {
             let rows = comparison.rows().filter(|(_, row)| row.figure == figure && row.problem.is_none());
-            Changes::drawn(figure.title(), rows.filter_map(|(test, row)| Changed::of(test, row)).collect())
+            Changes::drawn(figure.title(), rows.filter_map(|(test, row)| Changed::of(comparison, test, row)).collect())
         });
         all.flatten().collect()
     }
@@ -95,17 +95,18 @@ impl Changes {
 /// Counts the tests with each verdict. Also returns whether a test has become better or worse.
 fn counted(changed: &[Changed]) -> (String, bool) {
     let count = |verdict| changed.iter().filter(|changed| changed.verdict == verdict).count();
-    let counts = [Verdict::Worse, Verdict::Better, Verdict::Same].map(|verdict| (count(verdict), verdict.name()));
+    let counts = [(Verdict::Worse, "worse"), (Verdict::Better, "better"), (Verdict::Same, "without a clear change")]
+        .map(|(verdict, name)| (count(verdict), name));
     let told = counts.iter().filter(|(count, _)| *count > 0).map(|(count, name)| format!("{count} {name}"));
     (told.collect::<Vec<String>>().join(", "), counts[0].0 + counts[1].0 > 0)
 }
 
 impl Changed {
-    fn of(test: Option<&TestComparison>, row: &Row) -> Option<Changed> {
+    fn of(comparison: &Comparison, test: Option<&TestComparison>, row: &Row) -> Option<Changed> {
         let verdict = row.verdict?;
         let is_the_same = row.change == Some(0.0) || (row.change.is_none() && row.campaign.is_none());
         let change = if row.change.is_some() { change(row) } else { "from nothing".to_owned() };
-        let told = format!("{change}, {}", verdict.name());
+        let told = format!("{change}, {}", word(comparison, test, row));
         (!is_the_same).then(|| Changed { label: name(test), told, change: row.change, verdict })
     }
 }
@@ -178,7 +179,10 @@ mod tests {
         let all = [(Some(3.0), Verdict::Worse), (Some(-1.0), Verdict::Better), (Some(1e-9), Verdict::Same)];
         let all = all.into_iter().chain([(None, Verdict::Worse)]).map(|(share, verdict)| changed(share, verdict));
         let plot = Changes::drawn("figure", all.collect()).expect("something has changed");
-        assert_eq!((&*plot.told, plot.is_open, plot.zero), ("2 worse, 1 better, 1 same", true, LEFT + BARS / 4.0));
+        assert_eq!(
+            (&*plot.told, plot.is_open, plot.zero),
+            ("2 worse, 1 better, 1 without a clear change", true, LEFT + BARS / 4.0)
+        );
         let bars: Vec<(f64, f64)> = plot.bars.iter().map(|bar| (bar.x, bar.length)).collect();
         let quarter = BARS / 4.0;
         let expected = [(plot.zero, 3.0 * quarter), (LEFT, quarter), (plot.zero, SHORTEST), (plot.zero, 0.0)];
@@ -189,7 +193,7 @@ mod tests {
     fn plot_of_small_changes_is_folded() {
         assert!(Changes::drawn("figure", Vec::new()).is_none());
         let same = Changes::drawn("figure", vec![changed(Some(0.01), Verdict::Same)]).expect("it has changed");
-        assert_eq!((&*same.told, same.is_open), ("1 same", false));
+        assert_eq!((&*same.told, same.is_open), ("1 without a clear change", false));
     }
 
     #[test]
