@@ -115,12 +115,14 @@ fn page_shows_the_class_and_its_links_work() {
     for text in ["Not graded", "Distribution", "heartbeat rate", "3A/re-election", "=1+1 &lt;b&gt;Roe", "Absent Noe"] {
         assert!(page.contains(text), "{text} is not in:\n{page}");
     }
+    assert!(page.contains("<td class=\"cell full\" title=\"15 of 15 points\">15</td>"), "the sum of 3A: {page}");
     let links = page.split("href=\"").skip(1).filter_map(|rest| rest.split('"').next());
     let files: Vec<&str> = links.filter(|link| !link.starts_with('#')).collect();
     assert!(files.iter().all(|file| school.bench.path("grades").join(file).is_file()), "{files:?}");
     let (feedback, console) = load(&browser, &school.bench.path("grades/roerick/feedback.html"), &[]);
     let place = |text| feedback.find(text).unwrap_or_else(|| panic!("{text} is not in:\n{feedback}"));
     let order = [
+        "<h1>=1+1 &lt;b&gt;Roe",
         "14.25 of 15 points",
         "Less 5 % for heartbeat rate",
         "What to fix first",

@@ -9,7 +9,6 @@ use super::{arithmetic, feedback, mark};
 use crate::grade::internal::{Grade, Mark, State};
 use crate::lab::{Credit, Points};
 use crate::report::ReplayCommand;
-use crate::report::plain::line;
 use crate::runner::internal::TestSummary;
 
 #[derive(Template)]
@@ -42,9 +41,10 @@ struct Tested {
 }
 
 /// Returns the page with what [`feedback_markdown`](super::feedback_markdown) says. `diagram` reads a diagram by its path below
-/// the folder of the submission.
+/// the folder of the submission. `name` says whose it is.
 pub(crate) fn feedback_html(
     grade: &Grade,
+    name: String,
     replay: &ReplayCommand,
     diagram: impl Fn(&Path) -> Option<String>,
 ) -> Result<String, askama::Error> {
@@ -66,7 +66,7 @@ pub(crate) fn feedback_html(
     };
     let shown = grade.tests().filter(|(test, mark)| mark::is_shown(mark) && (error.is_none() || test.played > 0));
     let page = Page {
-        name: line(&grade.name),
+        name,
         total: is_all_shown.then_some(total),
         sum: if is_all_shown && error.is_none() { sum(grade) } else { vec![] },
         notes,

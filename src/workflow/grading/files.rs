@@ -131,7 +131,10 @@ impl Files {
             ("junit.xml", grade_junit(grade, &here).map_err(|error| error.to_string())),
             ("grade.md", Ok(grade_markdown(grade, &here))),
             ("feedback.md", Ok(feedback_markdown(grade, &home))),
-            ("feedback.html", feedback_html(grade, &home, diagram).map_err(|error| error.to_string())),
+            (
+                "feedback.html",
+                feedback_html(grade, self.author(grade), &home, diagram).map_err(|error| error.to_string()),
+            ),
         ];
         let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
         let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
@@ -141,6 +144,13 @@ impl Files {
         let mut errors = all(own.chain(gradescope).chain(result));
         errors.extend(grade.save(details, &folder).err().map(|error| error.to_string()));
         errors
+    }
+
+    /// Returns the name that a submission has on the page of the class.
+    fn author(&self, grade: &Grade) -> String {
+        let mut book = Gradebook { rows: vec![self.row(grade)], absent: vec![] };
+        book.identify(&self.folder.class.roster);
+        book.rows[0].name()
     }
 
     /// Writes the files of the class, unless this was done less than `CLASS_INTERVAL` ago.

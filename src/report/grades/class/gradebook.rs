@@ -18,6 +18,11 @@ pub(crate) struct Row<'a> {
 }
 
 impl Row<'_> {
+    /// Returns the names of its students, or else that of the submission.
+    pub(crate) fn name(&self) -> String {
+        Some(self.all(Student::label)).filter(|name| !name.is_empty()).unwrap_or_else(|| line(&self.grade.name))
+    }
+
     /// Returns one field of all its students.
     pub(super) fn all(&self, field: impl Fn(&Student) -> &str) -> String {
         let known: Vec<&str> = self.students.iter().map(field).filter(|text| !text.is_empty()).collect();

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use askama::Template;
 
 use super::gradebook::{ABSENT, Gradebook, Row, Spread};
-use super::tests_of::tests_of;
+use super::tests_of::{ClassTest, tests_of};
 use crate::grade::internal::{Cost, Grade, Mark, State};
 use crate::lab::{Points, Preset};
 use crate::report::grades::verdicts::Verdicts;
@@ -34,10 +34,16 @@ struct Page<'a> {
     not_graded: Vec<(String, String)>,
     bars: Vec<Bar>,
     causes: Vec<Common>,
-    /// The path of each test, and its mean score.
-    tests: Vec<(String, Points)>,
+    parts: Vec<Part>,
     rows: Vec<Line>,
     absent: Vec<String>,
+}
+
+struct Part {
+    name: String,
+    mean: Points,
+    /// The path of each test, and its mean score.
+    tests: Vec<(String, Points)>,
 }
 
 /// The submissions in one range of scores.
@@ -82,24 +88,29 @@ struct Line {
     /// The score under each named policy.
     alternatives: [String; Preset::ALL.len()],
     verdicts: Verdicts,
-    cells: Vec<Cell>,
-    /// Texts and their targets.
-    links: Vec<(String, String)>,
+    parts: Vec<Scores>,
+    details: String,
+    diagrams: Vec<String>,
+}
+
+/// What a submission has earned in one part.
+struct Scores {
+    sum: Cell,
+    tests: Vec<Cell>,
 }
 
 struct Cell {
     /// The name of its style.
     kind: &'static str,
     score: String,
-    runs: String,
+    tooltip: String,
 }
 
 impl Gradebook<'_> {
     /// Returns the page. Its links lead to the folders of the submissions beside it.
     pub(crate) fn html(&self, title: &str) -> Result<String, askama::Error> {
         let grades = self.grades();
-        let tests: Vec<(String, Points)> =
-            tests_of(&grades).iter().map(|test| (test.info.path(), test.mean())).collect();
+        let parts = Part::all(&grades);
         let page = Page {
             title,
             overview: self.overview().unwrap_or_default(),
@@ -112,9 +123,9 @@ impl Gradebook<'_> {
                 .collect(),
             bars: bars(&grades),
             causes: self.common(),
-            rows: self.rows.iter().map(|row| Line::of(row, &tests)).collect(),
+            rows: self.rows.iter().map(|row| Line::of(row, &parts)).collect(),
             absent: self.absent.iter().map(|student| line(student.label())).collect(),
-            tests,
+            parts,
         };
         page.render()
     }
@@ -136,7 +147,7 @@ impl Gradebook<'_> {
             demand: names::demand(&rule),
             cost,
             submissions: rows.len(),
-            who: rows.into_iter().take(SHOWN).map(|place| (place, name(&self.rows[place]))).collect(),
+            who: rows.into_iter().take(SHOWN).map(|place| (place, self.rows[place].name())).collect(),
         });
         let mut common: Vec<Common> = common.collect();
         common.sort_by_key(|kind| (Reverse(kind.submissions), kind.cost));
@@ -145,8 +156,18 @@ impl Gradebook<'_> {
     }
 }
 
-fn name(row: &Row<'_>) -> String {
-    Some(row.all(|student| student.label())).filter(|name| !name.is_empty()).unwrap_or_else(|| line(&row.grade.name))
+impl Part {
+    fn all(grades: &[&Grade]) -> Vec<Part> {
+        let part = |tests: &[ClassTest]| {
+            let sum: Points = tests.iter().map(|test| test.score).sum();
+            Part {
+                name: tests[0].info.part.clone(),
+                mean: Points(sum.0 / tests.iter().map(|test| test.submissions).fold(1, u64::max)),
+                tests: tests.iter().map(|test| (test.info.path(), test.mean())).collect(),
+            }
+        };
+        tests_of(grades).chunk_by(|one, other| one.info.part == other.info.part).map(part).collect()
+    }
 }
 
 impl Alternative {
@@ -171,26 +192,22 @@ fn bars(grades: &[&Grade]) -> Vec<Bar> {
 }
 
 impl Line {
-    fn of(row: &Row<'_>, tests: &[(String, Points)]) -> Line {
+    fn of(row: &Row<'_>, parts: &[Part]) -> Line {
         let grade = row.grade;
-        let cell = |(path, _): &(String, _)| Cell::of(grade, grade.tests().find(|(test, _)| test.test.path() == *path));
-        let files = [("details".to_owned(), "grade.md".to_owned())];
-        let diagrams = (1..).zip(&row.diagrams).map(|(number, file)| (format!("diagram {number}"), file.clone()));
-        let links =
-            files.into_iter().chain(diagrams).map(|(text, file)| (text, link(&format!("{}/{file}", grade.name))));
+        let link_to = |file: &str| link(&format!("{}/{file}", grade.name));
         let state = Some(mark::state_of(grade)).filter(|state| *state != "graded");
         let notes: Vec<&str> = state
             .into_iter()
             .chain(row.is_late.then_some("late"))
             .chain((!grade.remarks.is_empty()).then_some("remarks"))
             .collect();
-        let (name, charge) = (name(row), grade.charge());
+        let (name, charge) = (row.name(), grade.charge());
         let deductions = charge.items.iter().map(|(offence, percent)| format!("\u{2212}{percent} {offence}"));
         let cap = charge.is_capped.then(|| format!("together \u{2212}{}", charge.total));
         Line {
             submission: Some(line(&grade.name)).filter(|submission| *submission != name).unwrap_or_default(),
             name,
-            feedback: link(&format!("{}/feedback.html", grade.name)),
+            feedback: link_to("feedback.html"),
             score: mark::or(grade.final_score(), "–"),
             lost: grade
                 .final_score()
@@ -200,20 +217,53 @@ impl Line {
             alternatives: Preset::ALL.map(|preset| mark::or(grade.score_under(preset), "–")),
             notes: notes.join(", "),
             verdicts: Verdicts::of(grade, |_| true),
-            cells: tests.iter().map(cell).collect(),
-            links: links.collect(),
+            parts: parts.iter().map(|part| Scores::of(grade, part)).collect(),
+            details: link_to("grade.md"),
+            diagrams: row.diagrams.iter().map(|file| link_to(file)).collect(),
+        }
+    }
+}
+
+impl Scores {
+    fn of(grade: &Grade, part: &Part) -> Scores {
+        let scored = |(path, _): &(String, _)| {
+            let found = grade.tests().find(|(test, _)| test.test.path() == *path);
+            found.filter(|(_, mark)| mark.state != State::Open && mark::cell(grade, mark).is_some())
+        };
+        let tests: Vec<_> = part.tests.iter().map(scored).collect();
+        // A sum without some of the tests would look like lost points.
+        let complete: Option<Vec<_>> = tests.iter().copied().collect();
+        Scores {
+            sum: complete.map_or_else(Cell::open, |tests| Cell::sum(&tests)),
+            tests: tests.into_iter().map(|tested| tested.map_or_else(Cell::open, Cell::of)).collect(),
         }
     }
 }
 
 impl Cell {
-    fn of(grade: &Grade, tested: Option<(&TestSummary, &Mark)>) -> Cell {
-        match tested.filter(|(_, mark)| mark.state != State::Open && mark::cell(grade, mark).is_some()) {
-            None => Cell { kind: "open", score: "–".to_owned(), runs: String::new() },
-            Some((test, mark)) => {
-                let kind = mark::kind(test, mark);
-                Cell { kind, score: mark.score.to_string(), runs: mark::runs(test, mark) }
-            }
-        }
+    fn open() -> Cell {
+        Cell { kind: "open", score: "–".to_owned(), tooltip: String::new() }
+    }
+
+    fn of((test, mark): (&TestSummary, &Mark)) -> Cell {
+        Cell { kind: mark::kind(test, mark), score: mark.score.to_string(), tooltip: mark::runs(test, mark) }
+    }
+
+    fn sum(tests: &[(&TestSummary, &Mark)]) -> Cell {
+        let score: Points = tests.iter().map(|(_, mark)| mark.score).sum();
+        let max: Points = tests.iter().map(|(_, mark)| mark.max).sum();
+        let missed: Vec<_> = tests.iter().filter(|(test, mark)| !mark::is_met(test, mark)).collect();
+        let kind = if missed.is_empty() {
+            "full"
+        } else if missed.iter().all(|(test, mark)| mark::kind(test, mark) == "rule") {
+            "rule"
+        } else if score == Points::default() {
+            "none"
+        } else {
+            "some"
+        };
+        let mut lines = vec![format!("{score} of {max} points")];
+        lines.extend(missed.iter().map(|(test, mark)| format!("{}: {}", test.test.path(), mark::runs(test, mark))));
+        Cell { kind, score: score.to_string(), tooltip: lines.join("\n") }
     }
 }
