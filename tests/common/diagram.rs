@@ -24,9 +24,26 @@ const USER: &str = r##"<script>
         at: page.now,
         hasStates: !page.states.isDerived,
         points: page.failure?.points.length,
-    owners: page.shards.periods.map(periods => periods.map(({ gid }) => gid)),
+        location: byId("location")?.textContent,
+        statement: byId("statement").textContent,
+        folded: page.folds.groups.filter(servers => page.folds.isFolded(servers)).length,
+        shardRows: page.folds.shards(),
+        owners: page.shards.periods.map(periods => periods.map(({ gid }) => gid)),
     };
-    const works = { opensAtFailure: page.now === page.failure?.at, fadesOthers: page.causes !== null };
+    const place = diagram.latest.x(page.now);
+    const roleOf = ({ dataset }) => page.histories[dataset.server].periods.findLast(({ from }) => from <= page.now)?.role;
+    const panels = [...document.querySelectorAll(".server")];
+    const works = {
+        opensAtFirstStep: page.now === (page.about.failure?.locations[0]?.at_us ?? page.failure?.at),
+        showsFirstStep: place > diagram.latest.left && place < diagram.latest.width,
+        fadesOthers: page.causes !== null,
+        rowsFit: [...diagram.latest.rows.values()].every(({ top, height }) => top + height < diagram.latest.height + 1),
+        statesFit: panels.every(panel => panel.scrollWidth <= panel.clientWidth + 12),
+        rolesAgree: panels.every(panel => (roleOf(panel) === "candidate") === Boolean(panel.querySelector(".candidate"))),
+    };
+
+    for (const button of document.querySelectorAll("#folds [aria-expanded=false]")) button.click();
+    works.unfolds = filters.shown.length === trace.count;
 
     press("e");
     works.showsEverything = page.causes === null;
@@ -34,6 +51,8 @@ const USER: &str = r##"<script>
     press("ArrowLeft");
     works.stepsBack = page.selected < selected;
     press("f");
+    works.goesToFailure = page.now === page.failure?.at;
+    press("F");
     works.returns = page.now === found.at;
     await pause();
     const link = location.hash;
@@ -85,7 +104,7 @@ pub(crate) fn used(bench: &Bench, page: &str) -> Option<Value> {
     let text = fs::read_to_string(bench.path(file)).expect("the page was written");
     bench.write("used.html", &text.replace("</body>", &format!("{USER}</body>")));
     // Virtual time passes quickly, but not before the page has finished its work.
-    let options = ["--virtual-time-budget=30000", "--window-size=1400,900"];
+    let options = ["--virtual-time-budget=30000", "--window-size=1280,900"];
     let (dom, console) = load(&browser, &bench.path(format!("used.html#{link}")), &options);
     assert_eq!(console, [""; 0], "nothing was refused and nothing failed");
     let found = dom.split("<pre id=\"found\">").nth(1).and_then(|rest| rest.split("</pre>").next());
@@ -94,14 +113,15 @@ pub(crate) fn used(bench: &Bench, page: &str) -> Option<Value> {
 }
 
 /// Asserts that `raftlab view … --out page.html` has drawn this failure, that the page opens there, and that keys,
-/// clicks, filters, the search and links work.
+/// clicks, filters, the search and links work. Returns what [`used`] has found.
 #[track_caller]
-pub(crate) fn opens_at_the_failure(bench: &Bench, drawn: &Ended, rule: &str, evidence: &str) {
+pub(crate) fn opens_at_the_failure(bench: &Bench, drawn: &Ended, rule: &str, evidence: &str) -> Option<Value> {
     drawn.says(0, &["VIOLATED", rule]);
     assert_eq!(drawn.text(), "page.html\n");
-    let Some(found) = used(bench, "page.html") else { return };
+    let found = used(bench, "page.html")?;
     assert_eq!(found["rule"], rule, "{found}");
     assert!(found["evidence"].as_str().is_some_and(|text| text.contains(evidence)), "{found}");
     assert!(found["points"].as_u64().is_some_and(|points| points > 0), "no event is marked: {found}");
     assert_eq!(found["broken"], json!([]), "{found}");
+    Some(found)
 }

@@ -125,6 +125,7 @@ fn diagram_shows_which_group_answers_for_a_shard() {
     let Some(found) = used(&solution.0, "page.html") else { return };
     // The course's `Key2Shard("k")` is 6.
     assert_eq!(found["owners"][6], serde_json::json!([1, 2]), "{found}");
+    assert_eq!(found["shardRows"], serde_json::json!([6]), "{found}");
 }
 
 #[test]

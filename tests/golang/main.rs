@@ -645,7 +645,9 @@ fn diagram_opens_at_the_failure() {
     let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
     let solution = Solution::new().with_bug(&patch);
     let drawn = solution.run(&["view", "3C/persist1", "--iteration", "1", "--out", "page.html"]);
-    opens_at_the_failure(&solution.0, &drawn, "durable before visible", "a crash would lose the rest");
+    let found = opens_at_the_failure(&solution.0, &drawn, "durable before visible", "a crash would lose the rest");
+    let Some(found) = found else { return };
+    assert!(["location", "statement"].iter().all(|part| found[part].to_string().contains(".go:")), "{found}");
 }
 
 #[test]

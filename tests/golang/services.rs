@@ -104,7 +104,10 @@ fn steps_use_the_service_with_versions() {
 fn diagram_opens_at_the_failure() {
     let solution = with_bug("deletes-before-install");
     let drawn = solution.run(&["view", "5A/shards-join", "--iteration", "1", "--stop-at-error", "--out", "page.html"]);
-    opens_at_the_failure(&solution.0, &drawn, "transfer order", "before any group had answered its Install");
+    let found =
+        opens_at_the_failure(&solution.0, &drawn, "transfer order", "before any group had answered its Install");
+    let Some(found) = found else { return };
+    assert_ne!(found["folded"], 0, "{found}");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::report::explanation::inevitable_text;
 use crate::report::internal::{ReplayCommand, located_block};
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
-use crate::runner::internal::{Explanation, Finding, Inevitable, Location, RunResult, failure_in};
+use crate::runner::internal::{Explanation, Finding, Inevitable, Location, Problem, RunResult, Symptom, failure_in};
 use crate::trace::parse::{Record, tester_records};
 
 /// What the page needs to know about a run, apart from its events.
@@ -36,6 +36,8 @@ struct Failure {
     began_us: Option<u64>,
     servers: Vec<usize>,
     evidence: Vec<Evidence>,
+    /// The source lines, the first wrong step first.
+    locations: Vec<Location>,
     /// The text that `raftlab replay` prints about the failure. Empty for a stored trace.
     block: String,
     /// The trace lines of the events that the evidence refers to.
@@ -74,14 +76,25 @@ struct Evidence {
     text: String,
     /// The instants that it refers to, in microseconds.
     instants: Vec<u64>,
-    /// Whether it is about a snapshot.
-    is_snapshot: bool,
+    /// The log entries that it refers to.
+    indices: Vec<u64>,
+    /// The kind of event that it means, as `trace.js` names it. A server often does several things in one instant.
+    kind: Option<&'static str>,
 }
 
 impl Evidence {
     fn of(fact: &Fact, terms: &Terms) -> Evidence {
-        let instants = References::in_facts([fact]).instants.iter().map(|at| at.as_micros()).collect();
-        Evidence { text: plain(&fact.text(terms)), instants, is_snapshot: fact.is_about_snapshot() }
+        let References { instants, indices, .. } = References::in_facts([fact]);
+        let kind = match fact {
+            Fact::Applied { .. } | Fact::AppliedIndex { .. } | Fact::AppliedOutOfOrder { .. } => Some("APPLIED"),
+            _ => fact.is_about_snapshot().then_some("SNAPSHOT"),
+        };
+        Evidence {
+            text: plain(&fact.text(terms)),
+            instants: instants.iter().map(|at| at.as_micros()).collect(),
+            indices: indices.into_iter().collect(),
+            kind,
+        }
     }
 }
 
@@ -97,11 +110,8 @@ impl About {
         let block = plain(&located_block(result, explanation, locations, replay));
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
         let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
-        let failure = |finding| Failure {
-            inevitable,
-            began_us: beginning_of_hang(finding, locations),
-            ..Failure::of(finding, block, lines, &result.wording.terms)
-        };
+        let failure =
+            |finding| Failure { inevitable, ..Failure::of(finding, locations, block, lines, &result.wording.terms) };
         About {
             test: result.test.path(),
             title: result.test.title.clone(),
@@ -117,6 +127,17 @@ impl About {
     #[cfg(all(unix, feature = "grade"))]
     pub(super) fn citing(self, lines: Vec<String>) -> About {
         About { failure: self.failure.map(|failure| Failure { lines, ..failure }), ..self }
+    }
+
+    /// Replaces the failure by a mistake of the same run, which `block` describes.
+    pub(super) fn showing(self, problem: &Problem<'_>, block: &str) -> About {
+        let Symptom { result, finding, .. } = problem.lead();
+        let mut failure = Failure::of(finding, problem.locations(), block.to_owned(), vec![], &result.wording.terms);
+        // A trace only knows these for the run's outcome.
+        if let Some(outcome) = self.failure.filter(|_| result.run.outcome.finding() == Some(finding)) {
+            (failure.lines, failure.inevitable) = (outcome.lines, outcome.inevitable);
+        }
+        About { title: result.test.title.clone(), failure: Some(failure), ..self }
     }
 
     /// Describes the run of a stored trace. Campaigns name their traces `<test>/<iteration>-<seed>.log`.
@@ -137,20 +158,21 @@ impl About {
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
             failure: failure.map(|(finding, lines)| Failure {
                 inevitable,
-                ..Failure::of(&finding, String::new(), lines, &Terms::default())
+                ..Failure::of(&finding, &[], String::new(), lines, &Terms::default())
             }),
         }
     }
 }
 
 impl Failure {
-    fn of(finding: &Finding, block: String, lines: Vec<String>, terms: &Terms) -> Failure {
+    fn of(finding: &Finding, locations: &[Location], block: String, lines: Vec<String>, terms: &Terms) -> Failure {
         Failure {
             rule: plain(&finding.rule),
             at_us: finding.at.map(|at| at.as_micros()),
-            began_us: beginning_of_hang(finding, &[]),
+            began_us: beginning_of_hang(finding, locations),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),
             evidence: finding.evidence.iter().map(|fact| Evidence::of(fact, terms)).collect(),
+            locations: locations.to_vec(),
             block,
             lines,
             indices: References::in_facts(&finding.evidence).indices.into_iter().collect(),

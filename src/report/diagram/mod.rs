@@ -32,14 +32,14 @@ use self::sources::Sources;
 use self::states::States;
 use super::ReplayCommand;
 use crate::base::Instant;
-use crate::runner::internal::{Explanation, Location, RunResult, is_finding_line};
+use crate::runner::internal::{Explanation, Location, Problem, RunResult, is_finding_line};
 use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink, TextSink};
 
 const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");
 /// The scripts, in the order in which they are loaded.
-const SCRIPTS: [&str; 25] = [
+const SCRIPTS: [&str; 27] = [
     include_str!("scripts/base.js"),
     include_str!("scripts/trace.js"),
     include_str!("scripts/scale.js"),
@@ -49,6 +49,8 @@ const SCRIPTS: [&str; 25] = [
     include_str!("scripts/states.js"),
     include_str!("scripts/failure.js"),
     include_str!("scripts/filters.js"),
+    include_str!("scripts/folds.js"),
+    include_str!("scripts/opening.js"),
     include_str!("scripts/layout.js"),
     include_str!("scripts/lanes.js"),
     include_str!("scripts/messages.js"),
@@ -120,6 +122,11 @@ impl Diagram {
     pub fn of_trace(path: &Path, trace: Vec<u8>) -> Diagram {
         let about = About::stored(path, &String::from_utf8_lossy(&trace));
         Diagram { about, trace: without_finding(&trace), states: Vec::new(), sources: Vec::new() }
+    }
+
+    /// Shows a mistake of this run instead of its outcome. `block` is the full report.
+    pub(crate) fn showing(self, problem: &Problem<'_>, block: &str) -> Diagram {
+        Diagram { about: self.about.showing(problem, block), ..self }
     }
 
     /// Returns test and seed, such as `2C-persist1-0x74b0ce914b827734`, for the name of a file.

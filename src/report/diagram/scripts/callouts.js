@@ -5,13 +5,17 @@
     const WIDTH = 210;
     const LINE = 15;
     const RADIUS = 9;
+    /** Distance from the edge of a number whose event is outside the visible period. */
+    const POINTER = 22;
 
     raftlab.drawFailure = frame => {
         const { failure } = frame.page;
         if (!failure) return;
         const lost = failure.inevitable?.at_us;
         if (lost && lost < failure.at) drawNoReturn(frame, lost, failure.at);
-        drawInstant(frame, failure.at);
+        const { step } = failure;
+        if (step && step.at !== failure.at) drawInstant(frame, step.at, step.wrong ? "wrong step" : step.place, step.at < failure.at);
+        drawInstant(frame, failure.at, "failure", step?.at > failure.at);
         const boxes = [];
         for (const point of failure.points) {
             const row = frame.rows.get(point.lane);
@@ -20,6 +24,14 @@
             if (x < frame.left || x > frame.width) drawPointer(frame, point, row, x < frame.left);
             else drawPoint(frame, point, row, x, boxes);
         }
+    };
+
+    /** Returns the first place from `start` on at which no number covers a text of this length in a row. */
+    raftlab.besideNumbers = (frame, row, start, length) => {
+        const points = frame.page.failure?.points.filter(({ lane }) => frame.rows.get(lane) === row) ?? [];
+        const places = points.map(({ times }) => clamp(frame.x(times.at(-1)), frame.left + POINTER, frame.width - POINTER));
+        const room = RADIUS + 7;
+        return places.reduce((free, x) => x + room > free && x - room < free + length ? x + room : free, start);
     };
 
     /** Draws a dashed line at the point of no return, and a bar from there to the failure. */
@@ -36,16 +48,15 @@
         if (end - visible > length + 8) pen.fillText(text, (visible + end - length) / 2, 13);
     }
 
-    /** Draws a line through all lanes at the instant of the failure. */
-    function drawInstant({ pen, colours, x, left, width, height, font }, at) {
+    /** Draws a line through all lanes at an instant. Of two flags, the earlier one stands left of its line. */
+    function drawInstant({ pen, colours, x, left, width, height, font }, at, text, isEarlier) {
         const place = Math.round(x(at));
         if (place < left || place > width) return;
         pen.fillStyle = colours.accent;
         pen.fillRect(place, 16, 1, height);
         pen.font = font(11, 600);
-        const text = "failure";
         const length = pen.measureText(text).width + 12;
-        const start = Math.min(place, width - length);
+        const start = clamp(isEarlier ? place + 1 - length : place, left, width - length);
         pen.beginPath();
         pen.roundRect(start, 2, length, 16, 3);
         pen.fill();
@@ -86,8 +97,8 @@
         const { pen, trace, height, left, width } = frame;
         if (point.operation) return undefined;
         pen.font = frame.font(11.5, 500);
-        const action = summary(trace, point) + effect(frame.page, point);
-        const lines = wrapped(pen, `${trace.name(point.lane)} ${action}`, WIDTH, 4);
+        const text = point.text ?? `${trace.name(point.lane)} ${summary(trace, point)}${effect(frame.page, point)}`;
+        const lines = wrapped(pen, text, WIDTH, 4);
         const wide = Math.max(...lines.map(line => pen.measureText(line).width)) + 24;
         const high = lines.length * LINE + 9;
         const tops = [row.middle - 24 - high, row.middle + 24, row.middle - 32 - 2 * high, row.middle + 32 + high];
@@ -98,12 +109,13 @@
             top > AXIS - 12 && top + high < height && start > left && start + wide < width;
         const free = places.filter(each => isInside(each) && !boxes.some(other => overlap(each, other)));
         if (!free.length) return undefined;
-        const box = free.reduce((best, each) => hidden(frame, each) < hidden(frame, best) ? each : best);
+        const cost = each => hidden(frame, each) + Math.abs(x - clamp(x, each.start, each.start + wide)) / 100;
+        const box = free.reduce((best, each) => cost(each) < cost(best) ? each : best);
         boxes.push(box);
         return box;
     }
 
-    /** Returns how much of the red lines and points a box would hide. */
+    /** Returns how much of the red lines, the points and the labels of roles a box would hide. */
     function hidden(frame, box) {
         const isInside = ([x, y]) => overlap(box, { start: x, top: y, wide: 0, high: 0 });
         const parts = Array.from({ length: 21 }, (_, part) => part / 20);
@@ -111,7 +123,8 @@
             parts.map(part => [x + part * (toX - x), y + part * (toY - y)]));
         const points = frame.page.failure.points.filter(({ lane }) => frame.rows.has(lane));
         const onPoints = points.map(({ lane, times }) => [frame.x(times.at(-1)), frame.rows.get(lane).middle]);
-        return onLines.filter(isInside).length + 20 * onPoints.filter(isInside).length;
+        const labels = frame.labels.filter(label => overlap(box, label));
+        return onLines.filter(isInside).length + 8 * labels.length + 20 * onPoints.filter(isInside).length;
     }
 
     /** Returns what happens at a point. A candidate asks all others at once. */
@@ -170,7 +183,7 @@
 
     /** Points to an event outside the visible period. */
     function drawPointer(frame, { number }, row, isEarlier) {
-        const x = isEarlier ? frame.left + 22 : frame.width - 22;
+        const x = isEarlier ? frame.left + POINTER : frame.width - POINTER;
         const tip = isEarlier ? -16 : 16;
         frame.pen.fillStyle = frame.colours.accent;
         frame.pen.beginPath();

@@ -25,7 +25,7 @@
             const [start, end] = [scale.time(from), scale.time(to)];
             const rows = raftlab.layout(page, height);
             return {
-                page, trace, pen, width, height, rows, from: start, to: end, left: LEFT, colours: page.colours,
+                page, trace, pen, width, height, rows, from: start, to: end, left: LEFT, colours: page.colours, labels: [],
                 x: time => place(scale.of(time)),
                 xOf: event => place(scale.events[event]),
                 arrivalOf: event => place(scale.arrivals[event]),
@@ -63,6 +63,12 @@
             byId("notice").textContent = "Zoom in to see everything";
         }
 
+        /** Scrolls to a lane, if the rows do not fit into the window. */
+        reveal(lane) {
+            const [row, box] = [this.latest?.rows.get(lane), this.canvas.closest("main")];
+            if (row) box.scrollTop = raftlab.clamp(box.scrollTop, row.top + row.height - box.clientHeight, row.top);
+        }
+
         drawNames({ pen, colours, rows, height, trace, font }) {
             pen.fillStyle = colours.page;
             pen.fillRect(0, 0, LEFT, height);
@@ -88,7 +94,7 @@
             const flag = page.failure ? x(page.failure.at) : Infinity;
             const isFree = place + length + 8 < width && (flag < place || flag > place + length + 8);
             const start = isFree ? place + 4 : place - length - 4;
-            if (page.failure?.at !== page.now) pen.fillText(text, start, 14);
+            if (page.failure?.at !== page.now && page.failure?.step?.at !== page.now) pen.fillText(text, start, 14);
         }
 
         /** Draws a ring around the selected event. */

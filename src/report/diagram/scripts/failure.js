@@ -1,6 +1,6 @@
 // The failure of the run: the events that contradict each other, and the panel that explains them.
 {
-    const { Kind, TESTER, lowerBound, element, byId, clock } = raftlab;
+    const { Kind, Group, TESTER, CLIENTS, lowerBound, element, byId, clock } = raftlab;
 
     const INSTANT = /(\d{3,}\.\d{6})/;
 
@@ -11,7 +11,7 @@
     ];
 
     class Failure {
-        constructor(trace, { rule, at_us: at, began_us: began, evidence = [], lines = [], servers = [], indices = [], block = "", inevitable = null }) {
+        constructor(trace, sources, { rule, at_us: at, began_us: began, evidence, locations, lines, servers, indices, block, inevitable }) {
             /** `indices` are those of log entries that the evidence refers to. */
             Object.assign(this, { trace, rule, evidence, servers, indices, block, inevitable });
             /** The instants that the evidence names for events that happened a little earlier. */
@@ -24,15 +24,76 @@
             this.reported = at ?? trace.times[events.at(-1)] ?? trace.end;
             // A run can get stuck after its last event.
             this.at = Math.min(began ?? this.reported, trace.end);
+            this.locations = locations.map(each => ({
+                ...each, place: `${each.file}:${each.line}`, text: each.text.trim(), at: each.at_us,
+            }));
+            // The evidence of a panic names no instant.
+            const marked = points(trace, events.length || servers.length !== 1 ? events : this.named([this.at]), this);
+            const last = marked.findLast(point => trace.times[point.event] <= this.at);
+            /** The event to select at the failure. */
+            this.event = last?.event ?? trace.lastAt(this.at);
+            const [first] = this.locations;
+            // A goroutine can have waited in its line long before the call that hangs.
+            const isStep = Number.isInteger(first?.at) && (first.wrong || began === null);
+            /** The first location with its event, unless its instant is unknown. */
+            this.step = isStep ? this.markStep(first, sources, marked) : null;
+            /** The event and the instant at which the page opens. */
+            this.opening = this.step ?? { event: this.event, at: this.at };
             /** Places in the diagram, numbered in the order of time. */
-            this.points = points(trace, events, this);
+            this.points = marked.sort((a, b) => a.times[0] - b.times[0]).map((point, place) => ({ ...point, number: place + 1 }));
             this.events = this.points.flatMap(point => point.events);
-            /** The event to select when the page opens. */
-            const last = this.points.findLast(point => trace.times[point.event] <= this.at);
-            this.event = last && !this.effects.has(last.event) ? last.event : trace.lastAt(this.at);
             this.flights = new Set(this.points.flatMap(point => flights(trace, point)));
+            const ends = [...this.flights].flatMap(flight => [trace.calls[flight].from, trace.calls[flight].to]);
+            /** The servers and clients that take part. */
+            this.lanes = new Set([...servers, ...this.points.map(({ lane }) => lane), ...ends]);
             /** Whether it is about operations of clients. */
             this.hasOperations = this.points.some(({ operation }) => operation);
+        }
+
+        /** Adds the point of a location to `marked`, if its server is known. Returns the location with its event. */
+        markStep(location, sources, marked) {
+            const { trace } = this;
+            const { at } = location;
+            const lane = this.serverOf(location, sources);
+            const trigger = trace.lanes.lastIndexOf(lane, trace.lastAt(at));
+            if (trigger < 0) return { ...location, event: at === this.at ? this.event : trace.lastAt(at) };
+            let point = marked.find(each => each.lane === lane && each.times.includes(at));
+            if (!point) {
+                const events = eventsAt(trace, trace.times[trigger]).filter(event => trace.lanes[event] === lane);
+                point = { lane, events, times: [at], event: mostTelling(trace, events), isStep: true };
+                marked.push(point);
+            }
+            // A number in the evidence must lead to what the evidence says.
+            if (!this.evidence.some(({ instants }) => instants.includes(at))) point.text = `${location.place}: ${location.says}`;
+            return { ...location, lane, event: point.event };
+        }
+
+        /** Returns the server that has run a location, or undefined if several or none can have. */
+        serverOf({ at, place }, sources) {
+            const { trace, servers } = this;
+            const active = eventsAt(trace, at).map(event => trace.lanes[event]).filter(lane => lane !== TESTER && lane < CLIENTS);
+            const clues = [sources.serversAt(at, place), active, at === this.reported ? servers : []];
+            const all = [...new Set(clues.find(lanes => lanes.length))];
+            const possible = all.length > 1 ? all.filter(lane => servers.includes(lane)) : all;
+            return possible.length === 1 ? possible[0] : undefined;
+        }
+
+        /** Returns the source line that the report names for a selection, or undefined. */
+        locationAt(event, time) {
+            if (event === this.step?.event && time === this.step.at) return this.step;
+            const isFailure = event === this.event || this.trace.lanes[event] === TESTER;
+            if (!isFailure || time !== this.at) return undefined;
+            return this.locations.find(({ at }) => [this.reported, this.at, null].includes(at));
+        }
+
+        /** Returns the instants that explain the failure. The last message before the opening has often caused it. */
+        instants() {
+            const { trace, opening } = this;
+            const lane = trace.lanes[opening.event];
+            let arrival = trace.lastAt(opening.at);
+            while (arrival >= 0 && (trace.lanes[arrival] !== lane || trace.departure(arrival) < 0)) arrival--;
+            const events = [...this.events, ...this.flights, ...(arrival < 0 ? [] : [trace.departure(arrival)])];
+            return [this.at, opening.at, ...events.map(event => trace.times[event]).filter(time => time <= this.at)];
         }
 
         /**
@@ -107,12 +168,15 @@
             if (!groups.has(key)) groups.set(key, { lane, operation, events: [] });
             groups.get(key).events.push(event);
         }
-        return [...groups.values()].map((group, place) => {
+        return [...groups.values()].map(group => {
             const times = group.events.map(event => effects.get(event) ?? trace.times[event]);
             const events = group.events.flatMap(event => withAnswer(trace, event));
             const fact = evidence.find(({ instants }) => instants.includes(times[0]));
-            const best = fact?.is_snapshot ? Kind.SNAPSHOT : undefined;
-            return { ...group, events, times, number: place + 1, event: mostTelling(trace, events, best) };
+            // Not all lines are cited.
+            const isMeant = event => trace.lanes[event] === group.lane && trace.kinds[event] === Kind[fact?.kind];
+            const meant = eventsAt(trace, times[0]).filter(isMeant);
+            const event = meant.find(each => fact.indices.includes(trace.record(each).index)) ?? meant[0] ?? mostTelling(trace, events);
+            return { ...group, events: [...new Set([...events, event])], times, event };
         });
     }
 
@@ -122,22 +186,23 @@
         return answer >= 0 && trace.times[answer] === trace.times[event] ? [event, answer] : [event];
     }
 
-    /** Returns the event that says most. An event of the kind `best` comes before all others. */
-    function mostTelling(trace, events, best) {
+    /** Returns the event that says most. */
+    function mostTelling(trace, events) {
         const rank = event => {
             const place = TELLING.indexOf(trace.kinds[event]);
-            if (trace.kinds[event] === best) return -1;
             return place < 0 ? TELLING.length : place;
         };
         return events.reduce((best, event) => rank(event) < rank(best) ? event : best);
     }
 
     /** Returns the flights that belong to a point: the request that was answered, or all messages of an operation. */
-    function flights(trace, { event, events, operation }) {
+    function flights(trace, { event, events, operation, isStep }) {
+        // What a server sends at the instant of a wrong step need not be wrong.
+        if (isStep && trace.kinds[event] === Kind.SENT) return [];
         if (operation) return messagesOf(trace, operation);
-        // A follower applies the snapshot of the request that it answers at the same instant.
+        // A follower applies the snapshot or the entries of the request that it answers at the same instant.
         const isAnswer = other => trace.kinds[other] === Kind.ANSWERED;
-        const call = trace.calls[trace.kinds[event] === Kind.SNAPSHOT ? events.find(isAnswer) : event];
+        const call = trace.calls[[Kind.SNAPSHOT, Kind.APPLIED].includes(trace.kinds[event]) ? events.find(isAnswer) : event];
         if (!call) return [];
         const isReply = trace.kinds[event] === Kind.RETURNED;
         return [isReply ? call.answered : call.sent].filter(flight => flight >= 0);
@@ -173,6 +238,10 @@
         const time = micros(text);
         const point = page.failure.pointAt(time, other);
         const go = () => page.select(point?.event ?? page.trace.lastAt(time));
+        return numbered(point, text, go);
+    }
+
+    function numbered(point, text, go) {
         const badge = point ? [element("i", { ariaHidden: "true" }, String(point.number))] : [];
         return element("button", { type: "button", className: "instant", onclick: go }, ...badge, text);
     }
@@ -197,12 +266,24 @@
     function pointOfNoReturn(page) {
         const { trace, failure: { inevitable } } = page;
         const item = element("li", {}, ...linked(inevitable.text, page));
-        const events = inevitable.lines.map(line => find(trace, line)).filter(event => event >= 0);
+        // What a program prints causes nothing. After a panic, it is Go's stack, with raftlab's own frames.
+        const isDeed = event => event >= 0 && trace.groups[event] !== Group.OWN;
+        const events = inevitable.lines.map(line => find(trace, line)).filter(isDeed);
         if (!events.length) return item;
         const event = mostTelling(trace, events);
         const properties = { type: "button", className: "step", onclick: () => page.select(event) };
         item.append(": ", element("button", properties, raftlab.sentence(trace, event)));
         return item;
+    }
+
+    /** Shows the first source line of the report. */
+    function firstLocation(page) {
+        const { locations: [{ wrong, place, function: name, text, says }], step, points } = page.failure;
+        const point = step && points.find(({ lane, times }) => lane === step.lane && times.includes(step.at));
+        const when = step ? [" at ", numbered(point, clock(step.at), () => page.toOpening())] : [];
+        const head = element("b", {}, wrong ? "First wrong step" : "It became visible");
+        const where = ` in ${place}${name && `, ${name}`}${says && `: ${says}`}`;
+        return element("li", { id: "location" }, head, ...when, where, element("code", {}, text));
     }
 
     const shorten = text => text.length > 60 ? `${text.slice(0, 59)}…` : text;
@@ -214,7 +295,8 @@
         byId("rule-name").textContent = failure.rule;
         byId("rule-at").textContent = clock(failure.reported);
         byId("rule-at").onclick = () => page.toFailure();
-        const sentences = failure.evidence.map(({ text }) => element("li", {}, ...linked(text, page)));
+        const sentences = failure.evidence.map(({ text }) => element("li", {}, ...linked(text.replaceAll("\n", " · "), page)));
+        if (failure.locations.length) sentences.unshift(firstLocation(page));
         if (failure.inevitable) sentences.push(pointOfNoReturn(page));
         byId("evidence").replaceChildren(...sentences, ...attemptedOrder(page));
         byId("block").textContent = failure.block;

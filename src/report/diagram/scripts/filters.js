@@ -21,7 +21,7 @@
         constructor(page) {
             this.page = page;
             this.hiddenGroups = new Set();
-            this.hiddenServers = new Set();
+            this.hiddenLanes = new Set();
             /** Whether each event is shown. */
             this.shows = new Uint8Array(page.trace.count);
             /** The events that are shown. */
@@ -65,12 +65,20 @@
 
         toggleServer(server, isOnly = false) {
             const { servers } = this.page.trace;
-            if (server < servers) this.toggle(this.hiddenServers, server, isOnly, servers);
+            if (server < servers) this.toggle(this.hiddenLanes, server, isOnly, servers);
+        }
+
+        setHidden(lanes, isHidden) {
+            for (const lane of lanes) {
+                if (isHidden) this.hiddenLanes.add(lane);
+                else this.hiddenLanes.delete(lane);
+            }
+            this.update();
         }
 
         clear() {
             this.hiddenGroups.clear();
-            this.hiddenServers.clear();
+            this.hiddenLanes.clear();
             this.update();
             this.page.filtered();
         }
@@ -79,7 +87,7 @@
             const { groups, lanes, count } = this.page.trace;
             const shown = [];
             for (let event = 0; event < count; event++) {
-                const isShown = !this.hiddenGroups.has(groups[event]) && !this.hiddenServers.has(lanes[event]);
+                const isShown = !this.hiddenGroups.has(groups[event]) && !this.hiddenLanes.has(lanes[event]);
                 this.shows[event] = isShown ? 1 : 0;
                 if (isShown) shown.push(event);
             }
@@ -89,7 +97,7 @@
         }
 
         isHidden({ dataset: { server, group } }) {
-            if (server !== undefined) return this.hiddenServers.has(Number(server));
+            if (server !== undefined) return this.hiddenLanes.has(Number(server));
             return this.hiddenGroups.has(GROUPS.find(({ name }) => name === group).group);
         }
 
@@ -102,8 +110,8 @@
         }
 
         hasLane(lane) {
-            if (lane >= CLIENTS) return !this.hiddenGroups.has(Group.CLIENTS);
-            return lane !== TESTER && !this.hiddenServers.has(lane);
+            if (lane >= CLIENTS && this.hiddenGroups.has(Group.CLIENTS)) return false;
+            return lane !== TESTER && !this.hiddenLanes.has(lane);
         }
     }
 

@@ -12,6 +12,8 @@
             this.role = "crashed";
             this.term = 0;
             this.before = "follower";
+            /** The last term in which it has asked for votes. */
+            this.asked = -1;
         }
 
         become(time, role, term = this.term) {
@@ -21,6 +23,11 @@
             Object.assign(this, { role, term });
             if (last && last.from === time) this.periods.pop();
             this.periods.push({ from: time, to: Infinity, role, term });
+        }
+
+        start(time) {
+            this.asked = -1;
+            this.become(time, "follower");
         }
 
         pause(time) {
@@ -38,12 +45,19 @@
         }
     }
 
-    /** Returns the history of each server. */
-    raftlab.histories = trace => {
+    /** Returns the history of each server. Messages only suggest who is a candidate, so `states` overrule them. */
+    raftlab.histories = (trace, states) => {
         const histories = Array.from({ length: trace.servers }, () => new History());
+        const changes = states?.roleChanges() ?? [];
+        const known = new Set(changes.map(({ s }) => s));
+        let next = 0;
         for (let event = 0; event < trace.count; event++) {
-            const history = histories[trace.lanes[event]];
-            if (history) follow(trace, history, event);
+            const lane = trace.lanes[event];
+            if (histories[lane] && !(trace.calls[event] && known.has(lane))) follow(trace, histories[lane], event);
+            for (; changes[next]?.t < (trace.times[event + 1] ?? Infinity); next++) {
+                const { s: server, t: time, role, term } = changes[next];
+                if (!["crashed", "paused"].includes(histories[server].role)) histories[server].become(time, role, term);
+            }
         }
         for (const { periods } of histories) if (periods.length) periods.at(-1).to = trace.end;
         return histories;
@@ -52,7 +66,7 @@
     function follow(trace, history, event) {
         const [time, term] = [trace.times[event], trace.terms[event]];
         switch (trace.kinds[event]) {
-            case Kind.STARTED: return history.become(time, "follower");
+            case Kind.STARTED: return history.start(time);
             case Kind.CRASHED: return history.become(time, "crashed");
             case Kind.PAUSED: return history.pause(time);
             case Kind.RESUMED: return history.become(time, history.before);
@@ -70,16 +84,19 @@
         if (history.role !== "candidate" || history.term !== term) history.become(time, "follower", term);
     }
 
-    /** A server that asks for votes in a new term is a candidate. */
+    /** A server that asks for votes in a new term is a candidate. Some of its requests can leave after the election. */
     function campaign(trace, history, event) {
         if (trace.calls[event].type !== "vote") return;
         const term = trace.calls[event].request?.term ?? history.term;
+        if (term < history.term || term === history.asked) return;
+        history.asked = term;
         if (history.role === "follower" || term > history.term) history.become(trace.times[event], "candidate", term);
     }
 
-    /** A candidate that accepts entries follows their leader. */
+    /** A candidate follows the leader of its term, even if it refuses the entries. */
     function obey(trace, history, event) {
-        const accepts = trace.calls[event].type === "append" && trace.calls[event].reply?.success;
-        if (history.role === "candidate" && accepts) history.become(trace.times[event], "follower");
+        const { type, request, reply } = trace.calls[event];
+        const isLeader = ["append", "snapshot"].includes(type) && (reply?.success || request?.term >= history.term);
+        if (history.role === "candidate" && isLeader) history.become(trace.times[event], "follower");
     }
 }

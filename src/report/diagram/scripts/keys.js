@@ -15,6 +15,7 @@
         { keys: ["e"], help: "show everything, or fade what cannot be a cause", run: page => page.toggleCauses() },
         { keys: ["c"], help: "show what can have caused this event", run: page => page.showCauses([page.selected]) },
         { keys: ["f"], help: "go to the failure", run: page => page.toFailure() },
+        { keys: ["F"], shown: "Shift F", help: "go to the first wrong step", run: page => page.toOpening() },
         { keys: ["+", "="], shown: "+", help: "zoom in", run: page => page.zoom(0.6) },
         { keys: ["-"], shown: "−", help: "zoom out", run: page => page.zoom(1 / 0.6) },
         { keys: ["a"], help: "move left", run: page => page.pan(-0.25 * (page.to - page.from)) },

@@ -90,7 +90,7 @@
             if (length > 70) {
                 pen.fillStyle = colours.soft;
                 pen.font = frame.font(10.5);
-                pen.fillText("disconnected", start + 6, row.top + 15);
+                pen.fillText("disconnected", start + 6, Math.min(row.top + 15, row.middle - 10));
             }
         }));
     };
@@ -109,7 +109,8 @@
         fadeAfterCauses(frame, server, row);
     });
 
-    function drawRole({ pen, colours, font }, row, { role, term }, start, length, hasRaft) {
+    function drawRole(frame, row, { role, term }, start, length, hasRaft) {
+        const { pen, colours, font } = frame;
         const [fill, ink] = LOOKS[role](colours);
         pen.fillStyle = fill;
         pen.beginPath();
@@ -118,9 +119,12 @@
         const short = length > 60 ? `term ${term}` : String(term);
         const text = role !== "follower" && length > 96 ? `${role}, term ${term}` : short;
         pen.font = font(10.5, 600);
-        if (!hasRaft || pen.measureText(text).width + 8 > length) return;
+        const wide = pen.measureText(text).width;
+        const place = raftlab.besideNumbers(frame, row, start + 5, wide);
+        if (!hasRaft || place + wide + 3 > start + length) return;
         pen.fillStyle = ink;
-        pen.fillText(text, start + 5, row.middle + 4);
+        pen.fillText(text, place, row.middle + 4);
+        frame.labels.push({ start: place, top: row.middle - BAND / 2, wide, high: BAND });
     }
 
     /** Draws the period in which a server does not run as a gap with a thin dashed line. */

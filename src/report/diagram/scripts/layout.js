@@ -1,28 +1,48 @@
 // Places the rows of the diagram. The state of a server stands beside its row.
 {
-    const { CLIENTS, clamp } = raftlab;
+    const { clamp } = raftlab;
 
     /** Height of the time axis. */
     const AXIS = 42;
 
-    /** Returns the rows by lane: `{ index, top, height, middle }`. */
-    raftlab.layout = (page, height) => {
+    /** The least height of a server's row. It leaves room for the arrows between two lanes. */
+    const SERVER = 36;
+    /** The least and the greatest height of a client's row. Those that take part in the failure have room for text. */
+    const [THIN, CLIENT] = [6, 22];
+    /** The least height of all other clients together, if there are many. */
+    const CROWD = 48;
+
+    function lanesOf({ shards, histories, filters, folds, failure, clientRows }) {
         // In a sharded service, some numbers belong to no server.
-        const exists = server => !page.shards.height || page.histories[server].periods.length > 0;
-        const servers = [...page.histories.keys()].filter(server => exists(server) && page.filters.hasLane(server));
-        const start = AXIS + page.shards.height;
-        const clients = page.filters.hasLane(CLIENTS) ? page.clientRows : { count: 0, of: new Map() };
-        const room = height - start;
-        const clientHeight = clients.count ? clamp((room * 0.35) / clients.count, 8, 22) : 0;
-        const left = room - (clients.count ? clientHeight * clients.count + 8 : 0);
-        const serverHeight = Math.max(page.shards.height ? 14 : 30, left / Math.max(1, servers.length));
-        const rows = new Map();
-        const add = (lane, index, top, high) => rows.set(lane, { index, top, height: high, middle: top + high / 2 });
-        servers.forEach((server, index) => add(server, index, start + index * serverHeight, serverHeight));
-        const bottom = start + servers.length * serverHeight;
-        for (const [lane, row] of clients.of) {
-            add(lane, servers.length + row, bottom + row * clientHeight, clientHeight);
-        }
+        const exists = server => !shards.isSharded || histories[server].periods.length > 0;
+        const servers = [...histories.keys()].filter(server => exists(server) && filters.hasLane(server));
+        const clients = [...clientRows.of].filter(([lane]) => filters.hasLane(lane));
+        const shared = new Set(clients.map(([, row]) => row));
+        const cited = new Set(clients.filter(([lane]) => failure?.lanes.has(lane)).map(([, row]) => row));
+        const others = shared.size - cited.size;
+        const crowd = Math.min(CROWD, others * THIN);
+        const start = AXIS + shards.height(folds.shards().length);
+        const least = start + servers.length * SERVER + cited.size * CLIENT + crowd;
+        return { servers, clients, shared, cited, others, crowd, start, least };
+    }
+
+    /** Returns the height that all rows need. A smaller window scrolls. */
+    raftlab.leastHeight = page => lanesOf(page).least;
+
+    /** Returns the rows by lane: `{ index, top, height, middle }`. Clients come first, so that servers never displace them. */
+    raftlab.layout = (page, height) => {
+        const { servers, clients, shared, cited, others, crowd, start, least } = lanesOf(page);
+        const usual = clamp((crowd + Math.max(0, height - least) / 2) / others, 0, CLIENT);
+        let [index, top] = [0, start];
+        const next = high => {
+            const row = { index: index++, top, height: high, middle: top + high / 2 };
+            top += high;
+            return row;
+        };
+        const placed = new Map([...shared].map(row => [row, next(cited.has(row) ? CLIENT : usual)]));
+        const rows = new Map(clients.map(([lane, row]) => [lane, placed.get(row)]));
+        const serverHeight = Math.max(SERVER, (height - top) / servers.length);
+        for (const server of servers) rows.set(server, next(serverHeight));
         return rows;
     };
 

@@ -51,7 +51,7 @@
         const all = ranges([...known, ...changed.map(({ before }) => before)], marked);
         const isRemoved = index => changed.some(({ state, before }) => wasRemoved(state, before, index));
         const removed = all.map(([first]) => first).filter(isRemoved);
-        const columns = visible(all, known, Math.max(3, Math.floor((width - 70) / 30)), removed.length ? removed : marked);
+        const columns = visible(all, known, Math.max(3, Math.floor((width - 100) / 30)), removed.length ? removed : marked);
         for (const column of columns) column.isWide = !column.isSummary && removed.includes(column.first);
         return { columns, leader: reference(known) };
     };

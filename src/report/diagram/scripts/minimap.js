@@ -43,7 +43,7 @@
         bar(from, to, top, height, fill) {
             if (!fill) return;
             this.pen.fillStyle = fill;
-            this.pen.fillRect(this.x(from), top, Math.max(0.7, (to - from) * this.scale), height);
+            this.pen.fillRect(this.x(from), top, Math.max(0.7, (to - from) * this.scale), Math.max(1, height));
         }
 
         drawMatches() {

@@ -1,10 +1,7 @@
 // Draws the operations of clients as bars from the call to the return.
 {
-    const { CLIENTS } = raftlab;
-
     raftlab.drawOperations = frame => {
         const { trace, page } = frame;
-        if (!page.filters.hasLane(CLIENTS)) return;
         const cited = new Set(page.failure?.points.map(({ operation }) => operation));
         const last = new Map();
         for (const operation of trace.operations) {
@@ -28,7 +25,7 @@
     /** The operation that fails is filled. Others that the evidence cites have a frame. */
     function draw(frame, { lane, begin, text }, { row, start, end }, isCited, fails) {
         const { pen, colours, trace } = frame;
-        const [length, height] = [Math.max(1.5, end - start - 1), row.height - 3];
+        const [length, height] = [Math.max(1.5, end - start - 1), Math.max(1, row.height - 3)];
         const isLit = frame.isLit(begin);
         pen.globalAlpha = isCited ? 1 : isLit ? 0.3 : 0.12;
         pen.fillStyle = isCited ? colours[fails ? "accent" : "accent-soft"] : colours.client;
@@ -43,14 +40,15 @@
         pen.globalAlpha = 1;
     }
 
-    function write({ pen, colours, font }, text, start, row, length, isInverted) {
+    function write(frame, text, start, row, length, isInverted) {
+        const { pen, colours, font } = frame;
         pen.save();
         pen.beginPath();
         pen.rect(start, row.top, length - 3, row.height);
         pen.clip();
         pen.font = font(10.5);
         pen.fillStyle = isInverted ? colours["on-accent"] : colours.ink;
-        pen.fillText(text.slice(0, 200), start + 5, row.middle + 3.5);
+        pen.fillText(text.slice(0, 200), start > frame.left ? start + 5 : raftlab.besideNumbers(frame, row, start + 5, 30), row.middle + 3.5);
         pen.restore();
     }
 

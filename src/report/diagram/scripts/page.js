@@ -4,77 +4,35 @@
 
     const SHORTEST = 20;
     const GLIDE = 180;
-    /** Events that are this many lines before the failure do not belong to the first period. */
-    const FAR = 2_500;
 
     class Page {
-        constructor(about, trace) {
-            Object.assign(this, { about, trace });
+        constructor(about, trace, sources) {
+            Object.assign(this, { about, trace, sources });
             this.histories = raftlab.histories(trace);
             this.shards = new raftlab.Shards(trace);
-      this.clientRows = raftlab.clientRows(trace);
+            this.clientRows = raftlab.clientRows(trace);
             this.colours = raftlab.colours();
-            this.failure = about.failure ? new raftlab.Failure(trace, about.failure) : null;
+            this.failure = about.failure ? new raftlab.Failure(trace, sources, about.failure) : null;
             /** What can have caused the failure or a chosen event. Everything else is faded. Null if nothing is. */
             this.causes = null;
             this.states = null;
-            this.sources = null;
-            this.selected = this.firstEvent();
-            this.now = trace.times[this.selected] ?? 0;
-            this.scale = new raftlab.RealTime(trace);
-            [this.from, this.to] = this.firstPeriod();
-            if (this.isCrowded()) {
-                this.scale = new raftlab.ShortTime(trace);
-                [this.from, this.to] = this.firstPeriod();
-            }
             this.filters = new raftlab.Filters(this);
+            this.folds = new raftlab.Folds(this);
+            // A run without a failure opens at its first election.
+            this.selected = this.failure?.opening.event ?? Math.max(0, trace.kinds.indexOf(Kind.LEADS));
+            this.now = this.failure?.opening.at ?? trace.times[this.selected] ?? 0;
+            this.scale = new raftlab.RealTime(trace);
+            [this.from, this.to] = raftlab.periodAround(this);
+            if (raftlab.needsShortTime(this)) {
+                this.scale = new raftlab.ShortTime(trace, this.filters.shows);
+                [this.from, this.to] = raftlab.periodAround(this);
+            }
             this.diagram = new raftlab.Diagram(this);
             this.minimap = new raftlab.Minimap(this);
             this.servers = new raftlab.Servers(this);
             this.lines = new raftlab.Lines(this);
             this.search = new raftlab.Search(this);
             if (this.failure) this.causes = new Causes(trace, this.failure.events);
-        }
-
-        /** Returns the event to open: the failure, or else the first election. */
-        firstEvent() {
-            if (this.failure) return this.failure.event;
-            return Math.max(0, this.trace.kinds.indexOf(Kind.LEADS));
-        }
-
-        /** Whether most messages in the visible period would be vertical lines. */
-        isCrowded() {
-            const { trace: { times, flights }, from, to } = this;
-            const latencies = [];
-            for (let event = lowerBound(times, from); times[event] <= to; event++) {
-                if (flights.arrivals[event] >= 0) latencies.push(flights.ends[event] - times[event]);
-            }
-            latencies.sort((a, b) => a - b);
-            return latencies[latencies.length >> 1] < (to - from) / 80;
-        }
-
-        /** Returns the positions of the first period to show: the failure, or the first election. */
-        firstPeriod() {
-            const { trace, scale } = this;
-            const last = lowerBound(trace.times, this.now);
-            const place = event => scale.events[clamp(event, 0, trace.count - 1)] ?? 0;
-            const [start, end] = this.failure ? this.failurePeriod(last, place) : [place(last - 16), place(last + 50)];
-            const margin = Math.max(200, (end - start) * 0.14);
-            return [start - margin, end + margin];
-        }
-
-        /**
-         * Returns a period with all events that contradict each other, except those that happened long before. They
-         * fill at least a third of it, unless fewer than 25 events would be visible.
-         */
-        failurePeriod(last, place) {
-            const { trace, failure, scale, now } = this;
-            const end = scale.of(Math.max(now, failure.at));
-            const events = [...failure.events, ...failure.flights];
-            const close = events.filter(event => trace.times[event] <= now && last - event < FAR).map(place);
-            const first = Math.min(end, ...close);
-            const context = Math.min(place(last - 25), end - 3 * (end - first));
-            return [Math.min(first, Math.max(context, place(last - 60))), end];
         }
 
         /** Draws everything before the next frame, or only what depends on the visible period. */
@@ -90,18 +48,20 @@
         }
 
         draw() {
+            this.folds.draw();
+            this.describe();
+            byId("stage").style.minHeight = byId("servers").style.minHeight = `${raftlab.leastHeight(this)}px`;
             this.drawPeriod();
             this.isStale = false;
             this.servers.draw();
             this.lines.draw();
-            this.describe();
         }
 
         describe() {
             const { trace, selected } = this;
             byId("sentence").textContent = trace.count
                 ? `${clock(trace.times[selected])}  ${raftlab.sentence(trace, selected)}` : "The run has no events.";
-            this.sources?.draw(trace, selected);
+            this.sources.draw(this);
             byId("scale").hidden = false;
             byId("scale").firstElementChild.textContent = this.scale.isReal ? "Real time" : "Idle time is shortened";
             byId("everything").ariaPressed = String(!this.causes);
@@ -148,10 +108,13 @@
             this.show(this.from + distance, this.to + distance);
         }
 
-        /** Selects an event, and moves so that it is visible. */
-        select(event) {
+        /** Selects an event, and moves so that it is visible. `time` can be that of a statement after it. */
+        select(event, time) {
             this.selected = clamp(event, 0, this.trace.count - 1);
-            this.choose(this.trace.times[this.selected]);
+            const lane = this.trace.lanes[this.selected];
+            this.folds.reveal(lane);
+            this.diagram.reveal(lane);
+            this.choose(time ?? this.trace.times[this.selected]);
         }
 
         /** Selects an instant, and the last event before it. */
@@ -232,21 +195,36 @@
         }
 
         toFailure() {
-            if (!this.failure) return;
-            this.select(this.failure.event);
-            this.glide(...this.firstPeriod());
+            if (this.failure) this.goTo(this.failure);
+        }
+
+        toOpening() {
+            if (this.failure) this.goTo(this.failure.opening);
+        }
+
+        goTo({ event, at }) {
+            this.select(event, at);
+            this.glide(...raftlab.periodAround(this));
         }
 
         filtered() {
+            if (!this.scale.isReal) this.rescale(false);
             this.search.update();
             this.lines.reveal();
         }
 
-        /** Shortens idle time, or shows real time. The same period stays visible. */
         toggleScale() {
-            const period = [this.from, this.to].map(position => this.scale.time(position));
-            this.scale = this.scale.isReal ? new raftlab.ShortTime(this.trace) : new raftlab.RealTime(this.trace);
-            this.show(...period.map(time => this.scale.of(clamp(time, 0, this.trace.end))));
+            this.rescale(!this.scale.isReal);
+        }
+
+        /** Shortens idle time, or shows real time. The same period stays visible. */
+        rescale(isReal) {
+            cancelAnimationFrame(this.gliding);
+            // The margins around the run have other units in the other scale.
+            const kept = time => isReal === this.scale.isReal ? time : clamp(time, 0, this.trace.end);
+            const period = [this.from, this.to].map(position => kept(this.scale.time(position)));
+            this.scale = isReal ? new raftlab.RealTime(this.trace) : new raftlab.ShortTime(this.trace, this.filters.shows);
+            this.show(...period.map(time => this.scale.of(time)));
             this.redraw();
         }
 
@@ -294,19 +272,22 @@
     async function open() {
         const about = JSON.parse(byId("about").textContent);
         introduce(about);
-        const [text, records] = await Promise.all(["trace", "records"].map(raftlab.embedded));
-        const page = new Page(about, new Trace(text, JSON.parse(records)));
+        const [text, records, sources] = await Promise.all(["trace", "records", "sources"].map(raftlab.embedded));
+        const page = new Page(about, new Trace(text, JSON.parse(records)), new raftlab.Sources(sources));
         raftlab.page = page;
         if (page.failure) raftlab.showFailure(page);
         page.listen();
         page.recall();
-        page.lines.reveal();
+        // The first drawing decides how much room the lines have.
         page.draw();
+        page.lines.reveal();
+        page.lines.draw();
+        page.diagram.reveal(page.trace.lanes[page.selected]);
         raftlab.firstView = performance.now();
         // The states take longer, so the diagram appears before them.
         setTimeout(async () => {
             page.states = raftlab.states(page.trace, await raftlab.embedded("states"));
-            page.sources = new raftlab.Sources(await raftlab.embedded("sources"));
+            page.histories = raftlab.histories(page.trace, page.states);
             page.draw();
             raftlab.ready = true;
         });

@@ -26,14 +26,17 @@
     /** The distance in the diagram of two events that follow each other after `gap` microseconds. */
     const shortened = gap => 1_000 * Math.log2(1 + gap / 40);
 
-    /** Shortened idle time. Positions between two events are proportional to time. */
+    /** Shortened idle time. Positions between two events that are shown are proportional to time. */
     class ShortTime {
-        constructor(trace) {
+        constructor(trace, shows) {
             const { times, count, flights } = trace;
             this.times = times;
             this.events = new Float64Array(count);
-            for (let event = 1; event < count; event++) {
-                this.events[event] = this.events[event - 1] + shortened(times[event] - times[event - 1]);
+            for (let last = 0, event = 1; event < count; event++) {
+                if (!shows[event] && event < count - 1) continue;
+                const gap = times[event] - times[last];
+                const factor = gap && shortened(gap) / gap;
+                for (; last < event; last++) this.events[last + 1] = this.events[last] + (times[last + 1] - times[last]) * factor;
             }
             this.end = this.events[count - 1] ?? 0;
             this.arrivals = flights.ends.map(time => time && this.of(time));

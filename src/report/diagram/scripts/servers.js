@@ -2,6 +2,9 @@
 {
     const { byId, element, clock, layout } = raftlab;
 
+    /** A lower row only has room for one line of facts. */
+    const ROOMY = 64;
+
     const span = (className, ...children) => element("span", { className }, ...children);
 
     /** Shows a value. An old value is crossed out. */
@@ -40,11 +43,12 @@
             const servers = rows.map(([server, row]) => this.snapshot(server, row));
             const marked = page.failure?.isShown(page.now) ? page.failure.indices : [];
             // Each group has its own indices, so only the logs of one fit below the same heads.
-      const { gids } = page.shards;
-      const chosen = gids[page.trace.lanes[page.selected]] ?? gids[page.trace.calls[page.selected]?.to];
-      for (const each of servers) each.hasLog = gids[each.server] === chosen;
-      const { columns, leader } = raftlab.columns(servers.filter(({ hasLog }) => hasLog), marked, byId("rows").clientWidth);
+            const { gids } = page.shards;
+            const chosen = gids[page.trace.lanes[page.selected]] ?? gids[page.trace.calls[page.selected]?.to];
+            for (const each of servers) each.hasLog = gids[each.server] === chosen;
+            const { columns, leader } = raftlab.columns(servers.filter(({ hasLog }) => hasLog), marked, byId("rows").clientWidth);
             byId("servers").style.setProperty("--columns", raftlab.template(columns));
+            byId("indices").style.top = `${servers[0]?.row.top ?? raftlab.AXIS}px`;
             byId("indices").replaceChildren(...raftlab.heads(columns, marked));
             byId("rows").replaceChildren(...servers.map(server => this.row(server, columns, leader)));
         }
@@ -56,13 +60,13 @@
             const reported = histories[server].periods.findLast(({ from }) => from <= now)?.role ?? "not started";
             const isDown = !["follower", "candidate", "leader"].includes(reported);
             if (!this.page.shards.hasRaft(server)) return { server, row, isDown, role: isDown ? reported : "no Raft" };
-      return { server, row, state, before, isDown, role: isDown ? reported : state?.role ?? reported };
+            return { server, row, state, before, isDown, role: reported };
         }
 
         row(each, columns, leader) {
             const { server, row, state, isDown } = each;
             const isInvolved = this.page.failure?.isAbout(server, this.page.now);
-            const className = ["server", isDown && "down", isInvolved && "involved"].filter(Boolean).join(" ");
+            const className = ["server", isDown && "down", isInvolved && "involved", row.height < ROOMY && "tight"].filter(Boolean).join(" ");
             const result = element("div", { className, dataset: { server } }, this.facts(each));
             Object.assign(result.style, { top: `${row.top}px`, height: `${row.height}px` });
             if (state && each.hasLog) result.append(...this.log(each, columns, leader));
@@ -72,8 +76,8 @@
         facts({ server, state, before, role }) {
             const head = element("div", { className: "facts" }, element("b", { className: "name" }, `S${server}`));
             const group = this.page.shards.nameOf(server);
-      if (group) head.append(span("soft", group));
-      head.append(span(`role ${role.replace(" ", "-")}`, role));
+            if (group) head.append(span("soft", group));
+            head.append(span(`role ${role.replace(" ", "-")}`, role));
             if (!state) return head;
             const { term, applied } = state;
             // At the failure, changes are often the point.

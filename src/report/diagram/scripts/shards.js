@@ -10,6 +10,8 @@
         constructor(trace) {
             /** The group of each server. Those that store the configurations have 0. */
             this.gids = [];
+            /** The servers of each group. */
+            this.groups = [];
             /** Whether S0 is a single server without Raft. */
             this.hasSingleServer = false;
             /** For each shard, the periods `{ gid, from, to }` from the first to the last answer of one group. */
@@ -21,8 +23,16 @@
                 if (record.kind === "GROUP") this.addGroup(record);
             }
             this.changes = trace.operations.filter(({ reconfigures }) => reconfigures);
-            this.height = this.gids.length ? HEAD + this.periods.length * ROW + 4 : 0;
-            if (this.height) this.readAnswers(trace);
+            this.isSharded = this.gids.length > 0;
+            if (!this.isSharded) return;
+            const servers = Array.from({ length: trace.servers }, (_, server) => server);
+            this.groups = [...Map.groupBy(servers, server => this.gids[server] ?? 0).values()];
+            this.readAnswers(trace);
+        }
+
+        /** Returns the height of the configurations and of so many shards. */
+        height(rows) {
+            return this.isSharded ? HEAD + rows * ROW + 4 : 0;
         }
 
         addGroup({ gid, servers: [first, last], shards }) {
@@ -49,9 +59,14 @@
             return !this.hasSingleServer || this.gids[server] > 0;
         }
 
+        /** Returns the colour of a server's group. Those that store the configurations have none. */
+        colourOf(server) {
+            return this.gids[server] ? colourOf(this.gids[server]) : undefined;
+        }
+
         /** Returns the name of a server's group, or an empty text if the run has only one. */
         nameOf(server) {
-            if (!this.height) return "";
+            if (!this.isSharded) return "";
             return this.gids[server] ? `group ${this.gids[server]}` : "configurations";
         }
     }
@@ -95,11 +110,11 @@
             pen,
             colours,
         } = frame;
-        if (!shards.height) return;
+        if (!shards.isSharded) return;
         drawChanges(frame);
         pen.font = frame.font(8);
-        shards.periods.forEach((periods, shard) => {
-            const top = AXIS + HEAD + shard * ROW;
+        frame.page.folds.shards().forEach((shard, row) => {
+            const [periods, top] = [shards.periods[shard], AXIS + HEAD + row * ROW];
             periods.forEach(({ gid, from, to }, place) => {
                 const look = { top, height: ROW, fill: colourOf(gid) };
                 // Between two answers of different groups, it is unknown who has the shard.
@@ -118,13 +133,13 @@
             pen,
             colours,
         } = frame;
-        if (!shards.height) return;
+        if (!shards.isSharded) return;
         pen.font = frame.font(8);
         pen.fillStyle = colours.soft;
         pen.fillText("config", 2, AXIS + 10);
-        shards.periods.forEach((_, shard) => pen.fillText(`shard ${shard}`, 2, AXIS + HEAD + (shard + 1) * ROW - 2));
+        frame.page.folds.shards().forEach((shard, row) => pen.fillText(`shard ${shard}`, 2, AXIS + HEAD + (row + 1) * ROW - 2));
         frame.eachServer((server, row) => {
-            pen.fillStyle = shards.gids[server] ? colourOf(shards.gids[server]) : colours.faint;
+            pen.fillStyle = shards.colourOf(server) ?? colours.faint;
             pen.fillRect(2, row.top, 6, row.height);
         });
     };

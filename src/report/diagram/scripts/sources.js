@@ -1,6 +1,6 @@
 // Shows the statement of the implementation that has caused the selected event.
 {
-    const { Kind, byId, element } = raftlab;
+    const { Kind, byId, element, lowerBound } = raftlab;
 
     /** The effects that can be behind each kind of event, the best first. */
     const EFFECTS = {
@@ -15,25 +15,38 @@
         constructor(text) {
             const { acts = [], stacks = [] } = JSON.parse(text || "{}");
             this.stacks = stacks;
-            this.acts = Map.groupBy(acts.filter(act => stacks[act[4]].length), ([time, server]) => `${time} ${server}`);
-            byId("statement").hidden = this.acts.size === 0;
+            this.acts = acts.filter(act => stacks[act[4]].length);
+            this.times = this.acts.map(([time]) => time);
+        }
+
+        actsAt(time) {
+            return this.acts.slice(lowerBound(this.times, time), lowerBound(this.times, time + 1));
+        }
+
+        /** Returns the servers that act at an instant. If some do so at `place`, returns only these. */
+        serversAt(time, place) {
+            const acts = this.actsAt(time);
+            const there = acts.filter(act => this.stacks[act[4]].some(([own]) => own === place));
+            return (there.length ? there : acts).map(([, server]) => server);
         }
 
         /** Returns the lines behind an event: the statement, and its callers. */
         of(trace, event) {
-            const acts = this.acts.get(`${trace.times[event]} ${trace.lanes[event]}`) ?? [];
+            const acts = this.actsAt(trace.times[event]).filter(([, server]) => server === trace.lanes[event]);
             const fits = effect => ([, , kind, call]) => kind === effect && (!call || call === trace.calls[event]?.number);
             const act = (EFFECTS[trace.kinds[event]] ?? []).map(effect => acts.find(fits(effect))).find(Boolean);
             return act ? this.stacks[act[4]] : [];
         }
 
-        draw(trace, event) {
-            const [first, ...callers] = this.of(trace, event);
+        draw({ trace, selected, now, failure }) {
+            const own = failure?.locationAt(selected, now);
+            const [first, ...callers] = own ? [[own.place, own.function, own.text]] : this.of(trace, selected);
+            byId("statement").hidden = !this.acts.length && !failure?.locations.length;
             const soft = text => element("span", { className: "soft" }, text);
             if (!first) return byId("statement").replaceChildren(soft("No statement is known for this event."));
             const [place, name, text] = first;
             const from = callers.map(([at, caller]) => `from ${caller}, ${at}`).join(" · ");
-            byId("statement").replaceChildren(soft(`${place}, in ${name}`), element("code", {}, text), soft(from));
+            byId("statement").replaceChildren(soft(name ? `${place}, in ${name}` : place), element("code", {}, text), soft(own?.says ?? from));
         }
     }
 

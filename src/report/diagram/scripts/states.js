@@ -36,6 +36,14 @@
             return states[lowerBound(times, time + 0.5) - 1];
         }
 
+        /** Returns the true states that begin a role, a term or a life, in the order of time. */
+        roleChanges() {
+            const isNew = (state, place, all) => ["role", "term", "life"].some(name => state[name] !== all[place - 1]?.[name]);
+            const changes = this.of.flatMap(({ states }, server) => this.derived.includes(server) ? [] : states.filter(isNew));
+            // The state of some implementations does not tell candidates from followers.
+            return changes.some(({ role }) => role === "candidate") ? changes.sort((a, b) => a.t - b.t) : [];
+        }
+
         /** Returns the state of a server before this instant, or undefined. */
         before(server, time) {
             const { times, states } = this.of[server];
