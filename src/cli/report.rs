@@ -52,7 +52,7 @@ pub(super) fn write(reports: &Reports, account: &Account<'_>) -> bool {
     failed.map(|message| output::error(&message)).count() == 0
 }
 
-/// Draws the failures, and returns the page that shows them.
+/// Draws the mistakes, and returns the page that shows them.
 fn page(path: &Path, account: &Account<'_>) -> Result<String, String> {
     let diagrams = drawings::draw(path, account)?;
     html(account, &diagrams).map_err(|error| error.to_string())

@@ -108,7 +108,7 @@ pub(crate) mod internal {
     pub(crate) use super::formats::markdown::markdown;
     #[cfg(feature = "grade")]
     pub(crate) use super::grades::{classroom, feedback_markdown, grade_junit, grade_markdown, gradescope};
-    pub(crate) use super::html::{html, shown_failures};
+    pub(crate) use super::html::{html, shown_problems};
     pub(crate) use super::likely::{likely, supported};
     pub(crate) use super::scenario::{Origin, scenario_file, scenario_name};
     pub(crate) use super::*;

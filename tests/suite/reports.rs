@@ -296,8 +296,8 @@ fn omitted_failures_are_counted() {
     assert!(text.contains("\n### Failures (10 of 12 shown)\n"), "{text}");
     assert_eq!(text.matches("VIOLATED").count(), 10);
     let text = report(&bench, "--html");
-    assert!(text.contains("<h2>Failures <small>(10 of 12 shown)</small></h2>"), "{text}");
-    assert_eq!(text.matches("<details").count(), 10);
+    assert!(text.contains("In 12 of 12 runs"), "{text}");
+    assert!(text.find("<h3>1. ").is_some_and(|first| Some(first) < text.find("course tests: ")), "{text}");
     let text = report(&bench, "--junit");
     let document = roxmltree::Document::parse(&text).expect("it is XML");
     let failure = document.descendants().find(|node| node.has_tag_name("failure")).expect("it failed");
@@ -352,6 +352,8 @@ mod baseline {
         );
         let rows = rows(&ended);
         assert!(rows.len() > 8 && rows.iter().any(|row| row.ends_with("|worse")), "{rows:?}");
+        assert!(rows.iter().all(|row| row.split('|').count() == 6), "every row has its values: {rows:?}");
+        assert!(rows.iter().all(|row| row.ends_with("|same") == row.ends_with("|=|same")), "{rows:?}");
         let borders = regex::Regex::new(r" *\|[ |]*").expect("a pattern");
         let told: Vec<String> =
             markdown.lines().map(|row| borders.replace_all(&row.replace("**", ""), "|").into()).collect();
@@ -556,13 +558,14 @@ mod html {
     #[test]
     fn damaged_trace_only_affects_its_diagram() {
         let bench = failed();
-        let links = |text: &str| text.matches(" href=").count();
-        let before = links(&page(&bench).0);
-        let traces = fs::read_dir(bench.path("out/initial-election")).expect("there are traces");
-        let trace = traces.flatten().next().expect("there is one").path();
-        fs::write(trace, "damaged\n").expect("it can be replaced");
+        let counts = |text: &str| ["<article", " href="].map(|part| text.matches(part).count());
+        let [mistakes, links] = counts(&page(&bench).0);
+        assert_eq!(links, mistakes);
+        for trace in fs::read_dir(bench.path("out/initial-election")).expect("there are traces").flatten() {
+            fs::write(trace.path(), "damaged\n").expect("it can be replaced");
+        }
         bench.run(&["report", "out", "--html", "page.html"]).says(0, &["warning: no diagram", "is not a trace"]);
-        assert_eq!(links(&read(&bench, "page.html")), before - 1);
+        assert_eq!(counts(&read(&bench, "page.html")), [mistakes, 0]);
     }
 
     #[test]
@@ -598,7 +601,7 @@ mod html {
         let picture = fs::read(bench.path("page.png")).expect("it was drawn");
         assert!(picture.starts_with(b"\x89PNG") && picture.len() > 20_000, "an empty page is smaller");
         assert!(dom.contains("<p class=\"state failed\">2 runs: 0 passed, 2 failed"), "{dom}");
-        assert_eq!(dom.matches("<details").count(), 2);
+        assert_eq!(dom.matches(". ]]&gt; &lt;script&gt;").count(), 1, "both runs have the same mistake: {dom}");
         assert_eq!(dom.matches("<svg ").count(), 3, "there was no election");
         assert!(dom.contains("&lt;script&gt;alert(1)&lt;/script&gt;") && !dom.contains("<script"), "{dom}");
         assert!(dom.contains("<th scope=\"row\">2A/initial-election</th><td>0/2</td>"), "{dom}");

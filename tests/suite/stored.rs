@@ -5,10 +5,15 @@ use std::path::Path;
 
 use crate::common::{Bench, copy_all};
 
-/// Each format, with the rule and one sentence of its first failure.
-const FORMATS: [(&str, &str, &str); 2] = [
-    ("format-1", "vote uniqueness", "S1.1 voted for S2 in term 1 at 000.000458"),
-    ("format-3", "durable before visible", "a crash would lose the rest"),
+/// Each format, with the rule and one sentence of its first failure, and one of the run that shows the mistake best.
+const FORMATS: [(&str, &str, &str, &str); 2] = [
+    (
+        "format-1",
+        "vote uniqueness",
+        "S1.1 voted for S2 in term 1 at 000.000458",
+        "S1.1 voted for S3 in term 1 at 000.000060",
+    ),
+    ("format-3", "durable before visible", "a crash would lose the rest", "a crash would lose the rest"),
 ];
 
 const TRACE: &str = "failing/initial-election/000001-0xac5077fa745c3938.log";
@@ -25,7 +30,7 @@ fn text(bench: &Bench, file: &str) -> String {
 
 #[test]
 fn reports_and_diagrams_keep_the_findings() {
-    for (format, rule, sentence) in FORMATS {
+    for (format, rule, sentence, best) in FORMATS {
         let bench = stored(format);
         bench.shell("$PROGRAM merge failing --out merged").says(1, &[rule, "before the first leader"]);
         bench.shell("$PROGRAM report failing --junit r.xml --html r.html").says(0, &[]);
@@ -33,7 +38,9 @@ fn reports_and_diagrams_keep_the_findings() {
         bench.run(&["view", TRACE, "--out", "view.html"]).says(0, &[]);
         let printed = [["show", TRACE].as_slice(), &["grep", "check failed", "failing"]]
             .map(|command| bench.run(command).text().to_owned());
-        for shown in ["r.xml", "r.html", "r.md", "view.html"].map(|file| text(&bench, file)).iter().chain(&printed) {
+        let page = text(&bench, "r.html");
+        assert!(page.contains(rule) && page.contains(best), "{format}: {page}");
+        for shown in ["r.xml", "r.md", "view.html"].map(|file| text(&bench, file)).iter().chain(&printed) {
             assert!(shown.contains(rule) && shown.contains(sentence), "{format}: {shown}");
         }
     }

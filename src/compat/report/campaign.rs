@@ -57,15 +57,25 @@ pub fn markdown(account: &Account<'_>) -> String {
 /// # Errors
 /// If the page cannot be rendered. No input is known to cause this.
 pub fn html(account: &Account<'_>, diagrams: &BTreeMap<Seed, String>) -> Result<String, askama::Error> {
-    account.write(|account| own::html(account, diagrams))
+    account.write(|account| {
+        let shown = own::shown_problems(account);
+        let links: Vec<_> =
+            shown.iter().map(|(problem, _)| diagrams.get(&problem.lead().result.seed).cloned()).collect();
+        own::html(account, &links)
+    })
 }
 
 /// Returns the failures that the page shows.
 pub fn shown_failures<'a>(account: &'a Account<'_>) -> Vec<&'a RunResult> {
-    let shown: Vec<RunResult> =
-        account.write(|account| own::shown_failures(account).into_iter().map(View::of).collect());
-    let all = || account.summary.tests.iter().flat_map(|test| &test.failures);
-    shown.iter().filter_map(|shown| all().find(|failure| *failure == shown)).collect()
+    let shown: Vec<Seed> = account
+        .write(|account| own::shown_problems(account).iter().map(|(problem, _)| problem.lead().result.seed).collect());
+    account
+        .summary
+        .tests
+        .iter()
+        .flat_map(|test| &test.failures)
+        .filter(|failure| shown.contains(&failure.seed))
+        .collect()
 }
 
 impl<W: Write> Json<W> {

@@ -1,9 +1,10 @@
 //! A page about a campaign. It is a single file that needs no network and no scripts. It can link to diagrams of the
-//! failures.
+//! mistakes.
 //!
 //! | file | content |
 //! |---|---|
 //! | `page.html` | the page |
+//! | `mistake`, `mistake.html` | one mistake |
 //! | `comparison.html` | the comparison with a baseline |
 //! | `ridges.html`, `shares.html`, `changes.html` | the plots |
 //! | `plot`, `changes` | positions in the plots |
@@ -12,25 +13,20 @@
 //! load anything, so evidence cannot make them do it.
 
 mod changes;
+mod mistake;
 mod plot;
-
-use std::collections::BTreeMap;
 
 use askama::Template;
 
 use self::changes::Changes;
+use self::mistake::Mistake;
 use self::plot::{Ridges, Shares};
 use super::internal::Account;
-use super::plain::line;
 use super::row::Row;
 use super::side_by_side::SideBySide;
-use super::verdict::{note, rates, share_of_failures, verdict, verdicts};
-use crate::base::Seed;
+use super::verdict::{note, rates, verdict, verdicts};
 use crate::gate::Verdict;
-use crate::runner::internal::RunResult;
-
-/// Maximum number of failures that are shown in full.
-const SHOWN: usize = 20;
+use crate::runner::internal::Problem;
 
 /// The content of the page.
 #[derive(Template)]
@@ -43,18 +39,15 @@ struct Page {
     /// Separate verdicts of the tests and the rules.
     verdicts: Option<String>,
     remarks: Vec<String>,
-    order_of_fixes: Vec<String>,
     rates: Option<String>,
     origin: String,
     rows: Vec<Row>,
     comparison: Option<Compared>,
     shares: Shares,
     ridges: Vec<Ridges>,
-    failures: Vec<Shown>,
-    /// Descriptions of rules that were broken but made no run fail.
-    warnings: Vec<String>,
-    /// How many of the failures are shown, if not all.
-    share: Option<String>,
+    mistakes: Vec<Mistake>,
+    /// The number of mistakes that are not shown.
+    omitted: usize,
 }
 
 /// The comparison with a baseline.
@@ -63,26 +56,21 @@ struct Compared {
     plots: Vec<Changes>,
 }
 
-/// One failure.
-struct Shown {
-    title: String,
-    block: String,
-    /// The link to its diagram, if there is one.
-    diagram: Option<String>,
+/// Returns the mistakes that the page shows, each with its full description.
+pub(crate) fn shown_problems<'a>(account: &'a Account<'_>) -> Vec<(Problem<'a>, String)> {
+    account.problems(|_| true)
 }
 
-/// Returns the failures that the page shows.
-pub(crate) fn shown_failures<'a>(account: &'a Account<'_>) -> Vec<&'a RunResult> {
-    account.first_failures(SHOWN)
-}
-
-/// Returns the page about a campaign. `diagrams` contains links to diagrams of failed runs, by seed.
+/// Returns the page about a campaign. `diagrams` contains links, in the order of [`shown_problems`].
 ///
 /// # Errors
 /// If the page cannot be rendered. No input is known to cause this.
-pub(crate) fn html(account: &Account<'_>, diagrams: &BTreeMap<Seed, String>) -> Result<String, askama::Error> {
+pub(crate) fn html(account: &Account<'_>, diagrams: &[Option<String>]) -> Result<String, askama::Error> {
     let summary = account.summary;
-    let shown = shown_failures(account);
+    let mut links = diagrams.iter().cloned();
+    let shown = shown_problems(account).into_iter();
+    let mistakes: Vec<Mistake> =
+        shown.map(|(problem, block)| Mistake::of(account, &problem, block, links.next().flatten())).collect();
     let page = Page {
         name: account.name(),
         state: account.state(),
@@ -90,16 +78,14 @@ pub(crate) fn html(account: &Account<'_>, diagrams: &BTreeMap<Seed, String>) -> 
         note: note(summary),
         verdicts: verdicts(summary),
         remarks: account.remarks(),
-        order_of_fixes: account.order_of_fixes(),
         rates: rates(summary),
-        warnings: account.warnings().collect(),
         origin: account.origin(),
         rows: summary.tests.iter().map(Row::of).collect(),
         comparison: compared(account),
         shares: Shares::of(&summary.tests),
         ridges: ridges(account),
-        share: share_of_failures(shown.len(), summary.failed()),
-        failures: shown.into_iter().map(|result| Shown::of(account, result, diagrams)).collect(),
+        omitted: summary.problems().len() - mistakes.len(),
+        mistakes,
     };
     page.render()
 }
@@ -121,15 +107,4 @@ fn ridges(account: &Account<'_>) -> Vec<Ridges> {
         Ridges::of("Bytes per run", "bytes", bytes.collect()),
     ];
     all.into_iter().flatten().collect()
-}
-
-impl Shown {
-    fn of(account: &Account<'_>, result: &RunResult, diagrams: &BTreeMap<Seed, String>) -> Shown {
-        let rule = result.run.outcome.finding().map_or("", |finding| &finding.rule);
-        Shown {
-            title: format!("{}, iteration {}: {}", result.test.path(), result.iteration, line(rule)),
-            block: format!("{}  view    {}\n", account.block(result), account.replay.view_of_run(result)),
-            diagram: diagrams.get(&result.seed).cloned(),
-        }
-    }
 }
