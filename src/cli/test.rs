@@ -277,7 +277,7 @@ impl<'a> Reporter<'a> {
     fn show_early(&mut self, result: &RunResult) {
         let plan = &self.campaign.plan;
         let known = self.early.as_ref().map(|early| early.found.clone()).unwrap_or_default();
-        let summary = diagnose(plan, result, known);
+        let summary = diagnose(plan, result, known, &self.campaign.interrupted);
         if plan.is_check {
             let page = Page::new(terminal_width(), &plan.subject.listing());
             self.pending = Some(format!("\n{}", page.first_problem(&summary, &plan.replay)));

@@ -418,7 +418,8 @@ facts! {
     NoAgreement { command: String, servers: usize }
         => "failed to reach agreement on {command}: {servers} servers should have applied it";
     Attempt { at: Instant, leader: ServerId, index: Index, term: Term, applied_by: Vec<ServerId> }
-        => "at {at} {leader} accepted it at index {index} in term {term}; applied there by {applied_by:?}";
+        => "at {at} {leader} accepted it at index {index} in term {term}; applied there by {}",
+            if applied_by.is_empty() { "no server".to_owned() } else { format!("{applied_by:?}") };
     NobodyClaimedToLead { servers: Vec<ServerId> }
         => "none of the connected servers {servers:?} ever claimed to lead";
     StartReturnedNoIndex { server: ServerId, returned: String }

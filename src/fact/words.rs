@@ -178,7 +178,7 @@ pub(super) fn period(first: Instant, last: Instant) -> String {
 
 /// Writes a range of indices, such as `3..=5`.
 pub(super) fn range(first: Index, last: Index) -> String {
-    format!("{:?}", first..=last)
+    if first == last { first.to_string() } else { format!("{first} to {last}") }
 }
 
 pub(super) fn or_nothing(text: Option<&String>) -> &str {

@@ -123,8 +123,8 @@ pub(super) fn title(name: &str) -> String {
 pub(super) fn short_name(problem: &Problem<'_>) -> String {
     let Symptom { result, finding, .. } = problem.lead();
     let title = match finding.evidence.first() {
-        // This check also fails for too few RPCs, and for a wrong result of `Start`.
-        Some(fact) if finding.rule == Check::RpcCount.name() => fact.text(&result.wording.terms),
+        // These checks fail for several reasons, such as a wrong index from `Start`.
+        Some(fact) if matches!(Check::named(&finding.rule), Some(Check::RpcCount | Check::Start)) => fact.text(&result.wording.terms),
         _ => title(&finding.rule),
     };
     match (problem.unwritten, problem.lead().variable()) {

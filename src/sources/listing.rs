@@ -81,19 +81,20 @@ impl Listing {
         self.folder.join(name).to_string_lossy().replace('\\', "/")
     }
 
-    /// Returns the way from the current folder to the one to which the names are relative.
-    pub(crate) fn folder_from_here(&self) -> PathBuf {
+    /// Returns the path of a file from the current folder, so that a terminal or an editor can open it.
+    pub(crate) fn path_from_here(&self, name: &str) -> PathBuf {
         let (Ok(root), Ok(here)) = (dunce::canonicalize(&self.root), dunce::canonicalize(".")) else {
-            return self.root.clone();
+            return self.root.join(name);
         };
+        let file = root.join(name);
         let mut way = PathBuf::new();
         for shared in here.ancestors().filter(|folder| folder.parent().is_some()) {
-            match root.strip_prefix(shared) {
+            match file.strip_prefix(shared) {
                 Ok(below) => return way.join(below),
                 Err(_) => way.push(".."),
             }
         }
-        root
+        file
     }
 
     /// Returns the line at a place such as `raft/raft.go:88` or `src/log.rs:3:9`, or none if that is no line of the

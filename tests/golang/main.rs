@@ -11,12 +11,14 @@ mod explained;
 mod habits;
 mod library;
 mod lines;
+mod manual;
 mod reference_raft;
 mod search;
 mod services;
 mod several;
 mod steps;
 mod toolchains;
+mod unfinished;
 mod verdict;
 mod watch;
 

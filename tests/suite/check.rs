@@ -65,8 +65,8 @@ fn certain_failure_gets_three_runs_and_later_parts_none() {
     let bench = Bench::impostor("wrong-command");
     bench.run(&["replay"]).says(2, &["has no results yet"]);
     let ended = bench.run(&["check", "-count=5", "-json", "--stuck-after", "1m"]);
-    ended.says(1, &["3 of 3 tests pass", "TestBasicAgree2B fails 3 of 3 runs", "not run, because 2B must work first"]);
-    assert!(ended.json_of("run").iter().all(|run| run["part"] == "2A" || run["part"] == "2B"));
+    ended.says(1, &["0 of 3 tests pass", "not run, because 2A must work first"]);
+    assert_eq!(runs(&ended).len(), 3 * 3);
 
     bench.run(&["replay"]).says(1, &["problem 1 of", "\nerror: "]);
     bench.run(&["view", "1", "--out", "run.html"]).says(0, &["problem 1 of"]);

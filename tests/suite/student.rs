@@ -130,7 +130,7 @@ fn locks_what_raftlab_locks(student: &Crate) {
 fn shows_what_is_printed(readme: &str, printed: &str) {
     let sample = readme.lines().skip_while(|line| !line.starts_with("    PANICKED 2A/initial-election"));
     let sample: Vec<&str> = sample.map_while(|line| line.strip_prefix("    ")).collect();
-    assert_eq!(sample.len(), 7, "it shows a failure: {sample:?}");
+    assert_eq!(sample.len(), 8, "it shows a failure: {sample:?}");
     let first = printed.lines().position(|line| line == sample[0]).expect("the run and its seed are printed");
     for (shown, line) in sample.iter().zip(printed.lines().skip(first)) {
         let is_so = shown.strip_suffix('…').map_or(line == *shown, |begin| line.starts_with(begin));

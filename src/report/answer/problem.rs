@@ -1,7 +1,5 @@
 //! Shows one problem as a compiler does: a sentence, the line, and then as much evidence as there is room for.
 
-use std::path::PathBuf;
-
 use colored::Colorize as _;
 
 use super::parts::name_of;
@@ -23,13 +21,12 @@ const LONGEST_HEADLINE: usize = 300;
 /// Where a problem is shown.
 pub(crate) struct Page {
     pub(super) width: usize,
-    /// The way from the current folder to the solution's files.
-    folder: PathBuf,
+    listing: Listing,
 }
 
 impl Page {
     pub(crate) fn new(width: usize, listing: &Listing) -> Page {
-        Page { width, folder: listing.folder_from_here() }
+        Page { width, listing: listing.clone() }
     }
 
     /// Describes the most urgent problem of a single run, with the command that repeats it.
@@ -66,7 +63,11 @@ impl Page {
     }
 
     fn seen_from_here(&self, location: &Location) -> Location {
-        Location { file: self.folder.join(&location.file).display().to_string(), at: None, ..location.clone() }
+        Location {
+            file: self.listing.path_from_here(&location.file).display().to_string(),
+            at: None,
+            ..location.clone()
+        }
     }
 }
 

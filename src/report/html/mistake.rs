@@ -1,10 +1,11 @@
 //! One mistake on the page about a campaign.
 
 use crate::oracle::Rank;
+use crate::report::headline::short_name;
 use crate::report::internal::Account;
 use crate::report::plain::{clipped, line};
 use crate::report::units::count;
-use crate::runner::internal::{Location, Problem, Summary, Symptom};
+use crate::runner::internal::{Location, Problem, Symptom};
 
 /// Maximum number of facts above the full description, and of characters in a sentence.
 const FACTS: usize = 4;
@@ -35,11 +36,12 @@ impl Mistake {
         let (summary, Symptom { result, finding, .. }, runs) = (account.summary, problem.lead(), problem.runs());
         let played = summary.played_of(&runs.keys().copied().collect());
         let why = summary.locations.found(result.seed, finding).and_then(|found| found.notes.first().cloned());
+        let why = problem.unwritten.map(|piece| format!("{}. Next: {}", piece.evidence(), piece.task())).or(why);
         // A note says how far to trust the finding, so it is never left out.
         let (notes, facts): (Vec<_>, Vec<_>) = finding.evidence.iter().partition(|fact| fact.is_note());
         let seen = facts.into_iter().take(FACTS).chain(notes).map(|fact| fact.text(&result.wording.terms));
         Mistake {
-            heading: shortened(&heading(problem, summary)),
+            heading: shortened(&short_name(problem)),
             is_warning: problem.rank == Rank::Warning,
             frequency: format!("{} of {}", runs.values().sum::<u64>(), count(played, "run")),
             test: result.test.path(),
@@ -51,10 +53,6 @@ impl Mistake {
             view: account.replay.view_of_run(result),
         }
     }
-}
-
-fn heading(problem: &Problem<'_>, _summary: &Summary) -> String {
-    crate::report::problems::name(problem)
 }
 
 fn shortened(text: &str) -> String {

@@ -104,7 +104,7 @@ impl Activity {
         if self.has_had_leader && !self.has_accepted && self.applied.is_empty() && has_submitted(finding) {
             return Some(Piece::Start);
         }
-        if self.has_restarted && self.has_had_leader && !self.has_saved {
+        if self.has_restarted && !self.methods.is_empty() && !self.has_saved {
             return Some(Piece::Persistence);
         }
         if finding.is_about(Subject::Sizes) && !self.has_compacted {

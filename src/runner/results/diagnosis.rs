@@ -165,10 +165,7 @@ impl Summary {
         owners
     }
 
-    /// Returns the first part in which a problem fails a test of the course, or else the first in which it shows.
-    fn first_part(&self, problem: &Problem<'_>) -> Option<&str> {
-        let failed = problem.failed_tests();
-        let tests = if failed.is_empty() { problem.runs().into_keys().collect() } else { failed };
+    fn first_part(&self, tests: impl IntoIterator<Item = usize>) -> Option<&str> {
         tests.into_iter().map(|test| self.tests[test].test.part.as_str()).min()
     }
 
@@ -176,18 +173,18 @@ impl Summary {
     /// Of equally urgent problems, one with a proven mistake comes first. Repairing it often removes the others.
     fn sort(&self, problems: &mut [Problem<'_>]) {
         let unwritten = problems.iter().filter(|problem| problem.is_unwritten());
-        let current_part = unwritten.filter_map(|problem| self.first_part(problem)).min();
+        let current_part = unwritten.filter_map(|problem| self.first_part(problem.runs().into_keys())).min();
         problems.sort_by_cached_key(|problem| {
             let found = self.locations.found(problem.lead().result.seed, &problem.lead().finding);
             let is_proven = found.is_some_and(|found| found.is_certain);
-            let part = self.first_part(problem);
+            let part = self.first_part(problem.runs().into_keys());
             let is_earlier_error = problem.rank != Rank::Warning && part < current_part;
             (
                 !is_earlier_error,
                 !problem.is_unwritten(),
                 problem.unwritten,
                 problem.rank,
-                part.filter(|_| problem.rank == Rank::CourseFailure),
+                self.first_part(problem.failed_tests()),
                 !is_proven,
                 Reverse(problem.failed_tests().len()),
                 Reverse(problem.runs().values().sum::<u64>()),

@@ -91,9 +91,9 @@ struct Clarity {
     secrecy: u8,
     has_parent: bool,
     passes_course: bool,
-    is_slow: bool,
     /// A later part can also fail for code that is not written yet.
     part: String,
+    is_slow: bool,
     at: Option<Instant>,
     test: usize,
     iteration: u64,

@@ -101,6 +101,10 @@ impl Finding {
             || Check::named(&self.rule).is_some_and(|check| check.demand() == Demand::Result)
     }
 
+    pub(crate) fn is_request_storm(&self) -> bool {
+        matches!(self.evidence.first(), Some(Fact::RequestStorm { .. }))
+    }
+
     pub(crate) fn is_race(&self) -> bool {
         crate::fact::race_in(&self.evidence).is_some()
     }

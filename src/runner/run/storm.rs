@@ -44,14 +44,16 @@ struct Link {
 impl Link {
     /// Adds a request. Returns whether the link has a storm.
     fn add(&mut self, at: Instant, bytes: &[u8]) -> bool {
-        self.excess = self.excess.saturating_sub(at.as_micros() - self.last.as_micros());
+        let pause = at.as_micros() - self.last.as_micros();
+        self.excess = self.excess.saturating_sub(pause);
         self.last = at;
         if self.excess == 0 {
             self.since = at;
             self.requests = 0;
         }
         let hash = FxBuildHasher.hash_one(bytes);
-        let weight = HEAVIEST.min(1 + bytes.len() as u64 / BYTES);
+        // Heartbeats can carry the same long log to a server that is away.
+        let weight = if pause < REPEATED { HEAVIEST.min(1 + bytes.len() as u64 / BYTES) } else { 1 };
         self.excess += if self.hashes.contains(&hash) { REPEATED * weight } else { DIFFERENT };
         self.hashes[self.requests % RECENT] = hash;
         self.requests += 1;

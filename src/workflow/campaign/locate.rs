@@ -23,6 +23,9 @@ type Example<'a> = (&'a RunResult, &'a Finding);
 /// Adds the lines of the symptoms that are no consequence of others to the `known` ones.
 pub(crate) fn locate(plan: &Plan, summary: &Summary, mut known: Locations, interrupted: &AtomicBool) -> Locations {
     let mut examples = best_examples(summary, REPLAYED);
+    // Recording a storm can take a minute, so it waits until the problems before it are fixed.
+    let later = examples.split_off(examples.len().min(1));
+    examples.extend(later.into_iter().filter(|(_, finding)| !finding.is_request_storm()));
     examples.retain(|(result, finding)| !known.has_searched(result.seed, finding));
     known.extend(lines_in_plan(plan, &examples, interrupted));
     known
@@ -41,7 +44,8 @@ impl EarlyLines {
     pub(crate) fn add(&mut self, plan: &Plan, result: &RunResult, summary: &Summary, interrupted: &AtomicBool) {
         let earliest = summary.symptoms.all().filter_map(|symptom| symptom.earliest.as_ref());
         let new = earliest.filter(|(first, _)| first.iteration == result.iteration && first.test == result.test);
-        let new: Vec<Example<'_>> = new.map(|(first, finding)| (first, finding)).collect();
+        let new: Vec<Example<'_>> =
+            new.map(|(first, finding)| (first, finding)).filter(|(_, finding)| !finding.is_request_storm()).collect();
         if !new.is_empty() && self.replays < REPLAYED {
             self.replays += usize::from(new.iter().any(|(_, finding)| finding.place.is_none()));
             self.found.extend(lines_in_plan(plan, &new, interrupted));
@@ -50,9 +54,9 @@ impl EarlyLines {
 }
 
 /// Returns the summary of a failed run, with the source lines of its mistakes.
-pub(crate) fn diagnose(plan: &Plan, result: &RunResult, known: Locations) -> Summary {
+pub(crate) fn diagnose(plan: &Plan, result: &RunResult, known: Locations, interrupted: &AtomicBool) -> Summary {
     let mut summary = summary_of(result);
-    summary.locations = locate(plan, &summary, known, &AtomicBool::new(false));
+    summary.locations = locate(plan, &summary, known, interrupted);
     summary
 }
 

@@ -223,7 +223,7 @@ impl Round {
     }
 
     fn show_cause(&mut self, result: &RunResult) {
-        let summary = diagnose(&self.plan, result, Locations::default());
+        let summary = diagnose(&self.plan, result, Locations::default(), &AtomicBool::new(false));
         let page = Page::new(self.task.width, &self.plan.subject.listing());
         self.status.cause = Some(page.first_problem(&summary, &self.plan.replay));
     }

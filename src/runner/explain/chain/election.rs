@@ -65,6 +65,9 @@ impl Chain<'_> {
             let what = format!("went to term {}, but asked nobody for a vote", step.after.term);
             return Some(WrongStep::doubtful(step, "ask for votes", what).at([Cue::Changed(Term), Cue::LastBranch]));
         }
+        if let Some(link) = campaign.and_then(|step| self.awaited_vote(step)) {
+return Some(link);
+}
         let is_tick = |step: &&Arc<Step>| step.inputs.is_empty() && !step.after.leads() && step.has_waited();
         // An applier can poll, too, but has no interest in the role.
         let ticks = || self.backwards().filter(is_tick);
@@ -74,6 +77,20 @@ impl Chain<'_> {
             .also_at(tick, [Cue::LastBranch, Cue::Last])
             .also_at(campaign, [Cue::Changed(Term)]);
         Some(wrong.at([Cue::Function("Make")]))
+    }
+
+    /// Describes a candidate whose timer has not run since its election, in which a server has not answered.
+    fn awaited_vote(&self, campaign: &Arc<Step>) -> Option<WrongStep> {
+        let later = || self.of(campaign.server.server).take_while(|step| step.number > campaign.number);
+        if later().any(|step| step.boots() || step.after.leads() || step.inputs.is_empty() && step.uses(Role)) {
+            return None;
+        }
+        let is_answered = |rpc: &&Rpc| later().any(|step| step.received_replies().any(|reply| reply.call == rpc.call));
+        let open = campaign.outputs.requests.iter().find(|rpc| !is_answered(rpc))?;
+        let what = format!("has not timed out again since its election at {}, in which {} has not answered", campaign.at, open.call.to);
+        let mut wrong = WrongStep::doubtful(campaign, "time out", what).at([Cue::Sent(open.call), Cue::Started(open.call)]);
+        wrong.notes.push("a call to a server that is away can take seconds, so the election timer must not wait for it".to_owned());
+        Some(wrong)
     }
 
     /// Describes a request that has got no reply.

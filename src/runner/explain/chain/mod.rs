@@ -64,16 +64,20 @@ impl<'a> Chain<'a> {
                 self.command(None)
             }
             Fact::TestNotEnded { .. } if finding.evidence.len() == 1 => self.command(None),
-            Fact::NobodyLed { .. }
-            | Fact::StillNobodyServes { .. }
-            | Fact::NoneOfMajorityLed { .. }
-            | Fact::NoLaterLeader { .. }
-            | Fact::TermKeptChanging { .. } => self.election(),
+            Fact::NobodyLed { ref servers, .. } | Fact::NoneOfMajorityLed { ref servers, .. } => self.among(servers).election(),
+            Fact::StillNobodyServes { .. } => self.among(&finding.servers).election(),
+            Fact::NoLaterLeader { .. } | Fact::TermKeptChanging { .. } => self.election(),
             Fact::TermsDiffer { ref terms } => self.stale_term(terms.iter().min_by_key(|(_, term)| *term)?.0),
             Fact::StillLeads { leader, .. } | Fact::LeadsWithoutMajority { leader } => self.stale_term(leader),
             _ if finding.is_about(Subject::Sizes) => self.uncompacted(),
             _ => None,
         })
+    }
+
+    /// Returns the steps of some servers. One that is cut off campaigns in vain, which explains nothing.
+    fn among(&self, connected: &[ServerId]) -> Chain<'a> {
+        let steps = self.steps.iter().copied().filter(|step| connected.contains(&step.server.server)).collect();
+        Chain { steps, servers: self.servers.clone(), end: self.end, terms: self.terms }
     }
 
     /// Returns the steps before one of them.

@@ -13,6 +13,9 @@ use crate::trace::{Call, Variable};
 /// The time between two heartbeats at the highest rate that the labs allow.
 const HEARTBEAT: Duration = Duration::from_millis(100);
 
+/// Requests that follow each other faster than this have had no sleep between them.
+const NO_PAUSE: Duration = Duration::from_micros(800);
+
 /// Number of last commands whose delays are measured, and the usual delay from which a link counts as slow.
 const COMMANDS: usize = 21;
 const SLOW: Duration = Duration::from_millis(15);
@@ -36,20 +39,14 @@ impl Chain<'_> {
             }
         }
         let sends = by_wait.into_values().max_by_key(Vec::len)?;
-        // Such a goroutine only inherits the wait of the one that has started it.
-        let reactions: Vec<_> = sends
-            .iter()
-            .filter(|(step, ..)| step.received_replies().any(|rpc| rpc.call.to == to && !rpc.is_for_votes()))
-            .collect();
-        if let [(step, _, call), ..] = reactions[..]
-            && 2 * reactions.len() > sends.len()
-        {
-            let what = format!("sends {to} the next request as soon as it has a reply");
-            return Some(WrongStep::doubtful(step, "wait between heartbeats", what).at([
-                Cue::Started(*call),
-                Cue::LastBranch,
-                Cue::Sent(*call),
-            ]));
+        let (step, _, call) = sends[0];
+        // A goroutine that a reply starts only inherits the wait of an earlier one, which is then not to blame.
+        let reactions = sends.iter().filter(|(step, ..)| step.received_replies().any(|rpc| rpc.call.to == to)).count();
+        let time = step.end.since(sends[sends.len() - 1].0.end);
+        if sends.len() > 2 && (2 * reactions > sends.len() || time < NO_PAUSE * sends.len() as u32) {
+            let wrong =
+                WrongStep::doubtful(step, "wait between heartbeats", format!("sends {to} requests without a pause"));
+            return Some(wrong.at([Cue::Started(call), Cue::LastBranch, Cue::Sent(call)]));
         }
         let mut loops: BTreeMap<u32, Vec<Instant>> = BTreeMap::new();
         for (_, send, _) in &sends {
@@ -73,7 +70,6 @@ impl Chain<'_> {
             }
             _ => format!("sent {} of the requests to {to} after this wait", sends.len()),
         };
-        let (step, _, call) = sends[0];
         Some(WrongStep::doubtful(step, "wait between heartbeats", what).at([Cue::Woke(call), Cue::Sent(call)]))
     }
 

@@ -1,0 +1,63 @@
+//! A student in the middle of a lab learns the next step, and soon.
+
+use super::{Solution, services};
+
+#[test]
+fn missing_pieces_are_named_instead_of_correct_lines() {
+    let raft = Solution::new;
+    let without_transfer = raft().beginning("raft/snapshot.go", "sendSnapshot(peer int)", "return").with(
+        "raft/raft.go",
+        "SnapshotValid: true, ",
+        "",
+    );
+    for (solution, test, piece) in [
+        (raft().with("raft/raft.go", "go rf.watchTimer()", ""), "initial-election", "elections;"),
+        (raft().with("raft/replication.go", "go rf.beat(rf.currentTerm)", ""), "quiet-minute", "heartbeats;"),
+        (raft().beginning("raft/raft.go", "isLeader bool)", "return -1, -1, true"), "count", "Start;"),
+        (raft().beginning("raft/snapshot.go", "snapshot []byte)", "return"), "snapshot-basic", "Snapshot;"),
+        (without_transfer, "snapshot-install", "InstallSnapshot;"),
+        (raft().with_services().with("replica/replica.go", "r.limit > 0", "false"), "kv-snapshot-rpc", "the service's"),
+        (
+            raft().with_services().beginning("kvraft/client.go", "value string) string", "return \"\""),
+            "kv-one-key",
+            "the clerk;",
+        ),
+    ] {
+        solution.test(test).says(1, &[&format!("not written yet: {piece}")]);
+    }
+}
+
+#[test]
+fn check_stops_at_the_part_that_is_not_written() {
+    let solution = Solution::new().beginning("raft/persist.go", "persist()", "println(\"to do\"); return");
+    let ended = solution.run_in("src/raft", &["check", "-count=1"]);
+    ended.says(1, &["10 of 10 tests pass", "not run, because 3C must work first", "--> persist.go:10, in persist"]);
+    let screen: Vec<&str> = ended.stderr.lines().skip_while(|row| !row.starts_with("3A  Leader election")).collect();
+    assert!(screen[2].starts_with("3C") && screen[2].ends_with("not written yet"), "{screen:#?}");
+    let fits = |row: &&str| row.chars().count() <= 80 || row.contains(env!("CARGO_BIN_EXE_raftlab"));
+    assert!(screen.len() < 24 && screen.iter().all(fits), "{screen:#?}");
+
+    let replayed = solution.run(&["replay", "--prints=2"]);
+    replayed.says(1, &["not written yet: persistence", "--> src/raft/persist.go:10"]);
+    assert_eq!(replayed.text().matches(" to do\n").count(), 2, "{}", replayed.text());
+}
+
+#[test]
+fn raft_that_is_no_valid_go_leaves_lab_2_its_verdict() {
+    let solution = services::of_2026().with("raft1/raft.go", "rf.restore()", "rf.restore(");
+    let ended = solution.run(&["check", "server-put", "initial-election", "-n", "1"]);
+    ended.says(2, &["1 of 1 test passes", "the code does not compile", "raft1/raft.go:"]);
+}
+
+#[test]
+fn storms_end_early_and_never_pass() {
+    let solution = Solution::new()
+        .with(
+            "raft/replication.go",
+            "time.Sleep(heartbeatInterval)",
+            "if len(rf.peers) == 3 { time.Sleep(heartbeatInterval) }",
+        )
+        .with("raft/replication.go", " && rf.nextIndex[peer] <= rf.log.lastIndex()", "");
+    solution.test("many-elections").says(1, &["limit tasks", ", in beat", "0/1 passed, 1 unknown"]);
+    solution.test("initial-election").says(1, &["limit messages", "without a pause", "0/1 passed, 1 unknown"]);
+}
