@@ -1,7 +1,11 @@
 //! Other ways to type the arguments of `raftlab test`, `check` and `watch`.
 
 use std::ffi::OsString;
+use std::sync::LazyLock;
 
+use clap::Args as _;
+
+use super::args::TestArgs;
 use crate::workflow::error::Failed;
 use crate::workflow::output;
 
@@ -81,7 +85,16 @@ pub(super) fn arguments(mut typed: impl Iterator<Item = OsString>) -> Result<Vec
 
 /// Returns whether an argument is an option whose value follows, such as the `.` of `--go .`.
 fn takes_text(argument: &OsString) -> bool {
-    ["--color", "--go", "--out", "--filter", "-k"].iter().any(|option| argument == option)
+    static OPTIONS: LazyLock<Vec<String>> = LazyLock::new(|| {
+        let test = TestArgs::augment_args(clap::Command::new("test"));
+        let options =
+            test.get_arguments().filter(|option| option.get_action().takes_values() && !option.is_require_equals_set());
+        let names = options.flat_map(|option| {
+            [option.get_long().map(|long| format!("--{long}")), option.get_short().map(|short| format!("-{short}"))]
+        });
+        names.flatten().collect()
+    });
+    argument == "--color" || OPTIONS.iter().any(|option| argument == option.as_str())
 }
 
 /// Splits lists such as `2A,2B`.
@@ -102,11 +115,11 @@ mod tests {
 
     #[test]
     fn flags_of_go_test_are_translated_or_explained() {
-        assert_eq!(translated("check -run 3A -count=1 -race ./..."), "check --filter 3A --iterations=1");
+        assert_eq!(translated("check -v -run 3A -count=1 -race ./..."), "check -v --filter 3A --iterations=1");
         assert_eq!(translated("test -timeout 9m -json -coverprofile c"), "test --message-format=json --coverage=c");
         assert_eq!(translated("--color never watch -run . -count 1"), "--color never watch --filter .");
         assert!(translated("test -list .").contains("`raftlab list`"));
-        for unchanged in ["test --go . -j2", "grep test .", "test -- -run"] {
+        for unchanged in ["test --go . --baseline . -j2", "grep test .", "test -- -run"] {
             assert_eq!(translated(unchanged), unchanged);
         }
     }

@@ -176,7 +176,7 @@ pub(super) fn period(first: Instant, last: Instant) -> String {
     format!("from {first} to {last}, within {:?}", last.since(first))
 }
 
-/// Writes a range of indices, such as `3..=5`.
+/// Writes a range of indices, such as `3 to 5`.
 pub(super) fn range(first: Index, last: Index) -> String {
     if first == last { first.to_string() } else { format!("{first} to {last}") }
 }

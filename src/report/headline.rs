@@ -124,7 +124,9 @@ pub(super) fn short_name(problem: &Problem<'_>) -> String {
     let Symptom { result, finding, .. } = problem.lead();
     let title = match finding.evidence.first() {
         // These checks fail for several reasons, such as a wrong index from `Start`.
-        Some(fact) if matches!(Check::named(&finding.rule), Some(Check::RpcCount | Check::Start)) => fact.text(&result.wording.terms),
+        Some(fact) if matches!(Check::named(&finding.rule), Some(Check::RpcCount | Check::Start)) => {
+            fact.text(&result.wording.terms)
+        }
         _ => title(&finding.rule),
     };
     match (problem.unwritten, problem.lead().variable()) {

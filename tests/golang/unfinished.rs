@@ -12,11 +12,14 @@ fn missing_pieces_are_named_instead_of_correct_lines() {
     );
     for (solution, test, piece) in [
         (raft().with("raft/raft.go", "go rf.watchTimer()", ""), "initial-election", "elections;"),
-        (raft().with("raft/replication.go", "go rf.beat(rf.currentTerm)", ""), "quiet-minute", "heartbeats;"),
         (raft().beginning("raft/raft.go", "isLeader bool)", "return -1, -1, true"), "count", "Start;"),
         (raft().beginning("raft/snapshot.go", "snapshot []byte)", "return"), "snapshot-basic", "Snapshot;"),
         (without_transfer, "snapshot-install", "InstallSnapshot;"),
-        (raft().with_services().with("replica/replica.go", "r.limit > 0", "false"), "kv-snapshot-rpc", "the service's"),
+        (
+            raft().with_services().with("replica/replica.go", "r.limit > 0", "false"),
+            "kv-snapshot-size",
+            "the service's",
+        ),
         (
             raft().with_services().beginning("kvraft/client.go", "value string) string", "return \"\""),
             "kv-one-key",
@@ -25,6 +28,15 @@ fn missing_pieces_are_named_instead_of_correct_lines() {
     ] {
         solution.test(test).says(1, &[&format!("not written yet: {piece}")]);
     }
+}
+
+#[test]
+fn part_without_heartbeats_is_not_finished_although_its_test_passes() {
+    let solution = Solution::new()
+        .renamed("!rf.peers[peer].Call(\"Raft.AppendEntries\", &args, &reply)", "true")
+        .renamed("!rf.peers[peer].Call(\"Raft.InstallSnapshot\", &args, &reply)", "true");
+    let ended = solution.run(&["check", "initial-election", "-n", "1"]);
+    ended.says(0, &["passes; some code is not written yet", "not written yet: heartbeats;"]);
 }
 
 #[test]
@@ -40,6 +52,15 @@ fn check_stops_at_the_part_that_is_not_written() {
     let replayed = solution.run(&["replay", "--prints=2"]);
     replayed.says(1, &["not written yet: persistence", "--> src/raft/persist.go:10"]);
     assert_eq!(replayed.text().matches(" to do\n").count(), 2, "{}", replayed.text());
+}
+
+#[test]
+fn election_that_waits_for_every_reply_is_named() {
+    let solution = Solution::new()
+        .with("raft/election.go", "\t\tgo func() {", "\t\trf.mu.Unlock()\n\t\tfunc() {")
+        .with("raft/election.go", "\t\t}()", "\t\t}()\n\t\trf.mu.Lock()");
+    let ended = solution.run(&["test", "re-election", "-n", "10", "--traces", "none"]);
+    ended.says(1, &["stayed in one election for", ", in campaign"]);
 }
 
 #[test]

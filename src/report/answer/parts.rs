@@ -104,7 +104,10 @@ impl Outline {
         let failing: Vec<&TestSummary> = played.iter().copied().filter(|test| test.checks_met < test.played).collect();
         let mut texts = vec![passing(played.len() - failing.len(), places.len() + not_started)];
         texts.extend(failing.first().map(|test| failure(test)));
-        if failing.is_empty() && played.iter().any(|test| test.failed() > 0) {
+        let lacks_code = |problem: &Problem<'_>| problem.is_unwritten() && problem.lead().result.test.part == part;
+        if failing.is_empty() && problems.iter().any(lacks_code) {
+            texts.push("some code is not written yet".to_owned());
+        } else if failing.is_empty() && played.iter().any(|test| test.failed() > 0) {
             texts.push("some runs have errors".to_owned());
         }
         if played.len() < places.len() {

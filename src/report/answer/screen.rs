@@ -68,7 +68,7 @@ impl Answer<'_> {
         if !problems.iter().any(Problem::is_unwritten) {
             notes.extend(self.blindness());
         }
-        if self.has_passed() {
+        if self.has_passed(problems) {
             notes.push(self.confidence());
             if let Some(part) = self.outline.not_started.keys().next() {
                 notes.push(format!("Next: write part {part}. `{} explain {part}` says what its tests do.", program()));
@@ -77,8 +77,10 @@ impl Answer<'_> {
         notes
     }
 
-    fn has_passed(&self) -> bool {
-        self.summary.failed() == 0 && self.summary.tests.iter().all(|test| test.played > 0)
+    fn has_passed(&self, problems: &[Problem<'_>]) -> bool {
+        self.summary.failed() == 0
+            && !problems.iter().any(Problem::is_unwritten)
+            && self.summary.tests.iter().all(|test| test.played > 0)
     }
 
     fn confidence(&self) -> String {
@@ -134,7 +136,7 @@ impl Answer<'_> {
         let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
         let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
         let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();
-        if self.has_passed() {
+        if self.has_passed(problems) {
             rows.push(format!("To search longer: {} --until-failure --seed random", command("test", self.selection)));
         }
         rows

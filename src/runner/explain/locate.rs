@@ -11,6 +11,7 @@ use super::panic::Panic;
 use super::reading::Reading;
 use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
+use super::unwritten::lacks_timer;
 use crate::base::Seed;
 use crate::fact::Terms;
 use crate::lab::Test;
@@ -77,6 +78,7 @@ impl LineFinder<'_> {
             if wanted.is_empty() { Ok(Replayed::default()) } else { self.replay(test, seed, run, &wanted, gives_up) };
         let find = |finding: &&Finding| {
             let mut found = match (wanted.iter().position(|other| other == finding), &replayed) {
+                (None, _) if is_go && lacks_timer(finding, run) => self.unwritten(Piece::Elections, Found::default()),
                 (None, _) => without_replay(finding),
                 (Some(place), Ok(Replayed { histories, service })) => {
                     let found = self.read(finding, test, &histories[place], service.as_ref());
@@ -128,12 +130,11 @@ impl LineFinder<'_> {
         }
     }
 
-    /// Returns what the student has not written yet, if that explains an error.
+    /// Returns what the student has not written yet, if that explains a finding.
     fn missing_piece(&self, finding: &Finding, test: &Test, run: &Run, history: &History) -> Option<Piece> {
         // The skeleton in Rust marks what is missing with `todo!`.
         let has_skeleton = self.config.factory.terms() != Terms::Rust && run.profile.has_course_interface;
-        let is_error = finding.severity_in(&test.info).is_error();
-        (has_skeleton && is_error).then(|| history.activity.missing_piece(finding, run, test.lab(), self.listing))?
+        history.activity.missing_piece(finding, run, test, self.listing).filter(|_| has_skeleton)
     }
 
     /// Replaces what the steps have shown. They would blame correct code for the absence of other code.

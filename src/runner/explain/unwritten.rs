@@ -9,6 +9,7 @@ use super::panic::Panic;
 use crate::base::{Index, Instant, ServerId};
 use crate::cluster::{Check, LabKind};
 use crate::fact::internal::Fact;
+use crate::lab::Test;
 use crate::oracle::Subject;
 use crate::runner::results::piece::Piece;
 use crate::runner::run::outcome::Finding;
@@ -79,9 +80,15 @@ impl Activity {
     }
 
     /// Returns the piece whose absence explains a finding. The activity must end with the finding.
-    pub(super) fn missing_piece(&self, finding: &Finding, run: &Run, lab: LabKind, listing: &Listing) -> Option<Piece> {
+    pub(super) fn missing_piece(&self, finding: &Finding, run: &Run, test: &Test, listing: &Listing) -> Option<Piece> {
         let has_panicked = Panic::of(finding, &[]).is_some();
         let is_standstill = finding.is_about(Subject::Progress);
+        let lab = test.lab();
+        if !finding.severity_in(&test.info).is_error() {
+            // The tests of elections can pass without heartbeats. The warning comes too early to show that none follow.
+            let is_silent = is_standstill && !self.leaders.is_empty() && !self.has_sent_as_leader;
+            return (is_silent && calls_one_method(listing)).then_some(Piece::Heartbeats);
+        }
         if finding.is_race() || finding.is_only_traffic() && !has_submitted(finding) {
             return None;
         }
@@ -119,6 +126,12 @@ impl Activity {
     }
 }
 
+/// Returns whether all servers have come to rest before their first RPC, and not at a lock. No goroutine starts elections.
+pub(super) fn lacks_timer(finding: &Finding, run: &Run) -> bool {
+    let is_at_rest = matches!(finding.evidence.first(), Some(Fact::ServersDeadlocked { .. }));
+    is_at_rest && run.figures.rpcs == 0 && run.profile.has_course_interface
+}
+
 /// Returns whether the finding shows that the tester has called `Start`.
 fn has_submitted(finding: &Finding) -> bool {
     let is_of_command = |fact: &Fact| matches!(fact, Fact::NoAgreement { .. } | Fact::StartReturnedNoIndex { .. });
@@ -128,6 +141,15 @@ fn has_submitted(finding: &Finding) -> bool {
 
 /// A mistake can also keep a leader from sending its snapshot. So a run alone does not show that this code is missing.
 fn can_deliver_snapshots(listing: &Listing) -> bool {
-    let mut lines = listing.names().filter_map(|name| listing.code(name)).flat_map(str::lines);
-    lines.any(|line| line.contains("SnapshotValid") && !line.trim_end().ends_with("bool"))
+    code_lines(listing).any(|line| line.contains("SnapshotValid") && !line.trim_end().ends_with("bool"))
+}
+
+/// Returns whether the code can only send one kind of request.
+fn calls_one_method(listing: &Listing) -> bool {
+    let calls: Vec<&str> = code_lines(listing).filter(|line| line.contains(".Call")).collect();
+    matches!(calls[..], [only] if only.contains(".Call(\""))
+}
+
+fn code_lines(listing: &Listing) -> impl Iterator<Item = &str> {
+    listing.names().filter_map(|name| listing.code(name)).flat_map(str::lines)
 }

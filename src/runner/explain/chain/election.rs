@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::Chain;
 use crate::base::ServerId;
+use crate::oracle::ELECTION_BOUND;
 use crate::oracle::allowed::is_majority;
 use crate::runner::explain::record::{Rpc, Step};
 use crate::runner::explain::words;
@@ -16,6 +17,9 @@ use crate::trace::Variable::{Next, Role, Term, Vote};
 
 /// No election timeout of the labs is shorter.
 const SHORTEST_TIMEOUT: Duration = Duration::from_millis(150);
+
+/// No election timeout of the labs is longer.
+const LONGEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Number of elections in a row that a server with a working timer is unlikely to leave to others.
 const REFUSED: usize = 5;
@@ -33,6 +37,9 @@ impl Chain<'_> {
         let recent: Vec<&Arc<Step>> = self.backwards().take_while(|step| self.is_recent(step)).collect();
         if let Some(deposed) = recent.iter().find(|step| step.before.leads() && !step.after.leads()) {
             return self.disturbance(deposed.server.server);
+        }
+        if let Some(link) = self.backwards().filter(|step| times_out(step)).find_map(|step| self.awaited_vote(step)) {
+            return Some(link);
         }
         let Some(asker) = recent.iter().find(|step| !step.after.leads() && !step.outputs.requests.is_empty()) else {
             return self.no_request();
@@ -65,9 +72,6 @@ impl Chain<'_> {
             let what = format!("went to term {}, but asked nobody for a vote", step.after.term);
             return Some(WrongStep::doubtful(step, "ask for votes", what).at([Cue::Changed(Term), Cue::LastBranch]));
         }
-        if let Some(link) = campaign.and_then(|step| self.awaited_vote(step)) {
-return Some(link);
-}
         let is_tick = |step: &&Arc<Step>| step.inputs.is_empty() && !step.after.leads() && step.has_waited();
         // An applier can poll, too, but has no interest in the role.
         let ticks = || self.backwards().filter(is_tick);
@@ -79,17 +83,36 @@ return Some(link);
         Some(wrong.at([Cue::Function("Make")]))
     }
 
-    /// Describes a candidate whose timer has not run since its election, in which a server has not answered.
+    /// Describes a candidate whose timer has stood still during an election, in which a server has not answered.
     fn awaited_vote(&self, campaign: &Arc<Step>) -> Option<WrongStep> {
-        let later = || self.of(campaign.server.server).take_while(|step| step.number > campaign.number);
-        if later().any(|step| step.boots() || step.after.leads() || step.inputs.is_empty() && step.uses(Role)) {
+        if self.end.since(campaign.at) > ELECTION_BOUND + LONGEST_TIMEOUT {
             return None;
         }
-        let is_answered = |rpc: &&Rpc| later().any(|step| step.received_replies().any(|reply| reply.call == rpc.call));
-        let open = campaign.outputs.requests.iter().find(|rpc| !is_answered(rpc))?;
-        let what = format!("has not timed out again since its election at {}, in which {} has not answered", campaign.at, open.call.to);
-        let mut wrong = WrongStep::doubtful(campaign, "time out", what).at([Cue::Sent(open.call), Cue::Started(open.call)]);
-        wrong.notes.push("a call to a server that is away can take seconds, so the election timer must not wait for it".to_owned());
+        let mut later: Vec<&Arc<Step>> =
+            self.of(campaign.server.server).take_while(|step| step.number >= campaign.number).collect();
+        later.reverse();
+        let ends_wait = |step: &&Arc<Step>| {
+            let is_tick = step.inputs.is_empty() && step.has_waited() && step.uses(Role) && asks(step).is_none();
+            let has_leader = step.after.leads() || step.received_requests().any(|rpc| !rpc.is_for_votes());
+            is_tick || has_leader || step.boots() || step.after.term > campaign.after.term
+        };
+        let (election, rest) =
+            later.split_at(later.iter().skip(1).position(ends_wait).map_or(later.len(), |place| place + 1));
+        let time = rest.first().map_or(self.end, |step| step.at).since(campaign.at);
+        if time < LONGEST_TIMEOUT || rest.iter().any(|step| step.after.leads()) {
+            return None;
+        }
+        let answered: BTreeSet<u64> =
+            election.iter().flat_map(|step| step.received_replies()).map(|rpc| rpc.call.number).collect();
+        let mut requests =
+            election.iter().flat_map(|step| step.outputs.requests.iter().map(move |rpc| (step, rpc.call)));
+        let (step, call) = requests.find(|(_, call)| !answered.contains(&call.number))?;
+        let what =
+            format!("stayed in one election for {:.1} s, in which {} did not answer", time.as_secs_f64(), call.to);
+        let mut wrong = WrongStep::doubtful(step, "time out", what).at([Cue::Sent(call), Cue::Started(call)]);
+        wrong.notes.push(
+            "a call to a server that is away can take seconds, so the election timer must not wait for it".to_owned(),
+        );
         Some(wrong)
     }
 

@@ -64,7 +64,9 @@ impl<'a> Chain<'a> {
                 self.command(None)
             }
             Fact::TestNotEnded { .. } if finding.evidence.len() == 1 => self.command(None),
-            Fact::NobodyLed { ref servers, .. } | Fact::NoneOfMajorityLed { ref servers, .. } => self.among(servers).election(),
+            Fact::NobodyLed { ref servers, .. } | Fact::NoneOfMajorityLed { ref servers, .. } => {
+                self.among(servers).election()
+            }
             Fact::StillNobodyServes { .. } => self.among(&finding.servers).election(),
             Fact::NoLaterLeader { .. } | Fact::TermKeptChanging { .. } => self.election(),
             Fact::TermsDiffer { ref terms } => self.stale_term(terms.iter().min_by_key(|(_, term)| *term)?.0),
