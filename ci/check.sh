@@ -2,7 +2,8 @@
 # Runs raftlab's own checks.
 #
 #   ci/check.sh           The tests that only need Rust, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
-#   ci/check.sh --full    All other tests, and the lints. ci/tools.sh fetches what they need.
+#   ci/check.sh --full    Nearly all other tests, and the lints. ci/tools.sh fetches what they need.
+#   ci/check.sh --slow    The slowest tests, and the build of the package. ci/night.sh runs this.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -26,6 +27,17 @@ first=(
     go_class::course_tests_alone_can_decide
 )
 
+# The tests that belong to the last command. Each takes a minute or more of CPU time, and faster ones cover most of its code.
+slowest=(
+    adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
+    concurrency::shrinking_names_the_stall_that_matters
+    services::mistake_in_the_raft_of_a_group_has_its_line
+    services::planted_bugs_are_caught
+    fairness::repairing_a_mistake_never_lowers_the_score
+    libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
+    student::each_part_passes_once_it_is_written
+)
+
 # Test programs only print the time of each test with this variable. It names no crate, so no compiler is affected.
 unstable=RUSTC_BOOTSTRAP=libtest
 
@@ -33,6 +45,11 @@ unstable=RUSTC_BOOTSTRAP=libtest
 tests() {
     cargo test --locked --features grade --no-fail-fast --config "target.'cfg(all())'.runner = ['env', '$unstable']" \
         "$@" -Zunstable-options --report-time
+}
+
+# Fails unless the log of some tests has this many passes.
+expect_passes() {
+    [ "$(grep -c ' \.\.\. ok' "$1")" = "$2" ] || { echo "a test that $0 names does not exist" >&2; exit 1; }
 }
 
 # Runs a command with the settings of the tests that build crates, so that it can share their libraries.
@@ -60,7 +77,7 @@ quick() {
 
     step "solutions in Go"
     tests --test golang --test grade -- --exact "${first[@]}" | tee "$work/go"
-    [ "$(grep -c ' \.\.\. ok' "$work/go")" = ${#first[@]} ] || { echo "a test that $0 names does not exist" >&2; exit 1; }
+    expect_passes "$work/go" ${#first[@]}
 }
 
 # The lints, the documentation and the package have the same features, so that they share the libraries.
@@ -80,6 +97,13 @@ inspect() {
 
     step "documentation"
     RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --all-features --no-deps --quiet
+}
+
+slow() {
+    step "the slowest tests"
+    source ci/tools.sh
+    tests --test golang --test grade --test suite -- --include-ignored --exact "${slowest[@]}" | tee "$work/slow"
+    expect_passes "$work/slow" ${#slowest[@]}
 
     # Checks what a user of the package gets. An old folder could contain a file that the package lacks.
     # With the times in the archive, which are always the same, cargo would not notice changes.
@@ -102,8 +126,8 @@ full() {
     # The tests need the lock of cargo's folder for a moment. Those that start later may have to wait for the lints.
     { sleep 5; inspect; } >"$work/inspection" 2>&1 &
     failed=0
-    tests --test golang --test grade --test scripts -- --exact "${first[@]/#/--skip=}" || failed=1
-    tests --lib --test suite -- --ignored || failed=1
+    tests --test golang --test grade --test scripts -- --exact "${first[@]/#/--skip=}" "${slowest[@]/#/--skip=}" || failed=1
+    tests --lib --test suite -- --ignored --exact "${slowest[@]/#/--skip=}" || failed=1
     wait $! || failed=1
     cat "$work/inspection"
     [ $failed = 0 ] || { echo "a test or a check has failed; see above" >&2; exit 1; }
@@ -143,6 +167,7 @@ full() {
 case "$*" in
     "") quick ;;
     --full) full ;;
-    *) echo "usage: $0 [--full]" >&2; exit 2 ;;
+    --slow) slow ;;
+    *) echo "usage: $0 [--full | --slow]" >&2; exit 2 ;;
 esac
 step "everything is green"

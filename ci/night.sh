@@ -2,6 +2,7 @@
 # What takes too long for CI.
 #
 #   ci/night.sh                      all stages
+#   ci/night.sh slow                 ci/check.sh --slow
 #   ci/night.sh bugs                 all known bugs in Rust
 #   ci/night.sh go                   all tests of both references in Go, all their known bugs with all habits, and the fairness of grades over those
 #   ci/night.sh libraries            the adapters in Rust, with each run played twice
@@ -22,12 +23,13 @@ cd "$(dirname "$0")/.."
 case "$*" in
     "")
         failed=()
-        for stage in bugs go libraries platforms fuzz semver seeds; do
+        for stage in slow bugs go libraries platforms fuzz semver seeds; do
             ci/night.sh $stage || failed+=("$stage")
         done
         [ ${#failed[@]} = 0 ] || { echo "these stages have failed: ${failed[*]}" >&2; exit 1; }
         exit 0
         ;;
+    slow) exec ci/check.sh --slow ;;
     platforms | fuzz) exec "ci/$1.sh" ;;
     libraries)
         play=(test all -n 50 --check-determinism --traces none)

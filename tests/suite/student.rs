@@ -139,7 +139,7 @@ fn shows_what_is_printed(readme: &str, printed: &str) {
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --full runs it"]
+#[ignore = "builds a crate: ci/check.sh --slow runs it"]
 fn each_part_passes_once_it_is_written() {
     let student = Crate::new("step-by-step", &[]);
     for (number, (part, patch)) in PARTS.iter().enumerate() {
