@@ -156,6 +156,10 @@ impl Shown {
         if self.requests && !self.replies && needs != Needs::Shards {
             return terms.choose(needs.in_terms(terms), Some("replies that raftlab recognises"));
         }
+        // The same holds for a run that ends before its first request.
+        if !self.requests && self.inspection && needs != Needs::Shards {
+            return terms.choose(needs.in_terms(terms), Some("requests that raftlab recognises"));
+        }
         // A server that has saved nothing had no saved state to decode.
         match needs {
             Needs::SavedState if self.meets(Needs::Inspection) && !self.saves => {

@@ -24,7 +24,7 @@ const HEAVIEST: u64 = 4;
 /// What a new command takes away. A microsecond takes away 1, so 250 equal requests per second build up no excess.
 const COMMAND: u64 = 10 * REPEATED;
 
-/// The excess of a link at which the run ends.
+/// The excess of all links of one server at which the run ends.
 const STORM: u64 = 2_500 * REPEATED;
 
 /// Number of a link's last requests with which a new one is compared.
@@ -42,10 +42,14 @@ struct Link {
 }
 
 impl Link {
-    /// Adds a request. Returns whether the link has a storm.
-    fn add(&mut self, at: Instant, bytes: &[u8]) -> bool {
+    fn excess_at(&self, at: Instant) -> u64 {
+        self.excess.saturating_sub(at.as_micros() - self.last.as_micros())
+    }
+
+    /// Adds a request, and returns the new excess.
+    fn add(&mut self, at: Instant, bytes: &[u8]) -> u64 {
         let pause = at.as_micros() - self.last.as_micros();
-        self.excess = self.excess.saturating_sub(pause);
+        self.excess = self.excess_at(at);
         self.last = at;
         if self.excess == 0 {
             self.since = at;
@@ -57,7 +61,7 @@ impl Link {
         self.excess += if self.hashes.contains(&hash) { REPEATED * weight } else { DIFFERENT };
         self.hashes[self.requests % RECENT] = hash;
         self.requests += 1;
-        self.excess >= STORM
+        self.excess
     }
 }
 
@@ -73,8 +77,12 @@ impl RequestStorm {
     }
 
     fn sent(&mut self, at: Instant, Call { from, to, name, .. }: Call, bytes: &[u8]) {
-        let link = self.links.entry((from.server, to)).or_default();
-        if link.add(at, bytes) && self.found.is_none() {
+        let excess = self.links.entry((from.server, to)).or_default().add(at, bytes);
+        let all =
+            || self.links.iter().filter(|((sender, _), _)| *sender == from.server).map(|(_, link)| link.excess_at(at));
+        // The finding names the worst link.
+        if all().sum::<u64>() >= STORM && all().all(|other| other <= excess) && self.found.is_none() {
+            let link = &self.links[&(from.server, to)];
             let storm = Fact::RequestStorm {
                 server: from,
                 to,
@@ -110,8 +118,9 @@ mod tests {
     /// Returns the number of the request that makes a storm, if one of so many does. They have `kinds` of contents.
     fn storm(requests: u64, interval_us: u64, kinds: u64) -> Option<u64> {
         let mut link = Link::default();
-        (0..requests)
-            .find(|number| link.add(Instant::from_micros(number * interval_us), &(number % kinds).to_le_bytes()))
+        (0..requests).find(|number| {
+            link.add(Instant::from_micros(number * interval_us), &(number % kinds).to_le_bytes()) >= STORM
+        })
     }
 
     #[test]
