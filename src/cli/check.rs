@@ -9,6 +9,7 @@ pub(super) fn run(args: TestArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let only_for_test = [
         ("--failed", args.failed.is_some()),
         ("--until-failure", args.until_failure),
+        ("--until-new", args.until_new),
         ("--resume", args.resume),
         ("--partition", args.partition.is_some()),
         ("--baseline", args.gate.baseline.is_some()),

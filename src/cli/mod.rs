@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `args`, `spelling`, `colour` | Arguments, and their help texts |
 //! | `resolve`, `failed` | From the arguments of `raftlab test` to a plan; `--failed` |
+//! | `until_new` | The beginning and the end of `--until-new` |
 //! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
 //! | `answer`, `experiment` | The end of `raftlab check` |
 //! | `view` | Options for viewing traces as text |
@@ -45,6 +46,7 @@ mod single_run;
 mod spelling;
 mod test;
 mod trace_files;
+mod until_new;
 mod version;
 mod view;
 #[cfg(feature = "go")]

@@ -34,7 +34,8 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         last.fill(&mut args)?;
     }
     let mut subject = Subject::find(&args.subject, own)?;
-    let (tests, outline) = select(&args, &subject)?;
+    let added = added_tests(&args, &subject)?;
+    let (tests, outline) = select(&args, &added, &subject)?;
     if let Some(folder) = args.out.as_deref().filter(|_| !args.resume) {
         // A solution in Go takes seconds to compile. The user should learn this before.
         Store::check_free(folder).map_err(Failed::usage)?;
@@ -58,7 +59,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     // More workers than runs would only waste threads.
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
     let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
-    let selection = selection(&args);
+    let selection = selection(&args, !added.is_empty());
     let solution_options = SubjectArgs { go_version: None, reference_raft: false, ..args.subject.clone() }.options();
     if let Some(file) = &args.coverage {
         subject.measure_coverage()?;
@@ -92,6 +93,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let mut suspected = vec![];
     // The order is only a help, so a damaged campaign is no error.
     if last.is_none()
+        && !args.until_new
         && (args.until_failure || args.time_budget.is_some())
         && let Ok(Some(last)) = Last::find(None)
     {
@@ -108,6 +110,8 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         seed,
         is_check: args.is_check,
         skips_later_parts: args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty(),
+        added,
+        until_new: args.until_new,
         outline,
         solution_options,
         prints: args.output.prints,
@@ -142,9 +146,11 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
 }
 
 /// Returns the arguments that select the tests, the solution and the rules.
-fn selection(args: &TestArgs) -> Vec<String> {
+fn selection(args: &TestArgs, has_x_tests: bool) -> Vec<String> {
+    let mut names = args.names.clone();
+    names.extend(has_x_tests.then(|| "--with-x-tests".to_owned()));
     let filter = args.filter.iter().map(|filter| format!("--filter={filter}")).collect();
-    [args.names.clone(), filter, args.subject.options(), args.lab.options(), args.rules.options()].concat()
+    [names, filter, args.subject.options(), args.lab.options(), args.rules.options()].concat()
 }
 
 /// Rejects two formats on stdout, which no program could parse.
@@ -160,12 +166,21 @@ fn check_stdout(args: &TestArgs) -> Result<(), Failed> {
 
 /// Returns the number of iterations of each test, or none if the campaign continues until a run fails.
 fn iterations(args: &TestArgs) -> Option<u64> {
-    args.iterations.or((!args.until_failure).then_some(ITERATIONS))
+    args.iterations.or((!args.until_failure && !args.until_new).then_some(ITERATIONS))
 }
 
-fn select(args: &TestArgs, subject: &Subject) -> Result<(Vec<Arc<Test>>, Outline), Failed> {
+/// Returns the paths of the X tests that come with the named parts.
+fn added_tests(args: &TestArgs, subject: &Subject) -> Result<Vec<String>, Failed> {
+    if !args.is_check && !args.with_x_tests {
+        return Ok(vec![]);
+    }
+    let tests = subject.x_tests(&args.lab, &args.names)?;
+    Ok(tests.iter().filter(|test| args.with_x_tests || test.prospect().suits_check()).map(|test| test.path()).collect())
+}
+
+fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<(Vec<Arc<Test>>, Outline), Failed> {
     let filter = args.filter.as_deref().map(pattern).transpose()?;
-    let mut tests = subject.select(&args.lab, &args.names, filter.as_ref())?;
+    let mut tests = subject.select(&args.lab, &[&args.names, added].concat(), filter.as_ref())?;
     let all = tests.clone();
     // Lab 2 comes before Raft.
     let is_playable = |test: &Test| subject.has_service_of(test) && !subject.has_not_started(test);
@@ -250,6 +265,7 @@ fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed,
     let often = match iterations(args) {
         _ if args.is_check => String::new(),
         Some(often) => format!(" x {often} iterations"),
+        None if args.until_new => " until a new error,".to_owned(),
         None => " until a run fails,".to_owned(),
     };
     let budget = args.time_budget.map(|budget| format!(", {} at most", humantime::format_duration(budget)));

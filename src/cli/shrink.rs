@@ -13,12 +13,12 @@ use super::single_run::SingleRun;
 use crate::api::install_logger;
 use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
-use crate::report::internal::{Origin, count, quoted, scenario_file, scenario_name};
+use crate::report::internal::{Origin, count, fewer_faults_file, quoted, scenario_file, scenario_name};
 use crate::runner::internal::{
     Effort, FailedSteps, Finding, Obstacle, Rules, Run, RunConfig, Shrunk, Symptom, fails_alike, play, shrink, story,
     write_whole,
 };
-use crate::workflow::campaign::plan::cores;
+use crate::workflow::campaign::plan::{SEED, cores};
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::interrupt::stop_on_ctrl_c;
@@ -89,12 +89,24 @@ pub(super) fn shrink_to(
     });
     progress.finish_and_clear();
     let is_out_of_time = began.elapsed() >= effort.time_budget;
-    let (found, original) = found(shrunk)?;
-    let origin = Origin { test: &test.info, seed: *seed, run: &original, wording: config.wording() };
-    let path = write(destination, &found, &scenario_file(&found, &story(&found, config), &origin))?;
-    check(&path, config, &found)?;
+    let origin = |run| Origin { test: &test.info, seed: *seed, run, wording: config.wording() };
+    let (text, summary, original, run) = match &shrunk {
+        Shrunk::Found(found, original) => {
+            (scenario_file(found, &story(found, config), &origin(original)), size(found), original, &found.run)
+        }
+        Shrunk::WithoutSteps(found, original, obstacle) => {
+            output::say(&format!("the test keeps its scenario, because {}", reason(obstacle.as_ref())));
+            (fewer_faults_file(found, &origin(original)), savings(test, &found.test), original, &found.run)
+        }
+        Shrunk::Passes => return Err(Failed::usage("this run passes, so there is nothing to shrink")),
+        Shrunk::Unfinished => {
+            return Err(Failed::trouble("there was not enough time to repeat the run; --time-budget can give more"));
+        }
+    };
+    let path = write(destination, run, &text)?;
+    check(&path, config, run)?;
     let shown = quoted(&path.display().to_string());
-    output::say(&format!("{}: {} events before, {} now", size(&found), original.events, found.run.events));
+    output::say(&format!("{summary}: {} events before, {} now", original.events, run.events));
     if is_out_of_time {
         let budget = effort.time_budget;
         output::say(&format!(
@@ -113,40 +125,31 @@ fn size(found: &FailedSteps) -> String {
     format!("{steps}, {servers}, {:.1} s", found.run.figures.virtual_time.as_secs_f64())
 }
 
-fn found(shrunk: Shrunk) -> Result<(Box<FailedSteps>, Box<Run>), Failed> {
-    let rule = |run: &Run| run.outcome.finding().map_or_else(String::new, |finding| finding.rule.clone());
-    match shrunk {
-        Shrunk::Found(found, original) => Ok((found, original)),
-        Shrunk::Passes => Err(Failed::usage("this run passes, so there is nothing to shrink")),
-        Shrunk::NotRepeated(run, obstacle) => {
-            Err(Failed::usage(format!("this run cannot be shrunk: {}", reason(&obstacle, &rule(&run)))))
-        }
-        Shrunk::Unfinished => {
-            Err(Failed::trouble("there was not enough time to repeat the run; --time-budget can give more"))
-        }
-    }
+/// Describes what a test with the original scenario leaves out, such as `rounds = 2, without crashes`.
+fn savings(original: &Test, test: &Test) -> String {
+    let is_smaller = |(name, value): &(&String, &u64)| original.parameters.get(*name).is_some_and(|own| own > value);
+    let mut parts: Vec<String> =
+        test.parameters.iter().filter(is_smaller).map(|(name, value)| format!("{name} = {value}")).collect();
+    let omissions = test.omissions();
+    parts.extend(omissions.kinds.iter().map(|kind| format!("without {}", kind.name())));
+    parts.extend(omissions.window.map(|[from, to]| format!("faults only begin from {from} to {to} ms")));
+    if parts.is_empty() { "no fault was removed".to_owned() } else { parts.join(", ") }
 }
 
-/// Explains why steps cannot repeat a failure of `rule`.
-fn reason(obstacle: &Obstacle, rule: &str) -> String {
+/// Explains why steps have not repeated a failure.
+fn reason(obstacle: Option<&Obstacle>) -> String {
     match obstacle {
-        Obstacle::Sharded => "its test has a second shard controller, which steps cannot use".to_owned(),
-        Obstacle::Check => {
-            format!("the test's own check `{rule}` failed, and no step repeats it; try a run that breaks a rule")
-        }
-        Obstacle::Unfair(step) => format!(
-            "correct implementations might fail a smaller test, too. After such faults, raftlab cannot tell whether \
-             `{step}` has to succeed; try a run that breaks a rule"
-        ),
-        Obstacle::Other => format!(
-            "steps that do the same do not fail with `{rule}`. The failure may depend on the order of tasks; try another failing seed"
-        ),
+        Some(Obstacle::Sharded) => "steps cannot use its second shard controller".to_owned(),
+        Some(Obstacle::Check) => "no step repeats the check that failed".to_owned(),
+        Some(Obstacle::Unfair(step)) => format!("correct code might fail the step `{step}` in a smaller one"),
+        Some(Obstacle::Other) => "no smaller steps have shown the same mistake".to_owned(),
+        None => "there was not enough time to repeat it with steps".to_owned(),
     }
 }
 
 /// Writes the scenario to a file.
-fn write(destination: &Destination<'_>, found: &FailedSteps, text: &str) -> Result<PathBuf, Failed> {
-    let name = found.run.outcome.finding().map_or_else(String::new, |finding: &Finding| scenario_name(finding));
+fn write(destination: &Destination<'_>, run: &Run, text: &str) -> Result<PathBuf, Failed> {
+    let name = run.outcome.finding().map_or_else(String::new, |finding: &Finding| scenario_name(finding));
     let path = match destination {
         Destination::File(path) => path.to_path_buf(),
         Destination::Folder(folder) => {
@@ -161,14 +164,14 @@ fn write(destination: &Destination<'_>, found: &FailedSteps, text: &str) -> Resu
 }
 
 /// Reads the file again, and checks that its test fails in the same way.
-fn check(path: &Path, config: &RunConfig, found: &FailedSteps) -> Result<(), Failed> {
+fn check(path: &Path, config: &RunConfig, found: &Run) -> Result<(), Failed> {
     let lab = LabTexts::read(&[path], Edition::To2023).and_then(|texts| texts.lab()).map_err(Failed::trouble)?;
     let fails = lab.tests().all(|test| {
-        let seed = test.info.seed_of_run(found.seed, 1);
+        let seed = test.info.seed_of_run(SEED, 1);
         let run = play(test, config, seed, None, None);
         // A run that continues can end with a more serious finding.
-        let is_wanted = |other: &Finding| found.run.outcome.finding().is_some_and(|own| own.rule == other.rule);
-        fails_alike(&run, &found.run) || run.also.iter().any(is_wanted)
+        let is_wanted = |other: &Finding| found.outcome.finding().is_some_and(|own| own.rule == other.rule);
+        fails_alike(&run, found) || run.also.iter().any(is_wanted)
     });
     let wrong = || Failed::trouble(format!("{} does not fail in the same way, a bug in raftlab", path.display()));
     if fails { Ok(()) } else { Err(wrong()) }

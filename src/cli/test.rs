@@ -6,8 +6,8 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
 
-use super::report;
 use super::shrink::{Destination, FailedRun, shrink_to};
+use super::{report, until_new};
 use crate::gate::{Comparison, Verdict};
 use crate::report::internal::{
     Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, terminal_width,
@@ -45,11 +45,14 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     reporter.store(|results| results.add_locations(&finished.summary));
 
     reporter.show_findings(&mut finished);
-    if reporter.shows_details {
+    if reporter.shows_details && campaign.known.is_none() {
         reporter.show_fixes(&finished.summary);
     }
     if campaign.plan.shrinks {
         shrink_groups(&campaign, &finished.summary);
+    }
+    if let Some(known) = &campaign.known {
+        reporter.human.begin(&until_new::result(known, &campaign.plan, &finished.summary));
     }
     let comparison = reporter.compare(&finished.summary);
     reporter.conclude(&finished, comparison.as_ref());
@@ -127,6 +130,8 @@ struct Reporter<'a> {
     explains_failed_test: bool,
     /// Such an explanation, until it is clear that the last screen of a check will not repeat it in a moment.
     pending: Option<String>,
+    /// Whether `--until-new` has reached its goal.
+    has_found_new: bool,
     human: Human,
     json: Option<Json<io::Stdout>>,
     /// Whether a trace, a result or a report could not be written.
@@ -147,7 +152,8 @@ impl<'a> Reporter<'a> {
             human = human.with_checklist();
         }
         let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
-        let explains_early = plan.is_followed() && !plan.quiet && !plan.verbose && !plan.verdict_only;
+        let explains_early =
+            plan.is_followed() && !plan.until_new && !plan.quiet && !plan.verbose && !plan.verdict_only;
         let explains_failed_test = explains_early && plan.is_check;
         let shows_details = !plan.is_check || plan.verbose || plan.quiet;
         Reporter {
@@ -159,6 +165,7 @@ impl<'a> Reporter<'a> {
             explains_early,
             explains_failed_test,
             pending: None,
+            has_found_new: false,
             human,
             json,
             lost_something: false,
@@ -170,6 +177,9 @@ impl<'a> Reporter<'a> {
         self.human.begin(&if self.shows_details { plan.title.clone() } else { wrap(&plan.title, terminal_width(), 2) });
         if let Some(note) = &plan.note {
             self.human.begin(note);
+        }
+        if let Some(known) = &self.campaign.known {
+            self.human.begin(&until_new::opening(known));
         }
         if self.before > 0 {
             let of = plan.runs().map_or_else(String::new, |runs| format!(" of {runs}"));
@@ -348,15 +358,23 @@ impl Listener for Reporter<'_> {
         if let Some(json) = &mut self.json {
             json.write_run(result);
         }
-        let Campaign { plan, interrupted, .. } = self.campaign;
+        let Campaign { plan, interrupted, known, .. } = self.campaign;
         let Some(early) = &mut self.early else { return };
-        early.add(plan, result, summary, interrupted);
+        if early.add(plan, result, summary, interrupted)
+            && let Some(known) = known
+        {
+            self.has_found_new |= until_new::has_found(known, summary, &early.found);
+        }
         let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
         let is_first_failed_test =
             result.run.checks_met == Some(false) && std::mem::take(&mut self.explains_failed_test);
         if (is_first_error || is_first_failed_test) && self.goes_on(summary) {
             self.show_early(result);
         }
+    }
+
+    fn has_found_failure(&self) -> bool {
+        self.has_found_new
     }
 
     fn planned(&mut self, summary: &Summary) {

@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use super::internal::{Action, Cluster};
+use super::omissions::FaultKind;
 use super::stalls::{Stall, StallPlan, Stalling};
 use crate::base::{ClientId, Incarnation, Instant, ServerId};
 use crate::fact::internal::{Fact, race_in};
@@ -156,6 +157,9 @@ impl Cluster {
 
     /// Lets a goroutine stall when it reaches a line. Without a line, a task in Rust can stall, too.
     pub fn stall(&self, stall: Stall) {
+        if self.omits(FaultKind::Slowdowns) {
+            return;
+        }
         self.record(|| Action::Stall(stall.clone()));
         if stall.place.is_empty() && !self.has_goroutines() {
             return self.stall_task(&stall);

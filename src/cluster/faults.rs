@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use super::actions::Action;
 use super::cluster::{Cluster, Running};
+use super::omissions::FaultKind;
 use crate::base::{Incarnation, ServerId};
 use crate::disk::{Fuse, Moment};
 use crate::net::internal::{Message, Messages, Mishap, NetworkRule, RuleGuard, Shelf, rules};
@@ -15,14 +16,20 @@ impl Cluster {
     /// Adds a fault that the course's network does not have, until the guard is dropped. Meanwhile, the network
     /// counts as unreliable.
     pub(crate) fn add_fault(self: &Rc<Cluster>, rule: impl NetworkRule + std::fmt::Debug + 'static) -> FaultGuard {
-        self.note(format_args!("fault {rule:?}"));
+        self.note_fault(&rule);
         self.begin(rule)
+    }
+
+    fn note_fault(&self, rule: &impl std::fmt::Debug) {
+        if !self.omits(FaultKind::MessageFaults) {
+            self.note(format_args!("fault {rule:?}"));
+        }
     }
 
     /// Adds a fault that the trace already mentions.
     fn begin(self: &Rc<Cluster>, rule: impl NetworkRule + 'static) -> FaultGuard {
         let caused = rule.fault();
-        let rule = self.network.add_rule(rule);
+        let rule = (!self.omits(FaultKind::MessageFaults)).then(|| self.network.add_rule(rule));
         let fault = Fault::begin(self, None);
         if let Some(caused) = caused {
             self.record(|| Action::Begin(fault.number, caused));
@@ -63,25 +70,25 @@ impl Cluster {
     pub fn hold(self: &Rc<Cluster>, messages: Messages) -> Held {
         let shelf = Shelf::new();
         let hold = |messages| rules::Hold { messages, shelf: shelf.clone() };
-        self.note(format_args!("fault {:?}", hold(messages.in_run(self.settings.first))));
+        self.note_fault(&hold(messages.in_run(self.settings.first)));
         let FaultGuard { rule, fault } = self.begin(hold(messages));
-        Held { rule: Some(rule), shelf, fault }
+        Held { rule, shelf, fault }
     }
 
     /// Keeps a copy of each of these requests from now on. The requests themselves are delivered as usual.
     pub fn copy(self: &Rc<Cluster>, requests: Messages) -> Held {
         let shelf = Shelf::new();
         let copies = |messages| rules::Copies { messages, shelf: shelf.clone() };
-        self.note(format_args!("fault {:?}", copies(requests.in_run(self.settings.first))));
+        self.note_fault(&copies(requests.in_run(self.settings.first)));
         let FaultGuard { rule, fault } = self.begin(copies(requests));
-        Held { rule: Some(rule), shelf, fault }
+        Held { rule, shelf, fault }
     }
 
     /// Crashes a server at one of its next saves, just before or just after the save takes effect. `save` is 1 for
     /// the next save. What the server does afterwards in the same step has no effect. The crash is cancelled if the
     /// server crashes earlier, or by [`Cluster::spare`].
     pub fn crash_at_save(self: &Rc<Cluster>, server: ServerId, save: u64, moment: Moment) {
-        let Some(running) = self.running(server) else { return };
+        let Some(running) = self.running(server).filter(|_| !self.omits(FaultKind::Crashes)) else { return };
         self.record(|| Action::CrashAtSave(server, moment, save));
         let named = server_in_run(server, self.settings.first);
         self.note(format_args!("{named} will crash {moment:?} its save {save} from now"));
@@ -102,7 +109,7 @@ impl Cluster {
     /// reflects it. The limits on progress do not apply until the guard is dropped.
     pub fn crash_after_send(self: &Rc<Cluster>, server: ServerId, messages: Messages, count: u64) -> FaultGuard {
         let messages = messages.from(server);
-        let then: Box<dyn FnOnce()> = match self.running(server) {
+        let then: Box<dyn FnOnce()> = match self.running(server).filter(|_| !self.omits(FaultKind::Crashes)) {
             Some(running) => {
                 let (alive, crash) = (running.life.alive.clone(), self.death_of(&running));
                 Box::new(move || {
@@ -116,7 +123,7 @@ impl Cluster {
         };
         let wire = rules::Tripwire::new(messages, count, then);
         self.note(format_args!("fault {wire:?}"));
-        let rule = self.network.add_rule(wire);
+        let rule = Some(self.network.add_rule(wire));
         let fault = Fault::begin(self, Some((server, ServerFault::CrashAfterSend)));
         self.record(|| Action::CrashAfterSend(fault.number, server, messages, count));
         FaultGuard { rule, fault }
@@ -146,7 +153,8 @@ impl Cluster {
     /// messages wait, and are all handled at once afterwards. The scenario gets no answers from it either. Meanwhile,
     /// the limits on progress do not apply.
     pub fn pause(self: &Rc<Cluster>, server: ServerId) -> Paused {
-        let life = self.running(server).map(|running| (running.life.incarnation, running.life.group));
+        let running = self.running(server).filter(|_| !self.omits(FaultKind::Pauses));
+        let life = running.map(|running| (running.life.incarnation, running.life.group));
         if let Some((server, group)) = life {
             self.record(|| Action::Pause(server.server));
             self.trace.record(&Event::Paused { server });
@@ -243,7 +251,7 @@ impl Tallied {
 /// Removes a fault when it is dropped.
 #[must_use = "the fault is taken away when this is dropped"]
 pub struct FaultGuard {
-    rule: RuleGuard,
+    rule: Option<RuleGuard>,
     fault: Fault,
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::actions::Action;
 use super::cluster::{Cluster, Running};
 use super::factory::{MakeServers, Maker};
+use super::omissions::FaultKind;
 use super::sampler::Sampler;
 use super::service::{self, Service};
 use super::{Check, Failure, Step};
@@ -148,6 +149,9 @@ impl Cluster {
     /// Crashes a server: disconnects it, discards everything that it has not saved, and drops its tasks wherever they
     /// wait. A server that is down is only disconnected.
     pub fn crash(&self, server: ServerId) {
+        if self.omits(FaultKind::Crashes) {
+            return;
+        }
         self.record(|| Action::Crash(server));
         self.take_down(server);
     }
@@ -182,6 +186,9 @@ impl Cluster {
 
     /// Cuts a server off from all servers, including itself.
     pub fn disconnect(&self, server: ServerId) {
+        if self.omits(FaultKind::Disconnections) {
+            return;
+        }
         self.record(|| Action::Disconnect(server));
         self.cut_off(server);
     }
@@ -240,7 +247,7 @@ impl Cluster {
 
     /// Makes the network reliable, or unreliable like the lab's.
     pub fn set_reliable(&self, reliable: bool) {
-        let rule = (!reliable).then(|| self.network.add_rule(rules::Unreliable));
+        let rule = (!reliable && !self.omits(FaultKind::Losses)).then(|| self.network.add_rule(rules::Unreliable));
         let earlier = self.unreliable.replace(rule);
         drop(earlier);
         self.record_network();
@@ -250,7 +257,8 @@ impl Cluster {
 
     /// Starts or stops delaying two thirds of the replies.
     pub fn set_long_reordering(&self, reordering: bool) {
-        let rule = reordering.then(|| self.network.add_rule(rules::LongReordering));
+        let rule =
+            (reordering && !self.omits(FaultKind::Reordering)).then(|| self.network.add_rule(rules::LongReordering));
         let earlier = self.reordering.replace(rule);
         drop(earlier);
         self.record_network();

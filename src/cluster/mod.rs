@@ -13,6 +13,7 @@
 //! | `lifecycle` | Construct, start, crash, connect, disconnect; the kind of network |
 //! | `faults` | Faults that the course's tester lacks: crashes at certain steps, pauses, held messages |
 //! | `slowdown` | Slow saves, services and clocks, and long stalls |
+//! | `omissions` | The faults that a shrunk test leaves out |
 //! | `sampler` | Checks a server's state after each of its steps |
 //! | `glass_box` | Reports changes of the internal state that a server shows |
 //! | `deployment` | The groups of a run, each of them a cluster |
@@ -53,6 +54,7 @@ mod lab_kind;
 mod leaders;
 pub mod library;
 mod lifecycle;
+mod omissions;
 mod record;
 mod recording;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
@@ -82,6 +84,7 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
+pub(crate) use omissions::{FaultKind, Omissions};
 pub(crate) use recording::Recorded;
 pub use services::client::Client;
 pub use services::controller_client::ControllerClient;

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::faults::Fault;
 use super::internal::{Action, Cluster, SHORT_STALL, Stall};
+use super::omissions::FaultKind;
 use crate::base::{Incarnation, ServerId};
 use crate::sim::{GroupId, Place, TaskStall};
 use crate::trace::internal::{Event, Listening, ServerFault, Slow};
@@ -28,7 +29,7 @@ impl Drop for Slowdown {
 impl Cluster {
     /// Lets a server lose `time` in each save, each message to its service, or each second. Returns none if it is down.
     pub(crate) fn slow_down(self: &Rc<Cluster>, server: ServerId, what: Slow, time: Duration) -> Option<Slowdown> {
-        let life = self.running(server)?.life;
+        let life = self.running(server).filter(|_| !self.omits(FaultKind::Slowdowns))?.life;
         let occasion = match what {
             Slow::Saves => "save",
             Slow::Service => "message to its service",

@@ -887,4 +887,10 @@ facts! {
         => "{count} goroutines have started within a second and not ended, the last one at {started}";
     StormEndedRun {}
         => "raftlab has ended the run here; `--rules none` lets it go on to the test's verdict";
+    EvenCluster { servers: usize }
+        => "this test has {servers} servers, so a majority is {}; the course never uses an even number", servers / 2 + 1;
+    ShardNotDeleted { shard: u64, gid: u64, number: u64, since: Instant }
+        => "group {gid} has answered no request to delete shard {shard}, which it gave away for configuration {number} by {since}";
+    KillWaits { place: String, time: Duration }
+        => "after {} ms, Kill still waits at {place}; the course's tester cannot go on until it returns", time.as_millis();
 }

@@ -3,8 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use super::file::{self, Author, LabError, Source};
-use super::{Edition, Lab, Part, Services, Test, TestInfo};
-use crate::oracle::Stage;
+use super::{Edition, Lab, Part, Services, Test};
 use crate::scenario::Variant;
 
 /// The course's labs and raftlab's additional parts, as they were when this program was built.
@@ -86,20 +85,6 @@ impl Lab {
         let stated =
             sources.iter().map(|source| file::parse(source, author, edition, &mut parts)).collect::<Result<_, _>>()?;
         Ok((Lab { parts }, stated))
-    }
-}
-
-impl TestInfo {
-    /// Returns the part of the Raft lab to which the test belongs. Other courses have other names for the parts, so this goes
-    /// by the name of the test. All other tests need the whole of Raft.
-    pub(crate) fn stage(&self) -> Stage {
-        if !self.is_of_course() {
-            return Stage::default();
-        }
-        let parts = &Lab::built_in(Edition::To2023, Services::Of2023).parts;
-        let mut stages = parts.iter().zip([Stage::Elections, Stage::Log, Stage::Persistence]);
-        let found = stages.find(|(part, _)| part.tests.iter().any(|test| test.info.name == self.name));
-        found.map(|(_, stage)| stage).unwrap_or_default()
     }
 }
 

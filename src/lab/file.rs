@@ -17,10 +17,11 @@ use super::encoding::decoded;
 use super::grading::{PartGrading, Races, TestGrading};
 use super::literal::characters;
 use super::policy::Statement;
+use super::shrunk::ShrunkTable;
 use super::{Edition, Lab, Part, Points, Services, Test, TestInfo, former};
 use crate::base::Seed;
 use crate::cluster::LabKind;
-use crate::scenario::{self, Frame, Parameters, Scenario, Script, Steps, SyntaxError, Variant};
+use crate::scenario::{self, Frame, Parameters, REJECTION, Scenario, Script, Steps, SyntaxError, Variant};
 
 /// Why a lab file is invalid. The message contains the file, the line, the key, and what is allowed.
 #[derive(Debug, thiserror::Error)]
@@ -76,6 +77,7 @@ struct TestFile {
     /// Overrides the latency of the part.
     latency_us: Option<Spanned<[u64; 2]>>,
     parameters: Option<Spanned<BTreeMap<Spanned<String>, u64>>>,
+    shrunk: Option<ShrunkTable>,
     #[serde(default)]
     grading: TestGrading,
 }
@@ -240,6 +242,7 @@ impl Source {
             ("course", course.is_some()),
             ("service", entry.service.is_some()),
             ("course_name", course_name.is_some()),
+            ("shrunk", entry.shrunk.is_some()),
             ("seed", seed.is_some()),
             ("network", network.is_some()),
             ("snapshots", snapshots.is_some()),
@@ -280,7 +283,7 @@ impl Source {
             Variant::RacesCost.set(&mut parameters);
         }
         let course_name = test.course_name.clone().or_else(|| Some(format!("{}{part}", test.course.as_ref()?)));
-        Ok(Test {
+        let whole = Test {
             info: Arc::new(TestInfo {
                 part: part.to_owned(),
                 name: name.clone(),
@@ -299,7 +302,11 @@ impl Source {
             grading: file.grading.of_test(&test.grading),
         }
         .with_named_lab(lab)
-        .with_points(test.points.unwrap_or_default()))
+        .with_points(test.points.unwrap_or_default());
+        match &test.shrunk {
+            Some(table) => table.apply(whole).map_err(|text| self.wrong(&test.name, "shrunk", text)),
+            None => Ok(whole),
+        }
     }
 
     fn service(&self, test: &TestFile) -> Result<Option<LabKind>, LabError> {
@@ -317,7 +324,11 @@ impl Source {
     }
 
     fn script(&self, test: &TestFile, lab: Option<LabKind>, frame: Frame) -> Result<Script, LabError> {
+        let has_second_controller = test.shrunk.as_ref().is_some_and(ShrunkTable::has_second_controller);
         match (&test.scenario, &test.steps) {
+            (Some(scenario), None) if has_second_controller && scenario.get_ref() == REJECTION.name => {
+                Ok(Script::Rust(&REJECTION))
+            }
             (Some(scenario), None) => self.scenario(scenario).map(Script::Rust).or_else(|unknown| {
                 let commands = test.parameters.as_ref().and_then(|all| all.get_ref().get(former::COMMANDS));
                 let steps = former::steps(scenario.get_ref(), commands.copied()).ok_or(unknown)?;

@@ -6,6 +6,7 @@
 
 use super::{Edition, Lab, Part, Services, Test};
 use crate::fact::Terms;
+use crate::scenario::Script;
 
 const EMBEDDED: [&str; 14] = [
     include_str!("../../labs/handout/2A.md"),
@@ -27,8 +28,9 @@ const EMBEDDED: [&str; 14] = [
 /// One section for each lab that only exists in Go, and one for each of their scenarios. Many tests share a scenario.
 const GO_LABS: &str = include_str!("../../labs/handout/go-labs.md");
 
-/// The section for the tests of these labs that consist of steps.
+/// The sections for the tests of these labs that consist of steps.
 const AIMED: &str = "aimed";
+const CHAINED: &str = "chained";
 
 /// A chapter of the handout.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -86,7 +88,11 @@ fn in_go(part: &Part, texts: &[Section]) -> Chapter {
         let network = if test.unreliable { "unreliable" } else { "reliable" };
         let parameters = test.stated_parameters().map(|(name, value)| [", ", name, " = ", &value.to_string()].concat());
         let head = format!("{name}{}; {network} network, servers = {}", test.info.title, test.servers);
-        let script = if test.named_lab().is_some() { AIMED } else { test.scenario_name() };
+        let script = match &test.script {
+            Script::Steps(steps) if steps.chains_faults() => CHAINED,
+            Script::Steps(_) => AIMED,
+            Script::Rust(scenario) => scenario.name,
+        };
         let text = format!("{head}{}.\n\n{}", parameters.collect::<String>(), text_of(script));
         Section { name: test.path(), also: vec![], text }
     };
@@ -181,7 +187,7 @@ mod tests {
         };
         assert_sections(
             &chapter(GO_LABS),
-            &crate::cluster::GoLab::ALL.iter().flat_map(of_lab).chain([AIMED]).collect::<Vec<_>>(),
+            &crate::cluster::GoLab::ALL.iter().flat_map(of_lab).chain([AIMED, CHAINED]).collect::<Vec<_>>(),
         );
     }
 

@@ -5,6 +5,7 @@
 //! | `test` | Labs, parts and tests |
 //! | `course` | The labs of the course |
 //! | `file` | Reads and checks lab files |
+//! | `shrunk` | Tests that repeat a scenario with fewer faults |
 //! | `former` | Scenarios of earlier lab files |
 //! | `encoding` | Byte order marks |
 //! | `literal` | Where the characters of a string are in its file |
@@ -16,6 +17,7 @@
 //! | `policy` | What costs points |
 //! | `prospect` | What each test costs, and how often it finds a bug |
 //! | `select` | Finds the tests that a user names |
+//! | `x_tests` | Which of raftlab's own tests apply to a part |
 //! | `handout` | The handout, split into its sections |
 //! | `mistakes`, `sign` | Common mistakes, and the findings that they cause |
 //!
@@ -35,10 +37,12 @@ mod mistakes;
 mod policy;
 mod prospect;
 mod select;
+mod shrunk;
 mod sign;
 mod test;
 mod texts;
 mod wording;
+mod x_tests;
 #[cfg_attr(not(feature = "go"), expect(dead_code, reason = "only builds of Go need some differences"))]
 mod year;
 

@@ -14,6 +14,16 @@ pub(crate) struct Prospect {
     pub(crate) weight: u64,
 }
 
+/// A test with more events than this for each unit of its weight is left to the search.
+const CHECK_EVENTS: u64 = 10_000;
+
+impl Prospect {
+    /// Returns whether an X test finds enough for its cost to join the check of a part.
+    pub(crate) fn suits_check(self) -> bool {
+        self.events <= CHECK_EVENTS * self.weight
+    }
+}
+
 /// Users write their own tests for the bug that they are looking for.
 const UNKNOWN: Prospect = Prospect { events: 2_000, weight: 10 };
 

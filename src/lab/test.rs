@@ -173,14 +173,6 @@ impl Test {
         self.needs_snapshots() && (!hides_snapshots || self.lab() == LabKind::Raft)
     }
 
-    /// Returns whether it needs all that the `other` test of an earlier part of the course checks.
-    pub(crate) fn builds_on(&self, other: &Test) -> bool {
-        other.info.is_of_course()
-            && other.info.part < self.info.part
-            && self.lab().uses(other.lab())
-            && (self.needs_snapshots() || !other.needs_snapshots())
-    }
-
     /// Returns the name of the scenario. Steps have the name of their test.
     pub fn scenario_name(&self) -> &str {
         match &self.script {

@@ -73,7 +73,11 @@ mod view;
 pub(crate) mod watch;
 mod wrap;
 
-pub(crate) use answer::{parts::Outline, problem::Page, screen::Answer};
+pub(crate) use answer::{
+    parts::Outline,
+    problem::Page,
+    screen::{Answer, problem_names},
+};
 pub use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
@@ -110,6 +114,6 @@ pub(crate) mod internal {
     pub(crate) use super::grades::{classroom, feedback_markdown, grade_junit, grade_markdown, gradescope};
     pub(crate) use super::html::{html, shown_problems};
     pub(crate) use super::likely::{likely, supported};
-    pub(crate) use super::scenario::{Origin, scenario_file, scenario_name};
+    pub(crate) use super::scenario::{Origin, fewer_faults_file, scenario_file, scenario_name};
     pub(crate) use super::*;
 }

@@ -5,10 +5,12 @@ use std::fmt::Write as _;
 use super::likely::likely;
 use super::units::count;
 use crate::base::Seed;
+use crate::cluster::{FaultKind, Omissions};
 use crate::fact::internal::Fact;
 use crate::lab::{Test, TestInfo, Wording};
 use crate::oracle::rules;
-use crate::runner::internal::{FailedSteps, Finding, Milestone, Run, Story};
+use crate::runner::internal::{FailedSteps, FewerFaults, Finding, Milestone, Run, Story};
+use crate::scenario::{Script, Variant};
 
 /// Width of comments.
 const WIDTH: usize = 100;
@@ -41,24 +43,47 @@ pub(crate) fn scenario_name(finding: &Finding) -> String {
 
 /// Formats a shrunk scenario as a lab file with one test. Comments explain the failure, and tell its `story`.
 pub(crate) fn scenario_file(found: &FailedSteps, story: &Story, origin: &Origin<'_>) -> String {
-    let Some(finding) = found.run.outcome.finding() else { return String::new() };
+    let test = Test { script: Script::Steps(found.steps.clone()), ..Test::clone(&found.test) };
+    lab_file((&test, found.seed, &found.run), story, origin)
+}
+
+/// Formats a test that keeps its scenario, and has fewer faults.
+pub(crate) fn fewer_faults_file(FewerFaults { test, seed, run }: &FewerFaults, origin: &Origin<'_>) -> String {
+    let mut text = lab_file((test, *seed, run), &Story::new(), origin) + "\n[test.shrunk]\n";
+    let Omissions { kinds, window } = test.omissions();
+    let kinds: Vec<&str> = kinds.into_iter().map(FaultKind::name).collect();
+    let _ = writeln!(text, "without = {kinds:?}  # the failure does not need these faults");
+    if let Some(window) = window {
+        let _ = writeln!(text, "faults_ms = {window:?}  # the others only begin between these times");
+    }
+    let variants: Vec<&str> = Variant::names_in(&test.parameters).collect();
+    let _ = writeln!(text, "variants = {variants:?}  # settings of the original test");
+    text
+}
+
+fn lab_file((shrunk, own_seed, failed): (&Test, Seed, &Run), story: &Story, origin: &Origin<'_>) -> String {
+    let Some(finding) = failed.outcome.finding() else { return String::new() };
     let mut text = explained(finding, origin);
     let Origin { test, seed, run, .. } = origin;
-    let (before, after) = (count(run.events, "event"), found.run.events);
+    let (before, after) = (count(run.events, "event"), failed.events);
     comment(&mut text, &format!("Shrunk from {}, seed {seed}: {before} before, {after} now.", test.path()), "");
     if !finding.severity().is_error() {
         comment(&mut text, "This rule gives a warning, so the test only fails with --strict.", "");
     }
     text.push('\n');
-    let limit = found.test.time_limit.as_secs();
+    let limit = shrunk.time_limit.as_secs();
     if limit != TIME_LIMIT {
         let _ = writeln!(text, "time_limit_s = {limit}\n");
     }
     let _ = writeln!(text, "[[test]]\nname = \"{}\"", scenario_name(finding));
-    settings(&mut text, &found.test);
-    let _ = writeln!(text, "seed = \"{}\"", found.seed);
-    let steps = narrated(&found.steps.to_string(), story);
-    let _ = writeln!(text, "steps = \"\"\"\n{}\"\"\"", steps.replace('\\', "\\\\"));
+    settings(&mut text, shrunk);
+    let _ = writeln!(text, "seed = \"{own_seed}\"");
+    let _ = match &shrunk.script {
+        Script::Rust(scenario) => writeln!(text, "scenario = {:?}", scenario.name),
+        Script::Steps(steps) => {
+            writeln!(text, "steps = \"\"\"\n{}\"\"\"", narrated(&steps.to_string(), story).replace('\\', "\\\\"))
+        }
+    };
     text
 }
 
@@ -134,7 +159,14 @@ fn settings(text: &mut String, test: &Test) {
         text.push_str("snapshots = true\n");
     }
     let _ = writeln!(text, "latency_us = [{}, {}]", test.latency.start().as_micros(), test.latency.end().as_micros());
-    if let Some(size) = test.parameters.get("max_raft_state").filter(|size| **size > 0 && test.service().is_some()) {
-        let _ = writeln!(text, "parameters = {{ max_raft_state = {size} }}");
+    let names = match &test.script {
+        Script::Rust(scenario) => scenario.parameters,
+        Script::Steps(_) if test.service().is_some() && test.needs_snapshots() => &["max_raft_state"],
+        Script::Steps(_) => &[],
+    };
+    let entries: Vec<String> =
+        names.iter().filter_map(|name| Some(format!("{name} = {}", test.parameters.get(*name)?))).collect();
+    if !entries.is_empty() {
+        let _ = writeln!(text, "parameters = {{ {} }}", entries.join(", "));
     }
 }

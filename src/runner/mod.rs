@@ -58,6 +58,7 @@ pub(crate) use scheduling::session::{Builder, Options, run_with};
 pub use scheduling::stop::Stop;
 pub use scheduling::stopwatch::Stopwatch;
 pub use scheduling::watch::Watch;
+pub(crate) use shrink::FewerFaults;
 pub use shrink::{Effort, Milestone, Obstacle, Story};
 pub use slice::Slice;
 #[cfg(feature = "grade")]

@@ -7,6 +7,30 @@ use super::steps::Steps;
 use super::table::Scenario;
 use super::tester::{Play, Tester};
 use crate::api::ServiceKind;
+use crate::oracle::Stage;
+
+/// The scenarios whose checks must succeed with any subset of their faults. Others expect, for example, that a server
+/// which they have cut off commits nothing.
+const WITH_OPTIONAL_FAULTS: [&str; 18] = [
+    "figure8",
+    "figure8-unreliable",
+    "churn",
+    "crash-at-saves",
+    "late-messages",
+    "many-snapshots",
+    "swarm",
+    "swarm-elections",
+    "swarm-log",
+    "kv-generic",
+    "kv-swarm",
+    "controller-swarm",
+    "shards-constant-restarts",
+    "shards-late-transfers",
+    "shards-crashes",
+    "kvraft1-generic",
+    "kvraft1-busy-faults",
+    "shardkv1-busy-moves",
+];
 
 /// What a test does: a scenario in Rust, or steps in its lab file.
 #[derive(Clone)]
@@ -23,6 +47,27 @@ impl Script {
         match self {
             Script::Rust(scenario) => scenario.service,
             Script::Steps(steps) => steps.service(),
+        }
+    }
+
+    /// Returns how far a Raft must be for a test of its X part, apart from snapshots. A test compares this with what the
+    /// scenarios really do.
+    pub(crate) fn stage(&self) -> Stage {
+        match self {
+            Script::Steps(steps) => steps.stage(),
+            Script::Rust(scenario) => match scenario.name {
+                "swarm-elections" => Stage::Elections,
+                "swarm-log" | "pauses" | "tails-and-heartbeats" | "stale-replies" | "quiet-minute" => Stage::Log,
+                _ => Stage::Persistence,
+            },
+        }
+    }
+
+    /// Returns whether a correct implementation still passes if any of the faults do not happen.
+    pub(crate) fn has_optional_faults(&self) -> bool {
+        match self {
+            Script::Rust(scenario) => WITH_OPTIONAL_FAULTS.contains(&scenario.name),
+            Script::Steps(steps) => steps.are_only_rounds(),
         }
     }
 

@@ -79,6 +79,8 @@ scenarios! {
         "slow-snapshots" => raft::late_snapshots::slow_snapshots();
         "late-snapshot" => raft::late_snapshots::late_snapshot();
         "swarm" => raft::swarm::swarm("rounds");
+        "swarm-elections" => raft::swarm::without_commands("rounds");
+        "swarm-log" => raft::swarm::without_crashes("rounds");
     }
     KeyValue => {
         "kv-generic" => kv::generic::generic("clients", "crash", "partitions", "random_keys", "max_raft_state");

@@ -1,9 +1,12 @@
 //! The ways in which an edition of the course, or grading, plays a test differently from its lab file.
 
+use serde::Deserialize;
+use serde::de::value::{Error, StrDeserializer};
+
 use super::Parameters;
 
 /// One difference. `Test` cannot get another field, so it keeps these among its parameters, which are part of its digest.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 pub(crate) enum Variant {
     /// The test leaves out the checks that raftlab has added.
     OnlyCourseChecks,
@@ -31,10 +34,14 @@ pub(crate) enum Variant {
     IgnoresSnapshots,
     /// The lab file says that data races and changed commands cost points.
     RacesCost,
+    /// Goroutines never stall at random, as on the normal machine.
+    NoStalls,
+    /// Goroutines stall as in the X parts.
+    HarshStalls,
 }
 
 impl Variant {
-    /// Stored campaigns depend on these texts. No lab file can set them, because no scenario declares them.
+    /// Stored campaigns and shrunk tests depend on these texts, which are also the names of the variants.
     const fn key(self) -> &'static str {
         match self {
             Variant::OnlyCourseChecks => "OnlyCourseChecks",
@@ -50,7 +57,17 @@ impl Variant {
             Variant::FewHistories => "FewHistories",
             Variant::IgnoresSnapshots => "IgnoresSnapshots",
             Variant::RacesCost => "RacesCost",
+            Variant::NoStalls => "NoStalls",
+            Variant::HarshStalls => "HarshStalls",
         }
+    }
+
+    /// Returns the names of the variants among these parameters.
+    pub(crate) fn names_in(parameters: &Parameters) -> impl Iterator<Item = &str> {
+        parameters
+            .keys()
+            .map(String::as_str)
+            .filter(|key| Variant::deserialize(StrDeserializer::<Error>::new(key)).is_ok())
     }
 
     pub(crate) fn set(self, parameters: &mut Parameters) {

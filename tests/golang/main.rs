@@ -14,6 +14,7 @@ mod lines;
 mod manual;
 mod reference_raft;
 mod search;
+mod search;
 mod services;
 mod several;
 mod steps;

@@ -7,8 +7,8 @@ use serde_json::Value;
 use crate::school::School;
 
 /// All parts, of Raft and of the services.
-const PARTS: &str =
-    "--test 2A --test 2B --test 2C --test 2D --test 2X --test 3A --test 3B --test 3X --test 4A --test 4B --test 4X";
+const PARTS: &str = "--test 2A --test 2B --test 2C --test 2D --test 2X --test 3A --test 3B --test 3X --test 4A --test 4B --test 4X \
+     --test kv-chained";
 
 #[test]
 fn graded_runs_equal_those_of_students() {
@@ -21,10 +21,10 @@ fn graded_runs_equal_those_of_students() {
     school.bench.run(&arguments).says(0, &[]);
     let (graded, home) = (runs(&school, "raftlab-grades/reference"), runs(&school, "home"));
     assert!(graded.len() > 200, "only {} runs were played", graded.len());
-    for (run, record) in &home {
-        assert_eq!(graded.get(run), Some(record), "{run}");
+    for (run, record) in &graded {
+        assert_eq!(home.get(run), Some(record), "{run}");
     }
-    assert_eq!(graded.len(), home.len());
+    assert_eq!(home.len() - graded.len(), 2 * 12, "of the 13 tests without points, only the named one is graded");
 }
 
 /// Returns the records of all runs, without their processor time and their trace file. Each contains the digest of all

@@ -13,7 +13,7 @@ fn campaign_reaches_all_pairs() {
 fn rules_do_not_change_the_runs() {
     let digest = |rules| {
         let ended = Bench::new().run(&["test", "-k", "aimed", "-n", "1", "--traces", "none", "--rules", rules]);
-        ended.says(0, &["6 runs passed"]);
+        ended.says(0, &["8 runs passed"]);
         ended.stderr.split("digest ").nth(1).expect("it has one")[..16].to_owned()
     };
     assert_eq!(digest("all"), digest("none"));

@@ -22,7 +22,7 @@ fn course_comes_first_and_the_answers_last() {
     let end = format!(
         "2X  Beyond the course  1 of 1 test passes\n\n\
          No errors. Each test has had at least 100 runs, so a rare failure may remain.\n\n\
-         To search longer: {} test {} --until-failure --seed random\n",
+         To search longer: {} test {} --until-new --seed random\n",
         env!("CARGO_BIN_EXE_raftlab"),
         tests.join(" ")
     );

@@ -48,6 +48,7 @@ mod reference;
 mod released;
 mod reports;
 mod rules;
+mod search;
 mod shard_controller;
 mod shards;
 mod shrink;

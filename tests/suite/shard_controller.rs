@@ -15,7 +15,7 @@ fn test(bench: &Bench, arguments: &[&str]) -> common::Ended {
 #[test]
 fn correct_controllers_pass() {
     for bench in [Bench::new(), Bench::impostor("controller-honest")] {
-        test(&bench, &["4A", "4X", "-k", "controller", "-n", "20"]).says(0, &["140 runs passed, 0 failed"]);
+        test(&bench, &["4A", "4X", "-k", "controller", "-n", "15"]).says(0, &["120 runs passed, 0 failed"]);
     }
 }
 

@@ -96,11 +96,40 @@ fn random_losses_become_steps() {
 
 /// A test that sleeps until the time limit would fail in the same way, but with any implementation.
 #[test]
-fn no_file_is_written_if_only_the_test_keeps_a_client_waiting() {
+fn steps_stay_if_only_the_test_keeps_a_client_waiting() {
     let bench = Bench::new();
     bench.write("mine.toml", "[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\ncrash all\nget \"k\"\n'''\n");
-    bench.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(2, &["cannot be shrunk"]);
-    assert!(!bench.path("small.toml").exists());
+    bench.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(0, &["no fault was removed"]);
+    let text = std::fs::read_to_string(bench.path("small.toml")).expect("it was written");
+    assert!(text.contains("  crash all\n  get \"k\"\n"), "{text}");
+}
+
+/// No step checks the size of the log.
+#[test]
+fn run_that_steps_cannot_repeat_keeps_its_scenario_with_fewer_faults() {
+    let bench = Bench::new();
+    let test = "[[test]]\nname = 'own'\nservers = 3\nnetwork = 'unreliable'\nsnapshots = true\nscenario = 'snapshot-install'\n";
+    bench.write("mine.toml", &format!("{test}parameters = {{ rounds = 30, log_size_max = 1 }}\n"));
+    bench.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(0, &["rounds = 1, without losses"]);
+    let ended = bench.run(&["replay", "small.toml"]);
+    ended.says(1, &["log size"]);
+    assert!(!ended.stdout.contains(" lost"), "{}", ended.stdout);
+}
+
+#[test]
+fn omitted_faults_do_not_happen() {
+    let bench = Bench::impostor("forgets-log");
+    let test =
+        "[[test]]\nname = 'own'\nservers = 3\nscenario = 'figure8'\nparameters = { steps = 100 }\n[test.shrunk]\n";
+    for (table, code) in [
+        ("faults_ms = [0, 60000]", 1),
+        ("faults_ms = [0, 1]", 0),
+        ("without = ['crashes']", 0),
+        ("faults_ms = [2, 1]", 2),
+    ] {
+        bench.write("mine.toml", &format!("{test}{table}"));
+        bench.run(&["test", "mine.toml", "-n", "5", "--rules", "none", "--traces", "none"]).says(code, &[]);
+    }
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::{Parser, ValueEnum};
+use clap::ValueEnum;
 
 use crate::workflow::options::{
     GateArgs, LabArgs, MessageFormat, Partition, Reports, RulesArgs, SeedChoice, SubjectArgs, parse_jobs,
@@ -20,7 +20,11 @@ pub(in crate::cli) struct TestArgs {
     #[arg(short = 'k', long = "filter", value_name = "REGEX", help_heading = "Tests and runs")]
     pub(in crate::cli) filter: Option<String>,
 
-    /// Number of runs per test. The default is 100, or no limit with --until-failure.
+    /// Add raftlab's own tests that only use what these parts know, such as those of 3X without crashes for 3B.
+    #[arg(long, help_heading = "Tests and runs")]
+    pub(in crate::cli) with_x_tests: bool,
+
+    /// Number of runs per test. The default is 100, or no limit with --until-failure and --until-new.
     #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>, help_heading = "Tests and runs")]
     pub(in crate::cli) iterations: Option<u64>,
 
@@ -71,6 +75,14 @@ pub(in crate::cli) struct TestArgs {
     /// Run tests until one fails, or until --max-fail is reached. Earlier failures and cheap, productive tests come first.
     #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"], help_heading = "When to stop")]
     pub(in crate::cli) until_failure: bool,
+
+    /// Run tests until one has an error that the solution's last campaign did not have. The known ones are only counted.
+    #[arg(
+        long,
+        conflicts_with_all = ["fail_fast", "no_fail_fast", "max_fail", "until_failure", "failed", "verdict_only"],
+        help_heading = "When to stop"
+    )]
+    pub(in crate::cli) until_new: bool,
 
     /// Start no new runs after this time, for example 10m. The order is that of --until-failure.
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
@@ -132,7 +144,10 @@ pub(in crate::cli) struct TestArgs {
 
 impl TestArgs {
     /// Returns the arguments of a plain `raftlab test`.
+    #[cfg(feature = "go")]
     pub(in crate::cli) fn defaults() -> TestArgs {
+        use clap::Parser;
+
         #[derive(Parser)]
         struct Defaults {
             #[command(flatten)]
@@ -149,10 +164,12 @@ pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
             "Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started",
         ),
         "iterations" => option.help("Run each test at most N times. The default is 100"),
-        "time_budget" => option.help("Start no new runs after this time, for example 10m"),
-        "failed" | "until_failure" | "resume" | "partition" | "baseline" | "allow_known" | "save_baseline" | "gate" => {
-            option.hide(true)
+        "with_x_tests" => {
+            option.help("Add all of raftlab's own tests that apply to these parts, even the expensive ones")
         }
+        "time_budget" => option.help("Start no new runs after this time, for example 10m"),
+        "failed" | "until_failure" | "until_new" | "resume" | "partition" | "baseline" | "allow_known"
+        | "save_baseline" | "gate" => option.hide(true),
         _ => option,
     }
 }

@@ -127,8 +127,8 @@ pub fn shrink(
     match own::shrink(test, config, seed, effort, |found, runs| tell(&FailedSteps::of(found), runs)) {
         own::Shrunk::Found(found, run) => Shrunk::Found(Box::new(FailedSteps::of(&found)), Box::new(Run::of(&run))),
         own::Shrunk::Passes => Shrunk::Passes,
-        own::Shrunk::NotRepeated(run, obstacle) => Shrunk::NotRepeated(Box::new(Run::of(&run)), obstacle),
-        own::Shrunk::Unfinished => Shrunk::Unfinished,
+        own::Shrunk::WithoutSteps(_, run, Some(obstacle)) => Shrunk::NotRepeated(Box::new(Run::of(&run)), obstacle),
+        own::Shrunk::WithoutSteps(_, _, None) | own::Shrunk::Unfinished => Shrunk::Unfinished,
     }
 }
 

@@ -9,7 +9,7 @@ use super::symbols::{LineId, Owner};
 use super::{Found, Monitor};
 use crate::base::Instant;
 use crate::fact::internal::Fact;
-use crate::oracle::goroutines::{BUSY_WAITING, GOROUTINE_LEAK, LOOP_AFTER_KILL};
+use crate::oracle::goroutines::{BLOCKED_KILL, BUSY_WAITING, GOROUTINE_LEAK, LOOP_AFTER_KILL};
 
 /// Number of interruptions in a row that mean busy waiting. They take about 100 ms, which no real work needs.
 const INTERRUPTIONS: u32 = 100;
@@ -27,6 +27,9 @@ const STORM_INTERVAL: u32 = 1_024;
 
 /// Number of waits at one line after `Kill` that mean a loop.
 const ROUNDS: u32 = 3;
+
+/// How long `Kill` may wait, for example for loops that sleep before they end.
+const LONGEST_KILL: Duration = Duration::from_secs(2);
 
 impl Monitor {
     /// Notes that the runtime interrupts a goroutine, because it does not wait. Returns the least time for which it pauses.
@@ -111,7 +114,7 @@ impl Monitor {
         self.killed = Some(now);
     }
 
-    /// Reports the loops that still run, a while after `Kill`.
+    /// Reports the loops that still run a while after `Kill`, and a `Kill` that still waits.
     pub(in crate::golang) fn find_survivors(&mut self, now: Instant) {
         let time = now - self.killed.unwrap_or(now);
         let active = self.goroutines.values().filter(|goroutine| now <= goroutine.wait.since + time / 2);
@@ -124,6 +127,11 @@ impl Monitor {
         lines.sort_unstable();
         for line in lines {
             self.report(LOOP_AFTER_KILL, line, |place, function| Fact::RunsAfterKill { function, place, time });
+        }
+        let of_tester = self.goroutines.values().filter(|goroutine| goroutine.origin == 0 && time >= LONGEST_KILL);
+        let mut waits = of_tester.map(|goroutine| goroutine.wait.line);
+        if let Some(line) = waits.find(|line| self.symbols.line(*line).function == "Kill") {
+            self.report(BLOCKED_KILL, line, |place, _| Fact::KillWaits { place, time });
         }
     }
 }

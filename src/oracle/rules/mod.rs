@@ -68,6 +68,7 @@ pub(crate) mod duties {
     pub(crate) mod log_compaction;
     pub(crate) mod open_call;
     pub(crate) mod snapshot_progress;
+    pub(crate) mod unfinished_transfer;
 }
 
 /// Too many messages.
@@ -224,6 +225,7 @@ rules! {
     append_result: services::append_result::AppendResult => about(&[Service]).across(Scope::Invocations),
     change_effect: services::change_effect::ChangeEffect => about(&[Service]).across(Scope::Invocations),
     transfer_order: shards::transfer_order::TransferOrder => about(&[Service]).across(Scope::Invocations),
+    unfinished_transfer: duties::unfinished_transfer::UnfinishedTransfer => about(&[Sizes]).across(Scope::Invocations),
 
     // These rules look inside servers.
     state_truth: elections::state_truth::StateTruth => about(&[Elections]).at_once().judges(Election),

@@ -61,7 +61,7 @@ impl Answer<'_> {
             && !others.is_empty()
         {
             let kind = if others[0].rank == Rank::Warning { "more warning" } else { "more problem" };
-            notes.push(format!("{}: {}", count(others.len() as u64, kind), names(others.iter())));
+            notes.push(format!("{}: {}", count(others.len() as u64, kind), problem_names(others.iter())));
         }
         notes.extend(self.fixes());
         // Rules cannot watch what is not written.
@@ -91,7 +91,8 @@ impl Answer<'_> {
     fn fixes(&self) -> Vec<String> {
         let changes = self.previous.map(|before| changes(before, self.summary, self.rules)).unwrap_or_default();
         let line = |title: &str, is_meant: fn(&Change) -> bool| {
-            let names = names(changes.iter().filter(|(change, _)| is_meant(change)).map(|(_, problem)| problem));
+            let names =
+                problem_names(changes.iter().filter(|(change, _)| is_meant(change)).map(|(_, problem)| problem));
             (!names.is_empty()).then(|| format!("{title} {names}"))
         };
         let lines = [
@@ -136,8 +137,11 @@ impl Answer<'_> {
         let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
         let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
         let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();
-        if self.has_passed(problems) {
-            rows.push(format!("To search longer: {} --until-failure --seed random", command("test", self.selection)));
+        // Rare errors can wait until each test passes at least sometimes.
+        if self.summary.tests.iter().all(|test| test.checks_met > 0 || test.played > 0 && test.test.is_x_test())
+            && !problems.iter().any(Problem::is_unwritten)
+        {
+            rows.push(format!("To search longer: {} --until-new --seed random", command("test", self.selection)));
         }
         rows
     }
@@ -148,7 +152,8 @@ fn command(name: &str, arguments: &[String]) -> String {
     format!("{} {name}{arguments}", program())
 }
 
-fn names<'a>(problems: impl Iterator<Item = &'a Problem<'a>>) -> String {
+/// Names the first few problems in one line.
+pub(crate) fn problem_names<'a>(problems: impl Iterator<Item = &'a Problem<'a>>) -> String {
     let mut names: Vec<String> = problems.map(short_name).collect();
     if names.len() > NAMED {
         names.splice(NAMED.., ["…".to_owned()]);

@@ -31,10 +31,9 @@ pub(crate) enum Change {
 /// `rules` are those of the later campaign.
 pub(crate) fn changes<'a>(before: &'a Summary, now: &'a Summary, rules: RuleSet) -> Vec<(Change, Problem<'a>)> {
     let (earlier, later) = (before.problems(), now.problems());
-    let is_among = |problem: &Problem<'_>, others: &[Problem<'_>]| others.iter().any(|other| shows(other, problem));
-    let kept: Vec<bool> = later.iter().map(|problem| is_among(problem, &earlier)).collect();
+    let kept: Vec<bool> = later.iter().map(|problem| problem.is_among(&earlier)).collect();
     let mut all = Vec::new();
-    for problem in earlier.into_iter().filter(|problem| !is_among(problem, &later)) {
+    for problem in earlier.into_iter().filter(|problem| !problem.is_among(&later)) {
         let seen = problem.runs();
         // Only the tests that both have played tell how often it would show.
         let shared: BTreeSet<usize> = seen.keys().copied().filter(|test| played_in(now, before, *test) > 0).collect();
@@ -57,6 +56,13 @@ pub(crate) fn changes<'a>(before: &'a Summary, now: &'a Summary, rules: RuleSet)
         }
     }
     all
+}
+
+impl Problem<'_> {
+    /// Returns whether another campaign has had the same problem.
+    pub(crate) fn is_among(&self, others: &[Problem<'_>]) -> bool {
+        others.iter().any(|other| shows(other, self))
+    }
 }
 
 /// Returns how many runs `campaign` has played of the test that has this index in `other`.

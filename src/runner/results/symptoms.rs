@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::cause::Cause;
 use super::location::Locations;
 use crate::base::Instant;
+use crate::fact::internal::Fact;
 use crate::fact::race_in;
 use crate::oracle::{Rank, properties};
 use crate::runner::campaign::RunResult;
@@ -94,6 +95,8 @@ struct Clarity {
     /// A later part can also fail for code that is not written yet.
     part: String,
     is_slow: bool,
+    /// Such a run suggests that the course's sizes are safe.
+    has_even_size: bool,
     at: Option<Instant>,
     test: usize,
     iteration: u64,
@@ -171,6 +174,7 @@ impl Symptoms {
                 has_parent: parent.is_some(),
                 passes_course: !fails_course,
                 is_slow: result.run.measured.slow_runs > 0,
+                has_even_size: finding.evidence.iter().any(|fact| matches!(fact, Fact::EvenCluster { .. })),
                 part: result.test.part.clone(),
                 at: finding.at,
                 test,

@@ -8,7 +8,7 @@ use crate::cluster::internal::{Action, Concurrency, Observation, Recorded, Stall
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::{OF_GOB, OF_GOROUTINES, Rule, Severity};
-use crate::scenario::Script;
+use crate::scenario::{Script, Variant};
 
 pub(in crate::runner) fn stalling(test: &Test, machine: Option<Machine>) -> Stalling {
     if let Script::Steps(steps) = &test.script
@@ -16,10 +16,11 @@ pub(in crate::runner) fn stalling(test: &Test, machine: Option<Machine>) -> Stal
     {
         return own;
     }
-    if machine == Some(Machine::Normal) {
+    if machine == Some(Machine::Normal) || test.has(Variant::NoStalls) {
         return Stalling::None;
     }
-    if matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']) { Stalling::Harsh } else { Stalling::Short }
+    let is_harsh = test.has(Variant::HarshStalls) || matches!(test.info.part.as_bytes(), [b'2'..=b'5', b'X']);
+    if is_harsh { Stalling::Harsh } else { Stalling::Short }
 }
 
 pub(in crate::runner) fn begin(run: &Concurrency, stalling: Stalling, rules: Rules, seed: Seed, random: Random) {

@@ -9,7 +9,7 @@ use super::referee::{Referee, Rules};
 use super::storm::RequestStorm;
 use super::verdict;
 use crate::base::{Clock, Streams};
-use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Settings, Step};
+use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Omissions, Settings, Step};
 use crate::lab::Test;
 use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
 use crate::oracle::linearizability::internal::CourseHistory;
@@ -67,6 +67,7 @@ impl RunParts {
         if reads_fields {
             sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));
         }
+        sim.shared::<RefCell<Omissions>>().replace(test.omissions());
         sim.shared::<Concurrency>().ends_storms.set(config.ends_storms);
         let storm = config.ends_storms.then(|| Rc::new(RefCell::new(RequestStorm::new(sim.clone()))));
         let mut listeners: Vec<Listener> =

@@ -13,6 +13,7 @@ use super::unsupported::excuse;
 use super::{goroutines, panics};
 use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
 use crate::cluster::{Concurrency, Recorded, Wait};
+use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::sim::{Limits, Pulse, Sim, Simulation};
 use crate::trace::internal::{Event, Sink};
@@ -149,6 +150,9 @@ fn perform(
     if let Some(machine) = machine {
         machine.mark(&mut run, test, &sim.shared());
     }
+    if test.servers.is_multiple_of(2) && !test.info.is_of_course() {
+        note_even_size(&mut run, test.servers);
+    }
     let mut actions = if variation.records {
         goroutines::recorded(&sim.shared(), test, stalling, &parts.deployment.gids())
     } else {
@@ -162,4 +166,15 @@ fn perform(
     let _ = panics::catch(|| drop(simulation));
     let _ = panics::catch(|| drop(parts));
     Played { run, actions, instructions, final_state }
+}
+
+/// Tells a student why the course's tests may never show a finding. A race or a panic has its own lines, and any size.
+fn note_even_size(run: &mut Run, servers: usize) {
+    if run.profile.has_course_interface {
+        for finding in
+            run.outcome.finding_mut().into_iter().chain(&mut run.also).filter(|finding| finding.place.is_none())
+        {
+            finding.evidence.push(Fact::EvenCluster { servers });
+        }
+    }
 }

@@ -1,4 +1,7 @@
-//! Decides how many runs each test gets if they all have the same share of work.
+//! Decides how many runs each test of a check gets.
+//!
+//! Each named test brings the same share of work. X tests pool theirs, and divide it by their weights. If the check adds X
+//! tests, the others pay for them with half of their runs.
 //!
 //! Work is counted, not timed. The runs are planned in rounds, each from the work of all earlier ones. So a campaign plays the
 //! same runs on every machine, and with any number of workers.
@@ -54,6 +57,8 @@ struct Account {
     test: Arc<Test>,
     /// The tests that must not always fail if this one is to run.
     foundations: Vec<usize>,
+    /// Whether it is an X test that comes with a named part.
+    is_added: bool,
     /// Maximum number of runs.
     limit: u64,
     runs: u64,
@@ -67,14 +72,19 @@ struct Account {
 
 impl Budget {
     /// The iterations of the tests are upper limits. With `skips_later_parts`, a test waits for those on which it builds.
-    pub(in crate::runner) fn new(tests: &[Planned], skips_later_parts: bool) -> Budget {
+    /// The tests with the `added` paths always do.
+    pub(in crate::runner) fn new(tests: &[Planned], skips_later_parts: bool, added: &[String]) -> Budget {
+        let is_added = |test: &Test| added.contains(&test.path());
         let account = |Planned { test, iterations }: &Planned| Account {
             test: test.clone(),
             foundations: (0..tests.len())
                 .filter(|other| {
-                    skips_later_parts && comes_first(&tests[*other].test) && test.builds_on(&tests[*other].test)
+                    (skips_later_parts || is_added(test))
+                        && comes_first(&tests[*other].test)
+                        && test.builds_on(&tests[*other].test)
                 })
                 .collect(),
+            is_added: is_added(test),
             limit: iterations.unwrap_or(u64::MAX),
             runs: 0,
             spent: 0,
@@ -82,7 +92,8 @@ impl Budget {
             has_worked: false,
             skip: None,
         };
-        let share = LARGEST_SHARE.min(TOTAL / tests.len().max(1) as u64);
+        let named = tests.iter().filter(|planned| !is_added(&planned.test)).count();
+        let share = LARGEST_SHARE.min(TOTAL / named.max(1) as u64);
         Budget { share, accounts: tests.iter().map(account).collect() }
     }
 
@@ -163,7 +174,29 @@ impl Budget {
         let own = &self.accounts[test].test;
         let failing = self.accounts.iter().filter(|other| other.test.info.is_of_course() && other.always_fails());
         let is_affected = |other: &Account| other.test.info.part == own.info.part || own.builds_on(&other.test);
-        self.share / failing.map(|other| if is_affected(other) { HURRY } else { HURRY_OF_OTHERS }).max().unwrap_or(1)
+        let hurry = failing.map(|other| if is_affected(other) { HURRY } else { HURRY_OF_OTHERS }).max().unwrap_or(1);
+        let account = &self.accounts[test];
+        let share = if own.info.is_x_test() { self.share_of_x_test(account) } else { self.share_kept_by(account) };
+        share / hurry
+    }
+
+    fn share_kept_by(&self, account: &Account) -> Work {
+        let pays = self.accounts.iter().any(|other| other.is_added && other.skip.is_none());
+        if pays { account.usable(self.share) / 2 } else { self.share }
+    }
+
+    fn share_of_x_test(&self, account: &Account) -> Work {
+        let (x_tests, others): (Vec<&Account>, Vec<&Account>) =
+            self.accounts.iter().partition(|other| other.test.info.is_x_test());
+        let mut pool = self.share * x_tests.iter().filter(|other| !other.is_added).count() as u64;
+        for other in others {
+            pool += other.usable(self.share).saturating_sub(self.share_kept_by(other).max(other.spent));
+        }
+        // A test gets its first run whatever that costs. What this takes beyond its share is missing for the others.
+        let weights: u64 = x_tests.iter().map(|other| other.test.prospect().weight).sum();
+        let part = |pool: Work, of: &Account| pool * of.test.prospect().weight / weights;
+        let excess = x_tests.iter().map(|other| other.spent.min(pool).saturating_sub(part(pool, other))).sum();
+        part(pool.saturating_sub(excess), account)
     }
 }
 
@@ -175,6 +208,12 @@ impl Account {
     /// A run that is stuck has spent everything. It keeps its worker, so it is not tried again.
     fn always_fails(&self) -> bool {
         !self.has_worked && (self.runs >= ENOUGH_FAILURES.min(self.limit) || self.spent == Work::MAX)
+    }
+
+    /// Returns the work of the whole runs that fit into a share.
+    fn usable(&self, share: Work) -> Work {
+        let each = self.spent.checked_div(self.runs).unwrap_or(share).max(1);
+        (share / each).min(self.limit) * each
     }
 
     /// Returns the number of further runs. Every test gets one, whatever it costs.
@@ -207,7 +246,8 @@ mod tests {
             let test = lab.tests().find(|test| test.info.name == *name).expect("there is such a test");
             Planned { test: test.clone(), iterations: Some(100) }
         };
-        Budget { share: 1_000, ..Budget::new(&names.iter().map(plan).collect::<Vec<_>>(), skips_later_parts) }
+        let added = ["2X/swarm-log", "2X/quiet-minute"].map(str::to_owned);
+        Budget { share: 1_000, ..Budget::new(&names.iter().map(plan).collect::<Vec<_>>(), skips_later_parts, &added) }
     }
 
     /// Returns each test's number of runs after each round. `play` gives the work and the failed check of an iteration.
@@ -231,6 +271,16 @@ mod tests {
         let played = rounds(&mut budget, |test, _| ([100, 50, 5_000, 0][test], None));
         assert_eq!(played[0], [1, 0, 1, 1]);
         assert_eq!(played[played.len() - 1], [10, 20, 1, 100]);
+    }
+
+    #[test]
+    fn added_tests_take_half_of_the_work_and_wait_for_the_course() {
+        let names = ["rejoin", "backup", "swarm-log", "quiet-minute"];
+        let last = rounds(&mut budget(&names, false), |_, _| (20, None)).pop().expect("there are rounds");
+        assert_eq!(last[..2], [25, 25]);
+        assert!(last[2] > last[3] && (49..=50).contains(&(last[2] + last[3])), "{last:?}");
+        let failed = rounds(&mut budget(&names, false), |test, _| (20, (test == 0).then_some("one")));
+        assert_eq!(failed[failed.len() - 1], [3, 3, 0, 0]);
     }
 
     #[test]

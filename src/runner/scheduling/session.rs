@@ -45,6 +45,8 @@ pub(crate) struct Options {
     pub(crate) has_budget: bool,
     /// Whether such a campaign leaves out the tests that build on one that always fails.
     pub(crate) skips_later_parts: bool,
+    /// The paths of the tests that bring no share of their own, because the user has not named them.
+    pub(crate) added: Vec<String>,
     /// None if everything is compiled.
     pub(crate) builder: Option<Arc<dyn Builder>>,
 }
@@ -68,6 +70,10 @@ pub(crate) trait Listener {
     fn planned(&mut self, _summary: &Summary) {}
     /// A trace could not be stored. No more traces will be written.
     fn trace_failed(&mut self, error: &io::Error);
+    /// Returns whether the runs so far have shown the failure that the campaign searches.
+    fn has_found_failure(&self) -> bool {
+        false
+    }
     /// Nothing has happened for a moment. A progress display can redraw itself.
     fn tick(&mut self) {}
 }
@@ -86,7 +92,7 @@ pub(crate) fn run_with(
     campaign: CampaignSpec,
     mut progress: Progress,
     controls: Controls,
-    Options { has_budget, skips_later_parts, builder }: Options,
+    Options { has_budget, skips_later_parts, added, builder }: Options,
     listener: &mut dyn Listener,
 ) -> io::Result<Summary> {
     install_logger();
@@ -104,7 +110,7 @@ pub(crate) fn run_with(
         builder,
     });
     if has_budget {
-        let budget = Budget::new(&session.campaign.tests, skips_later_parts);
+        let budget = Budget::new(&session.campaign.tests, skips_later_parts, &added);
         session.perform_in_rounds(budget, &mut summary, listener)?;
         return Ok(summary);
     }
@@ -230,6 +236,9 @@ impl Session {
             }
             summary.add(result);
             listener.run_finished(result, summary);
+            if listener.has_found_failure() {
+                self.stop.end_with_failure();
+            }
         };
         let mut trace_failed = false;
         let mut workers = Workers::start(jobs, schedule, &self.stop, play)?.with_patience(patience);

@@ -2,10 +2,12 @@
 //!
 //! The search plays in threads of its own. If time runs out, or a run never ends, the caller still has the best result.
 //! `start` finds the first steps, `search` makes them smaller, and `alike` compares their failures.
+//! If no steps repeat the run, `fewer_faults` removes faults from its scenario.
 //! `story` tells what the servers do during each step of the result.
 #![expect(clippy::disallowed_types, reason = "the search has a budget of real time, which no run sees")]
 
 mod alike;
+mod fewer_faults;
 mod search;
 mod start;
 mod story;
@@ -15,6 +17,8 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 pub(crate) use alike::fails_alike;
+use fewer_faults::FaultSearch;
+pub(crate) use fewer_faults::FewerFaults;
 pub(crate) use search::FailedSteps;
 use search::Search;
 pub(crate) use story::story;
@@ -48,8 +52,8 @@ pub(crate) enum Shrunk {
     Found(Box<FailedSteps>, Box<Run>),
     /// The run passes.
     Passes,
-    /// Steps cannot repeat this failure.
-    NotRepeated(Box<Run>, Obstacle),
+    /// Steps have not repeated this run, so its test has fewer faults instead. Without an obstacle, the time was too short.
+    WithoutSteps(Box<FewerFaults>, Box<Run>, Option<Obstacle>),
     /// There was not enough time to repeat the run.
     Unfinished,
 }
@@ -71,6 +75,7 @@ pub enum Obstacle {
 enum Report {
     Original(Box<Run>),
     Failed(Obstacle),
+    Fewer(Box<FewerFaults>),
     Better(Box<FailedSteps>, u64),
 }
 
@@ -99,13 +104,13 @@ pub(crate) fn shrink(
                 seed,
                 (whole, recording),
                 jobs,
-                &[time_budget / 2, time_budget].map(&stop_of_search),
+                &[time_budget / 2, time_budget / 4 * 3, time_budget].map(&stop_of_search),
                 worker,
             );
         }
         true
     };
-    let (mut original, mut best, mut failed) = (None, None, None);
+    let (mut original, mut best, mut failed, mut fewer) = (None, None, None, None);
     for event in Workers::start(1, Schedule::in_order(0..1), &Stop::default(), search).into_iter().flatten() {
         match event {
             Event::Report(Report::Original(run)) => {
@@ -113,6 +118,7 @@ pub(crate) fn shrink(
                 stop = new_stop(time_budget);
             }
             Event::Report(Report::Failed(obstacle)) => failed = Some(obstacle),
+            Event::Report(Report::Fewer(found)) => fewer = Some(found),
             Event::Report(Report::Better(found, played)) => {
                 tell(&found, played);
                 best = Some(found);
@@ -121,10 +127,10 @@ pub(crate) fn shrink(
             Event::Stuck(..) | Event::Idle => {}
         }
     }
-    match (original, best, failed) {
+    match (original, best, fewer) {
         (Some(run), _, _) if run.outcome.passed() => Shrunk::Passes,
         (Some(run), Some(best), _) => Shrunk::Found(best, run),
-        (Some(run), None, Some(obstacle)) => Shrunk::NotRepeated(run, obstacle),
+        (Some(run), None, Some(fewer)) => Shrunk::WithoutSteps(fewer, run, failed),
         _ => Shrunk::Unfinished,
     }
 }
@@ -136,9 +142,14 @@ fn search(
     seed: Seed,
     (whole, recording): (Run, Vec<Recorded>),
     jobs: usize,
-    [halfway, stop]: &[Stop; 2],
+    [halfway, late, stop]: &[Stop; 3],
     worker: &Worker<'_, Report>,
 ) {
+    let tell_fewer = |found: &FewerFaults| {
+        worker.report(Report::Fewer(Box::new(found.clone())));
+    };
+    let unchanged = FewerFaults::whole(test, config, seed, whole.clone());
+    tell_fewer(&unchanged);
     let config = &config.with_rules(config.rules.focused_on(&whole));
     // With these rules, the run can end earlier, and with another outcome.
     let (run, actions) = if whole.also.is_empty() && test.service().is_some() {
@@ -150,13 +161,15 @@ fn search(
     let test = &*with_latency(test, config, seed);
     let config = &config.without_machines();
     let short = start::single_round(test, config, seed, &run, jobs, halfway);
-    let start = match short.map_or_else(|| start::repeated(test, config, seed, &run, &actions, jobs, stop), Ok) {
+    let start = match short.map_or_else(|| start::repeated(test, config, seed, &run, &actions, jobs, late), Ok) {
         Ok(start) => start,
-        // More seeds might have repeated the failure. The other obstacles do not depend on time.
-        Err(Obstacle::Other) if stop.reason().is_some() => return,
         Err(obstacle) => {
-            worker.report(Report::Failed(obstacle));
-            return;
+            // More seeds might have repeated the failure. The other obstacles do not depend on time.
+            if obstacle != Obstacle::Other || late.reason().is_none() {
+                worker.report(Report::Failed(obstacle));
+            }
+            let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs).build().ok();
+            return FaultSearch { best: unchanged, config, pool, stop, tell: &tell_fewer }.run();
         }
     };
     let better = |found: &FailedSteps, played| {

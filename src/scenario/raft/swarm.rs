@@ -7,15 +7,21 @@ use std::time::Duration;
 
 use super::crash_points::crash_soon;
 use crate::base::{Random, ServerId};
-use crate::cluster::{FaultGuard, Held, Paused, Retry, Step};
+use crate::cluster::{FaultGuard, Held, Paused, Step};
 use crate::net::Messages;
 use crate::net::rules::{Duplicate, OneWay, SlowRequests};
+use crate::oracle::Stage;
 use crate::scenario::Tester;
-use crate::scenario::steering::{revive, revive_all, submit_everywhere};
+use crate::scenario::steering::{all_agree, revive, revive_all, submit_everywhere, term_of, until};
 
 /// The longest time that a service takes for a message. Messages therefore pile up in front of the services, as in a
 /// real system.
 const SERVICE_TIME: Duration = Duration::from_millis(2);
+
+/// Number of terms in a row whose messages come late, and how long the test waits for each term and for its messages.
+const LATE_TERMS: usize = 3;
+const LONGEST_TIMEOUT: Duration = Duration::from_secs(1);
+const ROUND_TRIP: Duration = Duration::from_millis(30);
 
 /// How often each kind of fault happens, per thousand rounds. Each run leaves out about half of the kinds.
 pub(in crate::scenario) struct Mix {
@@ -77,9 +83,26 @@ pub(in crate::scenario) struct Faults {
     copies: Option<Held>,
 }
 
-/// Causes faults and submits commands, round by round. Then everything heals, and all servers must agree.
 pub(in crate::scenario) async fn swarm(t: Tester) -> Step {
-    let mix = t.random(Mix::draw);
+    play(t, Stage::Snapshots).await
+}
+
+pub(in crate::scenario) async fn without_crashes(t: Tester) -> Step {
+    play(t, Stage::Log).await
+}
+
+pub(in crate::scenario) async fn without_commands(t: Tester) -> Step {
+    play(t, Stage::Elections).await
+}
+
+/// Causes the faults that a Raft must survive at this stage, round by round. Then everything heals.
+async fn play(t: Tester, stage: Stage) -> Step {
+    let mut mix = t.random(Mix::draw);
+    if stage < Stage::Persistence {
+        mix.crash = 0;
+        mix.crash_point = 0;
+    }
+    let mut depositions = t.stream("depositions", 0);
     t.cluster().slow_services(SERVICE_TIME);
     let mut faults = Faults::default();
     let mut transfers = t.stream("transfers", 0);
@@ -89,11 +112,43 @@ pub(in crate::scenario) async fn swarm(t: Tester) -> Step {
             t.cluster().transfer_leadership(ServerId::new(transfers.below(t.servers().count() as u64) as usize));
         }
         disturb(&t, &mix, &mut faults)?;
-        submit_everywhere(&t, t.random(|random| random.between(0..=mix.load))).await;
+        // Without crashes, few faults end a leadership.
+        if stage < Stage::Persistence && depositions.chance(1, 4) {
+            depose_leader(&t);
+            if depositions.chance(1, 3) {
+                delay_by_a_term(&t, if depositions.chance(2, 3) { Messages::REPLIES } else { Messages::REQUESTS })
+                    .await;
+            }
+        }
+        if stage >= Stage::Log {
+            submit_everywhere(&t, t.random(|random| random.between(0..=mix.load))).await;
+        }
         let pause = t.random(|random| random.millis(0..=mix.pause));
         t.sleep(pause).await;
     }
-    converge(&t, faults).await
+    converge(&t, faults, stage).await
+}
+
+/// Cuts off the newest leader, and connects all other servers.
+fn depose_leader(t: &Tester) {
+    let leaders = t.servers().filter(|server| t.state(*server).is_some_and(|state| state.is_leader));
+    if let Some(leader) = leaders.max_by_key(|leader| term_of(t, *leader)) {
+        t.disconnect(leader);
+        t.servers().filter(|server| *server != leader).for_each(|server| t.connect(server));
+    }
+}
+
+/// Lets these messages arrive in the next term, before those of that term. Random delays seldom have this length.
+async fn delay_by_a_term(t: &Tester, messages: Messages) {
+    let newest_term = || t.servers().map(|server| term_of(t, server)).max();
+    let held = t.cluster().hold(messages);
+    for _ in 0..LATE_TERMS {
+        let (term, earlier) = (newest_term(), held.len());
+        until(t, LONGEST_TIMEOUT, || newest_term() > term).await;
+        let mut places = 0..earlier;
+        held.release(|_| places.next().is_some());
+        t.sleep(ROUND_TRIP).await;
+    }
 }
 
 /// Performs the faults of one round. Some faults begin, and others end.
@@ -178,12 +233,15 @@ pub(in crate::scenario) fn heal(t: &Tester, faults: Faults) -> Step {
 
 /// Ends all faults, and checks that all servers agree on a command. Checks it again when all delayed messages have
 /// arrived.
-async fn converge(t: &Tester, faults: Faults) -> Step {
+async fn converge(t: &Tester, faults: Faults, stage: Stage) -> Step {
     heal(t, faults)?;
-    let servers = t.servers().count();
-    t.one(t.random_command(), servers, Retry::Allowed).await?;
+    if stage >= Stage::Log {
+        all_agree(t).await?;
+    }
     t.sleep(SETTLE).await;
-    t.one(t.random_command(), servers, Retry::Allowed).await?;
+    if stage >= Stage::Log {
+        all_agree(t).await?;
+    }
     t.check_one_leader().await?;
     Ok(())
 }

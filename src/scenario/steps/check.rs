@@ -67,7 +67,7 @@ impl Check {
     fn line(&mut self, line: &Line) -> Result<Use, SyntaxError> {
         let servers = self.frame.servers as u64;
         let steps = match &line.step {
-            Step::Sleep { time } | Step::AimFaults { time } => {
+            Step::Sleep { time } | Step::AimFaults { time, .. } | Step::ChainFaults { time } => {
                 return Ok(Use { steps: 1, sleep: time.most() });
             }
             Step::Repeat { times, steps } => {
@@ -155,9 +155,9 @@ impl Check {
             Step::KeepSubmitting { pause, .. } if pause.most() < Duration::from_millis(1) => {
                 "the pause must be at least 1 ms"
             }
-            Step::AimFaults { .. } if self.frame.servers < 3 => "aimed faults need at least three servers",
-            Step::AimFaults { .. } if self.is_in_background => {
-                "aimed faults end all other faults, so they cannot be in the background"
+            _ if step.has_rounds() && self.frame.servers < 3 => "chained and aimed faults need at least three servers",
+            _ if step.has_rounds() && self.is_in_background => {
+                "chained and aimed faults end all other faults, so they cannot be in the background"
             }
             Step::Stall { place: Some(place), .. }
                 if place.0.rsplit_once(".go:").is_none_or(|(_, line)| line.parse::<u32>().is_err()) =>

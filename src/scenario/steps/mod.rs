@@ -52,11 +52,14 @@ use std::time::Duration;
 
 use block::Block;
 use part::Page;
+use table::Step;
+use value::Unwritten;
 use words::Words;
 
 use super::tester::{Play, Tester};
 use crate::api::ServiceKind;
 use crate::cluster::LabKind;
+use crate::oracle::Stage;
 pub use guide::guide;
 pub(crate) use shrinking::ending::Ending;
 
@@ -138,6 +141,29 @@ impl Steps {
     /// Returns the service that the steps need above Raft, if they need one.
     pub fn service(&self) -> Option<ServiceKind> {
         services::implied(&self.block)
+    }
+
+    /// Returns how far a Raft must be for these steps, apart from snapshots.
+    pub(super) fn stage(&self) -> Stage {
+        let needed = |step: &Step| match step {
+            Step::AimFaults { without: Some(Unwritten::Commands), .. } => Stage::Elections,
+            Step::AimFaults { without: Some(Unwritten::Crashes), .. } | Step::KeepSubmitting { .. } => Stage::Log,
+            Step::AimFaults { .. } | Step::ChainFaults { .. } | Step::Crash { .. } | Step::Restart { .. } => {
+                Stage::Persistence
+            }
+            _ if step.is_command() => Stage::Log,
+            _ => Stage::Elections,
+        };
+        self.block.flattened().iter().map(|line| needed(&line.step)).max().unwrap_or(Stage::Elections)
+    }
+
+    /// Returns whether the steps only aim or chain faults.
+    pub(super) fn are_only_rounds(&self) -> bool {
+        self.block.iter().all(|line| line.step.has_rounds())
+    }
+
+    pub(crate) fn chains_faults(&self) -> bool {
+        self.block.iter().any(|line| matches!(line.step, Step::ChainFaults { .. }))
     }
 
     /// Performs the steps.

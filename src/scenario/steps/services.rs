@@ -3,6 +3,7 @@
 use super::block::Line;
 use super::servers::Client;
 use super::table::Step;
+use super::value::Unwritten;
 use crate::api::ServiceKind;
 use crate::base::{ClientId, Gid};
 use crate::cluster::{LabKind, Layout, Sharded};
@@ -75,6 +76,10 @@ impl Step {
         )
     }
 
+    pub(super) fn has_rounds(&self) -> bool {
+        matches!(self, Step::AimFaults { .. } | Step::ChainFaults { .. })
+    }
+
     pub(super) fn is_command(&self) -> bool {
         matches!(self, Step::One { .. } | Step::Start { .. } | Step::Expect { .. } | Step::ExpectNothing { .. })
     }
@@ -90,6 +95,7 @@ impl Step {
                 | Step::Stalls { .. }
                 | Step::KeepSubmitting { .. }
                 | Step::AimFaults { .. }
+                | Step::ChainFaults { .. }
         );
         !is_of_run && self.client().is_none() && self.blocks().is_empty() && self.refers_to().is_none()
     }
@@ -100,7 +106,8 @@ impl Step {
         match self {
             Step::Put { version: Some(_), .. } => lab.has_versions(),
             Step::Lock { .. } | Step::Unlock { .. } => lab == Lock,
-            Step::KeepSubmitting { .. } | Step::AimFaults { .. } => lab.has_raft(),
+            Step::AimFaults { without: Some(Unwritten::Commands), .. } => lab == Raft,
+            Step::KeepSubmitting { .. } | Step::AimFaults { .. } | Step::ChainFaults { .. } => lab.has_raft(),
             Step::Submit { .. } => lab == Machine,
             Step::TakeOver { .. } => lab == MovingShards,
             Step::Move { .. } | Step::Query { number: Some(_), .. } => matches!(lab, Controller | Sharded),

@@ -10,7 +10,9 @@ use super::messages::{CrashPoint, Filter, Lost, OneMessage, Share};
 use super::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName, ServerName};
 use super::part::{Clause, Page};
 use super::servers::{Client, Count, Direction, Server, Servers, Sides};
-use super::value::{Chance, Commands, Connecting, Content, Index, Network, Range, Retry, Text, Time, Times, Value};
+use super::value::{
+    Chance, Commands, Connecting, Content, Index, Network, Range, Retry, Text, Time, Times, Unwritten, Value,
+};
 use super::words::Words;
 use crate::cluster::Stalling;
 use crate::trace::Submitted;
@@ -162,8 +164,12 @@ steps! {
         /// call at a time. The test continues meanwhile.
         KeepSubmitting("keep submitting") { "every" pause: Time, "for" time: Time }
         /// Begins rounds for this time, at least one. Each brings about a situation, disturbs the servers at that instant, heals, and leaves
-        /// them idle. All open calls must then return. It needs at least three servers.
-        AimFaults("aim faults") { "for" time: Time }
+        /// them idle. All open calls must then return. It needs at least three servers. `without crashes` suits a Raft that
+        /// saves nothing yet. `without commands` also leaves out crashes, and only needs elections.
+        AimFaults("aim faults") { "for" time: Time, "without" without: Option<Unwritten> }
+        /// Like `aim faults`, but each round blocks some work, lets the servers move on, forces a snapshot, restarts them, and
+        /// only then unblocks the work. Clients are idle otherwise, so the rounds are cheap.
+        ChainFaults("chain faults") { "for" time: Time }
     }
     "Time, repetition and chance" {
         /// Waits.

@@ -423,6 +423,35 @@ impl Part for Network {
     }
 }
 
+/// The first thing that a Raft cannot handle yet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Unwritten {
+    Commands,
+    Crashes,
+}
+
+impl Unwritten {
+    fn word(self) -> &'static str {
+        match self {
+            Unwritten::Commands => "commands",
+            Unwritten::Crashes => "crashes",
+        }
+    }
+}
+
+impl Part for Unwritten {
+    const NAME: &'static str = "commands|crashes";
+
+    fn read(words: &mut Words) -> Result<Unwritten, SyntaxError> {
+        let found = [Unwritten::Commands, Unwritten::Crashes].into_iter().find(|what| words.take(what.word()));
+        found.ok_or_else(|| words.unexpected())
+    }
+
+    fn write(&self, page: &mut Page) {
+        page.words(self.word());
+    }
+}
+
 /// Defines parts that consist of one fixed word.
 macro_rules! fixed {
     ($($(#[$comment:meta])* $type:ident => $word:literal;)+) => { $(

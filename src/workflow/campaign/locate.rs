@@ -40,16 +40,16 @@ pub(crate) struct EarlyLines {
 }
 
 impl EarlyLines {
-    /// Locates the symptoms that a run is the first to show. `summary` already contains it.
-    pub(crate) fn add(&mut self, plan: &Plan, result: &RunResult, summary: &Summary, interrupted: &AtomicBool) {
+    /// Locates the symptoms that a run is the first to show. `summary` already contains it. Returns whether there are any.
+    pub(crate) fn add(&mut self, plan: &Plan, result: &RunResult, summary: &Summary, interrupted: &AtomicBool) -> bool {
         let earliest = summary.symptoms.all().filter_map(|symptom| symptom.earliest.as_ref());
         let new = earliest.filter(|(first, _)| first.iteration == result.iteration && first.test == result.test);
-        let new: Vec<Example<'_>> =
-            new.map(|(first, finding)| (first, finding)).filter(|(_, finding)| !finding.is_request_storm()).collect();
-        if !new.is_empty() && self.replays < REPLAYED {
-            self.replays += usize::from(new.iter().any(|(_, finding)| finding.place.is_none()));
-            self.found.extend(lines_in_plan(plan, &new, interrupted));
-        }
+        let mut new: Vec<Example<'_>> = new.map(|(first, finding)| (first, finding)).collect();
+        let has_new = !new.is_empty();
+        new.retain(|(_, finding)| !finding.is_request_storm() && (finding.place.is_some() || self.replays < REPLAYED));
+        self.replays += usize::from(new.iter().any(|(_, finding)| finding.place.is_none()));
+        self.found.extend(lines_in_plan(plan, &new, interrupted));
+        has_new
     }
 }
 

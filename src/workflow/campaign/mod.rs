@@ -9,6 +9,7 @@
 //! | `builds`, `new_go` | Compiles the labs of a solution in Go when they are due; tries an unknown version of Go |
 //! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
+//! | `known` | The problems that `--until-new` goes past |
 //! | `locate` | The source lines of its findings |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate` | Its baseline |
@@ -19,6 +20,7 @@ mod deviations;
 pub(crate) mod estimate;
 pub(crate) mod experiment;
 pub(crate) mod gate;
+pub(crate) mod known;
 pub(crate) mod locate;
 pub(crate) mod new_go;
 pub(crate) mod plan;

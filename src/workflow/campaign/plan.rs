@@ -40,6 +40,10 @@ pub(crate) struct Plan {
     pub(crate) is_check: bool,
     /// Whether a check leaves out the tests that build on one that always fails.
     pub(crate) skips_later_parts: bool,
+    /// The paths of the X tests that come with the named parts.
+    pub(crate) added: Vec<String>,
+    /// Whether the campaign ends at an error that the last one did not have.
+    pub(crate) until_new: bool,
     /// The parts that a check lists.
     pub(crate) outline: Outline,
     /// The options with which another command finds the same solution.
@@ -103,7 +107,7 @@ impl Plan {
 
     /// Returns whether somebody probably waits for the first results, and may interrupt the campaign.
     pub(crate) fn is_followed(&self) -> bool {
-        self.is_check || self.progress || self.campaign().is_search()
+        self.is_check || self.until_new || self.progress || self.campaign().is_search()
     }
 
     /// Builds that are due during the campaign report to `bar`.
@@ -111,6 +115,7 @@ impl Plan {
         Options {
             has_budget: self.is_check,
             skips_later_parts: self.skips_later_parts,
+            added: self.added.clone(),
             builder: self.subject.builder(bar),
         }
     }

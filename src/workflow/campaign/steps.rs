@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use indicatif::ProgressBar;
 
 use super::gate::Gate;
+use super::known::KnownProblems;
 use super::locate::locate;
 use super::plan::Plan;
 use super::results::Results;
@@ -25,6 +26,8 @@ pub(crate) struct Campaign {
     manifest: Manifest,
     /// The last campaign of the same solution, if the report compares their mistakes.
     pub(crate) previous: Option<StoredCampaign>,
+    /// None unless the campaign searches for a new error.
+    pub(crate) known: Option<KnownProblems>,
     pub(crate) traces: Arc<TraceFolder>,
     pub(crate) interrupted: Arc<AtomicBool>,
 }
@@ -48,6 +51,7 @@ impl Campaign {
         manifest.program.extend(plan.subject.program.as_deref());
         let previous = previous_campaign(&plan.traces.folder, plan.subject.sources().as_deref(), &manifest)
             .filter(|_| !plan.quiet && !plan.resume);
+        let known = plan.until_new.then(|| KnownProblems::read(&plan, &manifest));
         // A wrong baseline must not leave an empty folder behind.
         let gate = Gate::open(&plan.gate, &manifest)?;
         plan.reserve_folder().map_err(|error| cannot_trace(&plan, &error))?;
@@ -57,7 +61,7 @@ impl Campaign {
         let results = Results::open(&plan, &manifest, gate, &mut progress)?;
         let interrupted = stop_on_signals()?;
         plan.note_folder();
-        Ok((Campaign { plan, manifest, previous, traces, interrupted }, progress, results))
+        Ok((Campaign { plan, manifest, previous, known, traces, interrupted }, progress, results))
     }
 
     pub(crate) fn is_interrupted(&self) -> bool {

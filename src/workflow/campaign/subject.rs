@@ -157,6 +157,19 @@ impl Subject {
         Ok(tests)
     }
 
+    /// Returns the X tests that apply to the parts among `names`, and that these do not select anyway.
+    pub(crate) fn x_tests(&self, args: &LabArgs, names: &[String]) -> Result<Vec<Arc<Test>>, Failed> {
+        if !args.labs.is_empty() {
+            return Ok(vec![]);
+        }
+        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        let named = select(&lab, args, self.solution.as_ref(), names, None)?;
+        let mut tests = lab.x_tests_for(names);
+        tests.retain(|test| named.iter().all(|own| own.info != test.info));
+        tests.retain(|test| self.has_service_of(test) && !self.has_not_started(test));
+        Ok(tests)
+    }
+
     /// Returns the titles of the parts, by their names.
     pub(crate) fn part_titles(&self, args: &LabArgs) -> Result<BTreeMap<String, String>, Failed> {
         let lab = lab_of(args, self.solution.as_ref(), Services::default())?;

@@ -23,18 +23,24 @@ pub(crate) fn newest_campaign(folder: &Path) -> Option<PathBuf> {
     campaigns_in(folder).pop()
 }
 
-/// Returns the newest campaign that has run one of the same tests with the same implementation. `folder` is that of the
-/// new campaign, and `sources` that of the implementation, if it is known.
+/// Returns the newest of the [`earlier_campaigns`] that has run one of the same tests.
 pub(crate) fn previous_campaign(folder: &Path, sources: Option<&Path>, manifest: &Manifest) -> Option<StoredCampaign> {
-    let is_comparable = |other: &StoredCampaign| {
-        let is_planned = |test: &TestPlan| manifest.tests.iter().any(|own| own.info.path() == test.info.path());
-        // Other slices are parts of the same campaign.
-        other.manifest.has_reference_raft() == manifest.has_reference_raft()
-            && other.manifest.slice == manifest.slice
-            && other.manifest.tests.iter().any(is_planned)
-    };
+    let is_planned = |test: &TestPlan| manifest.tests.iter().any(|own| own.info.path() == test.info.path());
+    // Other slices are parts of the same campaign.
+    earlier_campaigns(folder, sources, manifest)
+        .find(|other| other.manifest.slice == manifest.slice && other.manifest.tests.iter().any(is_planned))
+}
+
+/// Returns the recent campaigns with the same implementation, the newest first. `folder` is that of the new campaign, and
+/// `sources` that of the implementation, if it is known.
+pub(crate) fn earlier_campaigns(
+    folder: &Path,
+    sources: Option<&Path>,
+    manifest: &Manifest,
+) -> impl Iterator<Item = StoredCampaign> {
     let parent = folder.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    campaigns_of(parent, sources, &manifest.implementation).find(is_comparable)
+    campaigns_of(parent, sources, &manifest.implementation)
+        .filter(|other| other.manifest.has_reference_raft() == manifest.has_reference_raft())
 }
 
 /// Returns the recent campaigns of the implementation with this name, the newest first. It also looks in `parent`.

@@ -79,7 +79,12 @@ impl Labs {
             (_, true) => args.tests.clone(),
             (_, false) => args.tests.iter().map(|name| lab.own_name(name)).collect(),
         };
-        let tests = lab.select(&names, None).map_err(Failed::usage)?;
+        let mut tests = lab.select(&names, None).map_err(Failed::usage)?;
+        if texts.is_course() {
+            let selections = names.iter().filter_map(|name| lab.select(std::slice::from_ref(name), None).ok());
+            let singles: Vec<Arc<Test>> = selections.filter(|tests| tests.len() == 1).flatten().collect();
+            tests.retain(|test| test.info.is_graded_with_part() || singles.iter().any(|own| own.info == test.info));
+        }
         if tests.is_empty() {
             return Err(Failed::nothing("these labs have no test"));
         }

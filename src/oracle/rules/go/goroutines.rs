@@ -10,6 +10,7 @@ pub(crate) const DATA_RACE: &str = "data race";
 pub(crate) const CHANGED_COMMAND: &str = "changed command";
 pub(crate) const LOCK_ORDER: &str = "lock order";
 pub(crate) const BUSY_WAITING: &str = "busy waiting";
+pub(crate) const BLOCKED_KILL: &str = "blocked kill";
 pub(crate) const LOOP_AFTER_KILL: &str = "loop after kill";
 pub(crate) const GOROUTINE_LEAK: &str = "goroutine leak";
 
@@ -45,6 +46,7 @@ pub const OF_GOROUTINES: &[Rule] = &[
         "the lab's structure advice",
         Severity::Advice,
     ),
+    rule(BLOCKED_KILL, "`Kill` returns.", "the course's tester", Severity::Advice),
 ];
 
 /// Gives these rules their place in the table, so that users can list and choose them.

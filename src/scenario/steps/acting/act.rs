@@ -118,7 +118,10 @@ impl Player {
             }
 
             Step::KeepSubmitting { pause, time } => self.keep_submitting(*pause, self.draw(|random| time.draw(random))),
-            Step::AimFaults { time } => Box::pin(self.aim_faults(self.draw(|random| time.draw(random)))).await?,
+            Step::AimFaults { time, without } => {
+                Box::pin(self.aim_faults(self.draw(|random| time.draw(random)), *without)).await?;
+            }
+            Step::ChainFaults { time } => Box::pin(self.chain_faults(self.draw(|random| time.draw(random)))).await?,
 
             Step::Sleep { time } => t.sleep(self.draw(|random| time.draw(random))).await,
             Step::AwaitBackground { limit } => self.await_background(self.time(*limit, FOREVER)).await?,

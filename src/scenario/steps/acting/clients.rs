@@ -71,7 +71,7 @@ impl Clients {
     /// Creates all clients that the steps use, so that they have the same numbers as in the trace.
     pub(super) fn of(t: &Tester, steps: &Block) -> Clients {
         let last_of = |step: &Step| match step {
-            Step::KeepSubmitting { .. } | Step::AimFaults { .. } => Some(LOAD_CLIENTS),
+            Step::KeepSubmitting { .. } | Step::AimFaults { .. } | Step::ChainFaults { .. } => Some(LOAD_CLIENTS),
             _ => step.client().map(ClientId::number),
         };
         let last = steps.flattened().iter().filter_map(|line| last_of(&line.step)).max().unwrap_or(0);

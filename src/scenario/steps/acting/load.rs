@@ -26,6 +26,8 @@ pub(super) struct Load {
     calls: Cell<u64>,
     open: Cell<usize>,
     busy: RefCell<BTreeSet<ClientId>>,
+    /// Set while the rounds are for a Raft that only has elections.
+    pub(super) is_off: Cell<bool>,
 }
 
 impl Player {
@@ -42,6 +44,9 @@ impl Player {
 
     /// Submits commands to all servers, or begins as many calls as there are free clients.
     pub(super) fn submit(&self, count: usize) {
+        if self.shared.load.is_off.get() {
+            return;
+        }
         if self.t.lab() == LabKind::Raft {
             for server in self.t.servers() {
                 self.begin_call(async move |player| {
@@ -66,6 +71,22 @@ impl Player {
                 Ok(())
             });
         }
+    }
+
+    /// Gives each key a value of its own, so that a lost shard or the answer for another key shows.
+    pub(super) async fn write_all_keys(&self) -> Outcome {
+        for key in self.keys() {
+            self.begin_write(key, ClientId::new(1));
+        }
+        self.await_calls().await
+    }
+
+    pub(super) fn begin_write(&self, key: &'static str, client: ClientId) {
+        let calls = &self.shared.load.calls;
+        let value = element(OFFSET as usize, calls.replace(calls.get() + 1) as usize);
+        self.begin_call(async move |player| {
+            player.operate(Operation::Put { key, value: &value }, None, client, None).await.map(drop)
+        });
     }
 
     /// Returns the keys that the calls use. With groups, they are in different shards.

@@ -40,11 +40,14 @@ impl Steps {
         outlines
     }
 
-    /// Returns the steps with only one round of aimed faults, or none if they aim no faults.
+    /// Returns the steps with only one round of aimed or chained faults, or none if they have no rounds.
     pub(crate) fn with_one_round(&self, stalling: Stalling) -> Option<Steps> {
         let mut lines = self.block.to_vec();
-        lines.iter_mut().find(|line| matches!(line.step, Step::AimFaults { .. }))?.step =
-            Step::AimFaults { time: Time::exactly(Duration::ZERO) };
+        let time = lines.iter_mut().find_map(|line| match &mut line.step {
+            Step::AimFaults { time, .. } | Step::ChainFaults { time } => Some(time),
+            _ => None,
+        });
+        *time? = Time::exactly(Duration::ZERO);
         // Otherwise, the stalls would depend on the name of the part.
         if self.first_stalling().is_none() {
             lines.insert(0, Line::of(Step::Stalls { stalling }));

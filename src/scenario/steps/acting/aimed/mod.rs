@@ -5,11 +5,15 @@
 //! | `round` | The group and the faults of one round |
 //! | `situations` | Brings a situation about, and waits for its instant |
 //! | `disturbances` | What happens then |
+//! | `chains` | Rounds that block work across a snapshot and a restart |
+//! | `late_request` | Lets an earlier request of a clerk take the index at which it waits |
 //! | `reactions` | Stalls the code that reacts to an event |
 //! | `trigger` | Waits for an event |
 //! | `moves` | Lets groups join and leave |
 
+mod chains;
 mod disturbances;
+mod late_request;
 mod moves;
 mod reactions;
 mod round;
@@ -21,8 +25,9 @@ use std::time::Duration;
 use self::round::Round;
 use super::play::Player;
 use crate::base::ClientId;
-use crate::cluster::{LabKind, Step as Outcome};
+use crate::cluster::{Held, LabKind, Step as Outcome};
 use crate::scenario::steering::all_agree;
+use crate::scenario::steps::value::Unwritten;
 use crate::trace::pairs::{DISTURBANCES, Disturbance, Pair, SITUATIONS, Situation};
 
 /// The usual time without new calls after a round. Further calls often hide that something is stuck.
@@ -33,14 +38,12 @@ const LONG_IDLE: Duration = Duration::from_secs(3);
 
 impl Player {
     /// Plays the pairs in a random order, so that all are equally likely, and none repeats before the others have come.
-    pub(super) async fn aim_faults(&self, time: Duration) -> Outcome {
+    pub(super) async fn aim_faults(&self, time: Duration, without: Option<Unwritten>) -> Outcome {
         let (end, deployment) = (self.t.now() + time, self.t.deployment());
-        // The course has its own tests for this. Here, that mistake would hide all others.
-        self.t.let_crashes_end_calls();
-        self.heal()?;
-        self.join_first_groups().await?;
+        self.shared.load.is_off.set(without == Some(Unwritten::Commands));
+        self.prepare_rounds().await?;
         self.check_service().await?;
-        let mut pairs = self.possible_pairs();
+        let mut pairs = self.possible_pairs(without);
         pairs.iter().for_each(|pair| deployment.pairs.borrow_mut().possible.insert(*pair));
         self.draw(|random| random.shuffle(&mut pairs));
         for pair in pairs.into_iter().cycle() {
@@ -55,19 +58,60 @@ impl Player {
                 break;
             }
         }
+        self.shared.load.is_off.set(false);
         Ok(())
     }
 
-    fn possible_pairs(&self) -> Vec<Pair> {
+    /// Blocks each kind of work in turn, in a random order.
+    pub(super) async fn chain_faults(&self, time: Duration) -> Outcome {
+        let end = self.t.now() + time;
+        self.prepare_rounds().await?;
+        self.write_all_keys().await?;
+        // Until 2024, many solutions fail on any late copy. In half of the runs, that must not hide their other mistakes.
+        let has_copies =
+            self.t.lab().has_versions() || !self.keys().is_empty() && self.draw(|random| random.chance(1, 2));
+        let mut late = Vec::new();
+        for blocked in std::iter::repeat_with(|| self.draw_blocked_work()).flatten() {
+            let mut copies = if has_copies { self.copy_requests() } else { vec![] };
+            if let Some(round) = Round::begin(self).await? {
+                round.chain(blocked).await?;
+            }
+            copies.iter_mut().for_each(Held::stop);
+            late.append(&mut copies);
+            self.heal()?;
+            self.await_calls().await?;
+            self.check_service().await?;
+            let is_last = self.t.now() >= end;
+            if has_copies && (is_last || self.draw(|random| random.chance(1, 4))) {
+                self.deliver_late(std::mem::take(&mut late)).await?;
+            }
+            if is_last {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    async fn prepare_rounds(&self) -> Outcome {
+        // The course has its own tests for this. Here, that mistake would hide all others.
+        self.t.let_crashes_end_calls();
+        self.heal()?;
+        self.join_first_groups().await
+    }
+
+    fn possible_pairs(&self, without: Option<Unwritten>) -> Vec<Pair> {
         let lab = self.t.lab();
         let has_snapshots = self.t.deployment().groups().iter().any(|group| group.has_snapshots());
         let situations = SITUATIONS.into_iter().filter(|(situation, _)| match situation {
             Situation::SnapshotSent | Situation::SnapshotInstalled => has_snapshots,
+            Situation::Batch | Situation::CallOpen => without != Some(Unwritten::Commands),
+            Situation::Restored => without.is_none(),
             Situation::ShardInTransit => lab.has_groups(),
             _ => true,
         });
         let disturbances = DISTURBANCES.into_iter().filter(|(disturbance, _)| match disturbance {
             Disturbance::Snapshot => has_snapshots,
+            Disturbance::Crash => without.is_none(),
             Disturbance::Retry => !matches!(lab, LabKind::Raft | LabKind::Machine),
             Disturbance::Move => lab.has_groups(),
             _ => true,
@@ -79,6 +123,9 @@ impl Player {
 
     /// Checks that the servers work, and reads all keys before later writes can hide a wrong value.
     async fn check_service(&self) -> Outcome {
+        if self.shared.load.is_off.get() {
+            return self.t.check_one_leader().await.map(drop);
+        }
         if self.t.lab() == LabKind::Raft {
             return all_agree(&self.t).await;
         }

@@ -5,7 +5,7 @@ use crate::cluster::{LabKind, Sharded, Step as Outcome};
 use crate::scenario::steps::acting::play::Player;
 
 impl Player {
-    fn gids(&self) -> &'static [Gid] {
+    pub(super) fn gids(&self) -> &'static [Gid] {
         match self.t.lab() {
             LabKind::Sharded => &Sharded::GIDS,
             LabKind::MovingShards => &[1, 2, 3],
@@ -31,7 +31,7 @@ impl Player {
         self.toggle(self.pick(&others));
     }
 
-    fn toggle(&self, gid: Gid) {
+    pub(super) fn toggle(&self, gid: Gid) {
         self.begin_call(async move |player| {
             let request = if player.members().contains(&gid) {
                 ControllerRequest::Leave(vec![gid])

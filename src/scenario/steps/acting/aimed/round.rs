@@ -78,6 +78,11 @@ impl<'a> Round<'a> {
         self.t.cluster().add_fault(Lose::new(messages, None))
     }
 
+    /// Loses the replies to clerks, and to other groups.
+    pub(super) fn lose_answers(&self) -> FaultGuard {
+        self.lose(Messages { replies: true, ..Messages::CLIENT_REQUESTS })
+    }
+
     /// Cuts a server off from its peers. Clients still reach it, and lost calls fail at once.
     pub(super) fn cut_off(&self, server: ServerId) -> [FaultGuard; 2] {
         [self.lose(Messages::REQUESTS.from(server)), self.lose(Messages::REQUESTS.to(server))]
