@@ -1,36 +1,54 @@
-//! The ordinary commands find mistakes that the course's tests do not reach.
+//! raftlab never tests other code than the user means.
 
-use super::Solution;
+use super::{Bench, Solution};
+
+const SHORT: [&str; 7] = ["test", "initial-election", "-n", "1", "--traces", "none", "--quiet"];
 
 #[test]
-fn search_goes_past_fast_heartbeats_to_rare_mistakes() {
-    let solution = Solution::new()
-        .with("raft/raft.go", "heartbeatInterval = 100", "heartbeatInterval = 80")
-        .with("raft/raft.go", "atomic.StoreInt32(&rf.dead, 1)", "atomic.StoreInt32(&rf.dead, 1)\n\t<-make(chan int)")
-        .with("raft/election.go", " || rf.currentTerm != args.Term", "")
-        .with("raft/replication.go", "sorted[(len(sorted)-1)/2]", "sorted[len(sorted)/2]");
+fn several_copies_are_listed_with_commands_that_work() {
+    let solution = Solution::new();
+    solution.0.shell("mkdir -p .git docs 'lab 4/a/b' && cp -r src 'lab 4/a/b' && mv src lab3").says(0, &[]);
+    solution.run_in("docs", &SHORT).says(2, &["lab3/raft"]);
+    let ended = solution.run(&SHORT);
+    ended.says(2, &["--go lab3/raft", "--go 'lab 4/a/b/src/raft'", "--quiet --reference"]);
     solution
-        .run(&["test", "3C/persist1", "3A/initial-election", "-n", "1"])
-        .says(1, &["Kill still waits at raft/raft.go"]);
-    let search = |tests: &[&str]| {
-        let ended = solution.run(&[&["test", "--until-new", "--time-budget", "5m", "-j", "1"], tests].concat());
-        ended.says(1, &["too many heartbeats", "A new problem"]);
-        ended.stderr.rsplit("A new problem").next().expect("it is there").to_owned()
-    };
-    let new = search(&["3A", "--with-x-tests"]);
-    assert!(new.contains("Rule: quorum certificate") && new.contains("election.go"), "{new}");
-    let new = search(&["3X/swarm-log-4"]);
-    assert!(new.contains("Rule: commit certificate") && new.contains("the course never uses"), "{new}");
+        .run(&[&SHORT[..], &["--go", "lab 4/a/b/src/raft"]].concat())
+        .says(0, &["tested the Go Raft in lab 4/a/b/src/raft"]);
+    let ended = solution.run(&[&SHORT[..], &["--reference"]].concat());
+    assert!(
+        ended
+            .stderr
+            .lines()
+            .last()
+            .is_some_and(|line| line.contains("1 run passed") && line.contains("tested the reference")),
+        "{ended:?}"
+    );
 }
 
 #[test]
-fn chained_faults_find_a_wrong_answer_and_a_lost_shard() {
-    let cases = [
-        (include_str!("search/read-takes-an-older-read-of-its-clerk.patch"), "kv-chained", "linearizability"),
-        (include_str!("search/departure-forgotten-at-next-configuration.patch"), "shards-chained", "has not returned"),
-    ];
-    for (patch, test, finding) in cases {
-        let arguments = ["test", test, "-n", "10", "-j", "1", "--fail-fast", "--verdict-only", "--traces", "none"];
-        Solution::new().with_services().with_bug(patch).run(&arguments).says(1, &[finding]);
-    }
+fn unknown_layout_is_refused() {
+    let bench = Bench::new();
+    bench.shell("mkdir -p a/b/consensus && echo 'package consensus' > a/b/consensus/node.go").says(0, &[]);
+    bench.run(&SHORT).says(2, &["no Go solution", "a/b/consensus", "--go DIR", "--reference"]);
+}
+
+#[test]
+fn a_copy_of_the_package_is_tested_in_its_own_folder() {
+    let solution = Solution::new();
+    solution.0.shell("cp -r src/raft src/raft2 && echo 'var _ = missing' >> src/raft2/raft.go").says(0, &[]);
+    solution.run_in("src/raft2", &SHORT).says(2, &["src/raft2 (2024 edition)", "raft2/raft.go:", "undefined: missing"]);
+}
+
+#[test]
+fn other_numbering_is_explained() {
+    let solution = Solution::new();
+    solution.run(&["test", "2C"]).says(2, &["src/raft is of the 2024 edition, where this is `3C`", "--reference"]);
+    solution.run(&["test", "2A", "-n", "1", "--traces", "none", "--reference"]).says(0, &["tested the reference"]);
+}
+
+#[test]
+fn own_clone_tests_the_reference() {
+    let mut process = Bench::new().process(&SHORT);
+    process.current_dir(env!("CARGO_MANIFEST_DIR"));
+    super::common::run(process).says(0, &["tested the reference"]);
 }

@@ -1,0 +1,40 @@
+//! The ordinary commands find mistakes that the course's tests do not reach.
+
+use super::Solution;
+
+#[test]
+fn search_goes_past_fast_heartbeats_to_rare_mistakes() {
+    let solution = Solution::new()
+        .with("raft/raft.go", "heartbeatInterval = 100", "heartbeatInterval = 80")
+        .with("raft/raft.go", "atomic.StoreInt32(&rf.dead, 1)", "atomic.StoreInt32(&rf.dead, 1)\n\t<-make(chan int)")
+        .with("raft/election.go", " || rf.currentTerm != args.Term", "")
+        .with("raft/replication.go", "sorted[(len(sorted)-1)/2]", "sorted[len(sorted)/2]");
+    solution
+        .run(&["test", "3C/persist1", "3A/initial-election", "-n", "1"])
+        .says(1, &["Kill still waits at raft/raft.go"]);
+    let search = |tests: &[&str]| {
+        let ended = solution.run(&[&["test", "--until-new", "--time-budget", "5m", "-j", "1"], tests].concat());
+        ended.says(1, &["too many heartbeats", "A new problem"]);
+        ended.stderr.rsplit("A new problem").next().expect("it is there").to_owned()
+    };
+    let new = search(&["3A", "--with-x-tests"]);
+    assert!(new.contains("Rule: quorum certificate") && new.contains("election.go"), "{new}");
+    let new = search(&["3X/swarm-log-4"]);
+    assert!(new.contains("Rule: commit certificate") && new.contains("the course never uses"), "{new}");
+}
+
+#[test]
+fn chained_faults_find_a_wrong_answer_and_a_lost_shard() {
+    let cases = [
+        (include_str!("rare_bugs/read-takes-an-older-read-of-its-clerk.patch"), "kv-chained", "linearizability"),
+        (
+            include_str!("rare_bugs/departure-forgotten-at-next-configuration.patch"),
+            "shards-chained",
+            "has not returned",
+        ),
+    ];
+    for (patch, test, finding) in cases {
+        let arguments = ["test", test, "-n", "10", "-j", "1", "--fail-fast", "--verdict-only", "--traces", "none"];
+        Solution::new().with_services().with_bug(patch).run(&arguments).says(1, &[finding]);
+    }
+}
