@@ -16,6 +16,8 @@ pub(crate) struct Profile {
     pub(crate) transfers_leadership: bool,
     /// Its leader may step down if a majority answers late (thesis, §6.2).
     pub(crate) checks_quorum: bool,
+    /// It may drop a message of an earlier term without an answer.
+    pub(crate) ignores_old_terms: bool,
     /// Its writes may lag behind its state, so a crash may lose a term on which nothing depends.
     pub(crate) writes_asynchronously: bool,
     /// It declares the meaning of all messages, and shows each state before its messages leave. So some rules can demand more.
@@ -30,6 +32,7 @@ impl Profile {
         adds_own_entries: false,
         transfers_leadership: false,
         checks_quorum: false,
+        ignores_old_terms: false,
         writes_asynchronously: false,
         declares_steps: false,
     };
@@ -42,6 +45,7 @@ impl Profile {
             adds_own_entries: true,
             transfers_leadership: true,
             checks_quorum: true,
+            ignores_old_terms: true,
             writes_asynchronously: true,
             declares_steps: true,
         }

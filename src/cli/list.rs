@@ -7,7 +7,7 @@ use super::args::ListArgs;
 use crate::cluster::LabKind;
 use crate::fact::Terms;
 use crate::golang::Solution;
-use crate::lab::{Lab, Points, Wording, Year};
+use crate::lab::{Lab, Part, Points, Wording, Year};
 use crate::oracle::{self, Rule};
 use crate::workflow::campaign::subject::{Own, lab_of, labs_of, select};
 use crate::workflow::error::{Exit, Failed};
@@ -26,12 +26,15 @@ pub(super) fn run(args: &ListArgs, own: Own<'_>) -> Result<Exit, Failed> {
     options.labs.extend(files.into_iter().cloned());
     let services = options.edition.map(Year::services).unwrap_or_default();
     let mut lab = lab_of(&options, solution.as_ref(), services)?;
+    let is_library =
+        !own.implementation.0.profile().has_course_interface || solution.as_ref().is_some_and(Solution::has_adapter);
+    if is_library && options.labs.is_empty() {
+        lab.parts.push(Part::of_libraries());
+    }
     if !names.is_empty() {
         let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
         lab.keep(&select(&lab, &options, solution.as_ref(), &names, None)?);
-    } else if !own.implementation.0.profile().has_course_interface
-        || solution.as_ref().is_some_and(Solution::has_adapter)
-    {
+    } else if is_library {
         let of_raft: Vec<_> = lab.tests().filter(|test| test.lab() == LabKind::Raft).cloned().collect();
         lab.keep(&of_raft);
     }

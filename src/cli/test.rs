@@ -230,7 +230,7 @@ impl<'a> Reporter<'a> {
         if let Some(comparison) = comparison {
             self.show_comparison(comparison);
         } else if self.shows_details && (!plan.quiet || plan.shrinks) {
-            self.human.line(&format!("tested {}", plan.subject.name));
+            self.human.line(&format!("tested {}", plan.subject.full_name()));
         }
     }
 
@@ -272,7 +272,7 @@ impl<'a> Reporter<'a> {
         }
         // Scripts read the verdict of the comparison from the last line.
         let text = comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay);
-        self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.name));
+        self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.full_name()));
     }
 
     /// Shows what has become of the mistakes of the previous campaign. This is only a help, so a damaged one is no error.

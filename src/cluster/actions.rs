@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::library::Change;
 use super::{Stall, Stalling};
 use crate::base::{ClientId, Command, ControllerRequest, ServerId};
 use crate::disk::Moment;
@@ -88,4 +89,18 @@ pub(crate) enum Action {
     SlowDown(u64, ServerId, Slow, Duration),
     /// Asks a library to transfer the leadership to this server.
     Transfer(ServerId),
+    /// Begins or repeats the read with this number.
+    Read(ServerId, u64),
+    Change(Change),
+    /// Begins a check. Its requests are actions of their own.
+    Expect(Expectation),
+}
+
+/// What a library must do in a healthy cluster.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Expectation {
+    Reads,
+    Transfer(ServerId),
+    /// The members agree, after this change unless it is empty.
+    Members(Change),
 }

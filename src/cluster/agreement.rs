@@ -100,8 +100,7 @@ impl Cluster {
     ) -> Step<Index> {
         let mut evidence = vec![Fact::NoAgreement { command: command.to_string(), servers: expected }];
         for &(at, leader, Started { index, term }) in attempts {
-            let has_applied = |server: &ServerId| self.record.borrow().get(*server, index) == Some(command);
-            let applied_by = self.servers().filter(has_applied).collect();
+            let applied_by = self.servers().filter(|server| self.has_applied(*server, index, command)).collect();
             evidence.push(Fact::Attempt { at, leader, index, term, applied_by });
         }
         if let Some((.., last)) = attempts.last() {
@@ -124,6 +123,10 @@ impl Cluster {
         };
         let late: Vec<ServerId> = self.servers().filter(is_late).collect();
         (!late.is_empty()).then_some(Fact::CommittedButNotApplied { index, servers: late })
+    }
+
+    pub(crate) fn has_applied(&self, server: ServerId, index: Index, command: &Command) -> bool {
+        self.record.borrow().get(server, index) == Some(command)
     }
 
     /// Returns how many servers have applied a command at `index`, and this command. This includes servers that are

@@ -43,6 +43,7 @@ checks! {
     LogSize: "log size", Size, "The log grew too large";
     LogTrimmed: "log trimmed", Size, "The log grew too large despite its limit";
     LostValue: "lost value", Result, "A committed command was lost";
+    Members: "members", Progress, "The members did not agree on their configuration and a command in time";
     Memory: "memory", Size, "The service uses too much memory";
     Move: "move", Result, "A shard is not where it was moved";
     NoLeader: "no leader", Result, "A server leads without a majority";
@@ -53,6 +54,8 @@ checks! {
     One: "one", Progress, "The servers did not agree on a command in time";
     OneLeader: "one leader", Progress, "There was not exactly one leader";
     OwnValue: "own value", Result, "A client did not read what it wrote";
+    Read: "read", Progress, "A read did not end in time";
+    ReadIndex: "read index", Result, "A read missed a command that was applied before it began";
     RestoreSnapshot: "restore snapshot", Result, "A saved snapshot is invalid";
     RpcBytes: "RPC bytes", Traffic, "The servers sent too many bytes";
     RpcCount: "RPC count", Traffic, "The servers sent too many RPCs";
@@ -65,8 +68,10 @@ checks! {
     StepDown: "step down", Result, "A deposed leader did not step down";
     Term: "term", Result, "The first term is below 1";
     TimeLimit: "time limit", Progress, "A test took longer than its time limit";
+    Transfer: "transfer", Progress, "A transfer of leadership did not succeed";
     Value: "value", Result, "A server applied another command than the one submitted";
     ValueRead: "value read", Result, "A read returned a wrong value";
+    Voter: "voter", Result, "A server that is no voter began an election";
     Wait: "wait", Progress, "Too few servers applied a command";
 }
 

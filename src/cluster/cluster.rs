@@ -81,6 +81,8 @@ pub struct Cluster {
     pub(super) was_disturbed: Cell<bool>,
     pub(super) servers: RefCell<Vec<Server>>,
     pub(super) record: RefCell<Record>,
+    pub(super) reads: RefCell<library::Reads>,
+    pub(super) shown_members: RefCell<library::ShownMembers>,
     random: RefCell<Random>,
     /// The longest time that a service takes for a message, and the random stream for the actual times.
     pub(super) service_time: RefCell<(Duration, Random)>,
@@ -132,6 +134,8 @@ impl Cluster {
             random: RefCell::new(settings.streams.stream("scenario")),
             service_time: RefCell::new((Duration::ZERO, settings.streams.stream("service"))),
             keeps_log: RefCell::default(),
+            reads: RefCell::default(),
+            shown_members: RefCell::default(),
             aborted: RefCell::new(None),
             kv: has_service.then(|| Kv::new(ends)),
             place: OnceCell::new(),

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::deployment::Deployment;
 use super::lab_kind::LabKind;
-use super::library::{Env, Node};
+use super::library::{Env, Node, Offer};
 use super::tester_settings::TesterSettings;
 use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
@@ -31,6 +31,10 @@ pub(crate) trait Factory: Send + Sync {
     }
 
     fn maker(&self) -> Maker<'_>;
+
+    fn offer(&self) -> &Offer {
+        Offer::NONE
+    }
 
     /// Returns the settings of the tester that it was written for.
     fn tester(&self) -> TesterSettings {

@@ -211,6 +211,7 @@ impl Fault {
     fn announce(&self, is_over: bool) {
         let cluster = &self.cluster;
         if let Some((server, kind)) = self.target {
+            cluster.reads.borrow_mut().note_fault(kind, is_over, cluster.now());
             return cluster.trace.annotate(&Event::Fault { server, kind, is_over });
         }
         let before = cluster.network_faults.get();

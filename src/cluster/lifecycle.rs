@@ -186,9 +186,13 @@ impl Cluster {
 
     /// Cuts a server off from all servers, including itself.
     pub fn disconnect(&self, server: ServerId) {
-        if self.omits(FaultKind::Disconnections) {
-            return;
+        if !self.omits(FaultKind::Disconnections) {
+            self.retire(server);
         }
+    }
+
+    /// Disconnects a server, even in a shrunk test without such faults.
+    pub(crate) fn retire(&self, server: ServerId) {
         self.record(|| Action::Disconnect(server));
         self.cut_off(server);
     }

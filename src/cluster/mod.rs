@@ -70,6 +70,7 @@ mod tester_settings;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use actions::Expectation;
 pub use actions::Retry;
 pub(crate) use checks::{Check, Demand};
 pub use circumstances::{Circumstances, Phase};

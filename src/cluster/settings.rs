@@ -6,12 +6,17 @@ use std::time::Duration;
 
 use super::factory::Factory;
 use super::lab_kind::LabKind;
+use super::library::Options;
 use super::tester_settings::TesterSettings;
 use crate::base::Streams;
 
 pub(crate) struct Settings {
     /// Number of servers.
     pub(crate) servers: usize,
+    /// How many of them are voters at the start. Only a library can have fewer.
+    pub(crate) voters: usize,
+    /// What the run has drawn for a library.
+    pub(crate) options: Options,
     /// Whether the network is unreliable at the start.
     pub(crate) unreliable: bool,
     /// Whether the tester's services take snapshots.

@@ -88,8 +88,20 @@ impl Cluster {
         let factory = Arc::new(submission);
         let max_raft_state = kv.and_then(|kv| kv.max_raft_state);
         let tester = crate::cluster::TesterSettings::USUAL;
-        let settings =
-            Settings { servers, unreliable, snapshots, latency, streams, factory, tester, lab, max_raft_state, first };
+        let settings = Settings {
+            servers,
+            voters: servers,
+            options: Default::default(),
+            unreliable,
+            snapshots,
+            latency,
+            streams,
+            factory,
+            tester,
+            lab,
+            max_raft_state,
+            first,
+        };
         Cluster::with_settings(sim, group, trace, settings)
     }
 }

@@ -50,6 +50,7 @@ impl table::Fact {
 
     /// Returns whether it says how to take a finding, and not what has happened.
     pub(crate) fn is_note(&self) -> bool {
-        self.is_of_slow_machine() || matches!(self, Self::Unconfirmed { .. } | Self::EvenCluster { .. })
+        self.is_of_slow_machine()
+            || matches!(self, Self::Unconfirmed { .. } | Self::EvenCluster { .. } | Self::DrawnOptions { .. })
     }
 }

@@ -893,4 +893,20 @@ facts! {
         => "group {gid} has answered no request to delete shard {shard}, which it gave away for configuration {number} by {since}";
     KillWaits { place: String, time: Duration }
         => "after {} ms, Kill still waits at {place}; the course's tester cannot go on until it returns", time.as_millis();
+    DrawnOptions { options: Vec<String> }
+        => "this run has the options {}", options.join(", ");
+    ReadMissed { server: ServerId, number: u64, began: Instant, index: Index, needed_index: Index }
+        => "read {number} on {server} only sees the log through index {index}, but when it began at {began}, a server had applied index {needed_index}";
+    ReadNotEnded { server: ServerId, number: u64, time: Duration }
+        => "read {number} on {server} has not ended after {time:?} without faults";
+    NotTransferred { leader: ServerId, to: ServerId, time: Duration }
+        => "{leader} was asked to transfer its leadership, but {to} has not led within {time:?} without faults";
+    MembersNotChanged { wanted: String, time: Duration }
+        => "after {time:?} without faults, the members are not the requested ones: {wanted}";
+    MembersNotSettled { time: Duration }
+        => "after {time:?} without faults, the members have not agreed on one configuration and a command";
+    HasMembers { server: ServerId, members: String }
+        => "{server} has the members {members}";
+    CampaignedWithoutVote { server: ServerId, term: Term }
+        => "{server} has begun an election in term {term}, although it knows that it is no voter";
 }

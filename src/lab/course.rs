@@ -64,7 +64,7 @@ impl Lab {
         })
     }
 
-    fn embedded(files: &[(&str, &str)], edition: Edition) -> Lab {
+    pub(super) fn embedded(files: &[(&str, &str)], edition: Edition) -> Lab {
         let sources = files.iter().map(|(name, text)| Source { name: (*name).to_owned(), text: (*text).to_owned() });
         match Lab::from_sources(sources.collect(), Author::Raftlab, edition) {
             Ok(lab) => lab,
@@ -123,11 +123,12 @@ mod tests {
 
     #[test]
     fn parts_are_complete_and_use_every_scenario() {
-        let lab = Lab::course(Edition::To2023);
+        let mut lab = Lab::course(Edition::To2023);
         // The number of the course's tests is fixed. raftlab's own parts can grow.
         let of_course = lab.parts.iter().filter(|part| !part.name.ends_with('X'));
         let counts: Vec<(&str, usize)> = of_course.map(|part| (part.name.as_str(), part.tests.len())).collect();
         assert_eq!(counts, [("2A", 3), ("2B", 10), ("2C", 8), ("2D", 7), ("3A", 14), ("3B", 9), ("4A", 3), ("4B", 13)]);
+        lab.parts.push(Part::of_libraries());
         for scenario in crate::scenario::SCENARIOS {
             assert!(lab.tests().any(|test| test.scenario_name() == scenario.name), "{} is not used", scenario.name);
         }

@@ -15,6 +15,7 @@ use toml::Spanned;
 
 use super::encoding::decoded;
 use super::grading::{PartGrading, Races, TestGrading};
+use super::library::option_text;
 use super::literal::characters;
 use super::policy::Statement;
 use super::shrunk::ShrunkTable;
@@ -70,6 +71,9 @@ struct TestFile {
     /// What the steps test. By default, they imply it.
     service: Option<Spanned<String>>,
     servers: Option<Spanned<usize>>,
+    /// For a library: how many of them vote at the start, and the options that replace drawn ones.
+    voters: Option<Spanned<usize>>,
+    options: Option<BTreeMap<String, toml::Value>>,
     /// The seed of all runs. By default, each run has its own.
     seed: Option<Seed>,
     network: Option<Network>,
@@ -243,6 +247,8 @@ impl Source {
             ("service", entry.service.is_some()),
             ("course_name", course_name.is_some()),
             ("shrunk", entry.shrunk.is_some()),
+            ("voters", entry.voters.is_some()),
+            ("options", entry.options.is_some()),
             ("seed", seed.is_some()),
             ("network", network.is_some()),
             ("snapshots", snapshots.is_some()),
@@ -283,7 +289,7 @@ impl Source {
             Variant::RacesCost.set(&mut parameters);
         }
         let course_name = test.course_name.clone().or_else(|| Some(format!("{}{part}", test.course.as_ref()?)));
-        let whole = Test {
+        let mut whole = Test {
             info: Arc::new(TestInfo {
                 part: part.to_owned(),
                 name: name.clone(),
@@ -303,6 +309,15 @@ impl Source {
         }
         .with_named_lab(lab)
         .with_points(test.points.unwrap_or_default());
+        if let Some(voters) = &test.voters {
+            if !(1..=servers).contains(voters.get_ref()) {
+                return Err(self.wrong(voters, "voters", &format!("1 to {servers} of the test's servers can vote")));
+            }
+            whole.set_voters(*voters.get_ref());
+        }
+        if let Some(options) = &test.options {
+            whole.fix_options(&options.iter().map(|(name, value)| (name.clone(), option_text(value))).collect());
+        }
         match &test.shrunk {
             Some(table) => table.apply(whole).map_err(|text| self.wrong(&test.name, "shrunk", text)),
             None => Ok(whole),

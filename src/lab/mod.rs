@@ -6,6 +6,7 @@
 //! | `course` | The labs of the course |
 //! | `file` | Reads and checks lab files |
 //! | `shrunk` | Tests that repeat a scenario with fewer faults |
+//! | `library` | What only tests of libraries have |
 //! | `former` | Scenarios of earlier lab files |
 //! | `encoding` | Byte order marks |
 //! | `literal` | Where the characters of a string are in its file |
@@ -32,6 +33,7 @@ mod file;
 mod former;
 mod grading;
 mod handout;
+mod library;
 mod literal;
 mod mistakes;
 mod policy;
@@ -54,6 +56,8 @@ pub(crate) use file::Source;
 pub use grading::{Conditions, Credit, Grading, Inspection, Points, Seeds, UnsafeCode, Visibility};
 pub use handout::{Chapter, Section};
 pub(crate) use handout::{chapters_for, handout_of};
+#[cfg(feature = "go")]
+pub(crate) use library::option_text;
 pub(crate) use mistakes::mistakes_in;
 pub use mistakes::{Mistake, mistakes};
 #[cfg(feature = "grade")]

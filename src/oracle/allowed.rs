@@ -27,12 +27,6 @@ pub(crate) fn is_up_to_date(candidate: (Term, Index), voter: (Term, Index)) -> b
     candidate >= voter
 }
 
-/// Returns whether so many servers elect a leader, or commit an entry.
-#[inline]
-pub(crate) fn is_majority(count: usize, servers: usize) -> bool {
-    count > servers / 2
-}
-
 /// The position of an AppendEntries request in the log.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Append {

@@ -93,9 +93,11 @@ impl Heard {
     pub(super) fn of(event: &Event<'_>, world: &World) -> Heard {
         match *event {
             Event::Began { .. } | Event::Started { .. } | Event::Crashed { .. } => Heard::CLUSTER.and(Heard::LIFE),
-            Event::Constructed | Event::CalmChanged { .. } | Event::Connected { .. } | Event::Disconnected { .. } => {
-                Heard::CLUSTER
-            }
+            Event::Constructed
+            | Event::MembersChanged { .. }
+            | Event::CalmChanged { .. }
+            | Event::Connected { .. }
+            | Event::Disconnected { .. } => Heard::CLUSTER,
             Event::StateChanged { .. } => Heard::STATE,
             Event::RequestSent { call, .. } => Heard::SENT.and(Heard::votes(call.kind)),
             Event::RequestDelivered { call, .. } => Heard::DELIVERED.and(Heard::votes(call.kind)),

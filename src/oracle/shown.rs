@@ -135,7 +135,10 @@ impl Shown {
         }
         let reads = super::properties(rule.name).map_or(Variables::NONE, |properties| properties.reads);
         let unknown = self.unknown.among(reads).names();
+        // A library describes all of its messages, but a single server sends none.
+        let is_alone = profile.declares_steps && self.inspection && !self.requests;
         self.lacks(rule.needs, terms)
+            .map(|lack| if is_alone { "messages between servers" } else { lack })
             .map(str::to_owned)
             .or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }

@@ -448,8 +448,13 @@ impl World {
 
     /// Returns whether the entry at `index` is of this term in the logs of the leader and of a majority.
     fn is_replicated(&self, leader: ServerId, index: Index, term: Term) -> bool {
-        let holders = self.servers.values().filter(|seen| seen.log.holds(index, term)).count();
-        self.servers[leader].log.term(index) == Some(term) && holders > self.servers.len() / 2
+        self.servers[leader].log.term(index) == Some(term)
+            && self.members.quorum_of(leader).is_met_by(self.holders(index, term))
+    }
+
+    /// Returns the servers whose logs have this entry.
+    pub(super) fn holders(&self, index: Index, term: Term) -> impl Iterator<Item = ServerId> {
+        self.all().filter(move |(_, seen)| seen.log.holds(index, term)).map(|(server, _)| server)
     }
 
     /// Records what a leader claims in a request, unless it is known already.

@@ -51,6 +51,8 @@ pub(crate) struct Description<'a> {
     /// Other symptoms of the same mistake, and its consequences.
     pub(crate) also: Option<String>,
     pub(crate) leads_to: Option<String>,
+    /// The options of a library that all of its runs share.
+    pub(crate) options: Option<String>,
     /// Other findings of the same run.
     pub(crate) others: Vec<&'a Finding>,
     pub(crate) explanation: Option<&'a Explanation>,
@@ -73,6 +75,7 @@ impl<'a> Description<'a> {
             fails: None,
             also: None,
             leads_to: None,
+            options: None,
             others: vec![],
             explanation: None,
             mistakes: vec![],
@@ -223,6 +226,7 @@ impl<'a> Description<'a> {
         for note in notes {
             lines.labelled(Need::Always, "note", Some(note.text(terms)));
         }
+        lines.labelled(Need::Always, "note", self.options.clone());
     }
 
     fn frequency(&self) -> Option<String> {

@@ -106,6 +106,10 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
         frequency: Some(frequency(runs.values().sum(), &tests, summary)),
         fails: (!failed.is_empty()).then(|| some_of(failed, NAMED)),
         also: also(problem),
+        options: problem
+            .lead()
+            .telling_options()
+            .map(|(runs, options)| format!("all {runs} runs with this finding have {}", options.join(", "))),
         leads_to: (!consequences.is_empty()).then(|| some_of(consequences, NAMED)),
         ..Description::of(result, finding, problem.locations())
     }

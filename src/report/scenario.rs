@@ -119,7 +119,7 @@ fn explained(finding: &Finding, origin: &Origin<'_>) -> String {
     let rule = rules().find(|rule| rule.name == finding.rule);
     let demand = rule.map_or_else(String::new, |rule| format!(" The rule says: {}", rule.says));
     comment(&mut text, &format!("This fails: {}.{demand}", finding.rule), "");
-    let facts = finding.evidence.iter().filter(|fact| !matches!(fact, Fact::InStep { .. }));
+    let facts = finding.evidence.iter().filter(|fact| !matches!(fact, Fact::InStep { .. } | Fact::DrawnOptions { .. }));
     let facts: Vec<Fact> = facts.take(FACTS).cloned().collect();
     for sentence in origin.wording.terms.sentences(&facts) {
         comment(&mut text, &sentence, "  ");
@@ -152,6 +152,12 @@ fn settings(text: &mut String, test: &Test) {
         let _ = writeln!(text, "service = \"{}\"", lab.name());
     }
     let _ = writeln!(text, "servers = {}", test.servers);
+    if test.voters() < test.servers {
+        let _ = writeln!(text, "voters = {}", test.voters());
+    }
+    if let Some(options) = test.fixed_options() {
+        let _ = writeln!(text, "options = {}  # all others have their first values", toml::Value::from(options));
+    }
     if test.unreliable {
         text.push_str("network = \"unreliable\"\n");
     }

@@ -11,7 +11,9 @@
 //! | `kv/` | The tests of the key/value service until 2024 |
 //! | `controller/` | The tests of the shard controller |
 //! | `shards/` | The tests of the sharded service until 2024 |
+//! | `library/` | Reads, transfers and changes of membership |
 //! | `steering` | Common helpers of these scenarios |
+//! | `trigger` | Waits for an event |
 //! | `go_labs` | Lab 2, and the services since 2025 |
 //! | `steps` | Scenarios as text |
 //! | `script` | A scenario in Rust, or steps |
@@ -23,6 +25,7 @@ mod calm;
 mod controller;
 mod go_labs;
 mod kv;
+mod library;
 mod raft;
 mod script;
 mod shards;
@@ -30,6 +33,7 @@ mod steering;
 mod steps;
 mod table;
 mod tester;
+mod trigger;
 mod variant;
 
 pub use calm::calm;

@@ -7,11 +7,12 @@ use super::steps::Steps;
 use super::table::Scenario;
 use super::tester::{Play, Tester};
 use crate::api::ServiceKind;
+use crate::cluster::library::Feature;
 use crate::oracle::Stage;
 
 /// The scenarios whose checks must succeed with any subset of their faults. Others expect, for example, that a server
 /// which they have cut off commits nothing.
-const WITH_OPTIONAL_FAULTS: [&str; 18] = [
+const WITH_OPTIONAL_FAULTS: [&str; 21] = [
     "figure8",
     "figure8-unreliable",
     "churn",
@@ -21,6 +22,9 @@ const WITH_OPTIONAL_FAULTS: [&str; 18] = [
     "swarm",
     "swarm-elections",
     "swarm-log",
+    "library-swarm-reads",
+    "library-swarm-changes",
+    "library-interrupted-changes",
     "kv-generic",
     "kv-swarm",
     "controller-swarm",
@@ -68,6 +72,21 @@ impl Script {
         match self {
             Script::Rust(scenario) => WITH_OPTIONAL_FAULTS.contains(&scenario.name),
             Script::Steps(steps) => steps.are_only_rounds(),
+        }
+    }
+
+    /// Returns what a library must offer for it.
+    pub(crate) fn needs(&self) -> Vec<Feature> {
+        match self {
+            Script::Steps(steps) => steps.needs(),
+            Script::Rust(scenario) => match scenario.name {
+                "library-new-leader-reads" | "library-deposed-reads" | "library-swarm-reads" => vec![Feature::Reads],
+                "library-changes"
+                | "library-interrupted-changes"
+                | "library-missed-changes"
+                | "library-swarm-changes" => vec![Feature::Changes],
+                _ => vec![],
+            },
         }
     }
 

@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use super::Tester;
 use super::raft::persistence::restart;
+use super::trigger::Trigger;
 use crate::base::{ServerId, Term};
 use crate::cluster::{Check, Paused, Step};
 use crate::fact::internal::Fact;
+use crate::trace::internal::{Event, RpcKind};
 
 /// How long a majority that can communicate may take to elect a leader, according to the lab.
 const ELECTION_BOUND: Duration = Duration::from_secs(5);
@@ -57,10 +59,36 @@ pub(super) async fn elected_among(t: &Tester, servers: &[ServerId], beyond: Term
 }
 
 /// Checks that the deposed leader of `term` steps down. From now on, it can learn of a higher term.
-pub(super) async fn check_steps_down(t: &Tester, leader: ServerId, term: Term) -> Step {
+///
+/// Returns false if a library has told it of none. The limit only begins with such a message.
+pub(super) async fn check_steps_down(t: &Tester, leader: ServerId, term: Term) -> Step<bool> {
     let deposed = || t.state(leader).is_none_or(|state| !state.is_leader || state.term > term);
+    if t.profile().ignores_old_terms {
+        let told = Trigger::new(t, 1, move |event| told_of_term_after(term, event).filter(|server| *server == leader));
+        if !until(t, STEP_DOWN_BOUND, || told.has_fired() || deposed()).await {
+            return Ok(false);
+        }
+    }
     let met = until(t, STEP_DOWN_BOUND, deposed).await;
-    t.require(met, Check::StepDown, &[leader], || Fact::StillLeads { leader, term, seconds: STEP_DOWN_BOUND.as_secs() })
+    t.require(met, Check::StepDown, &[leader], || Fact::StillLeads {
+        leader,
+        term,
+        seconds: STEP_DOWN_BOUND.as_secs(),
+    })?;
+    Ok(true)
+}
+
+/// Returns the receiver of a message with a higher term. A leader with a lease may ignore requests for votes (§6).
+fn told_of_term_after(term: Term, event: &Event<'_>) -> Option<ServerId> {
+    match *event {
+        Event::RequestDelivered { call, description, .. } if call.kind != RpcKind::RequestVote => {
+            (description.term() > Some(term)).then_some(call.to)
+        }
+        Event::ReplyDelivered { call, description, .. } => {
+            (description.term() > Some(term)).then_some(call.from.server)
+        }
+        _ => None,
+    }
 }
 
 /// Tries to get `server` elected, which must be up and connected. Pauses all other servers until it has requested

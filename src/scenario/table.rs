@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use super::tester::{Play, Tester};
-use super::{controller, go_labs, kv, raft, shards};
+use super::{controller, go_labs, kv, library, raft, shards};
 use crate::api::ServiceKind;
 use crate::cluster::LabKind;
 
@@ -81,6 +81,13 @@ scenarios! {
         "swarm" => raft::swarm::swarm("rounds");
         "swarm-elections" => raft::swarm::without_commands("rounds");
         "swarm-log" => raft::swarm::without_crashes("rounds");
+        "library-new-leader-reads" => library::reads::on_new_leaders("rounds");
+        "library-deposed-reads" => library::reads::on_deposed_leaders("rounds");
+        "library-swarm-reads" => library::swarm::with_reads("rounds");
+        "library-changes" => library::changes::without_faults("rounds");
+        "library-interrupted-changes" => library::changes::interrupted("rounds");
+        "library-missed-changes" => library::changes::missed("rounds");
+        "library-swarm-changes" => library::swarm::with_changes("rounds");
     }
     KeyValue => {
         "kv-generic" => kv::generic::generic("clients", "crash", "partitions", "random_keys", "max_raft_state");

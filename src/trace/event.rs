@@ -8,8 +8,8 @@ use super::{
     SavedState, Transfer, Variables,
 };
 use crate::base::{
-    ClientId, Command, Configuration, ControllerRequest, Gid, Groups, Incarnation, Index, Instant, SHARDS, ServerId,
-    ShardState, Term,
+    ClientId, Command, Configuration, ControllerRequest, Gid, Groups, Incarnation, Index, Instant, Membership, SHARDS,
+    ServerId, ShardState, Term,
 };
 
 /// One RPC between servers. Every trace line about it contains its number.
@@ -380,6 +380,8 @@ pub(crate) enum Event<'a> {
     Unread { server: Incarnation, variables: Variables },
     /// The inspections of a server contain these variables, but only names and types speak for them. Not part of the digest.
     Unconfirmed { server: Incarnation, variables: Variables },
+    /// A server of a library uses other members than before.
+    MembersChanged { server: Incarnation, members: Membership },
     /// A statement of the implementation has had an effect. Only for sinks that [want](super::stream::Sink::wants_acts) this, and not
     /// part of the digest.
     Executed { server: Incarnation, act: &'a Act },
@@ -491,6 +493,11 @@ impl Event<'_> {
             }
             Event::Transferred { client, is_answered, .. } => {
                 fold(digest, 33, &[u64::from(client.number()), u64::from(is_answered)]);
+            }
+            Event::MembersChanged { server, members } => {
+                let sets = [members.voters, members.outgoing, members.learners].map(|set| u64::from(set.0));
+                fold(digest, 70, &sets);
+                digest.word(server.server.number() as u64);
             }
             Event::StepBegan { .. } | Event::RuleBroken { .. } | Event::Inspected { .. } | Event::Obscured { .. } => {}
             Event::NetworkChanged { .. } | Event::Fault { .. } | Event::RequestSubmitted { .. } => {}

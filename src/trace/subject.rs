@@ -55,6 +55,7 @@ impl Event<'_> {
             | Event::StallEnded { server }
             | Event::Unread { server, .. }
             | Event::Unconfirmed { server, .. }
+            | Event::MembersChanged { server, .. }
             | Event::Executed { server, .. }
             | Event::SavedInspected { server, .. }
             | Event::ShardsShown { server, .. }

@@ -448,6 +448,9 @@ impl<D: Destination> Sink for TextSink<D> {
             Event::RequestSubmitted { server, origin } => {
                 self.log(at, Some(server), Topic::Clnt, format_args!("{origin}"))
             }
+            Event::MembersChanged { server, members } => {
+                self.log(at, Some(server), Topic::Term, format_args!("members {members}"))
+            }
             Event::Client { call, message } => self.client_message(at, call, message),
             Event::Invoked { client, invocation, answer } => self.invocation(at, client, invocation, answer),
             Event::Transferred { transfer: None, .. } => return,

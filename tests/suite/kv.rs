@@ -30,7 +30,7 @@ fn another_correct_service_passes() {
 fn same_seed_gives_the_same_run() {
     let ended =
         test(&Bench::new(), &["kv-random-keys", "kv-snapshot-random-keys", "3X", "-n", "2", "--check-determinism"]);
-    ended.says(0, &["28 runs passed, 0 failed"]);
+    ended.says(0, &["32 runs passed, 0 failed"]);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The interface for libraries in Rust: with servers that follow a script, and with the adapters in `labs/libraries`.
 
+mod features;
+
 use std::path::Path;
 use std::process::Command;
 use std::sync::{Arc, Mutex};
@@ -7,7 +9,7 @@ use std::time::Duration;
 
 use raftlab::base::Seed;
 use raftlab::lab::{Edition, LabTexts};
-use raftlab::library::{Bytes, Entry, Env, Library, Meaning, Message, Node, Role, State};
+use raftlab::library::{Assumption, Bytes, Change, Entry, Env, Feature, Library, Meaning, Message, Node, Role, State};
 use raftlab::runner::{Rules, Run, RunConfig, play};
 
 use crate::common::{self, Bench, Ended};
@@ -20,6 +22,8 @@ enum Input {
     Tick(u32),
     Message(Bytes),
     Command(Bytes),
+    Read(u64),
+    Change(Change),
 }
 
 type Script = Arc<dyn Fn(&Env, Input) + Send + Sync>;
@@ -39,6 +43,14 @@ impl Node for Scripted {
         (self.script)(&self.env, Input::Command(command));
     }
 
+    fn read(&mut self, id: u64) {
+        (self.script)(&self.env, Input::Read(id));
+    }
+
+    fn change(&mut self, change: Change) {
+        (self.script)(&self.env, Input::Change(change));
+    }
+
     fn tick(&mut self) {
         self.ticks += 1;
         if self.env.ctx().incarnation().life == 1 {
@@ -49,16 +61,30 @@ impl Node for Scripted {
 
 /// Runs three servers whose election timeout is two seconds.
 fn run(rules: &str, steps: &str, script: impl Fn(&Env, Input) + Send + Sync + 'static) -> Run {
+    run_with("servers = 3", 1, rules, steps, script)
+}
+
+fn run_with(
+    keys: &str,
+    seed: u64,
+    rules: &str,
+    steps: &str,
+    script: impl Fn(&Env, Input) + Send + Sync + 'static,
+) -> Run {
     let bench = Bench::new();
-    bench.write("own.toml", &format!("[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\n{steps}'''"));
+    bench.write("own.toml", &format!("[[test]]\nname = \"own\"\n{keys}\nsteps = '''\n{steps}'''"));
     let lab = LabTexts::read(&[bench.path("own.toml")], Edition::To2023).unwrap().lab().unwrap();
     let script: Script = Arc::new(script);
     let library = Library::new(Duration::from_secs(2), move |env| {
         script(&env, Input::Start(env.ctx().incarnation().life));
         Scripted { env, script: script.clone(), ticks: 0 }
     });
+    let library = library
+        .with_features([Feature::Reads, Feature::Changes, Feature::Transfers])
+        .with_choices("size", [1, 2, 3])
+        .with_choices("flag", [true, false]);
     let rules = Rules { watching: rules.parse().unwrap(), strict: true, ..Rules::ALL };
-    play(lab.tests().next().unwrap(), RunConfig::new(library, rules), Seed(1), None, None)
+    play(lab.tests().next().unwrap(), RunConfig::new(library, rules), Seed(seed), None, None)
 }
 
 #[track_caller]
@@ -319,7 +345,7 @@ fn raft_rs_passes_and_a_new_adapter_says_what_to_write() {
     // take longer than these runs.
     let arguments = "--config profile.release.package.raftlab.opt-level=0 -- test all -n 1 --strict --traces none";
     let ended = cargo_run(&root.join("labs/libraries/raft-rs"), arguments);
-    ended.says(0, &["runs passed, 0 failed", "4 rules could not check"]);
+    ended.says(0, &["runs passed, 0 failed", "5 rules could not check"]);
     ended.says(0, &["checks that do not apply", "`RPC bytes` in 2B/rpc-bytes", "`RPC count` in 2B/count"]);
 
     let bench = Bench::new();

@@ -22,7 +22,7 @@ fn correct_controllers_pass() {
 #[test]
 fn same_seed_gives_the_same_run() {
     test(&Bench::new(), &["4A", "4X", "-k", "controller", "-n", "3", "--check-determinism"])
-        .says(0, &["21 runs passed, 0 failed"]);
+        .says(0, &["24 runs passed, 0 failed"]);
 }
 
 #[test]

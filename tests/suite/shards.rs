@@ -13,7 +13,7 @@ fn test(bench: &Bench, arguments: &[&str]) -> common::Ended {
 #[test]
 fn reference_passes_with_reproducible_runs() {
     let ended = test(&Bench::new(), &["4B", "4X", "-k", "shards", "-n", "2", "--check-determinism"]);
-    ended.says(0, &["36 runs passed, 0 failed", "rules: no findings"]);
+    ended.says(0, &["38 runs passed, 0 failed", "rules: no findings"]);
 }
 
 #[test]

@@ -74,10 +74,10 @@ fn runs_that_cannot_be_shrunk_are_reported() {
 
     let shrink = |steps: &str, reason: &str| {
         bench.write("mine.toml", &format!("[[test]]\nname = \"own\"\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
-        bench.run(&["shrink", "mine.toml", "--seed", "1"]).says(2, &[reason]);
+        bench.run(&["shrink", "mine.toml", "--seed", "1"]).says(0, &["the test keeps its scenario", reason]);
     };
-    shrink("disconnect S1, S2\none 7", "correct implementations might fail a smaller test, too");
-    shrink("one 7\nexpect 8 at index 1", "the test's own check `value` failed");
+    shrink("disconnect S1, S2\none 7", "correct code might fail the step `one 7`");
+    shrink("one 7\nexpect 8 at index 1", "no step repeats the check that failed");
 }
 
 #[test]
@@ -111,25 +111,27 @@ fn run_that_steps_cannot_repeat_keeps_its_scenario_with_fewer_faults() {
     let test = "[[test]]\nname = 'own'\nservers = 3\nnetwork = 'unreliable'\nsnapshots = true\nscenario = 'snapshot-install'\n";
     bench.write("mine.toml", &format!("{test}parameters = {{ rounds = 30, log_size_max = 1 }}\n"));
     bench.run(&["shrink", "mine.toml", "--seed", "1", "--out", "small.toml"]).says(0, &["rounds = 1, without losses"]);
-    let ended = bench.run(&["replay", "small.toml"]);
+    let ended = bench.run(&["replay", "small.toml", "--iteration", "1"]);
     ended.says(1, &["log size"]);
-    assert!(!ended.stdout.contains(" lost"), "{}", ended.stdout);
+    assert!(!ended.text().contains(" lost"), "{}", ended.text());
 }
 
 #[test]
 fn omitted_faults_do_not_happen() {
-    let bench = Bench::impostor("forgets-log");
-    let test =
-        "[[test]]\nname = 'own'\nservers = 3\nscenario = 'figure8'\nparameters = { steps = 100 }\n[test.shrunk]\n";
-    for (table, code) in [
-        ("faults_ms = [0, 60000]", 1),
-        ("faults_ms = [0, 1]", 0),
-        ("without = ['crashes']", 0),
-        ("faults_ms = [2, 1]", 2),
-    ] {
-        bench.write("mine.toml", &format!("{test}{table}"));
-        bench.run(&["test", "mine.toml", "-n", "5", "--rules", "none", "--traces", "none"]).says(code, &[]);
+    let bench = Bench::new();
+    let replay = |table: &str| {
+        let test = "[[test]]\nname = 'own'\nservers = 3\nscenario = 'figure8'\nparameters = { steps = 100 }";
+        bench.write("mine.toml", &format!("{test}\n[test.shrunk]\n{table}"));
+        bench.run(&["replay", "mine.toml", "--seed", "1"])
+    };
+    for (table, crashes) in
+        [("faults_ms = [0, 60000]", true), ("faults_ms = [0, 1]", false), ("without = ['crashes']", false)]
+    {
+        let ended = replay(table);
+        ended.says(0, &[]);
+        assert_eq!(ended.text().contains("TEST crash S"), crashes, "{table}");
     }
+    replay("faults_ms = [2, 1]").says(2, &["the earlier time comes first"]);
 }
 
 #[test]

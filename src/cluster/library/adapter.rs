@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::{ELECTION_TIMEOUTS, Env, Id, Message};
+use super::{Change, ELECTION_TIMEOUTS, Env, Feature, Id, Message, Offer};
 use crate::cluster::factory::{MakeNode, Maker};
 use crate::cluster::{Factory, Implementation, LabKind};
 
@@ -27,6 +27,14 @@ pub trait Node {
 
     /// Asks a server that leads to transfer its leadership. It may ignore this.
     fn transfer(&mut self, _to: Id) {}
+
+    /// Begins a read on any server, which [`Env::finish_read`] ends. The same `id` can come again, as the retry of a client.
+    /// A server that cannot answer ignores it. Only called with [`Feature::Reads`].
+    fn read(&mut self, _id: u64) {}
+
+    /// Asks a server that leads to change the members. It may refuse while another change is open. Only called with
+    /// [`Feature::Changes`].
+    fn change(&mut self, _change: Change) {}
 }
 
 type Start = dyn Fn(Env) -> Rc<RefCell<dyn Node>> + Send + Sync;
@@ -34,6 +42,7 @@ type Start = dyn Fn(Env) -> Rc<RefCell<dyn Node>> + Send + Sync;
 /// A library in Rust with its adapter.
 pub struct Library {
     election_timeout: Duration,
+    offer: Offer,
     start: Box<Start>,
 }
 
@@ -47,7 +56,30 @@ impl Library {
         start: impl Fn(Env) -> N + Send + Sync + 'static,
     ) -> Library {
         assert!(ELECTION_TIMEOUTS.contains(&election_timeout), "choose an election timeout in {ELECTION_TIMEOUTS:?}");
-        Library { election_timeout, start: Box::new(move |env| Rc::new(RefCell::new(start(env)))) }
+        Library {
+            election_timeout,
+            offer: Offer::default(),
+            start: Box::new(move |env| Rc::new(RefCell::new(start(env)))),
+        }
+    }
+
+    /// Adds the tests of these features.
+    #[must_use]
+    pub fn with_features(mut self, features: impl IntoIterator<Item = Feature>) -> Library {
+        self.offer.features.extend(features);
+        self
+    }
+
+    /// Lets each run draw one of these values for [`Env::option`]. The first one is the usual one.
+    ///
+    /// # Panics
+    /// If there is no value.
+    #[must_use]
+    pub fn with_choices(mut self, name: &str, values: impl IntoIterator<Item: ToString>) -> Library {
+        let values: Vec<String> = values.into_iter().map(|value| value.to_string()).collect();
+        assert!(!values.is_empty(), "list at least one value for the option {name:?}");
+        self.offer.choices.insert(name.to_owned(), values);
+        self
     }
 }
 
@@ -64,6 +96,10 @@ impl Factory for Library {
 
     fn has_snapshots(&self) -> bool {
         true
+    }
+
+    fn offer(&self) -> &Offer {
+        &self.offer
     }
 
     fn maker(&self) -> Maker<'_> {

@@ -6,7 +6,7 @@ use std::rc::{Rc, Weak};
 use std::time::Duration;
 
 use super::network::Requests;
-use super::{Node, Store};
+use super::{Node, Options, Store};
 use crate::api::{Boot, Ctx, Life};
 use crate::base::{Index, ServerId, Term};
 use crate::cluster::Cluster;
@@ -42,7 +42,7 @@ impl State {
         State { term, vote, role, commit, progress: vec![] }
     }
 
-    /// Adds a leader's `matchIndex` and `nextIndex` of each of [`Env::ids`].
+    /// Adds a leader's `matchIndex` and `nextIndex` of each of [`Env::ids`]. Pass 0 and 1 for a server that is no member.
     #[must_use]
     pub fn with_progress(self, indices: impl IntoIterator<Item = (Index, Index)>) -> State {
         let progress = indices.into_iter().map(|(match_index, next_index)| Progress { next_index, match_index });
@@ -62,6 +62,8 @@ pub(super) struct Shared {
     pub(super) store: Store,
     pub(super) election_timeout: Duration,
     pub(super) snapshot_interval: Index,
+    pub(super) voters: usize,
+    pub(super) options: Options,
     pub(super) state: RefCell<State>,
     pub(super) applied: Cell<Index>,
     pub(super) requests: RefCell<Requests>,
@@ -77,7 +79,7 @@ impl Env {
         id_of(self.0.boot.me)
     }
 
-    /// Returns the identities of all servers. They never change.
+    /// Returns the identities of all servers of the test, whether or not they are members.
     pub fn ids(&self) -> RangeInclusive<Id> {
         1..=self.0.boot.peers.len() as Id
     }
@@ -107,6 +109,7 @@ impl Env {
     /// Call this after each change: after its writes, and before the messages and commands that follow from it.
     pub fn show(&self, state: State) {
         self.0.store.show();
+        self.check_role(&state);
         self.0.state.replace(state);
         if let Some(sampler) = self.sampler() {
             sampler.sample();

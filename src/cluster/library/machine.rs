@@ -88,7 +88,7 @@ impl Env {
     }
 
     /// Returns none once nothing that the server does counts any more.
-    fn cluster(&self) -> Option<Rc<Cluster>> {
+    pub(super) fn cluster(&self) -> Option<Rc<Cluster>> {
         self.0.cluster.upgrade().filter(|cluster| self.is_alive() && cluster.aborted().is_none())
     }
 }

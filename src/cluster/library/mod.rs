@@ -11,6 +11,9 @@
 //! | `network` | Messages and calls |
 //! | `store`, `contents` | Its stable storage |
 //! | `machine` | The tester's state machine |
+//! | `offer` | Optional features, and options that runs draw |
+//! | `reads`, `members` | Reads, and changes of membership |
+//! | `origin` | The name of the tested version |
 //! | `server` | One incarnation, as the tester and the rules see it |
 //! | `profile` | What the tester does differently for a library |
 
@@ -19,8 +22,12 @@ mod contents;
 mod env;
 mod machine;
 mod meaning;
+mod members;
 mod network;
+mod offer;
+mod origin;
 mod profile;
+mod reads;
 mod server;
 mod store;
 
@@ -28,11 +35,18 @@ pub use adapter::{Library, Node};
 pub use contents::{Entry, Snapshot};
 pub use env::{Env, Id, State};
 pub use meaning::Meaning;
+pub use members::Change;
 pub use network::Message;
+pub use offer::Feature;
+pub use origin::origin;
+pub use reads::Assumption;
 pub use store::Store;
 
 pub use crate::api::{Bytes, Role};
 
 pub(super) use contents::Contents;
+pub(super) use members::ShownMembers;
+pub(crate) use offer::{Offer, Options};
 pub(crate) use profile::{ELECTION_TIMEOUT, ELECTION_TIMEOUTS};
+pub(super) use reads::Reads;
 pub(super) use server::Server;

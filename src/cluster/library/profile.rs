@@ -5,7 +5,9 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::env::id_of;
+use super::{Env, Feature, Options};
 use crate::base::{Command, Index, Profile, ServerId};
+use crate::cluster::actions::Expectation;
 use crate::cluster::faults::Fault;
 use crate::cluster::internal::{Action, Cluster};
 use crate::trace::ServerFault;
@@ -21,6 +23,30 @@ impl Cluster {
     /// Returns what the servers may do.
     pub(crate) fn profile(&self) -> Profile {
         self.settings.factory.profile()
+    }
+
+    pub(crate) fn offers(&self, feature: Feature) -> bool {
+        self.settings.factory.offer().features.contains(&feature)
+    }
+
+    pub(crate) fn options(&self) -> &Options {
+        &self.settings.options
+    }
+
+    /// Returns the environment of a library's server that is up and not paused.
+    pub(super) fn awake(&self, server: ServerId) -> Option<Env> {
+        self.state(server)?;
+        Some(self.running(server)?.library?.env.clone())
+    }
+
+    pub(super) fn awake_leaders(&self) -> impl Iterator<Item = (ServerId, Env)> {
+        let leaders = self.servers().filter(|server| self.state(*server).is_some_and(|state| state.is_leader));
+        leaders.filter_map(|server| Some((server, self.awake(server)?)))
+    }
+
+    /// Notes the beginning of a check, so that a shrunk test can end with it.
+    pub(crate) fn begin_expecting(&self, expectation: Expectation) {
+        self.record(|| Action::Expect(expectation));
     }
 
     /// Returns whether an applied command stands for an entry of a library that no service sees.
@@ -49,13 +75,9 @@ impl Cluster {
         self.record(|| Action::Transfer(to));
         let fault = Fault::begin(self, Some((to, ServerFault::Transfer)));
         self.sim.schedule(self.now() + 2 * ELECTION_TIMEOUT, move || drop(fault));
-        for server in self.servers().filter(|server| *server != to) {
-            if self.state(server).is_some_and(|state| state.is_leader)
-                && let Some(leader) = self.running(server).and_then(|running| running.library)
-            {
-                self.note(format_args!("asks {server} to transfer its leadership to {to}"));
-                self.ask(server, |_| leader.env.with_node(|node| node.transfer(id_of(to))));
-            }
+        for (server, env) in self.awake_leaders().filter(|(server, _)| *server != to) {
+            self.note(format_args!("asks {server} to transfer its leadership to {to}"));
+            self.ask(server, |_| env.with_node(|node| node.transfer(id_of(to))));
         }
     }
 }

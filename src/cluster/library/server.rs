@@ -63,6 +63,8 @@ impl Cluster {
             election_timeout,
             snapshot_interval: if self.settings.snapshots { SNAPSHOT_INTERVAL } else { NEVER },
             state: RefCell::new(State::new(term, vote, Role::Follower, 0)),
+            voters: self.settings.voters,
+            options: self.settings.options.clone(),
             applied: Cell::new(0),
             requests: RefCell::default(),
             cluster: Rc::downgrade(self),

@@ -29,6 +29,11 @@ pub struct Store {
     is_reported: Cell<bool>,
 }
 
+/// Each snapshot has its own key, because a crash can come between the two writes.
+fn members_key(index: Index) -> String {
+    format!("members of snapshot {index}")
+}
+
 impl Store {
     pub(super) fn open(durable: Rc<RefCell<Contents>>, persister: Persister) -> Store {
         Store {
@@ -83,6 +88,17 @@ impl Store {
         self.write(Write::Compact(Snapshot { index, term, data: data.into() }));
     }
 
+    /// Writes the members of the snapshot through `index`, in the library's own encoding. Call this before writing that snapshot.
+    #[track_caller]
+    pub fn set_snapshot_members(&self, index: Index, members: impl Into<Bytes>) {
+        self.set(&members_key(index), members);
+    }
+
+    /// Returns what [`Store::set_snapshot_members`] has written for this index.
+    pub fn snapshot_members(&self, index: Index) -> Option<Bytes> {
+        self.get(&members_key(index))
+    }
+
     /// Makes all writes durable, in their order. A test can crash the server before or after each, or delay it.
     pub fn sync(&self) {
         while self.sync_one() {}
@@ -132,7 +148,9 @@ impl Store {
     #[track_caller]
     fn write(&self, write: Write) {
         self.current.borrow_mut().write(write.clone());
-        self.unshown.borrow_mut().push(write.clone());
+        if !matches!(write, Write::Set(..)) {
+            self.unshown.borrow_mut().push(write.clone());
+        }
         // A snapshot of the own log changes nothing else, so adapters show nothing. It must not seem to follow from the next message.
         if let Write::Snapshot(snapshot) | Write::Compact(snapshot) = &write
             && self.unshown.borrow().len() == 1

@@ -14,9 +14,9 @@ use std::time::Duration;
 
 use serde::{Deserialize, Deserializer};
 
-use crate::cluster::library::ELECTION_TIMEOUTS;
+use crate::cluster::library::{ELECTION_TIMEOUTS, Feature, Offer};
 use crate::golang::Solution;
-use crate::lab::{Source, read_text};
+use crate::lab::{Source, option_text, read_text};
 
 /// The variables in Figure 2, and the arguments and results of the RPCs.
 const PAPER: [&str; 23] = [
@@ -66,11 +66,20 @@ pub(in crate::golang) struct LibrarySettings {
     pub(super) own: Vec<String>,
     /// What the adapter can read.
     options: BTreeMap<String, toml::Value>,
+    /// The values from which each run draws an option.
+    choices: BTreeMap<String, Vec<toml::Value>>,
+    features: Vec<Feature>,
 }
 
 impl Default for LibrarySettings {
     fn default() -> LibrarySettings {
-        LibrarySettings { election_timeout_ms: 1_000, own: vec![], options: BTreeMap::new() }
+        LibrarySettings {
+            election_timeout_ms: 1_000,
+            own: vec![],
+            options: BTreeMap::new(),
+            choices: BTreeMap::new(),
+            features: vec![],
+        }
     }
 }
 
@@ -79,14 +88,36 @@ impl LibrarySettings {
         Duration::from_millis(self.election_timeout_ms)
     }
 
-    /// Returns the program's environment variables. The first one makes the timeout a part of its digest.
+    /// Returns the program's environment variables. They also make the timeout and the offer a part of its digest.
     pub(super) fn environment(&self) -> Vec<String> {
         let mut variables = vec![format!("RAFTLAB_ELECTION_TIMEOUT={}", self.election_timeout_ms)];
         for (name, value) in &self.options {
-            let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-            variables.push(format!("RAFTLAB_OPTION_{name}={text}"));
+            variables.push(format!("RAFTLAB_OPTION_{name}={}", option_text(value)));
+        }
+        if !self.features.is_empty() || !self.choices.is_empty() {
+            variables.push(format!("RAFTLAB_OFFER={:?}", self.offer()));
         }
         variables
+    }
+
+    pub(in crate::golang) fn offer(&self) -> Offer {
+        let choices =
+            self.choices.iter().map(|(name, values)| (name.clone(), values.iter().map(option_text).collect()));
+        Offer { features: self.features.iter().copied().collect(), choices: choices.collect() }
+    }
+
+    fn check_choices(&self) -> Result<(), String> {
+        for (name, values) in &self.choices {
+            if values.is_empty() {
+                return Err(format!("list at least one value for {name:?} in `[library.choices]`"));
+            }
+            if self.options.contains_key(name) {
+                return Err(format!(
+                    "{name:?} is in `[library.options]` and in `[library.choices]`; remove one of them"
+                ));
+            }
+        }
+        Ok(())
     }
 }
 
@@ -146,6 +177,7 @@ impl Settings {
             let (least, most) = (ELECTION_TIMEOUTS.start().as_millis(), ELECTION_TIMEOUTS.end().as_millis());
             return Err(format!("`election_timeout_ms` must be from {least} to {most}"));
         }
+        self.library.iter().try_for_each(LibrarySettings::check_choices)?;
         for (field, name) in &self.names {
             let is_word =
                 |word: &str| !word.is_empty() && word.chars().all(|letter| letter.is_alphanumeric() || letter == '_');

@@ -81,6 +81,8 @@ struct Goroutine {
     mark: trace::Stack,
     /// Its handler's `return`, which deferred calls follow.
     returned: trace::Stack,
+    /// Where a library has built the message that its adapter sends next.
+    built: Option<trace::Stack>,
 }
 
 fn read_declared(memory: &[u8], variables: &[(Variable, u32)]) -> Vec<Watched> {
@@ -359,8 +361,15 @@ impl Journal {
 
     /// Records an act at the goroutine's last mark.
     pub(in crate::golang) fn does(&mut self, goroutine: Id, effect: Effect) {
-        let stack = self.goroutines.get(&goroutine).map(|known| known.mark.clone()).unwrap_or_default();
+        let known = self.goroutines.get_mut(&goroutine);
+        let stack = known.map(|known| known.built.take().unwrap_or_else(|| known.mark.clone())).unwrap_or_default();
         self.acts.push(Act { effect, stack, history: self.history(goroutine) });
+    }
+
+    /// Gives the goroutine's next act to the statement that has last written this address.
+    pub(in crate::golang) fn built_at(&mut self, goroutine: Id, address: u32) {
+        self.goroutines.entry(goroutine).or_default().built =
+            self.written.get(&address).map(|(_, stack)| stack.clone());
     }
 
     /// Records an act of an adapter. If its library has called it, the act is that of the library's line.

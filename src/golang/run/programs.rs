@@ -10,7 +10,7 @@ use super::engine::Program;
 use super::labs::{controller, deployed, kv, library, raft, service, shards};
 use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
-use crate::cluster::library::{Env, Node};
+use crate::cluster::library::{Env, Node, Offer};
 use crate::cluster::{Factory, Implementation, LabKind, MakeNode, MakeServers, Maker, ServerBoot, TesterSettings};
 use crate::fact::Terms;
 use crate::golang::build::settings::Settings;
@@ -28,6 +28,7 @@ pub struct Programs {
     pub(crate) measures_coverage: bool,
     tester: TesterSettings,
     library_timeout: Option<Duration>,
+    offer: Offer,
     /// Those of the first program with a Raft.
     terms: Arc<OnceLock<Terms>>,
 }
@@ -42,11 +43,12 @@ impl Programs {
     pub(crate) fn with_tester(solution: &Solution, tester: TesterSettings) -> Programs {
         // The build reports invalid settings.
         let settings = || Settings::of(solution).ok().and_then(|settings| settings.library).unwrap_or_default();
-        let library_timeout = solution.has_adapter().then(|| settings().election_timeout());
+        let library = solution.has_adapter().then(settings);
         Programs {
             solution: solution.clone(),
             tester,
-            library_timeout,
+            library_timeout: library.as_ref().map(|library| library.election_timeout()),
+            offer: library.map(|library| library.offer()).unwrap_or_default(),
             loaded: Arc::default(),
             terms: Arc::default(),
             measures_coverage: false,
@@ -124,6 +126,10 @@ impl Factory for Programs {
 
     fn maker(&self) -> Maker<'_> {
         self.library_timeout.map_or(Maker::Course(self), |timeout| Maker::Library(self, timeout))
+    }
+
+    fn offer(&self) -> &Offer {
+        &self.offer
     }
 
     fn predicts_go_test(&self) -> bool {

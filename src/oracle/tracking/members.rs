@@ -1,9 +1,10 @@
 //! Which servers run and are connected, what they report, and the state of the network.
 //!
 //! The rules about live servers and their leader (`lab-spec` §4.2) share this bookkeeping. A server is *live* while
-//! it runs and is connected. Any two live servers can communicate. This file contains no rule.
+//! it runs, is connected, and has not been removed. Any two live servers can communicate. This file contains no rule.
 
-use crate::base::{Incarnation, PerServer, ServerId, Term};
+use crate::base::{Incarnation, Membership, PerServer, Quorum, ServerId, Term};
+use crate::fact::internal::Fact;
 use crate::trace::internal::Event;
 
 /// The state of the cluster according to the events so far.
@@ -17,6 +18,8 @@ pub(in crate::oracle) struct Members {
     constructed: bool,
     unreliable: bool,
     reordering: bool,
+    /// The members that the newest leader has shown, with its term. None if they cannot change.
+    current: Option<(Term, Membership)>,
 }
 
 /// One server.
@@ -33,17 +36,25 @@ pub(super) struct Member {
     led_before: Option<Term>,
     /// Whether the current life has led that term since its first report.
     resumed: bool,
+    /// The members that it has last shown.
+    membership: Option<Membership>,
+    is_removed: bool,
 }
 
 impl Member {
     fn is_live(self) -> bool {
+        self.is_reachable() && !self.is_removed
+    }
+
+    fn is_reachable(self) -> bool {
         self.life.is_some() && self.connected
     }
 
     /// Returns what remains when the life ends.
     fn ended(self) -> Member {
         let led_before = if self.life.is_some() { self.leads.then_some(self.term) } else { self.led_before };
-        Member { connected: self.connected, led_before, ..Member::default() }
+        let Member { connected, membership, is_removed, .. } = self;
+        Member { connected, membership, is_removed, led_before, ..Member::default() }
     }
 }
 
@@ -105,9 +116,25 @@ impl Members {
             Event::Disconnected { server } => return self.update(server, |member| member.connected = false),
             Event::CalmChanged { faultless, reordering } => return self.network(!faultless, reordering),
             Event::StateChanged { server, term, is_leader } => return self.report(server, term, is_leader),
+            Event::MembersChanged { server, members } => {
+                self.slot(server.server).membership = Some(members);
+                self.follow_leader(server.server);
+                return Change::Live(server.server);
+            }
             _ => {}
         }
         Change::Nothing
+    }
+
+    /// Adopts the members of a server if it is the newest leader. Before the first election, all have the same ones.
+    fn follow_leader(&mut self, server: ServerId) {
+        let Member { membership: Some(members), term, leads, .. } = *self.slot(server) else { return };
+        if self.current.is_none_or(|(newest, _)| leads && term >= newest) {
+            self.current = Some((term, members));
+            for server in (0..self.servers).map(ServerId::new) {
+                self.slot(server).is_removed = !members.all().contains(server);
+            }
+        }
     }
 
     fn crash(&mut self, server: Incarnation) -> Change {
@@ -119,9 +146,9 @@ impl Members {
 
     fn update(&mut self, server: ServerId, change: impl FnOnce(&mut Member)) -> Change {
         let member = self.slot(server);
-        let was_live = member.is_live();
+        let was_reachable = member.is_reachable();
         change(member);
-        if was_live == member.is_live() { Change::Nothing } else { Change::Live(server) }
+        if was_reachable == member.is_reachable() { Change::Nothing } else { Change::Live(server) }
     }
 
     fn network(&mut self, unreliable: bool, reordering: bool) -> Change {
@@ -139,6 +166,7 @@ impl Members {
         let member = self.slot(server.server);
         member.resumed = !member.has_reported && is_leader && member.led_before == Some(term);
         (member.term, member.leads, member.has_reported) = (term, is_leader, true);
+        self.follow_leader(server.server);
         Change::Report(server)
     }
 
@@ -174,13 +202,45 @@ impl Members {
         self.constructed
     }
 
-    /// Whether the network is reliable and does not reorder messages.
+    /// Whether the network is reliable and does not reorder messages, and no change of the members is under way.
     pub(in crate::oracle) fn is_network_steady(&self) -> bool {
-        !self.unreliable && !self.reordering
+        !self.unreliable && !self.reordering && self.current.is_none_or(|(_, members)| self.has_settled_on(members))
+    }
+
+    /// A removed server can disrupt the others until it is shut down, and a leader without a vote may step down (§6).
+    fn has_settled_on(&self, members: Membership) -> bool {
+        let mut reachable = self.members.iter().filter(|(_, member)| member.is_reachable());
+        let agrees = |(server, member): (ServerId, &Member)| {
+            member.membership == Some(members) && (!member.leads || members.voters.contains(server))
+        };
+        !members.is_joint() && reachable.all(agrees)
     }
 
     pub(in crate::oracle) fn has_quorum(&self) -> bool {
-        self.servers > 0 && self.live_members().count() > self.servers / 2
+        let quorum = self.current.map_or(Quorum::Fixed(self.servers), |(_, members)| Quorum::Of(members));
+        self.servers > 0 && quorum.is_met_by(self.live_members().map(|(server, _)| server))
+    }
+
+    /// Returns the quorum that a server needs. Libraries differ in when a change takes effect, so this believes the server.
+    #[inline]
+    pub(in crate::oracle) fn quorum_of(&self, server: ServerId) -> Quorum {
+        self.members.get(server).and_then(|member| member.membership).map_or(Quorum::Fixed(self.servers), Quorum::Of)
+    }
+
+    /// Returns whether a server counts its own vote.
+    pub(in crate::oracle) fn is_voter(&self, server: ServerId) -> bool {
+        self.quorum_of(server).counts(server)
+    }
+
+    /// Names the members of a server, if they can change.
+    pub(in crate::oracle) fn fact_about(&self, server: ServerId) -> Option<Fact> {
+        Some(Fact::HasMembers { server, members: self.members.get(server)?.membership?.to_string() })
+    }
+
+    /// Returns the servers that have not been removed.
+    pub(in crate::oracle) fn all(&self) -> impl Iterator<Item = ServerId> + '_ {
+        let is_removed = |server: ServerId| self.members.get(server).is_some_and(|member| member.is_removed);
+        (0..self.servers).map(ServerId::new).filter(move |server| !is_removed(*server))
     }
 
     /// Number of servers in the cluster.
@@ -188,9 +248,10 @@ impl Members {
         self.servers
     }
 
-    /// Returns the serving leader and its term: a live leader whose term is the highest of all live servers.
+    /// Returns the serving leader and its term: a live leader whose term is the highest of all live voters.
     pub(in crate::oracle) fn serving_leader(&self) -> Option<(Incarnation, Term)> {
-        let highest = self.live_members().map(|(_, member)| member.term).max()?;
+        let voters = self.live_members().filter(|(server, _)| self.is_voter(*server));
+        let highest = voters.map(|(_, member)| member.term).max()?;
         let (server, leader) = self.live_members().find(|(_, member)| member.leads && member.term == highest)?;
         Some((Incarnation { server, life: leader.life? }, highest))
     }

@@ -172,7 +172,7 @@ impl Reading<'_> {
                 "waited here before it sent",
             ),
             Cue::Saved => choice(&last(|effect| matches!(effect, Effect::Saves))?.act.stack, "saved the state"),
-            Cue::Encoded if !step.outputs.has_saved => None,
+            Cue::Encoded if !step.outputs.has_saved || !self.encodes_state => None,
             Cue::Encoded => choice(self.last_encoded(step)?, "was the last value that it encoded"),
             Cue::Restored => {
                 choice(&last(|effect| matches!(effect, Effect::Restores))?.act.stack, "read the saved state")

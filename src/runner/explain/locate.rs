@@ -109,6 +109,7 @@ impl LineFinder<'_> {
             terms,
             listing: self.listing,
             lines: Default::default(),
+            encodes_state: self.config.factory.profile().has_course_interface,
             service,
             found: vec![],
             notes: vec![],

@@ -19,6 +19,8 @@ pub(super) struct Reading<'a> {
     /// The lines that were looked up. That reads their whole file.
     pub(super) lines: RefCell<BTreeMap<String, Option<Rc<Line<'a>>>>>,
     pub(super) terms: &'a Terms,
+    /// Whether its state is saved with an encoder, as in the course. The encoders of a library write messages.
+    pub(super) encodes_state: bool,
     /// None for a test of Raft alone, and without a replay.
     pub(super) service: Option<&'a ServiceRecord>,
     pub(super) found: Vec<Location>,

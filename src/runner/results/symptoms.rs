@@ -36,6 +36,8 @@ pub(crate) struct Symptom {
     pub(crate) failed_tests: BTreeSet<usize>,
     /// The number of runs in which it can follow from a finding of another kind.
     pub(super) parents: BTreeMap<Kind, u64>,
+    /// The options of a library that all of its runs have drawn.
+    common_options: Vec<String>,
     clarity: Clarity,
     /// The first run that has ended with it, and in which it follows from nothing else.
     pub(crate) earliest: Option<(RunResult, Finding)>,
@@ -119,6 +121,23 @@ impl Kind {
     }
 }
 
+fn options_of(finding: &Finding) -> &[String] {
+    let mut facts = finding.evidence.iter();
+    facts
+        .find_map(|fact| if let Fact::DrawnOptions { options } = fact { Some(&options[..]) } else { None })
+        .unwrap_or(&[])
+}
+
+impl Symptom {
+    /// Returns the number of its runs and the options that they share, unless that is likely to be chance.
+    pub(crate) fn telling_options(&self) -> Option<(u64, &[String])> {
+        /// An option with two values has the same one in so many runs once in 32 campaigns.
+        const ENOUGH_RUNS: u64 = 6;
+        let runs = self.runs.values().sum();
+        (runs >= ENOUGH_RUNS && !self.common_options.is_empty()).then_some((runs, &self.common_options))
+    }
+}
+
 impl Symptoms {
     pub(crate) fn all(&self) -> impl Iterator<Item = &Symptom> {
         self.0.values()
@@ -190,11 +209,13 @@ impl Symptoms {
                 failed_tests: BTreeSet::new(),
                 parents: BTreeMap::new(),
                 clarity: clarity(),
+                common_options: options_of(finding).to_vec(),
                 earliest: None,
                 failures: BTreeMap::new(),
                 runs_of_rule: 0,
                 first: first(),
             });
+            symptom.common_options.retain(|option| options_of(finding).contains(option));
             if parent.is_none() {
                 symptom.earliest.get_or_insert_with(|| (result.clone(), finding.clone()));
             }

@@ -177,6 +177,8 @@ impl GroupBuilder {
         let tester = self.config.factory.tester();
         let settings = Settings {
             servers: if has_raft { test.servers } else { 1 },
+            voters: test.voters(),
+            options: self.config.factory.offer().options(test.fixed_options().as_ref(), &self.streams),
             unreliable: test.unreliable,
             snapshots: test.snapshots,
             latency: test.latency.clone(),

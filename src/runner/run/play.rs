@@ -12,6 +12,7 @@ use super::run_result::Run;
 use super::unsupported::excuse;
 use super::{goroutines, panics};
 use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
+use crate::cluster::library::{Offer, Options};
 use crate::cluster::{Concurrency, Recorded, Wait};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
@@ -153,6 +154,7 @@ fn perform(
     if test.servers.is_multiple_of(2) && !test.info.is_of_course() {
         note_even_size(&mut run, test.servers);
     }
+    note_options(&mut run, config.factory.offer(), parts.deployment.first().options());
     let mut actions = if variation.records {
         goroutines::recorded(&sim.shared(), test, stalling, &parts.deployment.gids())
     } else {
@@ -175,6 +177,17 @@ fn note_even_size(run: &mut Run, servers: usize) {
             run.outcome.finding_mut().into_iter().chain(&mut run.also).filter(|finding| finding.place.is_none())
         {
             finding.evidence.push(Fact::EvenCluster { servers });
+        }
+    }
+}
+
+/// Adds the options of a library to each finding, except those that can only have this value.
+fn note_options(run: &mut Run, offer: &Offer, options: &Options) {
+    let varying = options.iter().filter(|(name, value)| offer.choices[*name].iter().any(|other| other != *value));
+    let options: Vec<String> = varying.map(|(name, value)| format!("{name} = {value}")).collect();
+    if !options.is_empty() {
+        for finding in run.outcome.finding_mut().into_iter().chain(&mut run.also) {
+            finding.evidence.push(Fact::DrawnOptions { options: options.clone() });
         }
     }
 }

@@ -59,6 +59,7 @@ pub(super) struct FaultSearch<'a> {
 impl FaultSearch<'_> {
     pub(super) fn run(mut self) {
         let has_optional_faults = self.best.test.script.has_optional_faults();
+        while self.best.test.with_fewer_options().into_iter().any(|test| self.try_test(test)) {}
         self.halve("rounds");
         if has_optional_faults {
             self.halve("steps");

@@ -30,7 +30,7 @@ use super::run::run_result::Run;
 use super::scheduling::engine::{Event, Worker, Workers};
 use super::scheduling::schedule::Schedule;
 use super::scheduling::stop::Stop;
-use crate::base::Seed;
+use crate::base::{Seed, Streams};
 use crate::runner::run::machine::with_latency;
 
 use crate::cluster::Recorded;
@@ -89,6 +89,7 @@ pub(crate) fn shrink(
     mut tell: impl FnMut(&FailedSteps, u64),
 ) -> Shrunk {
     let config = config.into();
+    let test = with_drawn_options(test, &config, seed);
     let (jobs, time_budget, interrupted) = (effort.jobs, effort.time_budget, effort.interrupted.clone());
     // A run that hangs can take most of the budget. So the search gets all of it again.
     let new_stop = move |time| Stop::new(&interrupted, Instant::now().checked_add(time));
@@ -133,6 +134,16 @@ pub(crate) fn shrink(
         (Some(run), None, Some(fewer)) => Shrunk::WithoutSteps(fewer, run, failed),
         _ => Shrunk::Unfinished,
     }
+}
+
+/// Fixes the options of a library, because the search also tries other seeds.
+fn with_drawn_options(mut test: Arc<Test>, config: &RunConfig, seed: Seed) -> Arc<Test> {
+    let offer = config.factory.offer();
+    if !offer.choices.is_empty() {
+        let options = offer.options(test.fixed_options().as_ref(), &Streams::turning(seed, None));
+        Arc::make_mut(&mut test).fix_options(&offer.unusual(options));
+    }
+    test
 }
 
 /// Repeats a recorded run with steps, and makes them smaller.

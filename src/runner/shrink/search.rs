@@ -289,7 +289,7 @@ pub(super) fn first_success<T: Send>(
     })
 }
 
-/// Returns variants with fewer servers, or without a property of the network.
+/// Returns variants with fewer options or servers, or without a property of the network.
 fn calmer(best: &FailedSteps) -> Vec<Candidate> {
     let FailedSteps { test, steps, .. } = best;
     let mut candidates = Vec::new();
@@ -298,6 +298,9 @@ fn calmer(best: &FailedSteps) -> Vec<Candidate> {
         change(&mut test);
         candidates.push((test, steps));
     };
+    for usual in test.with_fewer_options() {
+        add(&|test| *test = usual.clone(), Steps::clone(steps));
+    }
     for servers in (3..test.servers).step_by(2) {
         for first in 0..test.servers {
             add(&|test| test.servers = servers, steps.with_servers(first, (servers, test.servers)));

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::calls::SECOND;
 use super::clients::{expect_count, keys, writers};
-use crate::base::{Gid, ServerId};
+use crate::base::{Gid, Quorum, ServerId};
 use crate::cluster::{Check, Client, Step};
 use crate::fact::internal::Fact;
 use crate::oracle::LIMIT_FACTOR;
@@ -18,7 +18,7 @@ impl Tester {
     /// Returns the smallest majority without `leader`, and the other servers.
     pub(super) fn sides_against(&self, leader: ServerId) -> [Vec<ServerId>; 2] {
         let mut majority: Vec<ServerId> = self.servers().filter(|server| *server != leader).collect();
-        let rest = majority.split_off(majority.len().min(self.servers().count() / 2 + 1));
+        let rest = majority.split_off(majority.len().min(Quorum::majority(self.servers().count())));
         [majority, [rest, vec![leader]].concat()]
     }
 

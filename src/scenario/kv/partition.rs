@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::checks::{check_value, put};
-use crate::base::ServerId;
+use crate::base::{Quorum, ServerId};
 use crate::cluster::{Check, Step};
 use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
@@ -65,6 +65,6 @@ pub(in crate::scenario) async fn one_partition(t: Tester) -> Step {
 fn sides(t: &Tester) -> (Vec<ServerId>, Vec<ServerId>) {
     let leader = t.any_leader().unwrap_or(ServerId::new(0));
     let mut others = t.servers().filter(|server| *server != leader);
-    let majority: Vec<ServerId> = others.by_ref().take(t.servers().count() / 2 + 1).collect();
+    let majority: Vec<ServerId> = others.by_ref().take(Quorum::majority(t.servers().count())).collect();
     (majority, others.chain([leader]).collect())
 }

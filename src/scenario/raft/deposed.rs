@@ -35,8 +35,11 @@ pub(in crate::scenario) async fn deposed_one_way(t: Tester) -> Step {
 
     // Now the replies arrive.
     drop(unanswered);
-    check_steps_down(&t, old, term).await?;
+    let has_stepped_down = check_steps_down(&t, old, term).await?;
     drop(deaf);
+    if !has_stepped_down {
+        check_steps_down(&t, old, term).await?;
+    }
     restart(&t, second)?;
     all_agree(&t).await
 }

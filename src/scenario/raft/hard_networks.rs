@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::log::integer_at;
 use super::persistence::{CHURN_PAUSE, restart, short_pause};
-use crate::base::{Command, Random};
+use crate::base::{Command, Quorum, Random};
 use crate::cluster::{Check, Retry, Step};
 use crate::fact::internal::Fact;
 use crate::scenario::{Tester, Variant};
@@ -35,8 +35,7 @@ pub(in crate::scenario) async fn unreliable_agree(t: Tester) -> Step {
 pub(in crate::scenario) async fn figure8_unreliable(t: Tester) -> Step {
     t.one(small_command(&t), 1, Retry::Allowed).await?;
     let servers = t.servers().count();
-    let majority = servers / 2 + 1;
-    let mut up = servers;
+    let majority = Quorum::majority(servers);
     for step in 0..t.parameter("steps") {
         if step == t.parameter("reordering_from") {
             t.set_long_reordering(true);
@@ -54,13 +53,11 @@ pub(in crate::scenario) async fn figure8_unreliable(t: Tester) -> Step {
             && t.random(|random| random.chance(500, 1_000))
         {
             t.disconnect(leader);
-            up -= 1;
         }
-        if up < majority {
+        if t.servers().filter(|server| t.is_connected(*server)).count() < majority {
             let server = t.random_server();
             if !t.is_connected(server) {
                 t.connect(server);
-                up += 1;
             }
         }
     }

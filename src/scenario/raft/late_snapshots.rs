@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use super::persistence::restart;
-use crate::base::ServerId;
+use crate::base::{Quorum, ServerId};
 use crate::cluster::{Retry, Step};
 use crate::net::Messages;
 use crate::scenario::Tester;
@@ -34,7 +34,7 @@ pub(in crate::scenario) async fn many_snapshots(t: Tester) -> Step {
             pause(&t, 50..=300).await;
         }
         t.set_reliable(true);
-        t.one(t.random_command(), servers / 2 + 1, Retry::Allowed).await?;
+        t.one(t.random_command(), Quorum::majority(servers), Retry::Allowed).await?;
         if once_in(&t, 4) {
             revive(&t, t.random_server())?;
             pause(&t, 0..=300).await;

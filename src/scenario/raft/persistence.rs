@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::base::{Command, ServerId};
+use crate::base::{Command, Quorum, ServerId};
 use crate::cluster::{Retry, Step};
 use crate::scenario::Tester;
 
@@ -61,8 +61,7 @@ pub(in crate::scenario) async fn persist2(t: Tester) -> Step {
 pub(in crate::scenario) async fn figure8(t: Tester) -> Step {
     t.one(t.random_command(), 1, Retry::Allowed).await?;
     let servers = t.servers().count();
-    let majority = servers / 2 + 1;
-    let mut up = servers;
+    let majority = Quorum::majority(servers);
     for _ in 0..t.parameter("steps") {
         let mut leader = None;
         for server in t.servers().filter(|server| t.is_running(*server)) {
@@ -74,13 +73,11 @@ pub(in crate::scenario) async fn figure8(t: Tester) -> Step {
 
         if let Some(leader) = leader {
             t.crash(leader);
-            up -= 1;
         }
-        if up < majority {
+        if t.servers().filter(|server| t.is_running(*server)).count() < majority {
             let server = t.random_server();
             if !t.is_running(server) {
                 restart(&t, server)?;
-                up += 1;
             }
         }
     }

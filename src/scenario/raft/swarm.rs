@@ -220,7 +220,7 @@ fn keep_messages(t: &Tester, mix: &Mix, faults: &mut Faults) {
 }
 
 /// Longer than any request is held back.
-const SETTLE: Duration = Duration::from_secs(4);
+pub(in crate::scenario) const SETTLE: Duration = Duration::from_secs(4);
 
 /// Ends all faults, and brings all servers back.
 pub(in crate::scenario) fn heal(t: &Tester, faults: Faults) -> Step {

@@ -155,6 +155,9 @@ impl Check {
             Step::KeepSubmitting { pause, .. } if pause.most() < Duration::from_millis(1) => {
                 "the pause must be at least 1 ms"
             }
+            _ if step.is_expectation() && self.is_in_background => {
+                "this step ends all faults, so it cannot be in the background"
+            }
             _ if step.has_rounds() && self.frame.servers < 3 => "chained and aimed faults need at least three servers",
             _ if step.has_rounds() && self.is_in_background => {
                 "chained and aimed faults end all other faults, so they cannot be in the background"

@@ -71,7 +71,7 @@ pub(super) struct Number(pub(super) u64);
 
 impl Part for Number {
     const NAME: &'static str = "NUMBER";
-    const SAYS: &'static str = "the number of a configuration or a version, from 0.";
+    const SAYS: &'static str = "the number of a configuration, a version or a read, from 0.";
 
     fn read(words: &mut Words) -> Result<Number, SyntaxError> {
         words.take_number()?.map(Number).ok_or_else(|| words.unexpected())

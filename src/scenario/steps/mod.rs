@@ -17,6 +17,7 @@
 //! | `value` | Numbers, times, texts and commands |
 //! | `servers` | Servers: by number, by name or by role |
 //! | `messages` | Which messages a fault affects |
+//! | `library` | Reads and changes of membership |
 //! | `stalls` | Goroutines that lose the processor |
 //! | `block` | Steps that belong together, and choices between them |
 //! | `check` | Mistakes that concern several steps, and limits |
@@ -31,6 +32,7 @@ mod check;
 mod controller;
 
 mod guide;
+mod library;
 mod messages;
 mod names;
 

@@ -104,6 +104,7 @@ impl Step {
     pub(super) fn is_of(&self, lab: LabKind) -> bool {
         use LabKind::{Controller, Lock, Machine, MovingShards, Raft, Sharded};
         match self {
+            _ if self.is_expectation() || !self.needs().is_empty() => lab == Raft,
             Step::Put { version: Some(_), .. } => lab.has_versions(),
             Step::Lock { .. } | Step::Unlock { .. } => lab == Lock,
             Step::AimFaults { without: Some(Unwritten::Commands), .. } => lab == Raft,

@@ -6,6 +6,7 @@ use super::SyntaxError;
 use super::block::{Block, Choices};
 use super::controller::{Gid, Gids, Number, Shard};
 use super::define::{Entry, Topic, Written};
+use super::library::Changes;
 use super::messages::{CrashPoint, Filter, Lost, OneMessage, Share};
 use super::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName, ServerName};
 use super::part::{Clause, Page};
@@ -15,6 +16,7 @@ use super::value::{
 };
 use super::words::Words;
 use crate::cluster::Stalling;
+use crate::cluster::library::Feature;
 use crate::trace::Submitted;
 
 steps! {
@@ -118,6 +120,20 @@ steps! {
         /// Ends all faults, starts all servers that are down, and connects all.
         Heal("heal") {}
     }
+    "Libraries" {
+        /// Begins a read on each of these servers, and does not wait. It must see all commands that were applied before. With
+        /// the number of an earlier read, it repeats that request.
+        Read("read") { "" number: Option<Number>, "on" servers: Servers }
+        /// Asks the leader to change the members, and does not wait.
+        ChangeMembers("change members") { "" changes: Changes }
+        /// Heals, and checks that all members get the same configuration and apply a command. With a change, it also asks for
+        /// that, and checks that it takes effect. Like the next two steps, it disconnects removed servers.
+        ExpectMembers("check members") { "after" changes: Option<Changes> }
+        /// Heals, and checks that a read ends on the leader, or on all members if the library offers that.
+        ExpectReads("check reads") {}
+        /// Heals, and checks that the leader can transfer its leadership to this voter.
+        ExpectTransfer("check a transfer") { "to" server: Server }
+    }
     "Clients of the key/value service" {
         /// Replaces the value of a key: first the key, then the value.
         /// If keys have versions, it reads the version and tries until it succeeds. With `at version`, it only calls `Put` once.
@@ -165,8 +181,9 @@ steps! {
         KeepSubmitting("keep submitting") { "every" pause: Time, "for" time: Time }
         /// Begins rounds for this time, at least one. Each brings about a situation, disturbs the servers at that instant, heals, and leaves
         /// them idle. All open calls must then return. It needs at least three servers. `without crashes` suits a Raft that
-        /// saves nothing yet. `without commands` also leaves out crashes, and only needs elections.
-        AimFaults("aim faults") { "for" time: Time, "without" without: Option<Unwritten> }
+        /// saves nothing yet. `without commands` also leaves out crashes, and only needs elections. With a library, reads or
+        /// changes of membership can go on during the rounds.
+        AimFaults("aim faults") { "for" time: Time, "without" without: Option<Unwritten>, "with" with: Option<Feature> }
         /// Like `aim faults`, but each round blocks some work, lets the servers move on, forces a snapshot, restarts them, and
         /// only then unblocks the work. Clients are idle otherwise, so the rounds are cheap.
         ChainFaults("chain faults") { "for" time: Time }

@@ -27,6 +27,8 @@ pub(crate) enum Record<'l> {
     Inevitable,
     Leads,
     Follows,
+    /// Each is a list such as `S0,S2`, or `none`.
+    Members { voters: &'l str, outgoing: &'l str, learners: &'l str },
     Submitted { number: u64, client: Option<ClientId> },
     Accepted { index: Index, term: Term, command: Tail<'l> },
     Applied { index: Index, command: Tail<'l> },
@@ -142,6 +144,10 @@ fn of_server(server: ServerId, topic: Topic, text: &str) -> Option<Record<'_>> {
     match topic {
         Topic::Lead if text == "leads" => Some(Record::Leads),
         Topic::Term if text == "does not lead" => Some(Record::Follows),
+        Topic::Term => {
+            let [voters, outgoing, learners] = fields(text, "members voters=* outgoing=* learners=*")?;
+            Some(Record::Members { voters, outgoing, learners })
+        }
         Topic::Cmit => {
             let [index, command] = fields(text, "applied index=* *")?;
             Some(Record::Applied { index: index.parse().ok()?, command: Tail(command) })

@@ -69,6 +69,12 @@ impl Builds {
         self.parts.values().find_map(|part| part.loaded.get()?.clone().err())
     }
 
+    /// Returns the libraries of the loaded parts, each with its version or folder.
+    pub(super) fn origins(&self) -> Vec<String> {
+        let loaded = self.parts.values().filter(|part| part.is_loaded()).flat_map(|part| &part.prepared);
+        loaded.flat_map(|prepared| open(prepared).origins().clone()).collect()
+    }
+
     /// Returns what `go vet` finds in the loaded parts. That is an addition, so only `raftlab doctor` reports its errors.
     pub(crate) fn vet(&self) -> Vec<(String, String)> {
         let mut done = BTreeSet::new();
@@ -88,9 +94,6 @@ impl Builds {
             self.above_progress(|| output::say(&part.title));
         }
         let Loaded { digest, missing, names, .. } = prepared.load(&self.programs, &mut |note| self.tell(note))?;
-        for origin in prepared.origins() {
-            self.above_progress(|| output::say(&format!("with the library {origin}")));
-        }
         self.programs.learn_names(target, &names);
         if !missing.is_empty() {
             let advice = "rules that need these do not watch, and `raftlab doctor` says why";

@@ -47,7 +47,7 @@ impl Campaign {
     /// Does all that can fail before the first run. Also returns the runs that are left, and where their results go.
     pub(crate) fn open(mut plan: Plan) -> Result<(Campaign, Progress, Results), Failed> {
         plan.build(&[])?;
-        let mut manifest = Manifest::new(&plan.campaign(), &plan.subject.name, &plan.options);
+        let mut manifest = Manifest::new(&plan.campaign(), &plan.subject.full_name(), &plan.options);
         manifest.program.extend(plan.subject.program.as_deref());
         let previous = previous_campaign(&plan.traces.folder, plan.subject.sources().as_deref(), &manifest)
             .filter(|_| !plan.quiet && !plan.resume);

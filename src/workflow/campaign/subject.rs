@@ -13,11 +13,12 @@ use regex::Regex;
 use super::builds::{Builds, name_of, origin_of};
 use super::deviations;
 use super::solution::solution;
+use crate::cluster::library::Offer;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
 #[cfg(feature = "go")]
 use crate::golang::{Loader, Programs, Trouble};
-use crate::lab::{Edition, Lab, LabTexts, SelectError, Services, Test, Year};
+use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
 use crate::runner::{Builder, Location};
 use crate::sources::{Listing, Package};
 use crate::workflow::error::Failed;
@@ -114,6 +115,16 @@ impl Subject {
         ))
     }
 
+    /// Returns its name, and the version or folder of a library in Go once that is compiled.
+    pub(crate) fn full_name(&self) -> String {
+        #[cfg(feature = "go")]
+        if let Some(origins) = self.builds.as_ref().map(|builds| builds.origins()).filter(|origins| !origins.is_empty())
+        {
+            return format!("{} with the library {}", self.name, origins.join(", "));
+        }
+        self.name.clone()
+    }
+
     pub(super) fn is_in_go(&self) -> bool {
         self.solution.is_some()
     }
@@ -136,6 +147,14 @@ impl Subject {
         package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
     }
 
+    fn lab(&self, args: &LabArgs) -> Result<Lab, Failed> {
+        let mut lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        if args.labs.is_empty() && !self.implementation.0.profile().has_course_interface {
+            lab.parts.push(Part::of_libraries());
+        }
+        Ok(lab)
+    }
+
     /// Returns the tests that the user selects, as the edition of a solution in Go plays them.
     pub(crate) fn select(
         &self,
@@ -143,11 +162,12 @@ impl Subject {
         names: &[String],
         filter: Option<&Regex>,
     ) -> Result<Vec<Arc<Test>>, Failed> {
-        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        let lab = self.lab(args)?;
         let mut tests = select(&lab, args, self.solution.as_ref(), names, filter)?;
         if self.has_reference_raft() {
             leave_out_raft(&mut tests)?;
         }
+        keep_applicable(&mut tests, self.implementation.0.offer())?;
         if !self.implementation.0.profile().has_course_interface {
             // The course's tester cannot run a library, so there is no verdict of the course.
             for test in &mut tests {
@@ -162,7 +182,7 @@ impl Subject {
         if !args.labs.is_empty() {
             return Ok(vec![]);
         }
-        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        let lab = self.lab(args)?;
         let named = select(&lab, args, self.solution.as_ref(), names, None)?;
         let mut tests = lab.x_tests_for(names);
         tests.retain(|test| named.iter().all(|own| own.info != test.info));
@@ -172,7 +192,7 @@ impl Subject {
 
     /// Returns the titles of the parts, by their names.
     pub(crate) fn part_titles(&self, args: &LabArgs) -> Result<BTreeMap<String, String>, Failed> {
-        let lab = lab_of(args, self.solution.as_ref(), Services::default())?;
+        let lab = self.lab(args)?;
         Ok(lab.parts.into_iter().map(|part| (part.name, part.title)).collect())
     }
 
@@ -265,6 +285,25 @@ impl Subject {
             }
         })
     }
+}
+
+/// Removes the tests that need more than an adapter offers, and names them. Fails if no other test is left.
+fn keep_applicable(tests: &mut Vec<Arc<Test>>, offer: &Offer) -> Result<(), Failed> {
+    let mut paths: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for test in std::mem::take(tests) {
+        match test.missing_in(offer) {
+            Some(missing) => paths.entry(missing).or_default().push(test.path()),
+            None => tests.push(test),
+        }
+    }
+    for (missing, paths) in paths {
+        let text = format!("not applicable without {missing}: {}", paths.join(" "));
+        if tests.is_empty() {
+            return Err(Failed::usage(format!("{text}; docs/libraries.md says how a library's adapter declares that")));
+        }
+        crate::workflow::output::say(&text);
+    }
+    Ok(())
 }
 
 /// Removes the tests that would only judge the reference Raft. Fails if no other test is left.

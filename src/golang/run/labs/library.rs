@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use wasmtime::{Linker, Result};
 
-use crate::cluster::library::{Entry, Env, Id, Meaning, Message, Node, Role, State};
+use crate::cluster::library::{Assumption, Change, Entry, Env, Id, Meaning, Message, Node, Role, State};
 use crate::golang::inspect::Whereabouts;
 use crate::golang::memory::slice;
 use crate::golang::run::engine::Program;
@@ -34,6 +34,15 @@ const SET_SNAPSHOT: u32 = 12;
 const SYNC: u32 = 13;
 const WATCH: u32 = 14;
 const COMPACT: u32 = 15;
+const BUILT: u32 = 16;
+const FINISH_READ: u32 = 17;
+const ASSUME: u32 = 18;
+const SHOW_MEMBERS: u32 = 19;
+
+// What a frame of the kind `Operate` asks for, as in the same file.
+const TRANSFER: u64 = 0;
+const READ: u64 = 1;
+const CHANGE: u64 = 2;
 
 /// Defines the functions that only libraries call.
 pub(in crate::golang::run) fn define(linker: &mut Linker<Guest>) -> Result<()> {
@@ -46,6 +55,7 @@ pub(in crate::golang::run) fn define(linker: &mut Linker<Guest>) -> Result<()> {
                 REPLY => journal.answers(goroutine, &[]),
                 SYNC => journal.adapter_does(goroutine, Effect::Saves),
                 APPLY | RESTORE => journal.adapter_does(goroutine, Effect::Applies(Stack::default())),
+                BUILT => journal.built_at(goroutine, Reader(&arguments).unsigned().unwrap_or(0) as u32),
                 WATCH => journal.declare(memory, watched(Reader(&arguments))),
                 _ => {}
             }
@@ -97,6 +107,8 @@ fn boot(env: &Env) -> Vec<u8> {
     let ((term, vote), snapshot) = (store.vote(), store.snapshot());
     Writer::default()
         .numbers([env.id(), *env.ids().end(), env.election_timeout().as_nanos() as u64, env.snapshot_interval()])
+        .numbers([*env.first_voters().end()])
+        .list(env.options().iter(), |writer, (name, value)| writer.text(name).text(value))
         .numbers([term, vote, snapshot.index, snapshot.term])
         .data(&snapshot.data)
         .list(store.values().into_iter(), |writer, (key, value)| writer.text(&key).data(&value))
@@ -116,7 +128,16 @@ impl Node for Rc<Server> {
     }
 
     fn transfer(&mut self, to: Id) {
-        self.instance.tell(frame(Kind::Operate, [to, 0], Bytes::new()));
+        self.instance.tell(frame(Kind::Operate, [to, TRANSFER], Bytes::new()));
+    }
+
+    fn read(&mut self, id: u64) {
+        self.instance.tell(frame(Kind::Operate, [id, READ], Bytes::new()));
+    }
+
+    fn change(&mut self, change: Change) {
+        let sets = [change.voters, change.learners, change.removed].map(|set| u64::from(set.0));
+        self.instance.tell(frame(Kind::Operate, [0, CHANGE], Writer::default().numbers(sets).bytes().into()));
     }
 }
 
@@ -181,6 +202,13 @@ impl Server {
             SET_VOTE => store.set_vote(reader.unsigned()?, reader.unsigned()?),
             SET_SNAPSHOT => store.set_snapshot(reader.unsigned()?, reader.unsigned()?, reader.0.to_vec()),
             COMPACT => store.compact(reader.unsigned()?, reader.unsigned()?, reader.0.to_vec()),
+            FINISH_READ => env.finish_read(reader.unsigned()?, reader.unsigned()?),
+            ASSUME => env.assume(if reader.unsigned()? == 0 { Assumption::NoPauses } else { Assumption::NoClockDrift }),
+            SHOW_MEMBERS => {
+                let ids = |bits: u64| env.ids().filter(|id| bits >> (id - 1) & 1 == 1).collect::<Vec<Id>>();
+                let [voters, outgoing, learners] = reader.numbers()?.map(ids);
+                env.show_members(&voters, &outgoing, &learners);
+            }
             SYNC => drop(store.sync_one()),
             _ => {}
         }

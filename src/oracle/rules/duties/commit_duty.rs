@@ -66,8 +66,9 @@ impl Oracle for CommitDuty {
         *self.acknowledged.of(call.to) = index;
         let (due, since) = self.due;
         if due <= commit {
-            let holders = 1 + self.acknowledged.values().filter(|other| **other >= index).count();
-            if 2 * holders > world.members().servers() && leader.log.term(index) == Some(term) {
+            let followers = self.acknowledged.iter().filter(|(_, other)| **other >= index).map(|(server, _)| server);
+            let quorum = world.members().quorum_of(call.from.server);
+            if quorum.is_met_by(followers.chain([call.from.server])) && leader.log.term(index) == Some(term) {
                 self.due = (index, at);
             }
         } else if at.since(since) > BOUND {

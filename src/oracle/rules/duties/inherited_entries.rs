@@ -42,7 +42,7 @@ impl InheritedEntries {
             return Ok(());
         };
         let members = world.members();
-        let is_whole = members.live().count() == members.servers();
+        let is_whole = members.live().count() == members.all().count();
         if commit_index >= last_index || !is_whole || world.calm_time(since.max(called), at) <= BOUND {
             return Ok(());
         }

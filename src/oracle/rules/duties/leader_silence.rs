@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use crate::base::{Incarnation, Instant, PerServer, ServerId};
+use crate::base::{Incarnation, Instant, PerServer};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Event, Loss};
@@ -40,7 +40,7 @@ impl LeaderSilence {
     }
 
     fn check(&mut self, world: &World, at: Instant, leader: Incarnation) -> Result<(), Violation> {
-        for follower in (0..world.members().servers()).map(ServerId::new).filter(|other| *other != leader.server) {
+        for follower in world.members().all().filter(|other| *other != leader.server) {
             let link = self.links.of(leader.server).of(follower);
             let since = link.ended.max(*self.changed.of(leader.server));
             if link.open == 0 && world.calm_time(since, at) > BOUND {

@@ -29,6 +29,13 @@ pub(in crate::oracle) struct ElectionSafety {
 }
 
 impl ElectionSafety {
+    /// A single voter wins before its write of the term has ended. `durable before visible` checks that nobody has noticed.
+    fn may_win_again(&self, world: &World, Incarnation { server, .. }: Incarnation, term: Term) -> bool {
+        world.profile.writes_asynchronously
+            && world.members().quorum_of(server).is_met_by([server])
+            && self.leaders.get(&term).is_some_and(|(first, _)| first.server == server)
+    }
+
     fn lead(&mut self, at: Instant, server: Incarnation, term: Term) -> Result<(), Violation> {
         let led = self.leads.insert(server, term);
         match self.leaders.entry(term) {
@@ -71,6 +78,7 @@ impl Oracle for ElectionSafety {
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::StateChanged { server, .. } if world.members().has_resumed(server) => Ok(()),
+            Event::StateChanged { server, term, is_leader: true } if self.may_win_again(world, server, term) => Ok(()),
             Event::StateChanged { server, term, is_leader: true } => self.lead(at, server, term),
             Event::StateChanged { server, .. } => {
                 self.leads.remove(&server);

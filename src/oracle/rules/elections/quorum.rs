@@ -14,19 +14,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::{Incarnation, Instant, PerServer, ServerId, Term};
+use crate::base::{Incarnation, Instant, PerServer, Quorum, ServerId, Term};
 use crate::fact::internal::Fact;
-use crate::oracle::allowed::is_majority;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
 use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
 pub(in crate::oracle) const RULE: &str = "quorum certificate";
 
-/// Checks that every leader was elected by a majority of the whole cluster.
+/// Checks that every leader was elected by a majority of the voters.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct QuorumCertificate {
-    /// Number of servers in the cluster. The rule judges nothing while this is unknown.
-    servers: usize,
     /// Whether a described reply has granted a vote.
     votes_are_described: bool,
     /// Whether a request for a vote was described. Otherwise, nothing tells to which term a vote belongs.
@@ -63,16 +60,17 @@ impl Candidacy {
         *self = Candidacy { life, term, first_call, before, leads, ..Candidacy::default() };
     }
 
-    /// Describes the votes that do not count but would complete a majority of `servers`, or returns none if they
+    /// Describes the votes that do not count but would complete the quorum, or returns none if they
     /// would not.
-    fn miscounted(&self, servers: usize) -> Option<Fact> {
+    fn miscounted(&self, quorum: Quorum) -> Option<Fact> {
         let Candidacy { voters, before, late, .. } = self;
         let with_late: BTreeSet<ServerId> = voters | late;
-        if is_majority(with_late.len(), servers) {
+        if quorum.is_met_by(with_late.iter().copied()) {
             return Some(Fact::VotesWithLateOnes { voters: with_late.into_iter().collect() });
         }
         let with_all: BTreeSet<ServerId> = &with_late | before;
-        is_majority(with_all.len(), servers)
+        quorum
+            .is_met_by(with_all.iter().copied())
             .then(|| Fact::VotesWithEarlierElections { voters: with_all.into_iter().collect() })
     }
 }
@@ -106,8 +104,8 @@ impl QuorumCertificate {
     }
 
     fn won(&mut self, world: &World, at: Instant, server: Incarnation, term: Term) -> Result<(), Violation> {
-        let servers = self.servers;
-        if servers == 0 || !self.votes_are_described || !self.requests_are_described {
+        let quorum = world.members().quorum_of(server.server);
+        if world.members().servers() == 0 || !self.votes_are_described || !self.requests_are_described {
             return Ok(());
         }
         let candidacy = self.candidacy(server);
@@ -120,8 +118,8 @@ impl QuorumCertificate {
         world.count_judged();
         let led = candidacy.leads.replace(term);
         candidacy.voters.insert(server.server);
-        candidacy.won |= is_majority(candidacy.voters.len(), servers);
-        if candidacy.won { Ok(()) } else { Err(minority(at, server, (candidacy, led), servers)) }
+        candidacy.won |= quorum.is_met_by(candidacy.voters.iter().copied());
+        if candidacy.won { Ok(()) } else { Err(minority(at, server, (candidacy, led), world)) }
     }
 }
 
@@ -130,15 +128,17 @@ fn minority(
     at: Instant,
     leader: Incarnation,
     (candidacy, led): (&Candidacy, Option<Term>),
-    servers: usize,
+    world: &World,
 ) -> Violation {
+    let members = world.members();
     let mut evidence = vec![
         Fact::BecameLeader { leader, term: candidacy.term, at },
-        Fact::VotesReceived { servers, voters: candidacy.voters.iter().copied().collect() },
+        Fact::VotesReceived { servers: members.servers(), voters: candidacy.voters.iter().copied().collect() },
     ];
     // A server that already led an earlier term has not counted votes at all.
     let led = led.map(|term| Fact::LedUntilThen { leader, term });
-    evidence.extend(led.or_else(|| candidacy.miscounted(servers)));
+    evidence.extend(led.or_else(|| candidacy.miscounted(members.quorum_of(leader.server))));
+    evidence.extend(members.fact_about(leader.server));
     Violation { rule: RULE, at, servers: vec![leader.server], evidence }
 }
 
@@ -151,12 +151,11 @@ impl Oracle for QuorumCertificate {
         severity: Severity::Safety,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::VOTES.and(Heard::RETURNED).and(Heard::CLUSTER).and(Heard::STATE);
+    const HEARS: Heard = Heard::VOTES.and(Heard::RETURNED).and(Heard::STATE);
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::StateChanged { server, .. } if world.members().has_resumed(server) => {}
-            Event::Began { servers } => self.servers = servers,
             Event::RequestSent { call, description: &Description::RequestVote { term, .. }, .. } => {
                 self.asked(call, term);
             }

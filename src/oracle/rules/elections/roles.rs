@@ -14,12 +14,10 @@ pub(in crate::oracle) const RULE: &str = "role transitions";
 
 /// Checks changes of role.
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct Roles {
-    servers: usize,
-}
+pub(in crate::oracle) struct Roles {}
 
 impl Roles {
-    fn changed(&self, world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result<(), Violation> {
+    fn changed(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result<(), Violation> {
         let Inspection { current_term: term, role, voted_for, .. } = seen.now;
         let before = seen.before.unwrap_or_default();
         if (before.role, before.current_term) == (role, term) || role == Role::Follower {
@@ -33,7 +31,7 @@ impl Roles {
             evidence.extend(heard.map(|request| Fact::RequestInHand { request: request.what }));
             Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })
         };
-        if voted_for != Some(server.server) {
+        if voted_for != Some(server.server) && world.members().is_voter(server.server) {
             return violation(Fact::TookRoleWithoutOwnVote { at, role, term, voted_for });
         }
         match (before.role, role) {
@@ -44,7 +42,9 @@ impl Roles {
             }
             (_, Role::Candidate) if before.current_term == term => violation(Fact::CampaignedInSameTerm { at, term }),
             (Role::Candidate, Role::Leader) if before.current_term == term => Ok(()),
-            (_, Role::Leader) if self.servers > 1 => violation(Fact::LedWithoutCampaign { at, term }),
+            (_, Role::Leader) if !world.members().quorum_of(server.server).is_met_by([server.server]) => {
+                violation(Fact::LedWithoutCampaign { at, term })
+            }
             _ => Ok(()),
         }
     }
@@ -59,11 +59,10 @@ impl Oracle for Roles {
         severity: Severity::Advice,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::TURN.and(Heard::ANSWERED).and(Heard::LIFE);
+    const HEARS: Heard = Heard::TURN.and(Heard::ANSWERED);
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
-            Event::Began { servers } => self.servers = servers,
             Event::ReplySent { server, description: &ReplyDescription::AppendEntries { term, .. }, .. }
                 if world.answered().is_some_and(|request| request.term == term) =>
             {
@@ -72,7 +71,7 @@ impl Oracle for Roles {
             Event::Inspected { server, .. } => {
                 if let Some(seen) = world.life(server) {
                     world.count_judged();
-                    return self.changed(world, at, server, seen);
+                    return Roles::changed(world, at, server, seen);
                 }
             }
             _ => {}

@@ -7,7 +7,7 @@
 //! A correct Raft may send its first heartbeats in the very step in which it wins. The requests of a step are
 //! reported before the state that the step leads to. So requests at the same instant count.
 //!
-//! The rule ignores leaders that are deposed, crash or pause before their time is up. The time in which one of their
+//! The rule ignores leaders that are deposed, crash, pause or change the members before their time is up. The time in which one of their
 //! goroutines stalls does not count.
 
 use std::time::Duration;
@@ -25,7 +25,6 @@ const PATIENCE: Duration = Duration::from_millis(50);
 /// Checks new leaders.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct FirstHeartbeat {
-    servers: usize,
     /// The leaders that have not sent a request to every peer yet.
     fresh: Vec<Fresh>,
     /// The instant of the latest request that may be a heartbeat. `spoke` lists the senders and receivers at that
@@ -50,7 +49,7 @@ impl FirstHeartbeat {
         self.forget(leader.server);
         if is_leader {
             let has_heard = |peer: &ServerId| self.spoke_at == at && self.spoke.contains(&(leader, *peer));
-            let others = (0..self.servers).map(ServerId::new).filter(|peer| *peer != leader.server);
+            let others = world.members().all().filter(|peer| *peer != leader.server);
             let unheard: Vec<ServerId> = others.filter(|peer| !has_heard(peer)).collect();
             if !unheard.is_empty() {
                 let deadline = world.stalls().of(leader.server).read(at) + PATIENCE;
@@ -108,10 +107,11 @@ impl Oracle for FirstHeartbeat {
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
-            Event::Began { servers } => self.servers = servers,
             Event::StateChanged { server, term, is_leader } => self.reported(world, at, server, term, is_leader),
             Event::RequestSent { call, .. } if call.kind != RpcKind::RequestVote => self.spoke(at, call.from, call.to),
-            Event::Crashed { server } | Event::Paused { server } => self.forget(server.server),
+            Event::Crashed { server } | Event::Paused { server } | Event::MembersChanged { server, .. } => {
+                self.forget(server.server)
+            }
             _ => {}
         }
         Ok(())

@@ -6,11 +6,11 @@
 //!
 //! What a correct Raft may do: it may commit an entry of an earlier term once every server has it. Then every later
 //! leader has it, too (§5.4.2). It may also count its commit index up, through entries of earlier terms, to an entry of
-//! its own term that a majority has, or to one that another server has already committed.
+//! its own term that a majority has, or to one that another server has already committed. After a change of the
+//! members, it may still count the earlier ones for the entries that it had by then.
 
-use crate::base::{Incarnation, Instant, Term};
+use crate::base::{Incarnation, Index, Instant, Membership, PerServer, Quorum, ServerId, Term};
 use crate::fact::internal::Fact;
-use crate::oracle::allowed::is_majority;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
 use crate::oracle::world::{Seen, World};
 use crate::trace::internal::Event;
@@ -20,17 +20,24 @@ pub(in crate::oracle) const RULE: &str = "commit certificate";
 /// Checks what leaders commit.
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct CommitCertificate {
-    servers: usize,
+    members: PerServer<Option<Membership>>,
+    /// The members before each server's last change, and the end of its log at that time.
+    earlier: PerServer<Option<(Membership, Index)>>,
 }
 
 impl CommitCertificate {
+    fn has_quorum(&self, world: &World, leader: ServerId, index: Index, term: Term) -> bool {
+        let is_met = |quorum: Quorum| quorum.is_met_by(world.holders(index, term));
+        let earlier = self.earlier.get(leader).copied().flatten();
+        is_met(world.members().quorum_of(leader))
+            || earlier.is_some_and(|(members, last)| index <= last && is_met(Quorum::Of(members)))
+    }
+
     /// Returns whether a majority has the leader's first entry of its own term. That commits all earlier ones.
-    fn has_replicated_own_entry(&self, world: &World, leader: &Seen, term: Term) -> bool {
+    fn has_replicated_own_entry(&self, world: &World, server: ServerId, leader: &Seen, term: Term) -> bool {
         let mut uncommitted = leader.now.commit_index..=leader.log.last_index();
         let first = uncommitted.find(|index| leader.log.term(*index) == Some(term));
-        first.is_some_and(|index| {
-            is_majority(world.all().filter(|(_, seen)| seen.log.holds(index, term)).count(), self.servers)
-        })
+        first.is_some_and(|index| self.has_quorum(world, server, index, term))
     }
 
     fn judge(
@@ -44,22 +51,27 @@ impl CommitCertificate {
         let index = leader.now.commit_index;
         let violation = |reason: Fact| {
             let claim = Fact::LeaderCommitted { at, leader: server, term, index };
-            Err(Violation { rule: RULE, at, servers: vec![server.server], evidence: vec![claim, reason] })
+            let evidence = [claim, reason].into_iter().chain(world.members().fact_about(server.server)).collect();
+            Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })
         };
         let Some(entry) = leader.log.term(index) else {
             return violation(Fact::OwnLogEnds { index: leader.log.last_index() });
         };
         let holds = |seen: &Seen| seen.log.holds(index, entry);
-        let copies = world.all().filter(|(_, seen)| holds(seen)).count();
+        let is_everywhere = || world.members().all().all(|member| world.seen(member).is_some_and(holds));
         let is_known = world.all().any(|(id, seen)| id != server.server && seen.highest_commit >= index && holds(seen));
-        if entry != term && copies < self.servers && !is_known && !self.has_replicated_own_entry(world, leader, term) {
+        if entry != term
+            && !is_everywhere()
+            && !is_known
+            && !self.has_replicated_own_entry(world, server.server, leader, term)
+        {
             return violation(Fact::CountedEarlierTerm { term: entry });
         }
-        if is_majority(copies, self.servers) {
+        if self.has_quorum(world, server.server, index, entry) {
             return Ok(());
         }
-        let holders = world.all().filter(|(_, seen)| holds(seen)).map(|(server, _)| server).collect();
-        violation(Fact::EntryHeldBy { servers: self.servers, holders })
+        let holders = world.holders(index, entry).collect();
+        violation(Fact::EntryHeldBy { servers: world.members().servers(), holders })
     }
 }
 
@@ -72,11 +84,14 @@ impl Oracle for CommitCertificate {
         severity: Severity::Safety,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::COMMIT.and(Heard::LOG).and(Heard::LIFE);
+    const HEARS: Heard = Heard::COMMIT.and(Heard::LOG).and(Heard::CLUSTER);
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
-            Event::Began { servers } => self.servers = servers,
+            Event::MembersChanged { server, members } => {
+                let before = self.members.of(server.server).replace(members);
+                *self.earlier.of(server.server) = before.zip(world.life(server).map(|seen| seen.log.last_index()));
+            }
             Event::Inspected { server, .. } => {
                 if let Some(seen) = world.life(server)
                     && let Some(term) = world.committing_term(seen)

@@ -56,7 +56,9 @@ impl Durability {
     fn request(&mut self, world: &World, at: Instant, call: Call, description: &Description) -> Result<(), Violation> {
         let Some(term) = description.term() else { return Ok(()) };
         let says = match *description {
-            Description::RequestVote { candidate, .. } => Says::VotedFor(candidate),
+            Description::RequestVote { candidate, .. } if world.members().is_voter(candidate) => {
+                Says::VotedFor(candidate)
+            }
             _ => Says::Term,
         };
         self.claim(world, Claim { at, call, server: call.from, term, says })

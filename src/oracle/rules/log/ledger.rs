@@ -124,7 +124,15 @@ impl Oracle for Ledger {
 /// Returns whether the leader of the server's term has another entry at `index`, or none.
 fn is_overruled(world: &World, seen: &Seen, index: Index, term: Term) -> bool {
     let leader = world.leader_log(if seen.before.is_some() { seen.now.current_term } else { seen.restored_term() });
-    leader.is_some_and(|leader| !leader.has_compacted(index) && leader.term(index) != Some(term))
+    // Some leaders keep entries that their snapshot covers, and send them. The term 0 is an unknown one.
+    let committed = || world.committed().term(index).filter(|committed| *committed > 0);
+    leader.is_some_and(|leader| {
+        if leader.has_compacted(index) {
+            committed().is_some_and(|committed| committed != term)
+        } else {
+            leader.term(index) != Some(term)
+        }
+    })
 }
 
 fn acknowledged(server: Incarnation, known: Acknowledged) -> Fact {

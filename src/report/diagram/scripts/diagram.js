@@ -43,6 +43,7 @@
             const frame = this.frame();
             this.latest = frame;
             raftlab.drawCuts(frame);
+            raftlab.drawMembers(frame);
             raftlab.drawAxis(frame);
             this.drawCursor(frame);
             const isComplete = raftlab.drawMessages(frame);

@@ -9,6 +9,8 @@
             this.periods = [];
             /** Periods in which the server was disconnected. */
             this.cuts = [];
+            /** Periods with the members that the server uses, and its own rank. Empty if these never change. */
+            this.members = [];
             this.role = "crashed";
             this.term = 0;
             this.before = "follower";
@@ -33,6 +35,13 @@
         pause(time) {
             this.before = this.role;
             this.become(time, "paused");
+        }
+
+        useMembers(time, name, { voters, outgoing, learners }) {
+            const isIn = list => list.split(",").includes(name);
+            const rank = isIn(voters) || isIn(outgoing) ? "voter" : isIn(learners) ? "learner" : "no member";
+            if (this.members.length) this.members.at(-1).to = time;
+            this.members.push({ from: time, to: Infinity, rank, voters: outgoing === "none" ? voters : `${outgoing} → ${voters}` });
         }
 
         cut(time) {
@@ -66,6 +75,7 @@
     function follow(trace, history, event) {
         const [time, term] = [trace.times[event], trace.terms[event]];
         switch (trace.kinds[event]) {
+            case Kind.MEMBERS: return history.useMembers(time, trace.name(trace.lanes[event]), trace.record(event));
             case Kind.STARTED: return history.start(time);
             case Kind.CRASHED: return history.become(time, "crashed");
             case Kind.PAUSED: return history.pause(time);

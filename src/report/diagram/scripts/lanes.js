@@ -95,6 +95,26 @@
         }));
     };
 
+    /** Writes below a server whom it takes for the voters. The line is dashed while it has no vote itself. */
+    raftlab.drawMembers = frame => {
+        const { pen, colours } = frame;
+        pen.font = frame.font(10.5);
+        pen.fillStyle = pen.strokeStyle = colours.soft;
+        pen.lineWidth = 1;
+        frame.eachServer((server, row) => eachVisible(frame, frame.page.histories[server].members, ({ rank, voters }, start, length) => {
+            const bottom = row.top + row.height - 3;
+            pen.setLineDash(rank === "voter" ? [] : [2, 3]);
+            pen.beginPath();
+            pen.moveTo(start, bottom - 10);
+            pen.lineTo(start, bottom);
+            pen.lineTo(start + length, bottom);
+            pen.stroke();
+            const text = [`${rank} · voters ${voters}`, rank].find(each => pen.measureText(each).width + 8 < length);
+            if (text) pen.fillText(text, start + 4, bottom - 3);
+        }));
+        pen.setLineDash([]);
+    };
+
     const LOOKS = {
         follower: colours => [colours.follower, colours.soft],
         candidate: colours => [colours.vote, colours["on-role"]],

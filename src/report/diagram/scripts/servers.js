@@ -78,6 +78,8 @@
             const group = this.page.shards.nameOf(server);
             if (group) head.append(span("soft", group));
             head.append(span(`role ${role.replace(" ", "-")}`, role));
+            const members = this.page.histories[server].members.findLast(({ from }) => from <= this.page.now);
+            if (members) head.append(element("span", { className: "soft", title: `voters ${members.voters}` }, members.rank));
             if (!state) return head;
             const { term, applied } = state;
             // At the failure, changes are often the point.

@@ -9,6 +9,7 @@
     const KINDS = [
         "OTHER", "SENT", "ARRIVED", "ANSWERED", "RETURNED", "LOST", "HELD", "FAILED", "LEADS", "FOLLOWS", "ACCEPTED",
         "APPLIED", "SAVED", "SNAPSHOT", "STARTED", "CRASHED", "PAUSED", "RESUMED", "CONNECTED", "CUT", "CALLS", "DONE",
+        "MEMBERS",
     ];
     const Kind = Object.fromEntries(KINDS.map((name, number) => [name, number]));
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Chain;
-use crate::base::{Index, ServerId};
-use crate::oracle::allowed::{Append, is_majority, is_stale};
+use crate::base::{Index, Quorum, ServerId};
+use crate::oracle::allowed::{Append, is_stale};
 use crate::runner::explain::record::{Accepted, Input, Rpc, Step};
 use crate::runner::explain::words::{self, name};
 use crate::runner::explain::wrong_step::{Cue, WrongStep};
@@ -101,7 +101,7 @@ impl<'a> Chain<'a> {
             followers.iter().filter_map(|one| self.confirmation(leader, *one, index)).collect();
         confirmations.sort_by_key(|(step, _)| step.number);
         let holders = 1 + confirmations.len();
-        if !is_majority(holders, self.servers.len()) {
+        if holders < Quorum::majority(self.servers.len()) {
             let mut missing = followers.iter().filter(|one| self.confirmation(leader, **one, index).is_none());
             return missing.find_map(|follower| self.transfer(leader.server.server, *follower));
         }

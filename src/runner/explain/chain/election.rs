@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Chain;
-use crate::base::ServerId;
+use crate::base::{Quorum, ServerId};
 use crate::oracle::ELECTION_BOUND;
-use crate::oracle::allowed::is_majority;
 use crate::runner::explain::record::{Rpc, Step};
 use crate::runner::explain::words;
 use crate::runner::explain::wrong_step::{Cue, WrongStep};
@@ -132,8 +131,7 @@ impl Chain<'_> {
             || self.of(server).skip_while(|one| one.before.term > term).take_while(|one| one.after.term >= term);
         let so_far = in_term().filter(|one| one.number <= step.number).flat_map(|one| one.received_replies());
         let voters: BTreeSet<ServerId> = so_far.filter(is_vote).map(|rpc| rpc.call.to).chain([server]).collect();
-        let is_decisive =
-            is_majority(voters.len(), self.servers.len()) && !is_majority(voters.len() - 1, self.servers.len());
+        let is_decisive = voters.len() == Quorum::majority(self.servers.len());
         if !is_vote(&last) || !is_decisive || in_term().any(|one| one.after.leads()) {
             return None;
         }

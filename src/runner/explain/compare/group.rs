@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::base::{Index, ServerId, Term};
+use crate::base::{Index, Quorum, ServerId, Term};
 use crate::fact::Terms;
 use crate::oracle::TermRuns;
-use crate::oracle::allowed::is_majority;
 use crate::runner::explain::record::{Accepted, Input, State, Step};
 use crate::runner::explain::words;
 use crate::trace::{Description, Role, RpcKind, Variable};
@@ -100,7 +99,7 @@ impl Group {
     }
 
     pub(super) fn is_majority(&self, count: usize) -> bool {
-        is_majority(count, self.members.len())
+        count >= Quorum::majority(self.members.len())
     }
 
     /// Returns whether the step begins a term that no message has told its server.

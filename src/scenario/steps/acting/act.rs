@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use super::play::{FOREVER, Player};
 use crate::base::{ControllerRequest, ServerId};
-use crate::cluster::{Stall, Step as Outcome};
+use crate::cluster::library::Change;
+use crate::cluster::{Expectation, Stall, Step as Outcome};
+use crate::scenario::library::healthy::expect;
 use crate::scenario::steering::prefer;
 use crate::scenario::steps::names::ServerName;
 use crate::scenario::steps::servers::{Server, Servers};
@@ -76,6 +78,25 @@ impl Player {
             Step::End { name } => faults.end(&name.0),
             Step::Heal {} => self.heal()?,
 
+            Step::Read { number, servers } => {
+                let number = number.map_or_else(|| t.next_read(), |number| number.0);
+                self.each(servers, |server| t.read(server, number)).await?;
+            }
+            Step::ChangeMembers { changes } => t.change_members(self.change(changes).await?),
+            Step::ExpectMembers { changes } => {
+                self.heal()?;
+                let change = if let Some(changes) = changes { self.change(changes).await? } else { Change::default() };
+                Box::pin(expect(t, Expectation::Members(change))).await?;
+            }
+            Step::ExpectReads {} => {
+                self.heal()?;
+                Box::pin(expect(t, Expectation::Reads)).await?;
+            }
+            Step::ExpectTransfer { server } => {
+                self.heal()?;
+                Box::pin(expect(t, Expectation::Transfer(self.server(server).await?))).await?;
+            }
+
             Step::Put { key: Text(key), value: Text(value), version, client, limit } => {
                 self.operate(
                     Operation::Put { key, value },
@@ -118,8 +139,8 @@ impl Player {
             }
 
             Step::KeepSubmitting { pause, time } => self.keep_submitting(*pause, self.draw(|random| time.draw(random))),
-            Step::AimFaults { time, without } => {
-                Box::pin(self.aim_faults(self.draw(|random| time.draw(random)), *without)).await?;
+            Step::AimFaults { time, without, with } => {
+                Box::pin(self.aim_faults(self.draw(|random| time.draw(random)), *without, *with)).await?;
             }
             Step::ChainFaults { time } => Box::pin(self.chain_faults(self.draw(|random| time.draw(random)))).await?,
 

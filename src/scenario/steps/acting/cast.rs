@@ -1,12 +1,14 @@
 //! Finds the servers that a step refers to.
 
 use super::play::Player;
-use crate::base::{ServerId, Term};
+use crate::base::{ServerId, ServerSet, Term};
 use crate::cluster::Check;
 use crate::cluster::Step as Outcome;
+use crate::cluster::library::Change;
 use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::steering::term_of;
+use crate::scenario::steps::library::Changes;
 use crate::scenario::steps::messages::{Filter, Side};
 use crate::scenario::steps::servers::{Count, Group, Role, Server, Servers};
 
@@ -46,6 +48,17 @@ impl Player {
         }
     }
 
+    pub(super) async fn change(&self, Changes(named): &Changes) -> Outcome<Change> {
+        let mut sets = [ServerSet::default(); 3];
+        for (set, servers) in sets.iter_mut().zip(named) {
+            if let Some(servers) = servers {
+                *set = self.servers(servers).await?.into_iter().collect();
+            }
+        }
+        let [learners, voters, removed] = sets;
+        Ok(Change { voters, learners, removed })
+    }
+
     async fn list(&self, servers: &[Server]) -> Outcome<Vec<ServerId>> {
         let mut found = Vec::new();
         for server in servers {
@@ -63,7 +76,7 @@ impl Player {
         let leader = self.find_leader().await?;
         let follows =
             |server: &ServerId| *server != leader && self.t.is_running(*server) && self.t.is_connected(*server);
-        let followers: Vec<ServerId> = all.into_iter().filter(follows).collect();
+        let followers: Vec<ServerId> = self.t.members().all().iter().filter(follows).collect();
         // A cluster of one server has no followers.
         Ok(if followers.is_empty() { vec![leader] } else { followers })
     }
@@ -99,7 +112,7 @@ impl Player {
 
     pub(in crate::scenario::steps) fn count(&self, count: Option<Count>) -> usize {
         match count {
-            None | Some(Count::All) => self.t.servers().count(),
+            None | Some(Count::All) => self.t.members().all().len(),
             Some(Count::Some(count)) => count,
         }
     }

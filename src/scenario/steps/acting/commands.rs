@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::play::Player;
-use crate::base::{Command, Index};
+use crate::base::{Command, Index, Quorum};
 use crate::cluster::{Check, Retry, Step as Outcome};
 use crate::fact::internal::Fact;
 use crate::scenario::raft::log::{check_index, check_not_committed, check_started};
@@ -66,8 +66,8 @@ impl Player {
 
     pub(super) fn expect_nothing(&self, index: Index) -> Outcome {
         let t = &self.t;
-        let reachable = t.servers().filter(|server| t.is_running(*server) && t.is_connected(*server)).count();
-        let has_majority = 2 * reachable > t.servers().count();
+        let reachable = t.servers().filter(|server| t.is_running(*server) && t.is_connected(*server));
+        let has_majority = Quorum::Of(t.members()).is_met_by(reachable);
         check_not_committed(t, index, (!has_majority).then_some(Fact::NoMajority {}))
     }
 

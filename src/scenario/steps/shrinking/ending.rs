@@ -31,6 +31,8 @@ pub(crate) enum Ending {
     TimeLimit,
     /// A call returns in time.
     Completion,
+    /// A library does what it must in a healthy cluster.
+    Expectation,
 }
 
 impl Ending {
@@ -43,6 +45,7 @@ impl Ending {
             (Check::SameTerm, _) => Some(Ending::SameTerm),
             (Check::TimeLimit, _) => Some(Ending::TimeLimit),
             (Check::Completion, _) => Some(Ending::Completion),
+            (Check::Members | Check::Read | Check::Transfer, _) => Some(Ending::Expectation),
             (Check::Index, Some(Fact::WrongIndex { expected_index, .. })) => Some(Ending::Index(*expected_index)),
             _ => None,
         }
@@ -51,6 +54,7 @@ impl Ending {
     fn begins_with(self, entry: &Recorded) -> bool {
         match entry.action {
             Action::Agree(..) => self == Ending::Agreement,
+            Action::Expect(_) => self == Ending::Expectation,
             Action::FindLeader => matches!(self, Ending::Leader | Ending::NoLeader | Ending::SameTerm),
             _ => false,
         }
@@ -106,6 +110,9 @@ impl Writer {
     }
 
     fn check(&mut self, entry: &Recorded, index: Option<Index>) {
+        if let Action::Expect(expectation) = entry.action {
+            return self.step(Step::expecting(expectation));
+        }
         let Action::Agree(command, count, retry) = &entry.action else {
             return self.step(Step::ExpectLeader {});
         };

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::ending::TERMS_SETTLE;
 use super::fair_calls::Calls;
-use crate::base::{Gid, ServerId};
+use crate::base::{Gid, Quorum, ServerId};
 use crate::cluster::{LabKind, SHORT_STALL};
 use crate::scenario::steps::Steps;
 use crate::scenario::steps::block::Line;
@@ -80,6 +80,8 @@ struct Harm {
     is_unreliable: bool,
     /// Whether a fault concerns a server that is only known during the run, or a client that does not reach all.
     is_unknown: bool,
+    /// Whether the members may have changed. Then it is unknown which servers are a majority.
+    has_other_members: bool,
     /// Whether there has been any fault. Then leaders can change soon.
     has_been: bool,
     /// Number of commands that were submitted and applied.
@@ -91,8 +93,9 @@ struct Harm {
 impl Harm {
     fn allows(&self, step: &Step, servers: usize) -> bool {
         let harmed = self.down.union(&self.apart).count();
-        let is_calm = !self.is_unknown && self.faults == 0 && self.paused.is_empty() && !self.reorders;
-        let majority = servers / 2 + 1;
+        let is_calm =
+            !self.is_unknown && !self.has_other_members && self.faults == 0 && self.paused.is_empty() && !self.reorders;
+        let majority = Quorum::majority(servers);
         let allows = |count: usize| is_calm && servers - harmed >= count.max(majority);
         match step {
             Step::One { .. } if self.has_slow_services => false,
@@ -165,14 +168,24 @@ impl Harm {
             | Step::Delay { .. } => self.faults += 1,
             Step::DelayOne { time, .. } if time.most() > SHORT_DELAY => self.faults += 1,
             Step::LoseOne { .. } | Step::DelayOne { .. } | Step::DuplicateOne { .. } => self.has_been = true,
-            Step::Transfer { .. } => self.has_been = true,
+            Step::ChangeMembers { .. } | Step::ExpectMembers { .. } => self.has_other_members = true,
+            Step::Transfer { .. } | Step::ExpectTransfer { .. } => self.has_been = true,
             Step::Stall { time, .. } if time.most() > SHORT_STALL => self.has_been = true,
             Step::SlowServices { time } => self.has_slow_services = time.most() > SHORT_SERVICE,
             Step::End { .. } => self.faults = self.faults.saturating_sub(1),
             Step::Reach { servers: Servers::These(_), .. } => self.is_unknown = true,
             Step::Heal {} => {
-                let Harm { has_been, agreed, has_started, is_unreliable, has_slow_services, .. } = *self;
-                *self = Harm { has_been, agreed, has_started, is_unreliable, has_slow_services, ..Harm::default() };
+                let Harm { has_been, agreed, has_started, is_unreliable, has_slow_services, has_other_members, .. } =
+                    *self;
+                *self = Harm {
+                    has_been,
+                    agreed,
+                    has_started,
+                    is_unreliable,
+                    has_slow_services,
+                    has_other_members,
+                    ..Harm::default()
+                };
             }
             _ => {}
         }

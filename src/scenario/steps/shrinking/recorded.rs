@@ -7,6 +7,8 @@ use super::calls::Callers;
 use crate::base::{Command, Gid, Instant, Party, ServerId};
 use crate::cluster::internal::{Action, LabKind, Recorded};
 use crate::scenario::steps::block::Line;
+use crate::scenario::steps::controller::Number;
+use crate::scenario::steps::library::Changes;
 use crate::scenario::steps::messages::{CrashPoint, Filter, Lost, OneMessage, Share, Side};
 use crate::scenario::steps::names::{FaultName, Keeper, KeptMessages, KnownFault, MessagesName};
 use crate::scenario::steps::servers::{Direction, Role, Server, Servers, Sides};
@@ -104,13 +106,13 @@ impl Writer {
 
     fn action(&mut self, at: Instant, action: &Action) {
         match action {
-            Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_) => {}
+            Action::Agree(..) | Action::FindLeader | Action::Expect(_) | Action::Drawn(_) | Action::DrawnStall(_) => {}
             // These only wait if they become a step.
             Action::Invoke(..) | Action::Isolate(_) => {}
             _ => self.wait_until(at),
         }
         match action {
-            Action::Agree(..) | Action::FindLeader | Action::Drawn(_) | Action::DrawnStall(_) => {}
+            Action::Agree(..) | Action::FindLeader | Action::Expect(_) | Action::Drawn(_) | Action::DrawnStall(_) => {}
             // The steps `leave`, `join` and `network` include these.
             Action::Start(_) | Action::Crash(_) | Action::Connect(_) if self.callers.departed.contains(&self.gid) => {}
             Action::Network { .. } if self.gid != 0 => {}
@@ -152,6 +154,14 @@ impl Writer {
             Action::Invoke(client, invocation) => self.invocation(at, *client, invocation),
             Action::Isolate(client) => self.isolate(at, *client),
             Action::Transfer(server) => self.step(Step::Transfer { server: (*server).into() }),
+            Action::Read(server, number) => {
+                self.step(Step::Read { number: Some(Number(*number)), servers: one(*server) })
+            }
+            Action::Change(change) => {
+                if let Some(changes) = Changes::of(*change) {
+                    self.step(Step::ChangeMembers { changes });
+                }
+            }
             Action::SlowDown(number, server, what, time) => self.slow_down(*number, *server, *what, *time),
             Action::Reach(client, servers) => self.reach(*client, servers),
             Action::Get(..) | Action::Put(..) | Action::Append(..) | Action::Configure(..) => self.operate(action),

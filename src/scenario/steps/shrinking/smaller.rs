@@ -124,7 +124,7 @@ impl Steps {
         };
         let fewer = |line: &Line| {
             let mut step = line.step.clone();
-            if let Step::Transfer { server } = &mut step {
+            if let Step::Transfer { server } | Step::ExpectTransfer { server } = &mut step {
                 *server = renamed(server)?;
             }
             let is_left = step.servers_mut().into_iter().all(|servers| {
@@ -373,7 +373,11 @@ impl Step {
             | Step::SlowService { servers, .. }
             | Step::SlowSaves { servers, .. }
             | Step::SlowClock { servers, .. }
+            | Step::Read { servers, .. }
             | Step::Reach { servers, .. } => vec![servers],
+            Step::ChangeMembers { changes } | Step::ExpectMembers { changes: Some(changes) } => {
+                changes.0.iter_mut().flatten().collect()
+            }
             Step::Cut { direction, .. } => vec![&mut direction.servers],
             Step::Partition { sides: Sides(sides), .. } => sides.iter_mut().collect(),
             _ => vec![],

@@ -34,6 +34,9 @@ type Env struct {
 	SnapshotInterval uint64
 	Store            *Store
 
+	voters   uint64
+	members  [3]uint64
+	drawn    map[string]string
 	queue    chan func()
 	lastCall uint32
 	calls    map[uint32]chan host.Frame
@@ -52,6 +55,11 @@ func Run(start func(*Env) Node) {
 		env.IDs = append(env.IDs, server+1)
 	}
 	env.ElectionTimeout, env.SnapshotInterval = time.Duration(boot.number()), boot.number()
+	env.voters, env.drawn = boot.number(), map[string]string{}
+	for range boot.number() {
+		name := string(boot.data())
+		env.drawn[name] = string(boot.data())
+	}
 	env.Store = readStore(boot)
 	started := host.AtOnce()
 	node := start(env)
@@ -93,7 +101,11 @@ func (env *Env) dispatch(node Node, frame host.Frame) {
 		})
 	case frame.Kind == host.Start:
 		env.Do(func() { node.Propose(frame.Data) })
-	case frame.Kind == host.Operate:
+	case frame.Kind == host.Operate && frame.A == askRead:
+		env.read(node, uint64(frame.ID))
+	case frame.Kind == host.Operate && frame.A == askChange:
+		env.change(node, frame.Data)
+	case frame.Kind == host.Operate && frame.A == askTransfer:
 		env.Do(func() { node.Transfer(uint64(frame.ID)) })
 	}
 }
@@ -101,8 +113,14 @@ func (env *Env) dispatch(node Node, frame host.Frame) {
 // Do lets the goroutine that calls the Node do this work later.
 func (env *Env) Do(work func()) { env.queue <- work }
 
-// Option returns a value of [library.options] in raftlab.toml as text, or "" if there is none.
-func (env *Env) Option(name string) string { return os.Getenv("RAFTLAB_OPTION_" + name) }
+// Option returns a value of [library.options] in raftlab.toml as text, or what this run has drawn from [library.choices].
+// It returns "" if there is none.
+func (env *Env) Option(name string) string {
+	if value, ok := env.drawn[name]; ok {
+		return value
+	}
+	return os.Getenv("RAFTLAB_OPTION_" + name)
+}
 
 // Apply applies the command at an index of the library. Entries that no service sees can be left out, or have no command.
 func (env *Env) Apply(index uint64, command []byte) {

@@ -2,6 +2,7 @@ package library
 
 import (
 	"errors"
+	"reflect"
 	"time"
 
 	"guest/raftlab/host"
@@ -44,6 +45,10 @@ func transmit(operation uint32, m Meaning, data []byte, address ...uint64) {
 	numbers = append(numbers, uint64(m.Kind), m.Term, m.Index, m.LogTerm, uint64(m.Entries), m.Commit, bit(m.Reject))
 	perform(operation, data, numbers...)
 }
+
+// Built lets reports mark the line that has built a message, instead of the adapter's. It is optional. Call it right before
+// Send, Call or Reply, with a pointer to a field that the library sets when it builds the message.
+func (env *Env) Built(field any) { perform(opBuilt, nil, uint64(reflect.ValueOf(field).Pointer())) }
 
 // Send sends a one-way message. It can get lost, arrive late, or arrive twice. One to an unknown server is lost.
 func (env *Env) Send(to uint64, meaning Meaning, data []byte) { transmit(opSend, meaning, data, to) }

@@ -13,6 +13,7 @@ type State struct {
 	// A server that only asks for pre-votes is no candidate.
 	IsCandidate, IsLeader bool
 	// Progress has one element for each of Env.IDs. It is optional, and only counts for a leader.
+	// That of a server that is no member has Match 0 and Next 1.
 	Progress []Progress
 }
 

@@ -26,6 +26,17 @@ const (
 	opSync
 	opWatch
 	opCompact
+	opBuilt
+	opFinishRead
+	opAssume
+	opShowMembers
+)
+
+// What a frame of the kind host.Operate asks for.
+const (
+	askTransfer = iota
+	askRead
+	askChange
 )
 
 //go:wasmimport raftlab library

@@ -6,13 +6,13 @@
 use std::time::Duration;
 
 use super::round::Round;
-use super::trigger::Trigger;
-use crate::base::Gid;
+use crate::base::{Gid, Quorum};
 use crate::cluster::{FaultGuard, Held, LabKind, Step as Outcome};
 use crate::net::Messages;
 use crate::scenario::steering::revive_all;
 use crate::scenario::steps::acting::play::Player;
 use crate::scenario::tester::Tester;
+use crate::scenario::trigger::Trigger;
 use crate::trace::internal::Event;
 
 /// A round begins up to this many calls for a snapshot, with this pause.
@@ -152,7 +152,7 @@ impl Round<'_> {
 
     /// Begins calls until a majority of a group has taken a snapshot. It gives up if these calls are blocked, too.
     async fn force_snapshot(&self, group: &Tester) {
-        let majority = group.servers().count() as u64 / 2 + 1;
+        let majority = Quorum::majority(group.servers().count()) as u64;
         let compacted = Trigger::new(group, majority, |event| match *event {
             Event::SnapshotTaken { server, .. } => Some(server.server),
             _ => None,

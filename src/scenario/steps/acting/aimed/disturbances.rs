@@ -1,11 +1,11 @@
 //! What happens to a server at the instant of a situation.
 
 use super::round::Round;
-use super::trigger::Trigger;
 use crate::base::ServerId;
 use crate::cluster::{FaultGuard, Held, LabKind, Stall, Step as Outcome};
 use crate::net::Messages;
 use crate::scenario::steering::revive_all;
+use crate::scenario::trigger::Trigger;
 use crate::trace::internal::{Event, RpcKind};
 use crate::trace::pairs::Disturbance;
 

@@ -5,11 +5,11 @@
 use std::time::Duration;
 
 use super::round::Round;
-use super::trigger::Trigger;
 use crate::base::{ClientId, ControllerRequest, Party};
 use crate::cluster::{Held, LabKind, Step as Outcome};
 use crate::net::Messages;
 use crate::scenario::steering::until;
+use crate::scenario::trigger::Trigger;
 
 /// How long a clerk may take to try all servers.
 const TOUR: Duration = Duration::from_secs(1);

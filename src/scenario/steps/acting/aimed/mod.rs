@@ -8,7 +8,6 @@
 //! | `chains` | Rounds that block work across a snapshot and a restart |
 //! | `late_request` | Lets an earlier request of a clerk take the index at which it waits |
 //! | `reactions` | Stalls the code that reacts to an event |
-//! | `trigger` | Waits for an event |
 //! | `moves` | Lets groups join and leave |
 
 mod chains;
@@ -18,14 +17,16 @@ mod moves;
 mod reactions;
 mod round;
 mod situations;
-mod trigger;
 
 use std::time::Duration;
 
 use self::round::Round;
 use super::play::Player;
 use crate::base::ClientId;
+use crate::cluster::library::Feature;
 use crate::cluster::{Held, LabKind, Step as Outcome};
+use crate::scenario::library::healthy::members_agree;
+use crate::scenario::library::reads::Reader;
 use crate::scenario::steering::all_agree;
 use crate::scenario::steps::value::Unwritten;
 use crate::trace::pairs::{DISTURBANCES, Disturbance, Pair, SITUATIONS, Situation};
@@ -38,7 +39,12 @@ const LONG_IDLE: Duration = Duration::from_secs(3);
 
 impl Player {
     /// Plays the pairs in a random order, so that all are equally likely, and none repeats before the others have come.
-    pub(super) async fn aim_faults(&self, time: Duration, without: Option<Unwritten>) -> Outcome {
+    pub(super) async fn aim_faults(
+        &self,
+        time: Duration,
+        without: Option<Unwritten>,
+        with: Option<Feature>,
+    ) -> Outcome {
         let (end, deployment) = (self.t.now() + time, self.t.deployment());
         self.shared.load.is_off.set(without == Some(Unwritten::Commands));
         self.prepare_rounds().await?;
@@ -48,7 +54,8 @@ impl Player {
         self.draw(|random| random.shuffle(&mut pairs));
         for pair in pairs.into_iter().cycle() {
             if let Some(round) = Round::begin(self).await? {
-                round.play(pair).await?;
+                let _reader = (with == Some(Feature::Reads)).then(|| Reader::begin(&self.t));
+                round.play(pair, with == Some(Feature::Changes)).await?;
             }
             self.heal()?;
             self.await_calls().await?;
@@ -125,6 +132,9 @@ impl Player {
     async fn check_service(&self) -> Outcome {
         if self.shared.load.is_off.get() {
             return self.t.check_one_leader().await.map(drop);
+        }
+        if self.t.has_other_members() {
+            return members_agree(&self.t).await.map(drop);
         }
         if self.t.lab() == LabKind::Raft {
             return all_agree(&self.t).await;

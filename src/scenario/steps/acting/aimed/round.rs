@@ -4,15 +4,16 @@ use std::cell::RefCell;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use super::trigger::{PATIENCE, Trigger};
 use crate::base::ServerId;
 use crate::cluster::{FaultGuard, Slowdown, Step as Outcome};
 use crate::net::Messages;
 use crate::net::rules::Lose;
+use crate::scenario::library::changes::change_at_random;
 use crate::scenario::steering::until;
 use crate::scenario::steps::acting::play::Player;
 use crate::scenario::steps::value::Time;
 use crate::scenario::tester::Tester;
+use crate::scenario::trigger::{PATIENCE, Trigger};
 use crate::trace::internal::{Event, Slow};
 use crate::trace::pairs::{DISTURBANCES, Pair, SITUATIONS};
 
@@ -30,7 +31,7 @@ pub(super) struct Round<'a> {
 }
 
 impl<'a> Round<'a> {
-    /// Returns none if the chosen group has no leader.
+    /// Returns none if the chosen group has no leader, or no follower.
     pub(super) async fn begin(player: &'a Player) -> Outcome<Option<Round<'a>>> {
         let t = if player.t.lab().has_groups() {
             player.tester_of(player.pick(&player.members()))?
@@ -39,15 +40,25 @@ impl<'a> Round<'a> {
         };
         until(&t, PATIENCE, || t.any_leader().is_some()).await;
         let Some(leader) = t.any_leader() else { return Ok(None) };
-        let follower = player.pick(&t.servers().filter(|server| *server != leader).collect::<Vec<_>>());
+        let followers: Vec<ServerId> = t.members().all().iter().filter(|server| *server != leader).collect();
+        if followers.is_empty() {
+            return Ok(None);
+        }
+        let follower = player.pick(&followers);
         Ok(Some(Round { player, t, leader, follower, slowdowns: RefCell::default() }))
     }
 
-    pub(super) async fn play(self, pair @ (situation, disturbance): Pair) -> Outcome {
+    pub(super) async fn play(self, pair @ (situation, disturbance): Pair, has_changes: bool) -> Outcome {
         self.add_conditions();
         let _stalls = self.once_in(2).then(|| self.stall_reactions());
         let kept = self.keep_messages_for(disturbance).await;
+        if has_changes && self.once_in(2) {
+            self.change_members();
+        }
         let Some(server) = self.bring_about(situation).await? else { return Ok(()) };
+        if has_changes {
+            self.change_members();
+        }
         let names = (SITUATIONS[situation as usize].1, DISTURBANCES[disturbance as usize].1);
         self.t.announce(format_args!("aims at {}: {}, then {}", self.t.number_in_run(server), names.0, names.1));
         if self.disturb(disturbance, server, kept).await? {
@@ -55,6 +66,11 @@ impl<'a> Round<'a> {
         }
         self.sleep(20..=200).await;
         Ok(())
+    }
+
+    fn change_members(&self) {
+        self.t.servers().filter(|server| self.t.is_running(*server)).for_each(|server| self.t.connect(server));
+        self.player.draw(|random| change_at_random(&self.t, random));
     }
 
     /// Lets some rounds have slow saves, slow clocks or busy clients.
@@ -102,7 +118,7 @@ impl<'a> Round<'a> {
 
     /// Submits commands until the others have compacted entries that a server lacks. It must be cut off.
     pub(super) async fn leave_behind(&self, behind: ServerId) {
-        let others = self.t.servers().count() as u64 - 1;
+        let others = self.t.members().all().len().saturating_sub(1) as u64;
         let compacted = Trigger::new(&self.t, 2 * others, move |event| match *event {
             Event::SnapshotTaken { server, .. } if server.server != behind => Some(server.server),
             _ => None,

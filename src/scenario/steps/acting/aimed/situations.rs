@@ -1,10 +1,10 @@
 //! Brings a situation about. Each function returns at its instant with the server that is in it, or none if it has not arisen.
 
 use super::round::Round;
-use super::trigger::Trigger;
 use crate::base::ServerId;
 use crate::cluster::Step as Outcome;
 use crate::net::Messages;
+use crate::scenario::trigger::Trigger;
 use crate::trace::internal::{Event, RpcKind, Slow};
 use crate::trace::pairs::Situation;
 

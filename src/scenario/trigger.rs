@@ -51,6 +51,10 @@ impl Trigger {
         })
     }
 
+    pub(super) fn has_fired(&self) -> bool {
+        self.server.get().is_some()
+    }
+
     /// Returns the server of the event, at the instant of the event.
     pub(super) async fn within(&self, time: Duration) -> Option<ServerId> {
         if self.server.get().is_none() {
