@@ -7,7 +7,7 @@ set -euo pipefail
 [ $# -eq 2 ] || { echo "usage: $0 etcd|hashicorp FOLDER" >&2; exit 2; }
 sources=/usr/share/gocode/src
 mkdir "$2"
-cp "$(dirname "$0")/../labs/libraries/$1"/* "$2"
+cp -r "$(dirname "$0")/../labs/libraries/$1"/* "$2"
 cd "$2"
 
 if [ "$1" = etcd ]; then
@@ -15,6 +15,8 @@ if [ "$1" = etcd ]; then
     for library in go.etcd.io/raft/v3 go.etcd.io/etcd/raft/v3 go.etcd.io/etcd/raft; do
         [ -f "$sources/$library/raft.go" ] && break
     done
+    [ -f "$sources/$library/raftpb/alias.go" ] || cp v3.6/version.go .
+    rm -r v3.6
     sed -i "s|go.etcd.io/raft/v3|$library|" ./*.go raftlab.toml
     grep -q AsyncStorageWrites "$sources/$library/raft.go" || rm async.go
 else

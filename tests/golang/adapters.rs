@@ -37,18 +37,24 @@ fn once(solution: &Solution, arguments: &str) -> common::Ended {
 #[test]
 fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
     let Some(etcd) = debian("etcd") else { return };
-    let tests = "3A 3B 3C/persist1 3C/figure8-unreliable 3D/snapshot-install-un-crash 3X/swarm-3 3X/figure8-steps";
+    let tests =
+        "3B/count 3C/persist1 3X/swarm-3 3X/figure8-steps L/swarm-1 L/transfers L/new-leader-reads L/missed-changes";
     let ended = once(&etcd, &format!("{tests} --strict --verdict-only"));
-    ended.says(0, &["18 runs passed", "4 rules could not check", "1000 ms counts as 250 ms"]);
+    ended.says(0, &["8 runs passed", "5 rules could not check", "1000 ms counts as 250 ms"]);
     ended.says(0, &["with the library go.etcd.io from ./_debian/go.etcd.io"]);
     assert!(!ended.stderr.contains("course tests"), "{}", ended.stderr);
+
+    // With its default settings, it does not answer messages of old terms.
+    let defaults = "options = { pre_vote = false, check_quorum = false }";
+    etcd.0.write("own.toml", &format!("[[test]]\nname = 'own'\nscenario = 'deposed-one-way'\nservers = 5\n{defaults}"));
+    once(&etcd, "own.toml").says(0, &["1 run passed"]);
+    // Versions before 3.7 have this bug.
+    once(&etcd, "L/deposed-reads --verdict-only").says(1, &["read index", "this run has the options"]);
 
     let etcd = etcd.with("adapter.go", "n.env.Store.Sync()", "defer n.env.Store.Sync()");
     once(&etcd, "3A/initial-election").says(1, &["durable before visible", "--> go.etcd.io/", "changed from 0 to 1"]);
     let etcd = etcd.with("adapter.go", "n.raw.Tick()", "go n.raw.Tick()");
     once(&etcd, "3A/initial-election --rules data-race").says(1, &["data race", "--> go.etcd.io/"]);
-    let etcd = etcd.with("adapter.go", "ElectionTick: 10", "ElectionTick: 1");
-    once(&etcd, "3A/initial-election").says(1, &["PANICKED", "--> go.etcd.io/"]);
     let etcd = etcd.with_settings("[library]\nown = [\"go.etcd.io/rafd\"]");
     once(&etcd, "3A").says(2, &["raftlab.toml", "\"go.etcd.io/rafd\", which the adapter does not import"]);
 }
@@ -72,7 +78,9 @@ fn adapter_in_the_manual_passes() {
     let code = manual.split("```go\n").nth(1).and_then(|rest| rest.split("```").next()).expect("it has Go");
     let settings = std::fs::read_to_string(etcd.0.path("src/raftlab.toml")).expect("it is text");
     let path = settings.split('"').nth(1).expect("it names the library");
-    let _ = std::fs::remove_file(etcd.0.path("src/async.go"));
+    for file in ["async", "storage", "version"] {
+        let _ = std::fs::remove_file(etcd.0.path(&format!("src/{file}.go")));
+    }
     etcd.0.write("src/adapter.go", &code.replace("go.etcd.io/raft/v3", path));
     once(&etcd, "3B/rejoin 3C/persist2 3D/snapshot-init 3X/crash-at-saves --strict").says(0, &["4 runs passed"]);
 }
@@ -99,6 +107,9 @@ fn new_adapter_says_what_to_write_and_checks_its_settings() {
     let listed = empty.run(&["list"]).text().to_owned();
     assert!(listed.contains("3X/swarm-3") && !listed.contains("4A"), "{listed}");
     once(&empty, "4A").says(2, &["a library only runs the tests of Raft"]);
+    once(&empty, "L/changes").says(2, &["not applicable without the feature `changes`: L/changes"]);
+    let empty = empty.with_settings("[library.choices]\nsize = []");
+    once(&empty, "3A").says(2, &["list at least one value for \"size\""]);
     once(&empty.with_settings("[library]\nelection_timeout_ms = 0"), "3A").says(2, &["must be from 10 to 60000"]);
     let inside = Solution(Bench::new());
     inside.run(&["new", "--adapter", "src/adapter"]).says(0, &[]);

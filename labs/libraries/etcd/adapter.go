@@ -1,8 +1,9 @@
-// Package adapter runs etcd's Raft under raftlab, with pre-vote and check-quorum.
+// Package adapter runs etcd's Raft under raftlab.
 package adapter
 
 import (
 	"raftlab/library"
+	"strconv"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -21,9 +22,10 @@ var configure = func(*node, *raft.Config) {}
 
 type node struct {
 	*raft.MemoryStorage
-	env   *library.Env
-	raw   *raft.RawNode
-	ticks int
+	env     *library.Env
+	raw     *raft.RawNode
+	ticks   int
+	members *pb.ConfState
 	// finish handles a Ready whose writes have begun.
 	finish func(*raft.Ready)
 }
@@ -32,17 +34,16 @@ type node struct {
 func Start(env *library.Env) library.Node {
 	n := &node{MemoryStorage: raft.NewMemoryStorage(), env: env}
 	n.finish = n.finishAtOnce
-	if saved := env.Store.Snapshot(); saved.Index > 0 {
-		metadata := pb.SnapshotMetadata{Index: saved.Index, Term: saved.Term, ConfState: pb.ConfState{Voters: env.IDs}}
-		must(n.ApplySnapshot(pb.Snapshot{Data: saved.Data, Metadata: metadata}))
-		env.Restore(saved.Data)
-	}
-	for _, e := range env.Store.Log() {
-		must(n.Append([]pb.Entry{{Index: e.Index, Term: e.Term, Data: e.Data}}))
-	}
+	n.restore()
 	config := raft.Config{
 		ID: env.ID, Storage: n, ElectionTick: 10, HeartbeatTick: 2,
-		PreVote: true, CheckQuorum: true, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256,
+		PreVote: env.Option("pre_vote") == "true", CheckQuorum: env.Option("check_quorum") == "true",
+		MaxSizePerMsg: number(env.Option("max_size_per_msg")), MaxInflightMsgs: int(number(env.Option("max_inflight_msgs"))),
+	}
+	if env.Option("lease_reads") == "true" {
+		config.ReadOnlyOption, config.CheckQuorum = raft.ReadOnlyLeaseBased, true
+		env.Assume(library.NoPauses)
+		env.Assume(library.NoClockDrift)
 	}
 	configure(n, &config)
 	raw, err := raft.NewRawNode(&config)
@@ -57,17 +58,16 @@ func Start(env *library.Env) library.Node {
 	return n
 }
 
-// InitialState does not restore the commit index, which the leader sends again.
-func (n *node) InitialState() (pb.HardState, pb.ConfState, error) {
-	term, vote := n.env.Store.Vote()
-	return pb.HardState{Term: term, Vote: vote, Commit: n.env.Store.Snapshot().Index}, pb.ConfState{Voters: n.env.IDs}, nil
+func (n *node) Receive(received library.Message) {
+	n.step(pass(decode(received.Data, &pb.Message{})))
+	n.advance()
 }
 
-func (n *node) Receive(message library.Message) {
-	var m pb.Message
-	must(m.Unmarshal(message.Data))
-	must(n.raw.Step(m))
-	n.advance()
+func (n *node) step(m message) {
+	// A removed server can still answer.
+	if err := n.raw.Step(m); err != raft.ErrStepPeerNotFound {
+		must(err)
+	}
 }
 
 func (n *node) Propose(command []byte) {
@@ -93,39 +93,48 @@ func (n *node) Transfer(to uint64) {
 	n.advance()
 }
 
+func (n *node) Read(id uint64) {
+	n.raw.ReadIndex(strconv.AppendUint(nil, id, 10))
+	n.advance()
+}
+
+func (n *node) Change(change library.Change) {
+	request := &pb.ConfChangeV2{}
+	add := func(kind pb.ConfChangeType, ids []uint64) {
+		for _, id := range ids {
+			request.Changes = append(request.Changes, single(kind, id))
+		}
+	}
+	add(pb.ConfChangeAddNode, change.Voters)
+	add(pb.ConfChangeAddLearnerNode, change.Learners)
+	add(pb.ConfChangeRemoveNode, change.Removed)
+	if n.raw.BasicStatus().RaftState == raft.StateLeader && n.raw.ProposeConfChange(pass(request)) == nil {
+		n.advance()
+	}
+}
+
 func (n *node) advance() {
 	for n.raw.HasReady() {
 		ready := n.raw.Ready()
 		n.write(&ready)
 		n.show()
+		for _, read := range ready.ReadStates {
+			n.env.FinishRead(number(string(read.RequestCtx)), read.Index)
+		}
 		n.finish(&ready)
 	}
 }
 
-func (n *node) write(ready *raft.Ready) {
-	if !raft.IsEmptyHardState(ready.HardState) {
-		n.env.Store.SetVote(ready.Term, ready.Vote)
-	}
-	if snapshot := &ready.Snapshot; snapshot.Metadata.Index > 0 {
-		n.env.Store.Compact(snapshot.Metadata.Index, snapshot.Metadata.Term, snapshot.Data)
-		must(n.ApplySnapshot(*snapshot))
-		n.env.Restore(snapshot.Data)
-	}
-	entries := make([]library.Entry, len(ready.Entries))
-	for i, e := range ready.Entries {
-		entries[i] = library.Entry{Index: e.Index, Term: e.Term, Data: e.Data}
-	}
-	n.env.Store.Append(entries...)
-	must(n.Append(ready.Entries))
-}
-
 func (n *node) show() {
 	status := n.raw.BasicStatus()
-	state := library.State{Term: status.Term, Vote: status.Vote, Commit: status.Commit}
+	state := library.State{Term: get(status.Term), Vote: get(status.Vote), Commit: get(status.Commit)}
 	state.IsCandidate, state.IsLeader = status.RaftState == raft.StateCandidate, status.RaftState == raft.StateLeader
 	if state.IsLeader {
-		n.raw.WithProgress(func(_ uint64, _ raft.ProgressType, p tracker.Progress) {
-			state.Progress = append(state.Progress, library.Progress{Match: p.Match, Next: p.Next})
+		for range n.env.IDs {
+			state.Progress = append(state.Progress, library.Progress{Next: 1})
+		}
+		n.raw.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+			state.Progress[id-1] = library.Progress{Match: p.Match, Next: p.Next}
 		})
 	}
 	n.env.Show(state)
@@ -133,34 +142,28 @@ func (n *node) show() {
 
 func (n *node) finishAtOnce(ready *raft.Ready) {
 	n.env.Store.Sync()
+	for _, m := range ready.Messages {
+		n.send(pointer(m))
+	}
 	n.apply(ready.CommittedEntries)
 	n.raw.Advance(*ready)
-	for i := range ready.Messages {
-		n.send(&ready.Messages[i])
-	}
 }
 
 func (n *node) send(m *pb.Message) {
-	meaning := library.Meaning{Kind: kinds[m.Type], Term: m.Term, Index: m.Index, LogTerm: m.LogTerm, Commit: m.Commit}
-	meaning.Entries, meaning.Reject = len(m.Entries), m.Reject
-	if m.Type == pb.MsgSnap {
-		meaning.Index, meaning.LogTerm = m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term
+	meaning := library.Meaning{Kind: kinds[get(m.Type)], Term: get(m.Term), Index: get(m.Index), LogTerm: get(m.LogTerm)}
+	meaning.Commit, meaning.Entries, meaning.Reject = get(m.Commit), len(m.Entries), get(m.Reject)
+	if meaning.Kind == library.InstallSnapshot {
+		meaning.Index, meaning.LogTerm = get(m.Snapshot.Metadata.Index), get(m.Snapshot.Metadata.Term)
 	}
-	data, err := m.Marshal()
-	must(err)
-	n.env.Send(m.To, meaning, data)
+	data := encode(m)
+	n.built(m)
+	n.env.Send(get(m.To), meaning, data)
 }
 
-func (n *node) apply(entries []pb.Entry) {
-	for _, e := range entries {
-		n.env.Apply(e.Index, e.Data)
-		if e.Index >= n.env.Store.Snapshot().Index+n.env.SnapshotInterval {
-			snapshot, err := n.CreateSnapshot(e.Index, &pb.ConfState{Voters: n.env.IDs}, n.env.Snapshot(e.Index))
-			must(err)
-			must(n.Compact(e.Index))
-			n.env.Store.Compact(e.Index, e.Term, snapshot.Data)
-		}
-	}
+func number(text string) uint64 {
+	value, err := strconv.ParseUint(text, 10, 64)
+	must(err)
+	return value
 }
 
 func must(err error) {

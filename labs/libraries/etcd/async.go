@@ -1,18 +1,16 @@
 package adapter
 
-import (
-	"go.etcd.io/raft/v3"
-	pb "go.etcd.io/raft/v3/raftpb"
-)
+import "go.etcd.io/raft/v3"
 
 func init() {
 	configure = func(n *node, config *raft.Config) {
+		config.StepDownOnRemoval = true
 		if n.env.Option("async_storage_writes") != "true" {
 			return
 		}
 		config.AsyncStorageWrites = true
 		// The messages that wait for a write, in the order of the writes.
-		waiting := make(chan []pb.Message, 1<<12)
+		waiting := make(chan []message, 1<<12)
 		n.finish = func(ready *raft.Ready) { n.finishLater(ready, waiting) }
 		go func() {
 			for responses := range waiting {
@@ -27,26 +25,26 @@ func init() {
 }
 
 // finishLater sends messages at once, as the documentation of AsyncStorageWrites allows.
-func (n *node) finishLater(ready *raft.Ready, waiting chan<- []pb.Message) {
+func (n *node) finishLater(ready *raft.Ready, waiting chan<- []message) {
 	for _, m := range ready.Messages {
-		switch m.To {
+		switch get(m.To) {
 		case raft.LocalAppendThread:
 			waiting <- m.Responses
 		case raft.LocalApplyThread:
 			n.apply(m.Entries)
 			n.respond(m.Responses)
 		default:
-			n.send(&m)
+			n.send(pointer(m))
 		}
 	}
 }
 
-func (n *node) respond(responses []pb.Message) {
+func (n *node) respond(responses []message) {
 	for _, m := range responses {
-		if m.To == n.env.ID {
-			must(n.raw.Step(m))
+		if get(m.To) == n.env.ID {
+			n.step(m)
 		} else {
-			n.send(&m)
+			n.send(pointer(m))
 		}
 	}
 }

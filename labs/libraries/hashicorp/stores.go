@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"bytes"
+	"encoding/binary"
 	"io"
 	"raftlab/library"
 
@@ -15,8 +16,8 @@ func (n *node) Set(key, value []byte) error {
 	n.show()
 	n.env.Store.Set(string(key), value)
 	if string(key) == "CurrentTerm" {
-		// A candidate's new term only counts together with its vote.
-		n.declareVote(!n.isStarted.Load() || n.raft.State() != raft.Candidate)
+		// A candidate's new term only counts together with its vote, if it has one.
+		n.declareVote(!n.isStarted.Load() || n.raft.State() != raft.Candidate || !n.isVoter(n.env.ID))
 	} else {
 		n.declareVote(n.voteWrites.Add(1)%2 == 0)
 	}
@@ -35,7 +36,7 @@ func (n *node) declareVote(isComplete bool) {
 	if isComplete {
 		n.term.Store(term)
 		n.vote.Store(vote)
-		n.isCampaigning.Store(vote == n.env.ID)
+		n.isCampaigning.Store(vote == n.env.ID || n.isStarted.Load() && !n.isVoter(n.env.ID))
 		n.show()
 	}
 }
@@ -86,7 +87,8 @@ func (s *sink) Close() error {
 	return s.node.sync()
 }
 
-func (n *node) Create(_ raft.SnapshotVersion, index, term uint64, _ raft.Configuration, _ uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+func (n *node) Create(_ raft.SnapshotVersion, index, term uint64, members raft.Configuration, since uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	n.env.Store.SetSnapshotMembers(index, append(binary.AppendUvarint(nil, since), raft.EncodeConfiguration(members)...))
 	return &sink{node: n, index: index, term: term}, nil
 }
 
@@ -103,6 +105,10 @@ func (n *node) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	if known, ok := n.snapshots.Load(id); ok {
 		s = known.(library.Snapshot)
 	}
-	meta := raft.SnapshotMeta{Version: 1, ID: name(s.Index), Index: s.Index, Term: s.Term, Configuration: n.members, ConfigurationIndex: 1, Size: int64(len(s.Data))}
+	meta := raft.SnapshotMeta{Version: 1, ID: name(s.Index), Index: s.Index, Term: s.Term, Size: int64(len(s.Data))}
+	if members := n.env.Store.SnapshotMembers(s.Index); members != nil {
+		since, size := binary.Uvarint(members)
+		meta.ConfigurationIndex, meta.Configuration = since, raft.DecodeConfiguration(members[size:])
+	}
 	return &meta, io.NopCloser(bytes.NewReader(s.Data)), nil
 }

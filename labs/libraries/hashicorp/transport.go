@@ -29,9 +29,20 @@ func encode(value any) []byte {
 	return must(&buffer, gob.NewEncoder(&buffer).Encode(value)).Bytes()
 }
 
+// built lets reports mark the line that has set one of these fields.
+func (n *node) built(message any, names ...string) {
+	for _, name := range names {
+		if field := reflect.ValueOf(message).Elem().FieldByName(name); field.IsValid() {
+			n.env.Built(field.Addr().Interface())
+		}
+	}
+}
+
 func (n *node) call(to raft.ServerID, r request, reply any) error {
 	n.show()
-	data, err := n.env.Call(number(to), r.Meaning, encode(r), 2*n.env.ElectionTimeout)
+	data := encode(r)
+	n.built(r.Args, "Term")
+	data, err := n.env.Call(number(to), r.Meaning, data, 2*n.env.ElectionTimeout)
 	if err != nil {
 		return err
 	}
@@ -92,6 +103,8 @@ func (n *node) serve(message library.Message) {
 	}
 	if response.Error == nil {
 		n.show()
-		n.env.Reply(message, meaning, encode(response.Response))
+		data := encode(response.Response)
+		n.built(response.Response, "Granted", "Success")
+		n.env.Reply(message, meaning, data)
 	}
 }

@@ -1,4 +1,4 @@
-//! Runs openraft under raftlab, with pre-vote and one leader in each term.
+//! Runs openraft under raftlab, with one leader in each term.
 
 mod network;
 mod runtime;
@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use futures_util::future::{FutureExt, LocalBoxFuture, Shared};
 use openraft::impls::leader_id_std::LeaderId;
-use openraft::{Config, SnapshotPolicy};
-use raftlab::library::{Bytes, Env, Id, Library, Message, Node};
+use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
+use raftlab::library::{Assumption, Bytes, Change, Env, Feature, Id, Library, Message, Node, origin};
 use storage::Storage;
 
 openraft::declare_raft_types!(
@@ -20,7 +20,16 @@ openraft::declare_raft_types!(
 type Raft = openraft::Raft<Types, Storage>;
 
 fn main() -> ExitCode {
-    raftlab::cli::main_of_library("openraft", Library::new(Duration::from_millis(150), Server::start))
+    use Feature::*;
+    let library = Library::new(Duration::from_millis(150), Server::start)
+        .with_features([Transfers, Reads, Changes, Learners, JointChanges])
+        .with_choices("pre_vote", [true, false])
+        .with_choices("max_payload_entries", [300, 4])
+        .with_choices("lease_reads", [false, true]);
+    raftlab::cli::main_of_library(
+        &origin("openraft", include_str!("../Cargo.toml"), include_str!("../Cargo.lock")),
+        library,
+    )
 }
 
 struct Server(Storage, Shared<LocalBoxFuture<'static, Raft>>);
@@ -30,10 +39,14 @@ impl Server {
         let config = Config {
             snapshot_policy: SnapshotPolicy::LogsSinceLast(env.snapshot_interval()),
             max_in_snapshot_log_to_keep: 0,
-            enable_pre_vote: Some(true),
+            enable_pre_vote: Some(env.option("pre_vote")),
+            max_payload_entries: env.option("max_payload_entries"),
             enable_leader_restore: Some(false),
             ..Config::default()
         };
+        if env.option("lease_reads") {
+            env.assume(Assumption::NoClockDrift);
+        }
         let storage = Storage::open(env.clone());
         let raft = Raft::new(env.id(), config.into(), storage.clone(), storage.clone(), storage.clone());
         Server(storage, runtime::spawn(env.ctx().clone(), raft.map(Result::unwrap)).boxed_local().shared())
@@ -53,7 +66,33 @@ impl Node for Server {
     fn propose(&mut self, command: Bytes) {
         self.spawn(async move |raft| raft.client_write_ff(command.into(), None).await);
     }
+    fn tick(&mut self) {
+        // The caller of a joint change ends it. If that has crashed, the service must ask again.
+        if self.0.leads_unfinished_change() {
+            self.spawn(async move |raft| raft.change_membership(ChangeMembers::Batch(vec![]), true).await);
+        }
+    }
+    fn read(&mut self, id: u64) {
+        let env = self.0.env.clone();
+        let policy = if env.option("lease_reads") { ReadPolicy::LeaseRead } else { ReadPolicy::ReadIndex };
+        self.spawn(async move |raft| raft.ensure_linearizable(policy).await.map(|_| env.finish_read(id, 0)));
+    }
+    fn change(&mut self, change: Change) {
+        self.spawn(async move |raft| {
+            let steps = vec![
+                ChangeMembers::AddNodes(change.learners().map(|id| (id, ())).collect()),
+                ChangeMembers::AddVoters(change.voters().map(|id| (id, ())).collect()),
+                ChangeMembers::RemoveVoters(change.learners().chain(change.removed()).collect()),
+            ];
+            let keeps_voters = change.learners().next().is_some();
+            raft.change_membership(ChangeMembers::Batch(steps), keeps_voters).await?;
+            raft.change_membership(ChangeMembers::RemoveNodes(change.removed().collect()), true).await
+        });
+    }
     fn transfer(&mut self, to: Id) {
-        self.spawn(async move |raft| raft.trigger().transfer_leader(to).await);
+        // A transfer has no timeout. Without another voter to take over, the cluster would stop for ever.
+        if self.0.is_voter(to) {
+            self.spawn(async move |raft| raft.trigger().transfer_leader(to).await);
+        }
     }
 }

@@ -15,6 +15,10 @@ use crate::Types;
 
 pub type Snapshot = SnapshotOf<Types, Bytes>;
 type LogId = LogIdOf<Types>;
+type Members = StoredMembershipOf<Types>;
+
+/// The kind of an entry with members.
+const MEMBERS: u8 = 1;
 
 /// Returns the index and the term.
 pub fn position(id: Option<LogId>) -> (u64, u64) {
@@ -32,6 +36,9 @@ struct Memory {
     role: Cell<Role>,
     commit: Cell<u64>,
     applied: Cell<(u64, u64)>,
+    applied_members: RefCell<Members>,
+    /// The newest members in the log, which the server uses.
+    members: RefCell<Members>,
     /// The votes that this incarnation has read or synced.
     votes: RefCell<Vec<VoteOf<Types>>>,
 }
@@ -53,7 +60,35 @@ impl Storage {
                 env.show(State::new(vote.leader_id.term, 0, Role::Follower, 0));
             }
         }
-        Storage { env, memory }
+        let storage = Storage { env, memory };
+        storage.memory.applied_members.replace(storage.snapshot().meta.last_membership);
+        storage.show_members();
+        storage
+    }
+
+    fn show_members(&self) {
+        let newest = self.env.store().log().iter().rev().find_map(members_in);
+        let members = newest.unwrap_or_else(|| self.snapshot().meta.last_membership);
+        let mut configs = members.get_joint_config().iter().rev().map(|ids| Vec::from_iter(ids.iter().copied()));
+        let (voters, outgoing) = (configs.next().unwrap_or_default(), configs.next().unwrap_or_default());
+        self.env.show_members(&voters, &outgoing, &Vec::from_iter(members.membership().learner_ids()));
+        self.memory.members.replace(members);
+    }
+
+    pub fn is_voter(&self, id: u64) -> bool {
+        self.memory.members.borrow().voter_ids().any(|voter| voter == id)
+    }
+
+    pub fn leads_unfinished_change(&self) -> bool {
+        let members = self.memory.members.borrow();
+        let is_inherited = position(*members.log_id()).1 < self.env.store().vote().0;
+        self.memory.role.get() == Role::Leader && members.get_joint_config().len() > 1 && is_inherited
+    }
+
+    fn set_snapshot(&self, (index, term): (u64, u64), data: Bytes) {
+        let members = postcard::to_stdvec(&*self.memory.applied_members.borrow()).expect("it is plain data");
+        self.env.store().set_snapshot_members(index, members);
+        self.env.store().set_snapshot(index, term, data);
     }
 
     pub fn show(&self, commit: u64) {
@@ -79,8 +114,13 @@ impl Storage {
     /// All servers begin with the membership in a snapshot through index 0.
     fn snapshot(&self) -> Snapshot {
         let saved = self.env.store().snapshot();
-        let members = Membership::new_with_defaults(vec![self.env.ids().collect()], []);
-        let last_membership = StoredMembership::new(Some(LogId::new_term_index(0, 0)), members);
+        let last_membership = match self.env.store().snapshot_members(saved.index) {
+            Some(members) => postcard::from_bytes(&members).expect("`set_snapshot` has encoded them"),
+            None => {
+                let members = Membership::new_with_defaults(vec![self.env.first_voters().collect()], []);
+                StoredMembership::new(Some(LogId::new_term_index(0, 0)), members)
+            }
+        };
         let last_log_id = Some(LogId::new_term_index(saved.term, saved.index));
         Snapshot { meta: SnapshotMetaOf::<Types> { last_log_id, last_membership }, snapshot: saved.data }
     }
@@ -88,9 +128,13 @@ impl Storage {
 
 impl RaftLogReader<Types> for Storage {
     async fn try_get_log_entries<R: RangeBounds<u64>>(&mut self, range: R) -> Result<Vec<EntryOf<Types>>> {
-        let convert = |Entry { index, term, data, .. }| EntryOf::<Types> {
-            log_id: LogId::new_term_index(term, index),
-            payload: if data.is_empty() { EntryPayload::Blank } else { EntryPayload::Normal(data.into()) },
+        let convert = |entry: Entry| EntryOf::<Types> {
+            log_id: LogId::new_term_index(entry.term, entry.index),
+            payload: match members_in(&entry) {
+                Some(members) => EntryPayload::Membership(members.membership().clone()),
+                None if entry.data.is_empty() => EntryPayload::Blank,
+                None => EntryPayload::Normal(entry.data.into()),
+            },
         };
         Ok(self.env.store().entries(range).into_iter().map(convert).collect())
     }
@@ -100,8 +144,18 @@ impl RaftLogReader<Types> for Storage {
 }
 
 fn stored(entry: EntryOf<Types>) -> Entry {
-    let data = if let EntryPayload::Normal(command) = entry.payload { command.as_bytes().to_vec() } else { vec![] };
-    Entry::new(entry.log_id.index, entry.log_id.leader_id.term, 0, data)
+    let (kind, data) = match entry.payload {
+        EntryPayload::Blank => (0, vec![]),
+        EntryPayload::Normal(command) => (0, command.as_bytes().to_vec()),
+        EntryPayload::Membership(members) => (MEMBERS, postcard::to_stdvec(&members).expect("it is plain data")),
+    };
+    Entry::new(entry.log_id.index, entry.log_id.leader_id.term, kind, data)
+}
+
+fn members_in(entry: &Entry) -> Option<Members> {
+    let members =
+        (entry.kind == MEMBERS).then(|| postcard::from_bytes(&entry.data).expect("`stored` has encoded them"))?;
+    Some(StoredMembership::new(Some(LogId::new_term_index(entry.term, entry.index)), members))
 }
 
 impl RaftLogStorage<Types> for Storage {
@@ -135,12 +189,18 @@ impl RaftLogStorage<Types> for Storage {
         Ok(())
     }
     async fn append<I: IntoIterator<Item = EntryOf<Types>>>(&mut self, new: I, done: IOFlushed<Types>) -> Result<()> {
-        self.env.store().append(new.into_iter().map(stored));
+        let entries: Vec<Entry> = new.into_iter().map(stored).collect();
+        let has_members = entries.iter().any(|entry| entry.kind == MEMBERS);
+        self.env.store().append(entries);
+        if has_members {
+            self.show_members();
+        }
         done.io_completed(self.sync());
         Ok(())
     }
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<()> {
         self.env.store().truncate(position(last).0 + 1..);
+        self.show_members();
         self.sync()
     }
     async fn purge(&mut self, last: LogId) -> Result<()> {
@@ -154,7 +214,7 @@ impl RaftSnapshotBuilder<Types> for Storage {
 
     async fn build_snapshot(&mut self) -> Result<Snapshot> {
         let (index, term) = self.memory.applied.get();
-        self.env.store().set_snapshot(index, term, self.env.snapshot(index));
+        self.set_snapshot((index, term), self.env.snapshot(index));
         self.sync().map(|()| self.snapshot())
     }
 }
@@ -165,13 +225,17 @@ impl RaftStateMachine<Types> for Storage {
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembershipOf<Types>)> {
         let (index, term) = self.memory.applied.get();
-        Ok((Some(LogId::new_term_index(term, index)), self.snapshot().meta.last_membership))
+        Ok((Some(LogId::new_term_index(term, index)), self.memory.applied_members.borrow().clone()))
     }
     async fn apply<S: Stream<Item = Result<EntryResponder<Types>>> + Unpin>(&mut self, mut entries: S) -> Result<()> {
-        while let Some((entry, _)) = entries.try_next().await? {
-            let Entry { index, term, data, .. } = stored(entry);
-            self.env.apply(index, &data);
-            self.memory.applied.set((index, term));
+        while let Some((entry, responder)) = entries.try_next().await? {
+            let entry = stored(entry);
+            self.env.apply(entry.index, if entry.kind == MEMBERS { &[] } else { &entry.data });
+            self.memory.applied.set((entry.index, entry.term));
+            if let Some(members) = members_in(&entry) {
+                self.memory.applied_members.replace(members);
+            }
+            responder.into_iter().for_each(|responder| responder.send(()));
         }
         Ok(())
     }
@@ -180,7 +244,9 @@ impl RaftStateMachine<Types> for Storage {
     }
     async fn install_snapshot(&mut self, meta: &SnapshotMetaOf<Types>, data: Bytes) -> Result<()> {
         let (index, term) = position(meta.last_log_id);
-        self.env.store().set_snapshot(index, term, data.clone());
+        self.memory.applied_members.replace(meta.last_membership.clone());
+        self.set_snapshot((index, term), data.clone());
+        self.show_members();
         self.env.restore(&data);
         self.memory.applied.set((index, term));
         self.sync()
