@@ -19,6 +19,8 @@ if [ "$1" = etcd ]; then
     rm -r v3.6
     sed -i "s|go.etcd.io/raft/v3|$library|" ./*.go raftlab.toml
     grep -q AsyncStorageWrites "$sources/$library/raft.go" || rm async.go
+    # Version 3.4 can leave a joint configuration twice, and then panics.
+    [ "$library" != go.etcd.io/etcd/raft ] || sed -i 's/, "joint-changes"//' raftlab.toml
 else
     library=github.com/hashicorp/raft
     grep -q RequestPreVote "$sources/$library/raft.go" || rm prevote.go

@@ -137,6 +137,7 @@ pub use apply::{ApplyMsg, ApplySender};
 pub use boot::Boot;
 pub use controller::{ControllerClerk, MakeControllerClerk};
 pub use ctx::Ctx;
+#[cfg(not(target_family = "wasm"))]
 pub(crate) use died::Unsupported;
 pub use died::{Blocked, Died, OutOfMemory};
 pub use draw::Draw;

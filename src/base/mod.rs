@@ -7,7 +7,6 @@ mod alive;
 mod command;
 mod configuration;
 mod instant;
-#[cfg(not(target_family = "wasm"))]
 mod membership;
 mod per_server;
 #[cfg(not(target_family = "wasm"))]
@@ -27,8 +26,9 @@ pub use alive::Alive;
 pub use command::Command;
 pub use configuration::{Configuration, ControllerRequest, Gid, Groups, SHARDS, ShardState, ShownShards, shard_of};
 pub use instant::{Clock, Instant, ParseInstantError};
+pub(crate) use membership::Membership;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use membership::{Membership, Quorum, ServerSet};
+pub(crate) use membership::{Quorum, ServerSet};
 pub use per_server::PerServer;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use profile::Profile;

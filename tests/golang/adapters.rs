@@ -79,7 +79,7 @@ fn adapter_in_the_manual_passes() {
     let settings = std::fs::read_to_string(etcd.0.path("src/raftlab.toml")).expect("it is text");
     let path = settings.split('"').nth(1).expect("it names the library");
     for file in ["async", "storage", "version"] {
-        let _ = std::fs::remove_file(etcd.0.path(&format!("src/{file}.go")));
+        let _ = std::fs::remove_file(etcd.0.path(format!("src/{file}.go")));
     }
     etcd.0.write("src/adapter.go", &code.replace("go.etcd.io/raft/v3", path));
     once(&etcd, "3B/rejoin 3C/persist2 3D/snapshot-init 3X/crash-at-saves --strict").says(0, &["4 runs passed"]);

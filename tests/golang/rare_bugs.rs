@@ -14,7 +14,7 @@ fn search_goes_past_fast_heartbeats_to_rare_mistakes() {
         .says(1, &["Kill still waits at raft/raft.go"]);
     let search = |tests: &[&str]| {
         let ended = solution.run(&[&["test", "--until-new", "--time-budget", "5m", "-j", "1"], tests].concat());
-        ended.says(1, &["too many heartbeats", "A new problem"]);
+        ended.says(1, &["going past", "heartbeat rate", "A new problem"]);
         ended.stderr.rsplit("A new problem").next().expect("it is there").to_owned()
     };
     let new = search(&["3A", "--with-x-tests"]);

@@ -170,11 +170,15 @@ fn perform(
     Played { run, actions, instructions, final_state }
 }
 
-/// Tells a student why the course's tests may never show a finding. A race or a panic has its own lines, and any size.
+/// Tells a student why the course's tests may never show a finding. Races, panics and traffic do not depend on the size.
 fn note_even_size(run: &mut Run, servers: usize) {
     if run.profile.has_course_interface {
-        for finding in
-            run.outcome.finding_mut().into_iter().chain(&mut run.also).filter(|finding| finding.place.is_none())
+        for finding in run
+            .outcome
+            .finding_mut()
+            .into_iter()
+            .chain(&mut run.also)
+            .filter(|finding| finding.place.is_none() && !finding.is_only_traffic())
         {
             finding.evidence.push(Fact::EvenCluster { servers });
         }

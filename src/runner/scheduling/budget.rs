@@ -27,6 +27,9 @@ const BYTE: Work = 10;
 const TOTAL: Work = 240_000_000_000;
 const LARGEST_SHARE: Work = 4_000_000_000;
 
+/// The default limit of runs. A lower one already saves work, so it is not halved again for X tests.
+const USUAL_LIMIT: u64 = 100;
+
 /// A round multiplies the runs of a test by at most this factor, because its first runs can be unusually short.
 const GROWTH: u64 = 4;
 
@@ -213,7 +216,7 @@ impl Account {
     /// Returns the work of the whole runs that fit into a share.
     fn usable(&self, share: Work) -> Work {
         let each = self.spent.checked_div(self.runs).unwrap_or(share).max(1);
-        (share / each).min(self.limit) * each
+        (share / each).min(self.limit.max(USUAL_LIMIT)) * each
     }
 
     /// Returns the number of further runs. Every test gets one, whatever it costs.
