@@ -43,7 +43,7 @@ fn reference_passes() {
     let lab_4 = ["rsm1", "kv-one-partition", "kv-restarts-partitions-unreliable", "kv-snapshot-rpc", "4X"];
     let lab_5 = ["shards-init-query", "shards-one-group", "shards-delete", "shards-join-leave", "5B"];
     let more = ["shards-competition-unreliable", "shards-cut-off-join", "shards-busy-restarts"];
-    passes(&of_2026(), &[&lab_2[..], &lab_4, &lab_5, &more].concat(), &["(2026 edition", "35 runs passed"]);
+    passes(&of_2026(), &[&lab_2[..], &lab_4, &lab_5, &more].concat(), &["(2026 edition", "37 runs passed"]);
 }
 
 #[test]

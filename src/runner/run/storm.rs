@@ -10,7 +10,7 @@ use super::outcome::Finding;
 use crate::base::{Instant, ServerId};
 use crate::fact::internal::Fact;
 use crate::sim::Sim;
-use crate::trace::internal::{Call, Event, Sink};
+use crate::trace::internal::{Call, Event, Loss, Sink};
 
 /// What a request adds if it equals a recent one, and otherwise. A leader that backs up by single entries sends
 /// thousands of different ones.
@@ -39,6 +39,9 @@ struct Link {
     since: Instant,
     requests: usize,
     hashes: [u64; RECENT],
+    /// The lost messages that have not been repeated yet. Some tests lose all messages of a link, and these calls fail at
+    /// once. In the course, a broken link makes each call wait, so a loop that only retries needs no pause of its own.
+    lost: usize,
 }
 
 impl Link {
@@ -54,6 +57,10 @@ impl Link {
         if self.excess == 0 {
             self.since = at;
             self.requests = 0;
+        }
+        if self.lost > 0 {
+            self.lost -= 1;
+            return self.excess;
         }
         let hash = FxBuildHasher.hash_one(bytes);
         // Heartbeats can carry the same long log to a server that is away.
@@ -101,6 +108,9 @@ impl Sink for RequestStorm {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         match *event {
             Event::RequestSent { call, bytes, .. } => self.sent(at, call, bytes),
+            Event::Lost { call, loss: Loss::RequestLost | Loss::ReplyLost, .. } => {
+                self.links.entry((call.from.server, call.to)).or_default().lost += 1;
+            }
             Event::CommandAccepted { server, .. } => {
                 for (_, link) in self.links.iter_mut().filter(|((from, _), _)| *from == server.server) {
                     link.excess = link.excess.saturating_sub(COMMAND);
@@ -127,6 +137,15 @@ mod tests {
     fn loop_without_a_pause_is_a_storm() {
         for kinds in [1, 2] {
             assert!(storm(3_000, 550, kinds).is_some_and(|number| number > 2_500));
+        }
+    }
+
+    #[test]
+    fn retries_of_lost_requests_are_no_storm() {
+        let mut link = Link::default();
+        for number in 0..10_000 {
+            assert!(link.add(Instant::from_micros(number * 300), b"the same") <= DIFFERENT);
+            link.lost += 1;
         }
     }
 

@@ -14,39 +14,37 @@ pub(in crate::oracle) const RULE: &str = "role transitions";
 
 /// Checks changes of role.
 #[derive(Debug, Default)]
-pub(in crate::oracle) struct Roles {}
+pub(in crate::oracle) struct Roles;
 
-impl Roles {
-    fn changed(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result<(), Violation> {
-        let Inspection { current_term: term, role, voted_for, .. } = seen.now;
-        let before = seen.before.unwrap_or_default();
-        if (before.role, before.current_term) == (role, term) || role == Role::Follower {
-            return Ok(());
+fn changed(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result<(), Violation> {
+    let Inspection { current_term: term, role, voted_for, .. } = seen.now;
+    let before = seen.before.unwrap_or_default();
+    if (before.role, before.current_term) == (role, term) || role == Role::Follower {
+        return Ok(());
+    }
+    let violation = |now: Fact| {
+        let mut evidence = vec![Fact::WasInRole { server, role: before.role, term: before.current_term }, now];
+        // A pending request of the new term suggests that the server adopted the term from it, instead of
+        // starting an election.
+        let heard = world.in_hand(server.server).find(|request| request.term == term && before.current_term < term);
+        evidence.extend(heard.map(|request| Fact::RequestInHand { request: request.what }));
+        Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })
+    };
+    if voted_for != Some(server.server) && world.members().is_voter(server.server) {
+        return violation(Fact::TookRoleWithoutOwnVote { at, role, term, voted_for });
+    }
+    match (before.role, role) {
+        // A server's state is only seen between two steps. A former leader can adopt a higher term and start an
+        // election in the same step, because its election timer has long expired. Its term then grows by at least 2.
+        (Role::Leader, Role::Candidate) if term <= before.current_term + 1 => {
+            violation(Fact::LeaderCampaigned { at, term })
         }
-        let violation = |now: Fact| {
-            let mut evidence = vec![Fact::WasInRole { server, role: before.role, term: before.current_term }, now];
-            // A pending request of the new term suggests that the server adopted the term from it, instead of
-            // starting an election.
-            let heard = world.in_hand(server.server).find(|request| request.term == term && before.current_term < term);
-            evidence.extend(heard.map(|request| Fact::RequestInHand { request: request.what }));
-            Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })
-        };
-        if voted_for != Some(server.server) && world.members().is_voter(server.server) {
-            return violation(Fact::TookRoleWithoutOwnVote { at, role, term, voted_for });
+        (_, Role::Candidate) if before.current_term == term => violation(Fact::CampaignedInSameTerm { at, term }),
+        (Role::Candidate, Role::Leader) if before.current_term == term => Ok(()),
+        (_, Role::Leader) if !world.members().quorum_of(server.server).is_met_by([server.server]) => {
+            violation(Fact::LedWithoutCampaign { at, term })
         }
-        match (before.role, role) {
-            // A server's state is only seen between two steps. A former leader can adopt a higher term and start an
-            // election in the same step, because its election timer has long expired. Its term then grows by at least 2.
-            (Role::Leader, Role::Candidate) if term <= before.current_term + 1 => {
-                violation(Fact::LeaderCampaigned { at, term })
-            }
-            (_, Role::Candidate) if before.current_term == term => violation(Fact::CampaignedInSameTerm { at, term }),
-            (Role::Candidate, Role::Leader) if before.current_term == term => Ok(()),
-            (_, Role::Leader) if !world.members().quorum_of(server.server).is_met_by([server.server]) => {
-                violation(Fact::LedWithoutCampaign { at, term })
-            }
-            _ => Ok(()),
-        }
+        _ => Ok(()),
     }
 }
 
@@ -71,7 +69,7 @@ impl Oracle for Roles {
             Event::Inspected { server, .. } => {
                 if let Some(seen) = world.life(server) {
                     world.count_judged();
-                    return Roles::changed(world, at, server, seen);
+                    return changed(world, at, server, seen);
                 }
             }
             _ => {}
