@@ -118,11 +118,21 @@ fn a_busy_leader_without_a_field_for_its_role_passes() {
 		}()
 	}
 	go func() { ball <- 0 }()";
+    // This one polls the Raft, and holds a lock that nobody else needs.
+    let poll = "go func() {
+		var own sync.Mutex
+		own.Lock()
+		for term := 0; term == 0 && len(peers) == 3; rf.mu.Unlock() {
+			rf.mu.Lock()
+			term = rf.currentTerm
+		}
+	}()";
     let count = "if asked++; asked > 100+int(time.Since(began)/(10*time.Millisecond)) {\npanic(\"asked too often\")\n}";
     let solution = Solution::new()
         .with("raft/raft.go", RESTART, &format!("var asked, began = 0, time.Now()\n\n{RESTART}"))
         .beginning("raft/raft.go", "GetState() (int, bool)", count)
         .beginning("raft/replication.go", "lead()", &format!("if len(rf.peers) == 3 {{\n{push}\n}}"))
+        .with("raft/raft.go", "\trf.restore()\n", &format!("\trf.restore()\n{poll}\n"))
         .renamed("rf.role", "hat")
         .renamed("role", "unused")
         .with("raft/raft.go", "// Make starts", "var hat Role\n\n// Make starts");

@@ -4,8 +4,8 @@ import _ "unsafe" // for go:linkname
 
 var (
 	// What the running goroutine has done since it got the processor.
-	raftlabCalls uint32
-	raftlabLocks int32
+	raftlabCalls, raftlabInnerUnlocks uint32
+	raftlabLocks                      int32
 	// Rounds of loops since a goroutine has waited. Gosched is no waiting.
 	raftlabRounds uint32
 	// Number of times that a goroutine has got the processor, and that one was forced to pause.
@@ -51,6 +51,9 @@ func sync_raftlabLocked() { raftlabLocks++ }
 func sync_raftlabUnlocked() {
 	if raftlabLocks = max(raftlabLocks-1, 0); raftlabLocks == 0 {
 		raftlabCount(&raftlabCalls)
+	} else if raftlabInnerUnlocks++; raftlabInnerUnlocks == 50_000 {
+		// The goroutine polls what the inner lock protects. Nobody else may need the outer one, so it can pause with that.
+		raftlabLocks = 0
 	}
 }
 
@@ -63,7 +66,7 @@ func raftlabOverloaded() uint32
 // raftlabTurn is called before the scheduler looks for the next goroutine. If they never all wait, it ends the step
 // anyway, so that the server still sends and receives.
 func raftlabTurn() {
-	raftlabCalls, raftlabLocks = 0, 0
+	raftlabCalls, raftlabInnerUnlocks, raftlabLocks = 0, 0, 0
 	if raftlabTurns++; raftlabTurns%16 == 0 && netpollinited() && raftlabOverloaded() != 0 {
 		list, delta := netpoll(1)
 		injectglist(&list)
