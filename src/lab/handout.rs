@@ -28,7 +28,10 @@ const EMBEDDED: [&str; 14] = [
 /// One section for each lab that only exists in Go, and one for each of their scenarios. Many tests share a scenario.
 const GO_LABS: &str = include_str!("../../labs/handout/go-labs.md");
 
-/// The sections for the tests of these labs that consist of steps.
+/// Part L has the same name in all editions.
+const LIBRARIES: &str = include_str!("../../labs/handout/L.md");
+
+/// The sections for the tests of the labs in Go that consist of steps.
 const AIMED: &str = "aimed";
 const CHAINED: &str = "chained";
 
@@ -69,7 +72,13 @@ pub(crate) fn handout_of(edition: Edition, services: Services, terms: &Terms) ->
         true => Some(in_go(part, &texts)),
         false => usual.iter().find(|chapter| chapter.name == part.name).cloned(),
     };
-    Lab::built_in(edition, services).parts.iter().filter_map(of_part).chain(last).collect()
+    Lab::built_in(edition, services)
+        .parts
+        .iter()
+        .filter_map(of_part)
+        .chain([chapter(LIBRARIES.trim_start_matches("# "))])
+        .chain(last)
+        .collect()
 }
 
 fn in_go(part: &Part, texts: &[Section]) -> Chapter {
@@ -177,6 +186,12 @@ mod tests {
         assert_eq!(others, ["Rules", "Checks", "Outcomes"]);
         let rules: Vec<&str> = oracle::rules().map(|rule| rule.name).collect();
         assert_sections(&chapters[lab.parts.len()], &rules);
+    }
+
+    #[test]
+    fn every_test_of_libraries_has_a_section() {
+        let paths: Vec<String> = Part::of_libraries().tests.iter().map(|test| test.path()).collect();
+        assert_sections(&chapter(LIBRARIES), &paths.iter().map(String::as_str).collect::<Vec<_>>());
     }
 
     #[test]
