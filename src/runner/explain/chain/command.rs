@@ -174,6 +174,13 @@ impl<'a> Chain<'a> {
             )
             .also_at(useless, [Cue::Changed(Log), Cue::LastBranch])
             .also_at(handler, [Cue::LastBranch]),
+            // The command may never have reached the log.
+            Some(true) if !matters(rpc) && step.after.log.is_none() => WrongStep::doubtful(
+                step,
+                "send the entries",
+                format!("only sends heartbeats, although {follower} lacks a command"),
+            )
+            .also_at(sender, [Cue::Field(call, Argument::Entries), Cue::Function("Start"), Cue::Sent(call)]),
             Some(true) if !matters(rpc) => WrongStep::doubtful(
                 step,
                 "send the entries",

@@ -25,6 +25,9 @@ use crate::trace::Call;
 /// What has happened this shortly before a finding still goes on.
 const RECENT: Duration = Duration::from_millis(1_500);
 
+/// A group that has applied nothing for so long is stuck, and not merely slow.
+const STANDSTILL: Duration = Duration::from_secs(10);
+
 /// The steps of one group of servers up to a finding.
 pub(super) struct Chain<'a> {
     steps: Vec<&'a Arc<Step>>,
@@ -63,7 +66,7 @@ impl<'a> Chain<'a> {
             Fact::NoAgreement { .. } | Fact::AppliedByTooFew { .. } | Fact::MajorityAcknowledged { .. } => {
                 self.command(None)
             }
-            Fact::TestNotEnded { .. } if finding.evidence.len() == 1 => self.command(None),
+            Fact::TestNotEnded { .. } if finding.evidence.len() == 1 && self.stands_still() => self.command(None),
             Fact::NobodyLed { ref servers, .. } | Fact::NoneOfMajorityLed { ref servers, .. } => {
                 self.among(servers).election()
             }
@@ -74,6 +77,12 @@ impl<'a> Chain<'a> {
             _ if finding.is_about(Subject::Sizes) => self.uncompacted(),
             _ => None,
         })
+    }
+
+    /// The time limit ends a slow test at any moment, such as in the midst of a healthy election.
+    fn stands_still(&self) -> bool {
+        let mut last = self.backwards().take_while(|step| self.end.since(step.at) < STANDSTILL);
+        last.all(|step| step.outputs.deliveries.is_empty())
     }
 
     /// Returns the steps of some servers. One that is cut off campaigns in vain, which explains nothing.
