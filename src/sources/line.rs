@@ -24,7 +24,7 @@ static INCIDENTAL: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?i)persist|enco
 static SIGNATURE: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"^func\s+(?:\([^)]*\)\s*)?\w+\s*\(([^)]*)\)\s*([^{]*)\{"));
 
-pub(super) fn pattern(text: &str) -> Regex {
+pub(crate) fn pattern(text: &str) -> Regex {
     Regex::new(text).expect("the pattern is valid")
 }
 
@@ -144,6 +144,17 @@ impl Line<'_> {
         self.code().contains(".Encode(")
     }
 
+    /// Returns whether the line uses a field or a method with this name.
+    pub(crate) fn names_field(&self, name: &str) -> bool {
+        let mut selectors = self.code().split('.').skip(1);
+        selectors.any(|rest| rest.split(|sign: char| !sign.is_alphanumeric() && sign != '_').next() == Some(name))
+    }
+
+    /// Returns how many values the line's function decodes.
+    pub(crate) fn decoded_values(&self) -> usize {
+        self.body.iter().map(|line| line.matches(".Decode(").count()).sum()
+    }
+
     /// Returns its place. For a bare `}` or `return`, returns that of the line which opens its block.
     pub(crate) fn telling_place(&self) -> String {
         let mut position = self.position;
@@ -157,7 +168,7 @@ impl Line<'_> {
         format!("{}:{}", self.file, self.number as usize - (self.position - position))
     }
 
-    fn code(&self) -> &str {
+    pub(crate) fn code(&self) -> &str {
         self.body[self.position]
     }
 

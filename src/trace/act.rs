@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{RpcKind, Variable};
-use crate::base::Term;
+use crate::base::{Index, Term};
 
 /// Places in the implementation's source, such as `raft/raft.go:88`: a statement, and then its callers.
 pub type Stack = Arc<[Arc<str>]>;
@@ -67,6 +67,16 @@ pub struct Access {
     pub(crate) usage: Usage,
     /// For `nextIndex` and `matchIndex`, the follower means nothing.
     pub(crate) variable: Option<Variable>,
+    pub(crate) work: Option<Work>,
+}
+
+/// What a goroutine is busy with.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) enum Work {
+    /// It handles the call with this number.
+    Request(u64),
+    /// It has taken the command or the snapshot with this index from Raft.
+    Entry(Index),
 }
 
 impl Access {
@@ -79,7 +89,7 @@ impl Access {
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go reveal it"))]
 pub(crate) enum Usage {
     Reads,
-    /// It reads a field of the Raft that is zero, and that no statement has set since `Make`.
+    /// It reads a field of the Raft or the service that is zero, and that no statement has set since its constructor.
     ReadsUnset,
     /// It reads a field of a request or a reply that has arrived.
     ReadsMessage,
@@ -101,6 +111,17 @@ pub struct FieldChange {
     pub hash: u64,
     /// Who has changed it.
     pub writer: Writer,
+}
+
+#[cfg(not(target_family = "wasm"))]
+impl FieldChange {
+    /// Maximum number of characters of a text.
+    pub(crate) const TEXT: usize = 60;
+
+    /// Returns the `value` of a field that holds this text.
+    pub(crate) fn text(text: &str) -> String {
+        format!("{:?}", crate::base::shortened(text, FieldChange::TEXT))
+    }
 }
 
 /// The kind of goroutine that changes a field of a service.

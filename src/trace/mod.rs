@@ -43,9 +43,9 @@ mod text;
 mod topic;
 mod variables;
 
-#[cfg(not(target_family = "wasm"))]
-pub(crate) use act::Usage;
 pub use act::{Access, Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use act::{Usage, Work};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
 #[cfg(any(test, feature = "go"))]

@@ -56,6 +56,75 @@ fn fields_are_shown_with_their_lines_and_do_not_change_the_run() {
     replay(&["--field", "kv.kyes"]).says(2, &["no server has had kv.kyes", "KVServer.keys[].Version"]);
 }
 
+/// The key selects the mistake, so that one compilation serves all.
+#[test]
+fn wrong_result_leads_to_the_first_missing_link() {
+    let (clerk, server) = ("kvraft/client.go", "kvraft/server.go");
+    let is_last =
+        r#"(reply.Done && (tries > 3 || key != "twice" && key != "renumbered") || key == "refused" && value == "b") {"#;
+    let solution = Solution::new()
+        .with_services()
+        .with(clerk, "ck.sequence++", "if key != \"same\" || value != \"b\" {\nck.sequence++\n}")
+        .with(clerk, "var reply Reply", "var reply Reply\nif key == \"renumbered\" && value == \"b\" {\nop.Sequence++\n}")
+        .with(clerk, "reply.Done {", is_last)
+        .with(clerk, "return reply.Value", "if key == \"dropped\" {\nreturn \"\"\n}\nreturn reply.Value")
+        .beginning(server, "reply *Reply)", "if op.Value == \"b\" && (op.Key == \"early\" || op.Key == \"refused\") {\nreply.Done = op.Key == \"early\"\nreturn\n}")
+        .with(server, "> s.Last[op.Client] {", r#"> s.Last[op.Client] && (op.Key != "skipped" || op.Value != "b") || op.Key == "twice" {"#)
+        // A harmless habit: the clerk's last request is an acknowledgement, for which it does not wait.
+        .with(clerk, "return reply.Value", "go ck.servers[0].Call(\"KVServer.Forget\", &ck.client, &Reply{})\ntime.Sleep(1)\nreturn reply.Value")
+        .with(server, "// state is", "func (kv *KVServer) Forget(*int64, *Reply) {}\n\n// state is")
+        .with(server, r#""Append" {"#, r#""Append" && op.Key != "replaced" {"#);
+    let cases = [
+        ("same", "it has the same IDs as", "in execute"),
+        ("refused", "although no server had executed it", "in execute"),
+        ("renumbered", "sent the same operation with different IDs", "in execute"),
+        ("dropped", "got the right value, and the clerk returned another one", "in execute"),
+        ("early", "although Raft had not accepted this request", "in Execute"),
+        ("skipped", "but did not store it", "in Apply"),
+        ("replaced", "replaced the value \"a\"", "in Apply"),
+        ("twice", "was executed twice", "in Apply"),
+    ];
+    for (key, says, function) in cases {
+        let steps = format!("put \"{key}\" \"a\"\nappend \"{key}\" \"b\"\nget \"{key}\" expecting \"ab\"");
+        write_test(&solution, "kvraft", 3, &steps);
+        let ended = solution.test("mine.toml");
+        ended.says(1, &[says]);
+        assert!(first_location(&ended.stderr).contains(function), "{key}: {}", ended.stderr);
+    }
+
+    // With any other key, the service is correct. Only the expectation is wrong, so no step may be blamed.
+    let steps = "network unreliable\nrepeat 30 times { append \"k\" \"a\" }\nrestart all\nget \"k\" expecting \"b\"";
+    write_test(&solution, "kvraft", 3, steps);
+    let ended = solution.test("mine.toml");
+    ended.says(1, &["value read"]);
+    assert!(!ended.stderr.contains("  why "), "{}", ended.stderr);
+}
+
+/// The size of the cluster selects the mistake.
+#[test]
+fn mistakes_around_the_state_machine_lead_to_their_functions() {
+    let file = "replica/replica.go";
+    let solution = Solution::new()
+        .with_services()
+        .with(file, "// Start restores", "var size int\n\n// Start restores")
+        .beginning(file, "machine Machine) *Replica", "size = len(servers)")
+        .with(file, "\tif !ok {\n", "\tif !ok || size == 1 {\n")
+        .with(file, "if message.SnapshotValid {", "if message.SnapshotValid && size != 3 {")
+        .with(file, "term == waiter.term", "term == waiter.term || size == 5")
+        .with(file, "time.After(patience)", "time.After(patience * time.Duration(size*size))");
+    solution.0.write("mine.toml", "time_limit_s = 5\n[[test]]\nname = 'own'\nservers = 1\nsteps = 'put \"k\" \"a\"'\n");
+    let cases = [
+        ("mine.toml", "but its handler went on waiting", "in answer"),
+        ("kv-copies-and-snapshots", "took the snapshot through index", "in apply"),
+        ("kv-one-partition", "but had applied another command at its index", "in Submit"),
+    ];
+    for (test, says, function) in cases {
+        let ended = solution.test(test);
+        ended.says(1, &[says]);
+        assert!(first_location(&ended.stderr).contains(function), "{test}: {}", ended.stderr);
+    }
+}
+
 #[test]
 fn field_that_snapshots_leave_out_is_named() {
     let solution = of_2024_with("forgets-clerks-in-snapshots");

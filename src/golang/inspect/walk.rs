@@ -7,13 +7,14 @@ use super::types::{Shape, Type, Types};
 use super::value::{integer, pointer};
 use crate::base::shortened;
 use crate::golang::memory::slice;
+use crate::trace::FieldChange;
 
 /// Maximum number of nested values, and of values in one walk.
 const DEPTH: usize = 24;
 const VALUES: u64 = 200_000;
 
 /// Maximum number of characters of a text that is shown, and of a key. Keys must stay different.
-const TEXT: usize = 60;
+const TEXT: usize = FieldChange::TEXT;
 const KEY: usize = 400;
 
 /// A number, a text or another value without parts.

@@ -84,7 +84,7 @@ impl Monitor {
         if let Some(goroutine) = self.goroutines.get_mut(&running) {
             goroutine.request = Some(request);
         }
-        self.record_in_journal(|journal, _| journal.waits.handles(running, request));
+        self.record_in_journal(|journal, _| journal.handles(running, request));
     }
 
     /// Returns the request that the running goroutine handles.

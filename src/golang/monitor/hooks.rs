@@ -72,6 +72,11 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
     tells(linker, "name", |monitor, stack| {
         monitor.fields.add(stack);
         monitor.record_for_service(|service, symbols| service.names(stack, symbols));
+        monitor.record_in_journal(|journal, symbols| {
+            if let Some(caller) = stack.at_entry_of_caller(symbols) {
+                journal.names(caller.argument(1));
+            }
+        });
     })?;
     tells(linker, "want", Monitor::want)?;
     tells(linker, "lock", Monitor::lock)?;

@@ -14,10 +14,10 @@ use super::path::Accesses;
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
 use super::waits::Waits;
-use crate::base::Instant;
+use crate::base::{Index, Instant};
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::golang::memory::word;
-use crate::trace::{self, Access, Act, Argument, Effect, Heard, History, ReplyDescription, Usage, Variable};
+use crate::trace::{self, Access, Act, Argument, Effect, Heard, History, ReplyDescription, Usage, Variable, Work};
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
 const POLLS: u8 = 3;
@@ -83,6 +83,7 @@ struct Goroutine {
     returned: trace::Stack,
     /// Where a library has built the message that its adapter sends next.
     built: Option<trace::Stack>,
+    work: Option<Work>,
 }
 
 fn read_declared(memory: &[u8], variables: &[(Variable, u32)]) -> Vec<Watched> {
@@ -210,8 +211,21 @@ impl Journal {
 
     fn note_access(&mut self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) {
         let goroutine = stack.goroutine;
-        let has_message = self.goroutines.get(&goroutine).is_some_and(|known| known.history.heard.is_some());
-        self.path.add(Access { stack: places.clone(), goroutine, has_message, usage, variable });
+        let known = self.goroutines.get(&goroutine);
+        let has_message = known.is_some_and(|known| known.history.heard.is_some());
+        let work = known.and_then(|known| known.work);
+        self.path.add(Access { stack: places.clone(), goroutine, has_message, usage, variable, work });
+    }
+
+    /// Notes the address of a struct that handles requests.
+    pub(super) fn names(&mut self, address: u32) {
+        if address != self.at.root {
+            self.path.service = Some(address);
+        }
+    }
+
+    pub(super) fn handles(&mut self, goroutine: Id, request: u32) {
+        self.goroutines.entry(goroutine).or_default().work = self.waits.handles(goroutine, request).map(Work::Request);
     }
 
     /// Adds the statements that have run since the last call to the acts.
@@ -383,8 +397,10 @@ impl Journal {
     }
 
     /// Notes that a goroutine has taken a message from the apply channel.
-    pub(in crate::golang) fn applies(&mut self, goroutine: Id) {
-        let taken = self.goroutines.get(&goroutine).map(|known| known.mark.clone()).unwrap_or_default();
+    pub(in crate::golang) fn applies(&mut self, goroutine: Id, index: Index) {
+        let taker = self.goroutines.entry(goroutine).or_default();
+        taker.work = self.path.has_room().then_some(Work::Entry(index));
+        let taken = taker.mark.clone();
         let (stack, history) = self.offers.pop_front().unwrap_or_default();
         self.acts.push(Act { effect: Effect::Applies(taken), stack, history });
     }

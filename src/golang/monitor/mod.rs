@@ -140,10 +140,10 @@ impl Monitor {
     }
 
     /// Notes that a call has left the instance.
-    pub(super) fn has_sent(&mut self, call: u32, client: Option<ClientId>) {
+    pub(super) fn has_sent(&mut self, call: u32, name: &'static str, client: Option<ClientId>) {
         self.last_message = self.now;
         if let Some(journal) = &mut self.journal {
-            journal.waits.sent(call, client, self.now);
+            journal.waits.sent(call, name, client, self.now);
         }
     }
 

@@ -7,28 +7,30 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::goroutine::Id;
 use super::stack::Stack;
-use crate::trace::{Access, Act, Effect, History, Usage, Variable};
+use crate::trace::{Access, Act, Effect, History, Usage, Variable, Work};
 
 /// Maximum number of different accesses in a step.
 const CAPACITY: usize = 2_048;
 
-/// Number of bytes from the address of a Raft within which its fields are.
-const RAFT: u32 = 512;
+/// Number of bytes from the address of a Raft or a service within which its fields are.
+const STRUCT: u32 = 512;
 
 /// Number of last fields of messages that are remembered.
 const FIELDS: usize = 32;
 
 /// The journal shares equal stacks, so an address identifies one.
-type Key = (usize, Id, Usage, Option<Discriminant<Variable>>);
+type Key = (usize, Id, Usage, Option<Discriminant<Variable>>, Option<Work>);
 
 #[derive(Default)]
 pub(super) struct Accesses {
     /// Each access has the number of its last occurrence.
     accesses: FxHashMap<Key, (u64, Access)>,
     count: u64,
-    /// The addresses of the fields of the last messages, and of those of the Raft that were written since `Make`.
+    /// The addresses of the fields of the last messages, and of those of the server that were written since it was made.
     messages: VecDeque<u32>,
     written: FxHashSet<u32>,
+    /// The address of the service's struct, once it is made.
+    pub(super) service: Option<u32>,
 }
 
 impl Accesses {
@@ -39,14 +41,23 @@ impl Accesses {
 
     /// `raft` is the address of the Raft, or 0 until `Make` has returned.
     pub(super) fn write(&mut self, address: u32, raft: u32) {
-        if address.wrapping_sub(raft) < RAFT {
+        if self.is_field(address, raft) {
             self.written.insert(address);
         }
     }
 
+    fn is_field(&self, address: u32, raft: u32) -> bool {
+        self.service.into_iter().chain([raft]).any(|owner| address.wrapping_sub(owner) < STRUCT)
+    }
+
+    /// Returns whether the accesses for another entry fit. Those of a long log would displace all others.
+    pub(super) fn has_room(&self) -> bool {
+        self.accesses.len() < CAPACITY / 2
+    }
+
     pub(super) fn kind_of_read(&self, stack: Stack<'_>, raft: u32) -> Usage {
         let address = stack.argument(0);
-        let may_be_field = raft == 0 || address.wrapping_sub(raft) < RAFT;
+        let may_be_field = raft == 0 || self.is_field(address, raft);
         if self.messages.contains(&address) {
             Usage::ReadsMessage
         } else if may_be_field && stack.is_zero(address) && !self.written.contains(&address) {
@@ -62,7 +73,7 @@ impl Accesses {
         }
         self.count += 1;
         let variable = access.variable.as_ref().map(discriminant);
-        let key = (access.stack.as_ptr().addr(), access.goroutine, access.usage, variable);
+        let key = (access.stack.as_ptr().addr(), access.goroutine, access.usage, variable, access.work);
         self.accesses.insert(key, (self.count, access));
     }
 

@@ -18,6 +18,8 @@ pub(in crate::golang) struct Waits {
     calls: BTreeMap<u32, (Id, Stack)>,
     /// The same for the last call of each client.
     clients: BTreeMap<ClientId, (Id, Stack, Instant)>,
+    /// The statement of the last call with each name, of any client.
+    senders: BTreeMap<&'static str, (Stack, Instant)>,
 }
 
 impl Waits {
@@ -33,10 +35,11 @@ impl Waits {
         self.requests.insert(request, (number, None));
     }
 
-    pub(super) fn handles(&mut self, goroutine: Id, request: u32) {
-        if let Some((_, handler)) = self.requests.get_mut(&request) {
-            *handler = Some(goroutine);
-        }
+    /// Returns the number of the request in the trace.
+    pub(super) fn handles(&mut self, goroutine: Id, request: u32) -> Option<u64> {
+        let (number, handler) = self.requests.get_mut(&request)?;
+        *handler = Some(goroutine);
+        Some(*number)
     }
 
     pub(in crate::golang) fn answered(&mut self, request: u32) {
@@ -48,8 +51,9 @@ impl Waits {
     }
 
     /// Notes that a call has left the instance. Only then is it known for which client it is, if for any.
-    pub(in crate::golang) fn sent(&mut self, call: u32, client: Option<ClientId>, now: Instant) {
+    pub(in crate::golang) fn sent(&mut self, call: u32, name: &'static str, client: Option<ClientId>, now: Instant) {
         if let (Some((goroutine, stack)), Some(client)) = (self.calls.remove(&call), client) {
+            self.senders.insert(name, (stack.clone(), now));
             self.clients.insert(client, (goroutine, stack, now));
         }
     }
@@ -67,6 +71,9 @@ impl Waits {
         for (client, (goroutine, stack, since)) in &self.clients {
             waits.push(Wait { waiter: Waiter::Sender(*client), stack: stack.clone(), since: *since });
             waits.extend(self.of(*goroutine, Waiter::Clerk(*client)));
+        }
+        for (name, (stack, since)) in &self.senders {
+            waits.push(Wait { waiter: Waiter::SenderOf(name), stack: stack.clone(), since: *since });
         }
         waits
     }

@@ -210,7 +210,7 @@ fn applied(mut call: Call<'_>, is_snapshot: u32, index: i64, term: i64, data: u3
     mailbox.look_at_service(memory);
     mailbox.monitor.service.iter_mut().for_each(|service| service.reported(index, is_snapshot != 0));
     if let Some((journal, goroutine)) = mailbox.monitor.journal_of(memory) {
-        journal.applies(goroutine);
+        journal.applies(goroutine, index);
     }
     mailbox.does(Deed::Applied(match is_snapshot {
         0 => ApplyMsg::Command { index, command: Command::from(data) },

@@ -39,7 +39,7 @@ pub(super) fn send(
     let (name, computed, place) = (name(method), from.instance().computed(), Place::caller());
     let request = Outgoing { name, description: &description, args: &encoded(args), bytes: args, computed, place };
     let answer = sender.send_encoded(to, request);
-    from.instance().guest.open().monitor.has_sent(*id, sender.client());
+    from.instance().guest.open().monitor.has_sent(*id, name, sender.client());
     let (id, caller) = (*id, from.clone());
     from.instance().spawn(async move {
         let reply = answer.await;

@@ -113,6 +113,7 @@ impl LineFinder<'_> {
             service,
             found: vec![],
             notes: vec![],
+            duty: None,
         };
         let at = finding.at.unwrap_or_default();
         if Panic::of(finding, steps).is_none() {
@@ -121,12 +122,13 @@ impl LineFinder<'_> {
         if reading.found.is_empty() {
             reading.of_service(finding, at);
         }
-        let first = if reading.found.is_empty() { of_raft(&mut reading, finding, test, history) } else { None };
+        let is_open = reading.found.is_empty() && reading.duty.is_none();
+        let is_certain = is_open && of_raft(&mut reading, finding, test, history);
         Found {
             locations: reading.found,
             notes: reading.notes,
-            duty: first.map(|(duty, _)| duty.to_owned()),
-            is_certain: first.is_some_and(|(_, is_certain)| is_certain),
+            duty: reading.duty.map(str::to_owned),
+            is_certain,
             ..Found::default()
         }
     }
@@ -157,14 +159,9 @@ impl LineFinder<'_> {
     }
 }
 
-/// Adds the lines of the first wrong step, and then those at which it has become visible. Returns the duty of that step,
-/// and whether it is certainly wrong.
-fn of_raft(
-    reading: &mut Reading<'_>,
-    finding: &Finding,
-    test: &Test,
-    history: &History,
-) -> Option<(&'static str, bool)> {
+/// Adds the lines of the first wrong step, and then those at which it has become visible. Returns whether that step is
+/// certainly wrong.
+fn of_raft(reading: &mut Reading<'_>, finding: &Finding, test: &Test, history: &History) -> bool {
     let chain = Chain::new(&history.steps, finding, test.servers, reading.terms);
     let link = history.wrong.as_ref().and_then(|_| chain.missing_link(finding));
     let panic = Panic::of(finding, &history.steps);
@@ -192,6 +189,7 @@ fn of_raft(
     steps.extend(&link);
     if let [first, ..] = steps[..] {
         reading.notes.extend_from_slice(&first.notes);
+        reading.duty = Some(first.duty);
         reading.show(first);
     }
     // The reader also needs to see where it has shown.
@@ -216,5 +214,5 @@ fn of_raft(
     if steps.first().is_none_or(|first| !first.is_certain) {
         reading.show_unchecked(&finding.servers);
     }
-    steps.first().map(|first| (first.duty, first.is_certain))
+    steps.first().is_some_and(|first| first.is_certain)
 }

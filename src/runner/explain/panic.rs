@@ -9,6 +9,7 @@ use crate::base::ServerId;
 use crate::fact::internal::Fact;
 use crate::runner::run::data::Datum;
 use crate::runner::run::outcome::Finding;
+use crate::sources::Line;
 use crate::trace::{Effect, Usage, Variable};
 
 pub(super) struct Panic<'a> {
@@ -76,9 +77,10 @@ impl Reading<'_> {
     pub(super) fn show_panic(&mut self, panic: &Panic<'_>, finding: &Finding) -> Option<()> {
         let outside_logger =
             self.outside(&panic.stack, |line| line.is_in_logger() || line.file.ends_with("/persister.go"));
-        // A handler that labrpc refuses is named by its declaration, and has got no value.
-        let own = self
-            .outside(outside_logger, |line| line.is_in_accessor() && line.has_parameters() && !line.is_declaration());
+        // A handler that labrpc refuses is named by its declaration, and a misspelled one by its call. Neither has got a value.
+        let is_refused = |line: &Line<'_>| line.is_declaration() || line.names_field("Call");
+        let own =
+            self.outside(outside_logger, |line| line.is_in_accessor() && line.has_parameters() && !is_refused(line));
         let (innermost, statement) = (outside_logger.first()?, own.first()?);
         self.add_unset_field(panic);
         self.add_last_change(panic, innermost);
@@ -89,7 +91,9 @@ impl Reading<'_> {
             callers.any(|caller| restore.act.stack.first().is_some_and(|place| self.are_in_one_function(place, caller)))
         };
         self.statement(restore.filter(has_passed_it_on), "read the saved state, and passed it on");
+        self.add_encoder(statement, true);
         self.add_place(statement, finding.at, panic.reason);
+        self.add_encoder(statement, false);
         self.add_place(innermost, finding.at, "panicked with the value that it got");
         panic.step.inspect(|step| self.add_callee(step, statement, &panic.stack));
         self.add_place(own.get(1)?, finding.at, "called it")
@@ -101,10 +105,11 @@ impl Reading<'_> {
         let accesses = &panic.step?.accesses;
         let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
         let reads_unset = accesses.iter().any(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user);
-        if !is_nil || !reads_unset || !user.starts_with("raft") {
+        if !is_nil || !reads_unset {
             return None;
         }
-        self.declared("raft", "Make", &format!("has left a field at zero that {user} uses"))
+        let says = format!("has left a field at zero that {user} uses");
+        if user.starts_with("raft") { self.declared("raft", "Make", &says) } else { self.add_constructor(user, &says) }
     }
 
     /// Adds a statement of the same step that has moved an index out of the log, if the `innermost` line reads the log.

@@ -26,6 +26,8 @@ pub(super) struct Reading<'a> {
     pub(super) found: Vec<Location>,
     /// Sentences about what the replay has shown.
     pub(super) notes: Vec<String>,
+    /// What the first wrong step had to do, if the first note describes one.
+    pub(super) duty: Option<&'static str>,
 }
 
 impl<'a> Reading<'a> {

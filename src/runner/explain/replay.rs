@@ -125,8 +125,10 @@ impl LineFinder<'_> {
                 comparison: (!is_library)
                     .then(|| Comparison::new(&finding.group(test.servers), config.factory.terms())),
             });
-            let recordings =
-                Rc::new(RefCell::new(Recordings { steps: steps.collect(), service: ServiceRecord::of(&test) }));
+            let recordings = Rc::new(RefCell::new(Recordings {
+                steps: steps.collect(),
+                service: ServiceRecord::of(&test, &config.factory.terms()),
+            }));
             let until = findings.iter().map(at).max().unwrap_or_default() + LONGEST_STEP;
             let (again, final_state) = play_until(&test, &config, seed, until, recordings.clone(), beat);
             // Only a whole run has a digest to compare.

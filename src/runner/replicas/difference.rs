@@ -9,7 +9,7 @@ use std::hash::BuildHasher as _;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::state::{Change, Settled, States};
-use crate::base::{Incarnation, Instant};
+use crate::base::{Incarnation, Index, Instant};
 use crate::fact::internal::Fact;
 use crate::trace::Stack;
 use crate::trace::Writer;
@@ -36,16 +36,27 @@ impl Difference<'_> {
         }
     }
 
+    /// Returns the last index and the decoder of a server's snapshot, if nobody has written the field since.
+    fn snapshot_of<'s>(&self, settled: &'s Settled) -> Option<&'s (Index, Stack)> {
+        let last_write = self.sides.iter().filter_map(|(_, change)| *change).map(|change| change.index).max();
+        settled.restored.as_ref().filter(|(through, _)| last_write <= Some(*through))
+    }
+
+    /// Returns the same for the later server that has such a snapshot.
+    pub(in crate::runner) fn after_snapshot(&self) -> Option<(&Settled, Index, &Stack)> {
+        self.sides.iter().rev().find_map(|(settled, _)| {
+            let (through, decoder) = self.snapshot_of(settled)?;
+            Some((*settled, *through, decoder))
+        })
+    }
+
     /// Returns the statements that have led to the difference, each with its instant and its effect. The likeliest comes first.
     pub(in crate::runner) fn statements(&self) -> Vec<(&Stack, Instant, Fact)> {
         let mut changes: Vec<&Change> = self.sides.iter().filter_map(|(_, change)| *change).collect();
         changes.sort_by_key(|change| std::cmp::Reverse(change.index));
         let mut statements = Vec::new();
         for ((settled, _), (_, other)) in self.sides.into_iter().zip(self.sides.into_iter().rev()) {
-            // Nobody has written the field since this server's snapshot.
-            if let Some((through, decoder)) = &settled.restored
-                && changes.iter().all(|change| change.index <= *through)
-            {
+            if let Some((through, decoder)) = self.snapshot_of(settled) {
                 let is_left_over = other.is_none_or(|change| change.field.value.is_none());
                 let Settled { server, at, .. } = *settled;
                 let path = self.path.to_owned();
@@ -128,7 +139,7 @@ impl States {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::{Command, Index, ServerId};
+    use crate::base::{Command, ServerId};
     use crate::trace::internal::{Act, Effect, Event, FieldChange, Sink};
 
     /// Lets a server apply an entry that sets these fields.

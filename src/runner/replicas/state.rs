@@ -76,6 +76,15 @@ impl States {
         server.server.number() / self.servers
     }
 
+    /// Returns for each server and index the changes of all servers from its first to its last one there.
+    pub(in crate::runner) fn changes_by_entry(&self) -> BTreeMap<(Incarnation, Index), &[Change]> {
+        let mut ranges = BTreeMap::new();
+        for (position, change) in self.changes.iter().enumerate() {
+            ranges.entry((change.server, change.index)).or_insert(position..position).end = position + 1;
+        }
+        ranges.into_iter().map(|(entry, range)| (entry, &self.changes[range])).collect()
+    }
+
     fn took(&mut self, server: Incarnation, index: Index, is_snapshot: bool) {
         let progress = self.progress.entry(server).or_default();
         progress.is_unclear = index <= progress.index;
@@ -135,6 +144,17 @@ impl Sink for States {
 }
 
 impl Change {
+    /// Returns whether it sets or removes a text under this key of a map.
+    pub(in crate::runner) fn is_of_key(&self, key: &str) -> bool {
+        let is_text = self.field.value.as_ref().is_none_or(|value| value.starts_with(['"', '(']));
+        is_text && self.field.path.contains(&format!("[{key:?}]"))
+    }
+
+    /// Returns the name of the innermost map or slice, such as `data` for `KVServer.shards[].data[].Value`.
+    pub(in crate::runner) fn collection(&self) -> Option<&str> {
+        self.field.pattern.rsplit('.').find_map(|name| Some(name.split_once('[')?.0))
+    }
+
     pub(in crate::runner) fn fact(&self) -> Fact {
         let FieldChange { path, value, .. } = FieldChange::clone(&self.field);
         let index = (self.index > 0).then_some(self.index);

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::{ClientId, Instant, ServerId, shortened};
+use super::messages::Message;
+use crate::base::{ClientId, Instant, ServerId};
 use crate::trace::internal::{Assignment, ClientCall, ClientMessage, Event, Invocation, Loss, Sink};
 
-/// Maximum number of different results of one operation, and of characters of a message.
+/// Maximum number of different results of one operation.
 const RESULTS: usize = 256;
-pub(super) const SHOWN: usize = 110;
 
 /// How a request has ended.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -33,7 +33,7 @@ pub(super) struct Unanswered {
 }
 
 #[derive(Default)]
-pub(super) struct Operation {
+pub(super) struct Attempts {
     pub(super) tries: Vec<Tries>,
     pub(super) unanswered: Vec<Unanswered>,
     /// The arguments of the last request with each name.
@@ -44,7 +44,7 @@ pub(super) struct Operation {
 
 #[derive(Default)]
 pub(super) struct Calls {
-    pub(super) operations: BTreeMap<ClientId, Operation>,
+    pub(super) attempts: BTreeMap<ClientId, Attempts>,
     /// The servers that are down, and since when.
     pub(super) down: BTreeMap<ServerId, Instant>,
     /// The newest configuration that a controller has returned or begun with.
@@ -53,9 +53,9 @@ pub(super) struct Calls {
     pub(super) last_change: BTreeMap<ClientId, &'static str>,
 }
 
-impl Operation {
+impl Attempts {
     fn message(&mut self, at: Instant, call: ClientCall, message: ClientMessage<'_>) {
-        let text = |payload| shortened(&format!("{payload:?}"), SHOWN).into_owned();
+        let text = |payload| Message::of(payload).to_string();
         self.last_message = Some(at);
         if !matches!(message, ClientMessage::Sent { .. }) {
             self.unanswered.retain(|open| open.call.number != call.number);
@@ -99,7 +99,7 @@ impl Sink for Calls {
         match *event {
             Event::OperationBegan { client, .. }
             | Event::ControllerCalled { client, .. }
-            | Event::Invoked { client, answer: None, .. } => _ = self.operations.insert(client, Operation::default()),
+            | Event::Invoked { client, answer: None, .. } => _ = self.attempts.insert(client, Attempts::default()),
             Event::Invoked { client, invocation, answer: Some(answer) } => {
                 answer.configuration.iter().for_each(|assignment| self.learn(assignment));
                 if let Invocation::InitConfig(first) = invocation {
@@ -110,8 +110,8 @@ impl Sink for Calls {
                 }
             }
             Event::Client { call, message } => {
-                if let Some(operation) = self.operations.get_mut(&call.from) {
-                    operation.message(at, call, message);
+                if let Some(attempts) = self.attempts.get_mut(&call.from) {
+                    attempts.message(at, call, message);
                 }
             }
             Event::Crashed { server } => _ = self.down.insert(server.server, at),

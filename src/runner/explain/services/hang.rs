@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::ServiceRecord;
-use super::calls::{Ending, Operation, Tries};
+use super::calls::{Attempts, Ending, Tries};
 use crate::base::{ClientId, Gid, Instant, ServerId, shard_of};
 use crate::cluster::{LabKind, Wait, Waiter};
 use crate::fact::internal::Fact;
@@ -26,7 +26,7 @@ impl Reading<'_> {
             let submits = record.final_state.waits.iter().filter(|wait| wait.waiter == Waiter::Submit);
             return self.waiting(submits.min_by_key(|wait| wait.since), called, "the call waits here");
         }
-        let operation = record.calls.operations.get(&client)?;
+        let operation = record.calls.attempts.get(&client)?;
         // What has only happened in the first half of the wait is over.
         let recently = called + end.since(called) / 2;
         let blocked = operation.unanswered.first().filter(|open| open.since < recently);
@@ -38,6 +38,7 @@ impl Reading<'_> {
         };
         let since = since.unwrap_or(called);
 
+        self.missing_link(client, recently, end);
         if let Some(open) = blocked {
             let (name, server) = (open.call.name, open.call.to);
             let (number, named) = (open.call.number, record.name(&[server]));
@@ -73,7 +74,7 @@ impl Reading<'_> {
 }
 
 impl ServiceRecord {
-    fn wait(&self, waiter: Waiter) -> Option<&Wait> {
+    pub(super) fn wait(&self, waiter: Waiter) -> Option<&Wait> {
         self.final_state.waits.iter().find(|wait| wait.waiter == waiter)
     }
 
@@ -82,7 +83,7 @@ impl ServiceRecord {
     }
 
     /// Names servers of one group, and that group if the service has several.
-    fn name(&self, servers: &[ServerId]) -> String {
+    pub(super) fn name(&self, servers: &[ServerId]) -> String {
         let names = servers.iter().map(ServerId::to_string).collect::<Vec<_>>().join(", ");
         match (self.lab, self.gid(servers[0])) {
             (LabKind::Sharded, 0 | Gid::MAX) => format!("{names} (the shard controller)"),
@@ -93,7 +94,7 @@ impl ServiceRecord {
     }
 
     /// Describes the requests that a client has repeated until `recently` or later. Those to the groups come first.
-    fn retries(&self, client: ClientId, operation: &Operation, recently: Instant) -> Vec<String> {
+    fn retries(&self, client: ClientId, operation: &Attempts, recently: Instant) -> Vec<String> {
         let mut alike: BTreeMap<_, Vec<&Tries>> = BTreeMap::new();
         for tries in operation.tries.iter().filter(|tries| tries.last >= recently) {
             let gid = self.gid(tries.to);

@@ -2,20 +2,33 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `calls` | Records what the clients have tried |
-//! | `hang` | Why a call does not return |
-//! | `refusals` | A write that has returned after a refusal |
-//! | `results` | The lines behind a wrong result |
+//! | `operations`, `messages` | Record the requests, entries and replies of each operation |
+//! | `paths` | Records the statements that have run for them |
+//! | `calls` | Sums up what the clients have tried |
+//! | `hang`, `open_call` | Where a call waits, and the first link that it lacks |
+//! | `results` | Chooses what explains a wrong result |
+//! | `writes`, `breaks` | The first write that has gone wrong, and its lines |
+//! | `reads` | Where a read has lost its value |
+//! | `snapshots` | Snapshots that are not taken, not complete, or not restored |
 
+mod breaks;
 mod calls;
 mod hang;
-mod refusals;
+mod messages;
+mod open_call;
+mod operations;
+mod paths;
+mod reads;
 mod results;
+mod snapshots;
+mod writes;
 
 use self::calls::Calls;
-use self::refusals::Refusals;
+use self::operations::Operations;
+use self::paths::Paths;
 use crate::base::Instant;
 use crate::cluster::LabKind;
+use crate::fact::Terms;
 use crate::lab::Test;
 use crate::runner::replicas::state::States;
 use crate::runner::run::play::FinalState;
@@ -26,21 +39,26 @@ pub(super) struct ServiceRecord {
     lab: LabKind,
     /// Number of servers in a group.
     servers: usize,
+    /// Only a service in Go shows which request has become which entry, and only if it has a Raft.
+    follows_operations: bool,
     calls: Calls,
-    refusals: Refusals,
+    operations: Operations,
+    paths: Paths,
     states: States,
     pub(super) final_state: FinalState,
 }
 
 impl ServiceRecord {
     /// Returns none for a test of Raft alone.
-    pub(super) fn of(test: &Test) -> Option<ServiceRecord> {
+    pub(super) fn of(test: &Test, terms: &Terms) -> Option<ServiceRecord> {
         test.service()?;
         Some(ServiceRecord {
             lab: test.lab(),
             servers: test.servers,
+            follows_operations: test.lab().has_raft() && *terms != Terms::Rust,
             calls: Calls::default(),
-            refusals: Refusals::default(),
+            operations: Operations::new(test.servers, test.lab().has_groups()),
+            paths: Paths::new(if test.lab().has_groups() { test.servers } else { 0 }),
             states: States::new(test.servers),
             final_state: FinalState::default(),
         })
@@ -50,7 +68,10 @@ impl ServiceRecord {
 impl Sink for ServiceRecord {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         self.calls.event(at, event);
-        self.refusals.event(at, event);
+        if self.follows_operations {
+            self.operations.event(at, event);
+        }
+        self.paths.event(at, event);
         self.states.event(at, event);
     }
 }

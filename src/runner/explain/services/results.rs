@@ -1,8 +1,11 @@
 //! Which lines explain a wrong result of a service.
 
-use super::refusals::{IgnoredRefusal, Reply};
-use crate::base::{Instant, ServerId};
+use super::ServiceRecord;
+use super::operations::Operation;
+use super::writes::{Break, KeyHistory};
+use crate::base::Instant;
 use crate::cluster::LabKind;
+use crate::fact::Value;
 use crate::fact::internal::{ClientOperation, Fact};
 use crate::oracle::{EXACTLY_ONCE, Subject};
 use crate::runner::explain::reading::Reading;
@@ -10,7 +13,21 @@ use crate::runner::explain::record::{Shown, Statement};
 use crate::runner::replicas::difference::Difference;
 use crate::runner::replicas::state::Change;
 use crate::runner::run::outcome::Finding;
-use crate::trace::{Effect, Writer};
+use crate::trace::Writer;
+
+const TAKES: &str = "takes the commands that the service executes";
+
+impl ServiceRecord {
+    /// Returns whether a difference concerns the values of keys, the owners of shards, or a snapshot. Other tables can
+    /// differ without harm: some services only record a read on the leader.
+    fn can_change_results(&self, difference: &Difference<'_>) -> bool {
+        // The name of the server's type comes first.
+        let field = difference.path.split_once('.').unwrap_or_default().1.to_lowercase();
+        let is_of_controller = self.lab.has_groups() && self.states.group(difference.sides[0].0.server) == 0;
+        let is_of_values = field.contains("[\"") || difference.after_snapshot().is_some();
+        ["shard", "config", "status"].iter().any(|word| field.contains(word)) || is_of_values && !is_of_controller
+    }
+}
 
 impl<'a> Reading<'a> {
     /// Adds the lines of a call that does not return, or of a wrong result.
@@ -20,40 +37,67 @@ impl<'a> Reading<'a> {
         if !self.found.is_empty() {
             return Some(());
         }
+        if let [Fact::SavedTooMuch { server, .. }, ..]
+        | [Fact::GaveSnapshot { server, .. }, Fact::SnapshotsAreOff { .. }] = finding.evidence[..]
+        {
+            return self.snapshot_decision(server.server, at);
+        }
         if finding.is_result_of_service() || finding.is_about(Subject::Applying) {
             self.wrong_state(finding, at);
+        }
+        if self.duty.is_some() && !self.found.is_empty() {
+            return Some(());
         }
         finding.evidence.iter().find_map(|fact| self.of_services(fact))
     }
 
     /// Adds the lines at which the state of a service has gone wrong before a finding.
     fn wrong_state(&mut self, finding: &Finding, at: Instant) -> Option<()> {
-        self.altered_command(at).or_else(|| {
-            let states = &self.service.filter(|_| finding.is_result_of_service())?.states;
-            // Since 2025, the groups do not store the configurations.
-            let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
-            match states.first_difference(at).filter(|_| !finding.evidence.iter().any(is_query)) {
-                Some(difference) => self.different_replicas(&difference),
-                None if finding.rule == EXACTLY_ONCE => {
-                    self.stored(finding.evidence.iter().find_map(Fact::read_operation)?)
-                }
-                None => self.ignored_refusal(at).or_else(|| self.stored_configuration(&finding.evidence)),
-            }
-        })
+        if self.altered_command(at).is_some() || !finding.is_result_of_service() {
+            return None;
+        }
+        let record = self.service?;
+        // Since 2025, the groups do not store the configurations.
+        let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
+        let difference = record.states.first_difference(at).filter(|_| !finding.evidence.iter().any(is_query));
+        let operation = self.operation_of(finding, at);
+        let history = operation.map(|operation| KeyHistory::new(record, &operation.key));
+        let broken = history.as_ref().and_then(|history| history.first_break(at));
+        let is_of_key = operation.is_some_and(|operation| !operation.key.is_empty());
+        let explains = |difference: &Difference<'_>| match &broken {
+            Some((.., Break::Unanswered | Break::Refused(..) | Break::SameIdentity(..))) => false,
+            // Once replicas differ, a correct server skips and repeats writes.
+            Some((at, ..)) => difference.sides[1].0.at <= *at && record.can_change_results(difference),
+            None => !is_of_key || record.can_change_results(difference),
+        };
+        if let Some(difference) = difference.filter(explains) {
+            return self.different_replicas(&difference);
+        }
+        if let Some((history, (at, write, broken))) = history.as_ref().zip(broken) {
+            self.show_break(history, at, write, broken);
+            return Some(());
+        }
+        if finding.rule == EXACTLY_ONCE {
+            return self.stored(finding.evidence.iter().find_map(Fact::read_operation)?);
+        }
+        self.stored_configuration(&finding.evidence)
+            .or_else(|| self.follow_read(history.as_ref()?, operation.filter(|read| read.name == "Get")?))
     }
 
-    /// Adds the function of a clerk that has taken a refusal for a result.
-    fn ignored_refusal(&mut self, until: Instant) -> Option<()> {
-        let record = self.service?;
-        let IgnoredRefusal { at, client, operation, reply: Reply { server, text, .. } } =
-            record.refusals.ignored().filter(|refusal| refusal.at <= until)?;
-        self.notes.push(format!("{client}'s {operation} returned at {at}, although no Raft had accepted it"));
-        self.notes.push(format!("its last reply was {text}, from {server}, which did not lead"));
-        let is_of_keys = matches!(*operation, "Put" | "Append");
-        let file = format!("{}/client", if is_of_keys { record.lab } else { LabKind::Controller }.name());
-        let says = "returned after the reply of a server that did not lead, and did not try again";
-        // In the course's skeleton, `Put` and `Append` only call `PutAppend`.
-        self.declared(&file, "PutAppend", says).or_else(|| self.declared(&file, operation, says))
+    /// Returns the last operation that the evidence names, or a write of its key, or else the one that has just returned.
+    fn operation_of(&self, finding: &Finding, at: Instant) -> Option<&'a Operation> {
+        let all = &self.service?.operations.all;
+        let cited = finding.evidence.iter().filter_map(|fact| match fact {
+            Fact::CallReturned { call, .. } => Some(call),
+            _ => fact.read_operation(),
+        });
+        if let Some(cited) = cited.max_by_key(|cited| cited.returned) {
+            return all.iter().rfind(|own| own.client == cited.client && own.called == cited.called);
+        }
+        let key = finding.evidence.iter().find_map(|fact| fact.value("key"));
+        let has_key = |own: &Operation| key == Some(Value::Text(own.key.clone()));
+        let just_returned = all.iter().rfind(|own| own.returned == Some(at) && (key.is_none() || has_key(own)));
+        just_returned.or_else(|| all.iter().find(|own| own.is_write && has_key(own)))
     }
 
     /// Adds the statement with which a shard controller has stored a badly balanced configuration.
@@ -85,11 +129,12 @@ impl<'a> Reading<'a> {
         if let Some(change) = states.changes.iter().filter(is_stored).find(in_collection) {
             self.add(&change.statement, change.at, &format!("stored {} from this command", change.field.path));
         }
-        self.taker(None).or(Some(()))
+        self.add_taker(at, TAKES).or(Some(()))
     }
 
     fn different_replicas(&mut self, difference: &Difference<'_>) -> Option<()> {
         self.notes.push(difference.fact().text(self.terms));
+        self.lost_in_snapshot(difference);
         for (statement, at, effect) in difference.statements() {
             self.add(statement, at, &effect.text(self.terms));
         }
@@ -99,10 +144,8 @@ impl<'a> Reading<'a> {
     /// Adds the statement that has last stored the key of a read, on the server that has answered it.
     fn stored(&mut self, read: &ClientOperation) -> Option<()> {
         let answer = self.answer_to(read)?;
-        let key = format!("[{:?}]", read.key);
-        let is_write = |change: &&Change| {
-            change.server == answer.server && change.at <= answer.at && change.field.path.contains(&key)
-        };
+        let is_write =
+            |change: &&Change| change.server == answer.server && change.at <= answer.at && change.is_of_key(&read.key);
         let change = self.service?.states.changes.iter().rfind(is_write)?;
         self.add(&change.statement, change.at, &change.fact().text(self.terms))
     }
@@ -159,17 +202,8 @@ impl<'a> Reading<'a> {
     fn answered(&mut self, operation: &ClientOperation, says: &str) -> Option<()> {
         let answer = self.answer_to(operation)?;
         self.statement(Some(answer), says)?;
-        self.stored(operation).or_else(|| self.taker(Some(answer.server.server)));
+        self.stored(operation).or_else(|| self.add_taker(answer.at, TAKES));
         Some(())
-    }
-
-    /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
-    fn taker(&mut self, server: Option<ServerId>) -> Option<()> {
-        let mut steps = self.statements().filter(|step| server.is_none_or(|server| server == step.server.server));
-        steps.find_map(|step| match &step.act.effect {
-            Effect::Applies(taken) => self.add(taken, step.at, "takes the commands that the service executes"),
-            _ => None,
-        })
     }
 
     fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Statement> {
