@@ -29,8 +29,8 @@ pub(crate) enum Waiter {
     Sender(ClientId),
     /// The same one, where it waits now.
     Clerk(ClientId),
-    /// The one that has sent the last request with this name for any client, at that request.
-    SenderOf(&'static str),
+    /// One that has sent this client's requests with this name, until the next such wait.
+    SenderOf(ClientId, &'static str),
     /// The handler of the call with this number.
     Handler(u64),
     /// One that the tester has started on a server, to call `Submit`.

@@ -18,8 +18,8 @@ pub(in crate::golang) struct Waits {
     calls: BTreeMap<u32, (Id, Stack)>,
     /// The same for the last call of each client.
     clients: BTreeMap<ClientId, (Id, Stack, Instant)>,
-    /// The statement of the last call with each name, of any client.
-    senders: BTreeMap<&'static str, (Stack, Instant)>,
+    /// The statements from which each client has sent requests of each name, and since when. Reads and writes can share a name.
+    senders: BTreeMap<(ClientId, &'static str), Vec<Wait>>,
 }
 
 impl Waits {
@@ -53,7 +53,10 @@ impl Waits {
     /// Notes that a call has left the instance. Only then is it known for which client it is, if for any.
     pub(in crate::golang) fn sent(&mut self, call: u32, name: &'static str, client: Option<ClientId>, now: Instant) {
         if let (Some((goroutine, stack)), Some(client)) = (self.calls.remove(&call), client) {
-            self.senders.insert(name, (stack.clone(), now));
+            let senders = self.senders.entry((client, name)).or_default();
+            if senders.last().is_none_or(|last| last.stack != stack) {
+                senders.push(Wait { waiter: Waiter::SenderOf(client, name), stack: stack.clone(), since: now });
+            }
             self.clients.insert(client, (goroutine, stack, now));
         }
     }
@@ -72,9 +75,7 @@ impl Waits {
             waits.push(Wait { waiter: Waiter::Sender(*client), stack: stack.clone(), since: *since });
             waits.extend(self.of(*goroutine, Waiter::Clerk(*client)));
         }
-        for (name, (stack, since)) in &self.senders {
-            waits.push(Wait { waiter: Waiter::SenderOf(name), stack: stack.clone(), since: *since });
-        }
+        waits.extend(self.senders.values().flatten().cloned());
         waits
     }
 }

@@ -120,8 +120,10 @@ impl<'a> Reading<'a> {
     }
 
     pub(super) fn add_sender(&mut self, request: &Request, says: &str) -> Option<()> {
-        let stack = &self.service?.wait(Waiter::SenderOf(request.call.name))?.stack;
-        self.add(stack, request.sent, says)
+        let waiter = Waiter::SenderOf(request.call.from, request.call.name);
+        let mut waits = self.service?.final_state.waits.iter();
+        let sender = waits.rfind(|wait| wait.waiter == waiter && wait.since <= request.sent)?;
+        self.add(&sender.stack, request.sent, says)
     }
 
     /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
