@@ -1,4 +1,4 @@
-//! The requests and replies of a service. Solutions name their fields and errors as they like, so these are only compared.
+//! The requests and replies of a service. The names of their fields suggest which hold a status, and which hold IDs.
 
 use std::fmt;
 use std::sync::LazyLock;

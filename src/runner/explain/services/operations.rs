@@ -1,4 +1,4 @@
-//! Records the way of each operation: its requests, their entries in the log, and their replies.
+//! Records the requests of each operation, their entries in the log, and their replies.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -84,7 +84,7 @@ impl<'a> Reading<'a> {
             .or_else(|| self.follow_read(history.as_ref()?, operation.filter(|read| read.name == "Get")?))
     }
 
-    /// Returns the last operation that the evidence names, or a write of its key, or else the one that has just returned.
+    /// Returns the last operation that the evidence names, or the one that has just returned, or else a write of its key.
     fn operation_of(&self, finding: &Finding, at: Instant) -> Option<&'a Operation> {
         let all = &self.service?.operations.all;
         let cited = finding.evidence.iter().filter_map(|fact| match fact {
