@@ -79,6 +79,8 @@ pub mod net;
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod oracle;
 #[cfg(not(target_family = "wasm"))]
+mod owned;
+#[cfg(not(target_family = "wasm"))]
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod report;
 #[cfg(not(target_family = "wasm"))]

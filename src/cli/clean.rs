@@ -16,17 +16,20 @@ pub(super) fn run(args: &CleanArgs) -> Result<Exit, Failed> {
         all.extend(clean::campaigns(&here, args.dry_run));
     }
     if args.cache || cleans_both {
-        all.push(cache::shrink(&cache::folder(), 0, args.dry_run));
+        all.push(cache::clean(&cache::folder(), args.dry_run));
     }
     let verb = if args.dry_run { "would remove" } else { "removed" };
     let mut exit = Exit::Passed;
-    for Cleaned { path, bytes, is_in_use, error } in &all {
+    for Cleaned { path, bytes, is_in_use, is_copy, error } in &all {
         let path = path.display();
         if *bytes > 0 {
             output::say(&format!("{verb} {} from {path}", HumanBytes(*bytes)));
         }
         if *is_in_use {
             output::say(&format!("keeping the files in {path} that a running raftlab uses"));
+        }
+        if *is_copy {
+            output::say(&format!("keeping {path}, because raftlab has no record of creating it under this name"));
         }
         if let Some(error) = error {
             output::error(&format!("cannot remove all files in {path}: {error}; check their permissions"));

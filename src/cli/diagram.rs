@@ -18,10 +18,12 @@ use crate::trace::internal::{Event, Sink};
 use crate::trace::parse::Line;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::outputs;
 use crate::workflow::output;
 
 /// The exit code does not depend on the run's outcome, only on whether the page was written.
 pub(super) fn run(mut args: DiagramArgs, own: Own<'_>) -> Result<Exit, Failed> {
+    outputs::check(args.out.as_deref())?;
     let target = Target { out: args.out.take(), opens: !args.no_open };
     let is_file = |name: &&str| !args.run.names_run() && (name.parse::<usize>().is_err() || Path::new(name).is_file());
     if let Some(file) = args.source.as_deref().filter(is_file) {

@@ -4,8 +4,10 @@ use std::fs;
 use std::path::Path;
 
 use super::diagram::stored;
+use crate::owned;
 use crate::report::internal::{Account, link, shown_problems};
 use crate::runner::write_whole;
+use crate::workflow::folders::outputs;
 use crate::workflow::output;
 
 /// Draws every mistake that `page` shows and whose run has a trace. Returns the links to the diagrams, in the order of the
@@ -35,10 +37,17 @@ pub(super) fn draw(page: &Path, account: &Account<'_>) -> Result<Vec<Option<Stri
         };
         // One run can show several mistakes.
         let file = format!("{}-{}.html", diagram.name(), place + 1);
-        let written =
-            fs::create_dir_all(&folder).and_then(|()| write_whole(&folder.join(&file), diagram.html().as_bytes()));
+        let written = write(&folder, &file, &diagram.html());
         written.map_err(|error| format!("cannot write the diagram {}: {error}", folder.join(&file).display()))?;
         links[place] = Some(link(&format!("{name}/{file}")));
     }
     Ok(links)
+}
+
+fn write(folder: &Path, name: &str, page: &str) -> std::io::Result<()> {
+    let file = folder.join(name);
+    owned::check_folder(folder)?;
+    outputs::check_file(&file)?;
+    fs::create_dir_all(folder)?;
+    write_whole(&file, page.as_bytes())
 }

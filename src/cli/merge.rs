@@ -5,6 +5,7 @@ use crate::oracle::RuleSet;
 use crate::report::{Human, Json, ReplayCommand};
 use crate::runner::internal::Merged;
 use crate::workflow::error::{Exit, Failed, wrong};
+use crate::workflow::folders::runs;
 use crate::workflow::options::MessageFormat;
 use crate::workflow::output;
 
@@ -16,6 +17,8 @@ pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
     let merged = Merged::of(&args.folders).map_err(wrong)?;
     if let Some(folder) = &args.out {
         merged.write(folder).map_err(wrong)?;
+        // Without the note, `raftlab clean` only keeps this campaign.
+        let _ = runs::note_name(folder);
     }
     let replay = ReplayCommand::of_this_program(&merged.manifest.options);
     if args.message_format == MessageFormat::Json {

@@ -17,9 +17,11 @@ use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStat
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::outputs;
 use crate::workflow::output;
 
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
+    outputs::check(args.out.as_deref())?;
     let single = SingleRun::find(args.test.as_deref(), &mut args.run, own, 1)?;
     let mut output = Output::open(args, color)?;
     // A note replaces the file. That must not happen to a link such as `/dev/stdout`.

@@ -11,6 +11,7 @@ use crate::report::internal::{Account, ReplayCommand, annotations, html, junit, 
 use crate::runner::StoredCampaign;
 use crate::workflow::campaign::gate;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::outputs;
 use crate::workflow::options::Reports;
 use crate::workflow::output;
 use crate::workflow::output::write_one;
@@ -20,6 +21,7 @@ const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 
 /// The exit code does not depend on the campaign's outcome, which `raftlab test` has already returned.
 pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
+    outputs::check(args.reports.files())?;
     let stored = StoredCampaign::open(&args.folder).map_err(crate::workflow::error::wrong)?;
     let summary = stored.read_progress().map_err(crate::workflow::error::wrong)?.summary;
     let mut baseline = args.baseline.as_deref();

@@ -13,10 +13,12 @@ use super::failed::Last;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::{Outline, ReplayCommand, count};
+use crate::runner::StoreError;
 use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
 use crate::workflow::campaign::plan::{Plan, SEED, cores, fresh_seed};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
+use crate::workflow::folders::outputs;
 use crate::workflow::folders::runs::RUNS;
 use crate::workflow::options::{MessageFormat, Partition, SeedChoice, SubjectArgs};
 use crate::workflow::{output, partition};
@@ -36,10 +38,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let mut subject = Subject::find(&args.subject, own)?;
     let added = added_tests(&args, &subject)?;
     let (tests, outline) = select(&args, &added, &subject)?;
-    if let Some(folder) = args.out.as_deref().filter(|_| !args.resume) {
-        // A solution in Go takes seconds to compile. The user should learn this before.
-        Store::check_free(folder).map_err(Failed::usage)?;
-    }
+    check_outputs(&args, &tests)?;
     let slice = match args.partition {
         None => Slice::WHOLE,
         Some(Partition::Given(slice)) => slice,
@@ -143,6 +142,21 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         options,
         tests,
     })
+}
+
+/// Refuses whatever is in the way of the campaign's files. A solution in Go takes seconds to compile, so this comes before.
+fn check_outputs(args: &TestArgs, tests: &[Arc<Test>]) -> Result<(), Failed> {
+    if let Some(folder) = &args.out {
+        // The campaign reports a folder that it cannot read.
+        match Store::check_room(folder, tests.iter().map(|test| &*test.info.name)) {
+            Ok(()) | Err(StoreError::Io { .. }) => {}
+            Err(error) => return Err(Failed::usage(error)),
+        }
+        if !args.resume {
+            Store::check_free(folder).map_err(Failed::usage)?;
+        }
+    }
+    outputs::check(args.reports.files().chain(args.coverage.as_deref()).chain(args.gate.save_baseline.as_deref()))
 }
 
 /// Returns the arguments that select the tests, the solution and the rules.

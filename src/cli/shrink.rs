@@ -13,6 +13,7 @@ use super::single_run::SingleRun;
 use crate::api::install_logger;
 use crate::base::Seed;
 use crate::lab::{Edition, LabTexts, Test};
+use crate::owned;
 use crate::report::internal::{Origin, count, fewer_faults_file, quoted, scenario_file, scenario_name};
 use crate::runner::internal::{
     Effort, FailedSteps, Finding, Obstacle, Rules, Run, RunConfig, Shrunk, Symptom, fails_alike, play, shrink, story,
@@ -21,6 +22,7 @@ use crate::runner::internal::{
 use crate::workflow::campaign::plan::{SEED, cores};
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::outputs;
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::output;
 
@@ -39,6 +41,7 @@ pub(super) enum Destination<'a> {
 }
 
 pub(super) fn run(args: &mut ShrinkArgs, own: Own<'_>) -> Result<Exit, Failed> {
+    outputs::check(args.out.as_deref())?;
     let jobs = args.jobs.map_or_else(cores, usize::from);
     let SingleRun { test, mut config, seed, problem, .. } =
         SingleRun::find(args.test.as_deref(), &mut args.run, own, jobs)?;
@@ -150,16 +153,17 @@ fn reason(obstacle: Option<&Obstacle>) -> String {
 /// Writes the scenario to a file.
 fn write(destination: &Destination<'_>, run: &Run, text: &str) -> Result<PathBuf, Failed> {
     let name = run.outcome.finding().map_or_else(String::new, |finding: &Finding| scenario_name(finding));
-    let path = match destination {
-        Destination::File(path) => path.to_path_buf(),
+    let (path, written) = match destination {
+        Destination::File(path) => (path.to_path_buf(), write_whole(path, text.as_bytes())),
         Destination::Folder(folder) => {
             let numbered = (2..).map(|number| folder.join(format!("{name}-{number}.toml")));
             let mut free = std::iter::once(folder.join(format!("{name}.toml"))).chain(numbered);
-            free.find(|path| !path.exists()).expect("numbers do not end")
+            let path = free.find(|path| path.symlink_metadata().is_err()).expect("numbers do not end");
+            let written = owned::write_new(&path, text.as_bytes());
+            (path, written)
         }
     };
-    write_whole(&path, text.as_bytes())
-        .map_err(|error| Failed::trouble(format!("cannot write {}: {error}", path.display())))?;
+    written.map_err(|error| Failed::trouble(format!("cannot write {}: {error}", path.display())))?;
     Ok(path)
 }
 

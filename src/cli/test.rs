@@ -20,6 +20,7 @@ use crate::workflow::campaign::plan::Plan;
 use crate::workflow::campaign::results::Results;
 use crate::workflow::campaign::steps::{Campaign, Finished};
 use crate::workflow::error::{Exit, Failed};
+use crate::workflow::folders::runs;
 use crate::workflow::output;
 
 /// Real time that `--shrink` takes at most for each cause.
@@ -331,7 +332,7 @@ impl<'a> Reporter<'a> {
     fn add_coverage(&mut self, file: &Path, profile: &str, text: &str) {
         self.human.begin(text);
         let name = quoted(&file.display().to_string());
-        if let Err(error) = write_whole(file, profile.as_bytes()) {
+        if let Err(error) = runs::prepare_coverage(file).and_then(|()| write_whole(file, profile.as_bytes())) {
             output::error(&format!("cannot write {name}: {error}; choose another file with --coverage=FILE"));
             self.lost_something = true;
         } else {

@@ -26,9 +26,11 @@ pub(super) fn engine(cache: &Path) -> Result<Engine> {
     // Linux 6.7 and later know which pages were written, so that only these are cleared.
     pool.pagemap_scan(Enabled::Auto);
     config.allocation_strategy(InstanceAllocationStrategy::Pooling(pool));
-    let mut kept = CacheConfig::new();
-    kept.with_directory(cache.join("native"));
     // Without a cache folder, each process compiles the module again.
-    config.cache(Cache::new(kept).ok());
+    if let Ok(folder) = crate::owned::native_code(cache) {
+        let mut kept = CacheConfig::new();
+        kept.with_directory(folder);
+        config.cache(Cache::new(kept).ok());
+    }
     Engine::new(&config)
 }

@@ -183,6 +183,12 @@ pub(crate) struct Reports {
     pub(crate) github: bool,
 }
 
+impl Reports {
+    pub(crate) fn files(&self) -> impl Iterator<Item = &std::path::Path> {
+        [&self.junit, &self.markdown, &self.html].into_iter().filter_map(Option::as_deref)
+    }
+}
+
 #[derive(Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
 pub(crate) enum MessageFormat {
     #[default]

@@ -6,6 +6,8 @@ pub(crate) mod diagram;
 pub(crate) mod expected;
 pub(crate) mod junit;
 pub(crate) mod slowdowns;
+#[cfg(unix)]
+pub(crate) mod strangers;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

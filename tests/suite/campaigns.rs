@@ -76,12 +76,12 @@ mod resume {
     fn file_that_a_killed_process_was_writing_is_removed() {
         let bench = Bench::new();
         play(&bench, "out", &[]);
-        let names = ["out/.raftlab-CBMYcZ", "out/.raftlab-notes.txt"];
+        let names = ["out/.raftlab-unfinished-CBMYcZ", "out/.raftlab-CBMYcZ", "out/.raftlab-notes.txt"];
         for name in names {
             bench.write(name, "");
         }
         play(&bench, "out", &["--resume"]).says(0, &[]);
-        assert_eq!(names.map(|name| bench.path(name).exists()), [false, true]);
+        assert_eq!(names.map(|name| bench.path(name).exists()), [false, false, true]);
     }
 
     /// Some people only read the last line, so it must say which runs its time covers.

@@ -88,3 +88,40 @@ fn earlier_campaign_is_that_of_the_same_sources() {
     assert!(!test("other", "--out ../second").stderr.contains("still there"));
     test("one/deep", "").says(1, &["/first:\n  still there: "]);
 }
+
+#[test]
+fn clean_keeps_the_copies_of_a_user() {
+    let bench = repository();
+    let copies = "old=$(ls raftlab-runs/); cp -a raftlab-runs/$old raftlab-runs/KEEP-$old; cp -a raftlab-runs/$old raftlab-runs/$old.1";
+    shell(&bench, &format!("cd src; {TEST}; {copies}; cp -a ../src ../copy")).says(0, &["use `zip -ry`"]);
+    shell(&bench, "cd copy; $PROGRAM clean --results").says(0, &["removed nothing"]);
+    shell(&bench, "$PROGRAM clean --results").says(0, &["keeping ", "/KEEP-"]);
+    assert_eq!(lines(&bench, "cat src/raftlab-runs/*/results.jsonl").len(), 4);
+}
+
+#[test]
+fn clean_knows_the_campaigns_of_earlier_releases_by_their_names() {
+    let bench = Bench::new();
+    shell(&bench, &format!("{TEST}; cd raftlab-runs; rm */.raftlab-*; old=$(ls); cp -a $old $old-keep")).says(0, &[]);
+    shell(&bench, "$PROGRAM clean --results").says(0, &[]);
+    assert!(matches!(&lines(&bench, "ls raftlab-runs")[..], [only] if only.ends_with("-2A-keep")));
+}
+
+#[test]
+fn empty_gitignore_is_repaired() {
+    let bench = repository();
+    assert_eq!(
+        lines(
+            &bench,
+            &format!("cd src; {TEST}; : >../.raftlab-runs/.gitignore; {TEST}; cat ../.raftlab-runs/.gitignore")
+        ),
+        ["*"]
+    );
+}
+
+#[test]
+fn link_that_leads_nowhere_is_named() {
+    let bench = Bench::new();
+    shell(&bench, &format!("ln -s gone raftlab-runs; {TEST}"))
+        .says(3, &["raftlab-runs is a link to gone, which does not exist"]);
+}

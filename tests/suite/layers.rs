@@ -13,8 +13,9 @@ use std::sync::LazyLock;
 use sources::{Kind, Mention, Sources, module_of};
 
 /// The layer of every module. Modules in the same layer do not import from each other.
-const LAYERS: [(&str, u32); 23] = [
+const LAYERS: [(&str, u32); 24] = [
     ("base", 0),
+    ("owned", 0),
     ("trace", 1),
     ("fact", 2),
     ("sim", 2),
@@ -56,6 +57,7 @@ const WITHOUT_CIRCLES: &[&str] = &[
     "oracle/measured.rs",
     "oracle/shown.rs",
     "oracle/watch.rs",
+    "owned/",
     "runner/results/",
     "runner/storage/",
     "trace/",

@@ -41,6 +41,7 @@ mod layers;
 mod libraries;
 mod likely;
 mod outcomes;
+mod ownership;
 mod package;
 mod parsers;
 mod pinned;

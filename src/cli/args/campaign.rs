@@ -99,7 +99,7 @@ pub(in crate::cli) struct TestArgs {
 
     /// Write a cover profile of a Go solution for `go tool cover`, and name the code that no run has reached. The default file
     /// is cover.out. The runs stay the same.
-    #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true, default_missing_value = "cover.out")]
+    #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true, default_missing_value = crate::workflow::folders::runs::COVERAGE)]
     #[arg(conflicts_with = "resume", overrides_with = "coverage", help_heading = "Traces and results")]
     pub(in crate::cli) coverage: Option<PathBuf>,
 

@@ -4,6 +4,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
+use crate::owned;
 use crate::workflow::error::Failed;
 
 /// Checks that no file would be overwritten.
@@ -23,7 +24,7 @@ pub(super) fn check_vacant(folder: &Path) -> Result<(), Failed> {
 
 /// Writes all files in the given order.
 pub(super) fn all(folder: &Path, files: &[(&str, &str)]) -> Result<(), Failed> {
-    fs::create_dir_all(folder)
+    owned::create_folder(folder)
         .map_err(|error| Failed::trouble(format!("cannot create {}: {error}", folder.display())))?;
     for (number, (path, text)) in files.iter().enumerate() {
         let path = folder.join(path);
@@ -42,5 +43,5 @@ pub(super) fn all(folder: &Path, files: &[(&str, &str)]) -> Result<(), Failed> {
 
 fn write(path: &Path, text: &str) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)?;
-    fs::write(path, text)
+    owned::write_new(path, text.as_bytes())
 }

@@ -16,6 +16,7 @@ use super::guest::Guest;
 use super::{door, wasi};
 use crate::golang::coverage::probes::Probes;
 use crate::golang::optimise::rewrite::{Calls, rewrite};
+use crate::owned;
 use crate::trace::Digest;
 
 /// Number of instances of a program for each run that is played at the same time. The largest run has three groups of
@@ -62,7 +63,7 @@ impl Native {
             "" if usage.is_confined => (source.compile(Strategy::Cranelift)?, None),
             "" if source.marker().exists() => {
                 // A full cache drops its oldest files, and the marker should stay as long as its code.
-                let _ = std::fs::write(source.marker(), "");
+                source.write_marker();
                 (source.compile(Strategy::Cranelift)?, None)
             }
             "" => match source.compile(Strategy::Winch) {
@@ -91,7 +92,7 @@ impl Native {
         let _ = std::thread::Builder::new().spawn(move || {
             if let Ok(code) = source.compile(Strategy::Cranelift) {
                 *native.code.lock().unwrap_or_else(PoisonError::into_inner) = code;
-                let _ = std::fs::write(source.marker(), "");
+                source.write_marker();
             }
         });
     }
@@ -109,7 +110,12 @@ impl Source {
     fn marker(&self) -> PathBuf {
         let mut digest = Digest::EMPTY;
         digest.bytes(&self.module);
-        self.cache.join(format!("{digest}.optimised"))
+        self.cache.join(owned::NATIVE).join(format!("{digest}.optimised"))
+    }
+
+    fn write_marker(&self) {
+        // Without it, the next command only starts with slower code.
+        let _ = owned::native_code(&self.cache).and_then(|_| owned::replace(&self.marker(), b""));
     }
 
     fn compile(&self, compiler: Strategy) -> Result<InstancePre<Guest>> {
@@ -145,10 +151,12 @@ fn config(cache: &Path, compiler: Strategy, has_probes: bool) -> Config {
         config.profiler(ProfilingStrategy::PerfMap);
     }
     config.max_wasm_stack(3 << 20).async_stack_size(4 << 20);
-    let mut kept = CacheConfig::new();
-    kept.with_directory(cache.join("native")).with_baseline_compression_level(1);
     // Without a cache folder, each process compiles the module again.
-    config.cache(Cache::new(kept).ok());
+    if let Ok(folder) = owned::native_code(cache) {
+        let mut kept = CacheConfig::new();
+        kept.with_directory(folder).with_baseline_compression_level(1);
+        config.cache(Cache::new(kept).ok());
+    }
     config
 }
 

@@ -10,6 +10,7 @@ use zstd::zstd_safe::CParameter;
 
 use crate::base::Seed;
 use crate::lab::TestInfo;
+use crate::owned;
 use crate::trace::Destination;
 
 /// File extension of compressed traces.
@@ -81,10 +82,8 @@ impl TraceFolder {
         let made_parent = options.folder.parent().is_some_and(|parent| !parent.exists());
         let (mut written, mut used) = (0, 0);
         if options.keep != Keep::Nothing {
-            fs::create_dir_all(&options.folder)?;
-            let probe = options.folder.join(".raftlab");
-            fs::write(&probe, b"probe")?;
-            fs::remove_file(&probe)?;
+            owned::create_folder(&options.folder)?;
+            owned::unfinished_in(&options.folder)?.write_all(b"probe")?;
             (written, used) = stored_in(&options.folder);
         }
         let [written, used, left_out] = [written, used, 0].map(AtomicU64::new);
@@ -202,10 +201,16 @@ fn stored_in(folder: &Path) -> (u64, u64) {
 
 /// Returns the traces that [`TraceFolder::store`] has written to a campaign's folder.
 pub(in crate::runner) fn traces_in(folder: &Path) -> Vec<PathBuf> {
-    let entries = |folder: &Path| fs::read_dir(folder).into_iter().flatten().flatten();
-    let tests = entries(folder).filter(|test| test.file_type().is_ok_and(|kind| kind.is_dir()));
-    let files = tests.flat_map(|test| entries(&test.path()));
-    files.filter(|file| is_trace(&file.file_name().to_string_lossy())).map(|file| file.path()).collect()
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let tests = entries.filter(|test| test.file_type().is_ok_and(|kind| kind.is_dir()));
+    let traces = tests.flat_map(|test| traces_of_test(&test.path()));
+    traces.filter(|trace| fs::symlink_metadata(trace).is_ok_and(|found| found.is_file())).collect()
+}
+
+/// Returns everything in the folder of a test that has the name of a trace.
+pub(in crate::runner) fn traces_of_test(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.filter(|file| is_trace(&file.file_name().to_string_lossy())).map(|file| file.path()).collect()
 }
 
 fn is_trace(name: &str) -> bool {

@@ -1,14 +1,10 @@
-//! Writes files atomically.
+//! Writes a file that the user has named.
 
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use tempfile::Builder;
-
-/// The name of a temporary file consists of this prefix and a suffix of random letters and digits.
-const PREFIX: &str = ".raftlab-";
-const SUFFIX_LENGTH: usize = 6;
+use crate::owned::replace;
 
 /// Replaces a file atomically. It writes a temporary file in the same folder and renames it, so the old content
 /// survives any error. If `path` is not a regular file, for example a pipe, the function writes to it directly.
@@ -21,36 +17,8 @@ pub fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
     if fs::metadata(&path).is_ok_and(|there| !there.is_file()) {
         return fs::OpenOptions::new().write(true).open(&path)?.write_all(bytes);
     }
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut builder = Builder::new();
-    builder.prefix(PREFIX).rand_bytes(SUFFIX_LENGTH);
-    readable(&mut builder);
-    let mut file = builder.tempfile_in(folder)?;
-    file.write_all(bytes)?;
-    file.persist(&path)?;
-    Ok(())
+    replace(&path, bytes)
 }
-
-/// Removes the temporary files that a killed process has left in a folder. The caller must hold the folder's lock.
-pub(crate) fn remove_unfinished(folder: &Path) {
-    let is_random = |text: &str| text.len() == SUFFIX_LENGTH && text.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-        if entry.file_name().to_str().and_then(|name| name.strip_prefix(PREFIX)).is_some_and(is_random) {
-            // If it stays, it only takes space.
-            let _ = fs::remove_file(entry.path());
-        }
-    }
-}
-
-/// Gives the file the usual permissions. By default, only the owner can read a temporary file.
-#[cfg(unix)]
-fn readable(builder: &mut Builder) {
-    use std::os::unix::fs::PermissionsExt as _;
-    builder.permissions(fs::Permissions::from_mode(0o666));
-}
-
-#[cfg(not(unix))]
-fn readable(_: &mut Builder) {}
 
 #[cfg(test)]
 mod tests {

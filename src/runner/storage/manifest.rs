@@ -114,9 +114,17 @@ impl Manifest {
 
     /// Takes the numbers of runs from the summary of a campaign with a budget of work, which has no slices.
     pub(crate) fn set_iterations(&mut self, summary: &Summary) {
-        for (plan, test) in self.tests.iter_mut().zip(&summary.tests) {
-            plan.iterations = test.planned;
+        // A grade can leave out tests of its campaign.
+        for plan in &mut self.tests {
+            if let Some(test) = summary.tests.iter().find(|test| test.test.path() == plan.info.path()) {
+                plan.iterations = test.planned;
+            }
         }
+    }
+
+    #[cfg(all(unix, feature = "grade"))]
+    pub(crate) fn test_named(&self, name: &str) -> Option<&TestPlan> {
+        self.tests.iter().find(|test| test.info.name == name)
     }
 
     pub(crate) fn is_of_same_release(&self, other: &Manifest) -> bool {

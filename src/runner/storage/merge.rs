@@ -104,9 +104,9 @@ impl Merged {
             })?;
         }
         for result in runs.values() {
-            store.add_run(result).map_err(|error| StoreError::Io { path: folder.to_owned(), error })?;
+            store.add_run(result).map_err(|error| StoreError::at(folder, error))?;
         }
-        store.add_locations(&self.summary.locations).map_err(|error| StoreError::Io { path: folder.to_owned(), error })
+        store.add_locations(&self.summary.locations).map_err(|error| StoreError::at(folder, error))
     }
 }
 

@@ -3,7 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `record` | the JSON form of a run |
-//! | `files` | writes files atomically |
+//! | `files` | writes a file that the user has named |
 //! | `manifest` | describes a campaign in its folder |
 //! | `store` | a campaign's folder with its manifest and results |
 //! | `merge` | merges the slices of a campaign |

@@ -9,17 +9,17 @@ use std::io::{self, BufRead as _, BufReader, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::files::{remove_unfinished, write_whole};
 use super::manifest::{Format, Manifest, TestPlan};
 use super::progress::Progress;
 use super::record::Record;
 use crate::lab::{TestInfo, Wording, read_text, utf8};
+use crate::owned::{self, InTheWay, OwnFiles, remove_unfinished};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
 use crate::runner::results::location::Locations;
 use crate::runner::results::summary::Summary;
 use crate::runner::run::migrate;
-use crate::runner::run::traces::traces_in;
+use crate::runner::run::traces::{traces_in, traces_of_test};
 
 /// The file that describes the campaign.
 pub(crate) const MANIFEST: &str = "campaign.json";
@@ -31,6 +31,8 @@ pub(crate) const LOCK: &str = ".lock";
 
 /// The file with the source lines of some findings. Only a campaign that has some has it.
 const LOCATIONS: &str = "locations.json";
+
+const FILES: [&str; 3] = [MANIFEST, RESULTS, LOCATIONS];
 
 /// Why a campaign's folder cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -90,6 +92,26 @@ pub enum StoreError {
     },
 }
 
+impl StoreError {
+    /// Returns the error for something that went wrong at a path. What is in the way has a path of its own.
+    pub(crate) fn at(path: &Path, error: io::Error) -> StoreError {
+        match InTheWay::of(&error) {
+            Some(InTheWay(path)) => unreadable(path, None, InTheWay::REASON.to_owned()),
+            None => StoreError::Io { path: path.to_owned(), error },
+        }
+    }
+}
+
+/// Returns raftlab's files in the folder of a campaign. Traces are not listed, because their names identify them.
+pub(crate) fn campaign_files(folder: &Path) -> OwnFiles {
+    OwnFiles::new(folder, files_by_manifest)
+}
+
+/// Returns the files that every release writes to the folder of a campaign, if this is one.
+pub(crate) fn files_by_manifest(folder: &Path) -> Vec<PathBuf> {
+    if StoredCampaign::open(folder).is_ok() { FILES.map(PathBuf::from).to_vec() } else { vec![] }
+}
+
 /// An open campaign folder to which results are appended.
 #[derive(Debug)]
 pub struct Store {
@@ -108,20 +130,42 @@ impl Store {
         if folder.join(MANIFEST).exists() { Err(StoreError::Taken { folder: folder.to_owned() }) } else { Ok(()) }
     }
 
+    /// Checks that nothing is in the way of a campaign with these tests in `folder`, whether it is new or continued.
+    pub(crate) fn check_room<'a>(folder: &Path, tests: impl IntoIterator<Item = &'a str>) -> Result<(), StoreError> {
+        let own = campaign_files(folder);
+        own.check(FILES).map_err(at(folder))?;
+        let listed = own.all().map_err(at(folder))?;
+        let has_runs = listed.contains(Path::new(RESULTS)) || listed.contains(Path::new(MANIFEST));
+        let is_listed = |trace: &Path| trace.strip_prefix(folder).is_ok_and(|name| listed.contains(name));
+        let is_own = |trace: &Path| has_runs && trace.is_file() && !trace.is_symlink() || is_listed(trace);
+        for test in tests.into_iter().map(|name| folder.join(name)) {
+            owned::check_folder(&test).map_err(at(&test))?;
+            if let Some(trace) = traces_of_test(&test).iter().find(|trace| !is_own(trace)) {
+                return Err(at(trace)(InTheWay::error(trace)));
+            }
+        }
+        let lock = folder.join(LOCK);
+        if lock.is_symlink() || lock.is_dir() {
+            return Err(at(&lock)(InTheWay::error(&lock)));
+        }
+        Ok(())
+    }
+
     /// Creates a campaign in `folder`. Creates the folder if it does not exist.
     ///
     /// # Errors
-    /// If the folder already contains a campaign, or those of the file system.
+    /// If the folder already contains a campaign, if other files have the names that it needs, or those of the file system.
     pub fn create(folder: &Path, manifest: &Manifest) -> Result<Store, StoreError> {
         Store::check_free(folder)?;
-        fs::create_dir_all(folder).map_err(at(folder))?;
+        Store::check_room(folder, manifest.tests.iter().map(|test| &*test.info.name))?;
+        owned::create_folder(folder).map_err(at(folder))?;
         let lock = lock(folder)?;
         // Another command may have created and finished its campaign since the first check.
         Store::check_free(folder)?;
         remove_unfinished(folder);
-        let results = open_results(folder, Some(0))?;
         // Lines of an earlier implementation must not appear with the new results. Usually there are none.
-        let _ = fs::remove_file(folder.join(LOCATIONS));
+        campaign_files(folder).remove(LOCATIONS).map_err(at(folder))?;
+        let results = open_results(folder, Some(0))?;
         // Write the manifest last. If it exists, the results file exists, too.
         write_manifest(folder, manifest)?;
         Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results, _lock: lock })
@@ -139,9 +183,22 @@ impl Store {
         if !folder.join(MANIFEST).exists() {
             return Store::create(folder, manifest);
         }
+        // A folder that is refused gets no lock file.
+        Store::check_continues(&StoredCampaign::open(folder)?, manifest)?;
+        Store::check_room(folder, manifest.tests.iter().map(|test| &*test.info.name))?;
         let lock = lock(folder)?;
         remove_unfinished(folder);
         let stored = StoredCampaign::open(folder)?;
+        let is_missing = !folder.join(RESULTS).exists();
+        let results = open_results(folder, Some(if is_missing { 0 } else { stored.read_runs(&mut each)? }))?;
+        let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results, _lock: lock };
+        store.set_ending(manifest.ending)?;
+        Ok(store)
+    }
+
+    /// Checks that the runs of a stored campaign are those that `manifest` describes.
+    pub(crate) fn check_continues(stored: &StoredCampaign, manifest: &Manifest) -> Result<(), StoreError> {
+        let folder = &stored.folder;
         if !manifest.is_of_same_release(&stored.manifest) {
             let reason = format!(
                 "raftlab {} began it, and {} can play other runs with the same seeds, so it cannot continue it. Use that \
@@ -154,14 +211,11 @@ impl Store {
         if manifest.slice != stored.manifest.slice {
             differences.push(format!("it is {} here and {} there", manifest.slice, stored.manifest.slice));
         }
-        if !differences.is_empty() {
-            return Err(StoreError::Another { folder: folder.to_owned(), differences });
+        if differences.is_empty() {
+            Ok(())
+        } else {
+            Err(StoreError::Another { folder: folder.to_owned(), differences })
         }
-        let is_missing = !folder.join(RESULTS).exists();
-        let results = open_results(folder, Some(if is_missing { 0 } else { stored.read_runs(&mut each)? }))?;
-        let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results, _lock: lock };
-        store.set_ending(manifest.ending)?;
-        Ok(store)
     }
 
     /// Stores why the campaign ended, or that it continues.
@@ -212,11 +266,11 @@ impl Store {
 
     /// Replaces the stored source lines.
     pub(crate) fn set_locations(&self, all: &Locations) -> io::Result<()> {
-        let path = self.folder.join(LOCATIONS);
+        let own = campaign_files(&self.folder);
         if all.is_empty() {
-            return if path.exists() { std::fs::remove_file(path) } else { Ok(()) };
+            return own.remove(LOCATIONS);
         }
-        write_whole(&path, &serde_json::to_vec(all).map_err(io::Error::other)?)
+        own.write(LOCATIONS, &serde_json::to_vec(all).map_err(io::Error::other)?)
     }
 
     /// Removes the runs for which `keep` returns false.
@@ -227,14 +281,15 @@ impl Store {
         let stored = StoredCampaign { folder: self.folder.clone(), manifest: self.manifest.clone() };
         let path = self.folder.join(RESULTS);
         // The results can be larger than the memory, and are replaced as a whole.
-        let unfinished = path.with_extension("new");
-        let (mut kept, mut written) = (io::BufWriter::new(File::create(&unfinished).map_err(at(&path))?), Ok(()));
+        let mut kept = io::BufWriter::new(owned::unfinished_in(&self.folder).map_err(at(&path))?);
+        let mut written = Ok(());
         stored.read_lines(|line, result| {
             if keep(result) && written.is_ok() {
                 written = kept.write_all(line);
             }
         })?;
-        written.and_then(|()| kept.flush()).and_then(|()| fs::rename(&unfinished, &path)).map_err(at(&path))?;
+        let file = written.and_then(|()| Ok(kept.into_inner()?)).map_err(at(&path))?;
+        file.persist(&path).map_err(|failed| at(&path)(failed.error))?;
         self.results = open_results(&self.folder, None)?;
         Ok(())
     }
@@ -279,12 +334,19 @@ impl StoredCampaign {
         locations_in(&self.folder)
     }
 
-    /// Returns the files that the campaign can have written to its folder. The manifest comes last, so that a folder from
-    /// which only some were removed still counts as a campaign.
-    pub(crate) fn files(&self) -> Vec<PathBuf> {
-        let mut files = traces_in(&self.folder);
-        files.extend([RESULTS, LOCATIONS, LOCK, MANIFEST].map(|name| self.folder.join(name)));
-        files
+    /// Returns the traces in its folder.
+    pub(crate) fn traces(&self) -> Vec<PathBuf> {
+        traces_in(&self.folder)
+    }
+
+    /// Replaces the manifest, whose runs must still be those of the folder.
+    #[cfg(all(unix, feature = "grade"))]
+    pub(crate) fn set_manifest(&mut self, manifest: Manifest) -> Result<(), StoreError> {
+        if self.manifest != manifest {
+            write_manifest(&self.folder, &manifest)?;
+            self.manifest = manifest;
+        }
+        Ok(())
     }
 
     /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.
@@ -367,7 +429,7 @@ impl StoredCampaign {
 
 /// Locks the folder, so that no other raftlab writes to it.
 fn lock(folder: &Path) -> Result<File, StoreError> {
-    let file = File::create(folder.join(LOCK)).map_err(at(&folder.join(LOCK)))?;
+    let file = owned::open_lock(&folder.join(LOCK)).map_err(at(&folder.join(LOCK)))?;
     let path = folder.join(RESULTS);
     match file.try_lock() {
         // Some file systems do not support locks. There, the user must make sure that only one raftlab uses the
@@ -383,6 +445,7 @@ fn lock(folder: &Path) -> Result<File, StoreError> {
 /// Opens the results to write at their end, after cutting them to a `length`. Windows cannot cut a file that is open for appending.
 fn open_results(folder: &Path, length: Option<u64>) -> Result<File, StoreError> {
     let path = folder.join(RESULTS);
+    campaign_files(folder).claim([RESULTS]).map_err(at(&path))?;
     let mut file = OpenOptions::new().create(true).truncate(false).write(true).open(&path).map_err(at(&path))?;
     length
         .map_or(Ok(()), |length| file.set_len(length))
@@ -399,11 +462,11 @@ fn locations_in(folder: &Path) -> Locations {
 fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), StoreError> {
     let path = folder.join(MANIFEST);
     let text = serde_json::to_string_pretty(manifest).map_err(|error| at(&path)(error.into()))?;
-    write_whole(&path, (text + "\n").as_bytes()).map_err(at(&path))
+    campaign_files(folder).write(MANIFEST, (text + "\n").as_bytes()).map_err(at(&path))
 }
 
 fn at(path: &Path) -> impl Fn(io::Error) -> StoreError {
-    move |error| StoreError::Io { path: path.to_owned(), error }
+    move |error| StoreError::at(path, error)
 }
 
 fn unreadable(path: &Path, line: Option<usize>, text: String) -> StoreError {

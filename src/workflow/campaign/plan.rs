@@ -152,7 +152,11 @@ impl Plan {
     }
 
     /// Links the stored campaign to its solution, and warns of results in the solution's hand-in.
-    pub(crate) fn note_folder(&self) {
+    pub(crate) fn note_folder(&self, is_continued: bool) {
+        if self.keeps_results && !is_continued {
+            // Without the note, `raftlab clean` only keeps a campaign that the user has named.
+            let _ = runs::note_name(&self.traces.folder);
+        }
         let Some(sources) = self.subject.sources() else { return };
         if self.keeps_results {
             // Without the note, the next campaign only cannot say what has changed.

@@ -14,7 +14,7 @@ use super::locate::locate;
 use super::plan::Plan;
 use super::results::Results;
 use crate::runner::internal::{
-    Controls, Ending, Listener, Locations, Manifest, Progress, StoredCampaign, Summary, TraceFolder, run_with,
+    Controls, Ending, Listener, Locations, MANIFEST, Manifest, Progress, StoredCampaign, Summary, TraceFolder, run_with,
 };
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::previous_campaign;
@@ -55,12 +55,13 @@ impl Campaign {
         // A wrong baseline must not leave an empty folder behind.
         let gate = Gate::open(&plan.gate, &manifest)?;
         plan.reserve_folder().map_err(|error| cannot_trace(&plan, &error))?;
+        let is_continued = plan.traces.folder.join(MANIFEST).exists();
         let traces = TraceFolder::create(plan.traces.clone()).map_err(|error| cannot_trace(&plan, &error))?;
         let traces = Arc::new(traces.compressing(!plan.plain_traces));
         let mut progress = order_runs(&plan);
         let results = Results::open(&plan, &manifest, gate, &mut progress)?;
         let interrupted = stop_on_signals()?;
-        plan.note_folder();
+        plan.note_folder(is_continued);
         Ok((Campaign { plan, manifest, previous, known, traces, interrupted }, progress, results))
     }
 

@@ -2,12 +2,15 @@
 //!
 //! Users can name any folder, so only these entries count as raftlab's:
 //!
-//! | Entry | Contents |
-//! |---|---|
-//! | `HASH/` | The builds of one solution in Go |
-//! | `VERSION/` | The compiled libraries for grading |
-//! | `native/modules/wasmtime-…/NAME` | The native code of one program |
-//! | `HASH.optimised`, `HASH.campaigns` | Notes about a program, and about a solution |
+//! | Entry | Contents | How raftlab knows it |
+//! |---|---|---|
+//! | `HASH/` | The builds of one solution in Go | The mark of `owned` |
+//! | `VERSION/` | The compiled libraries for grading | The same |
+//! | `raftlab-native/` | Native code, with notes about it. Each of its files is an entry. | The same |
+//! | `HASH.campaigns` | The recent campaigns of a solution | Its content |
+//!
+//! Earlier releases left no mark. Their folders have an empty lock file, or a build. They kept native code in
+//! `native/modules/wasmtime-…`, and an empty `HASH.optimised` for some programs.
 #![expect(clippy::disallowed_types, reason = "files have real times, which no run sees")]
 #![cfg_attr(not(feature = "go"), expect(dead_code, reason = "without Go, nothing fills the cache"))]
 
@@ -16,7 +19,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use super::{Cleaned, entries, is_locked, name_of, size_of, subfolders};
+use super::{Cleaned, entries, is_hash, is_locked, is_real_folder, is_regular, name_of, size_of, subfolders};
+use crate::owned::{self, InTheWay, NATIVE};
 use crate::workflow::error::Failed;
 use crate::workflow::options::parse_size;
 
@@ -49,6 +53,7 @@ pub(crate) struct Lease {
     cache: PathBuf,
     limit: u64,
     in_use: Option<File>,
+    began: SystemTime,
 }
 
 impl Lease {
@@ -58,14 +63,20 @@ impl Lease {
             "" => DEFAULT_LIMIT,
             text => parse_size(text).map_err(|error| Failed::usage(format!("{LIMIT} is `{text}`: {error}")))?,
         };
-        Ok(Lease::with_limit(entry, limit))
+        Lease::with_limit(entry, limit).map_err(|error| Failed::usage(format!("{error}, with {CACHE}")))
     }
 
-    fn with_limit(entry: &Path, limit: u64) -> Lease {
+    /// Only fails if something is in the way.
+    fn with_limit(entry: &Path, limit: u64) -> io::Result<Lease> {
         let cache = entry.parent().unwrap_or(entry).to_owned();
-        // The build reports a cache that cannot be written, and some file systems have no locks.
-        let in_use = mark_in_use(&cache, entry).ok();
-        Lease { cache, limit, in_use }
+        let began = SystemTime::now();
+        let in_use = match mark_in_use(&cache, entry) {
+            Ok(file) => Some(file),
+            Err(error) if InTheWay::of(&error).is_some() => return Err(error),
+            // The build reports a cache that cannot be written, and some file systems have no locks.
+            Err(_) => None,
+        };
+        Ok(Lease { cache, limit, in_use, began })
     }
 }
 
@@ -76,36 +87,51 @@ impl Drop for Lease {
             // A child process that is just starting would otherwise keep the lock for a moment.
             let _ = file.unlock();
         }
-        shrink(&self.cache, self.limit, false);
+        // The next command probably needs the same build, however large it is. A limit of 0 asks for no cache at all.
+        evict(&self.cache, self.limit, (self.limit > 0).then_some(self.began), false);
     }
 }
 
 fn mark_in_use(cache: &Path, entry: &Path) -> io::Result<File> {
-    fs::create_dir_all(cache)?;
+    let is_earlier = is_own(entry);
+    if !is_earlier {
+        owned::check_marked(entry)?;
+    }
+    owned::check_marked(&cache.join(NATIVE))?;
+    owned::create_folder(cache)?;
     let _lock = lock(cache);
-    fs::create_dir_all(entry)?;
-    let file = File::options().read(true).write(true).create(true).truncate(false).open(entry.join(IN_USE))?;
+    if is_earlier && entry.exists() {
+        owned::mark(entry)?;
+    }
+    owned::take_marked(entry)?;
+    let file = owned::open_lock(&entry.join(IN_USE))?;
     file.lock_shared()?;
     Ok(file)
 }
 
 /// Locks the whole cache, so that nobody begins to use an entry that is half removed.
 fn lock(cache: &Path) -> io::Result<File> {
-    let file = File::create(cache.join(".raftlab-lock"))?;
+    let file = owned::open_lock(&cache.join(".raftlab-lock"))?;
     file.lock()?;
     Ok(file)
 }
 
-/// Removes the least recently used entries until the others fit into `limit`. Those that are in use stay.
-pub(crate) fn shrink(cache: &Path, limit: u64, is_dry_run: bool) -> Cleaned {
+/// Removes all entries that are not in use.
+pub(crate) fn clean(cache: &Path, is_dry_run: bool) -> Cleaned {
+    evict(cache, 0, None, is_dry_run)
+}
+
+/// Removes the least recently used entries until the others fit into `limit`. Those that are in use stay, and so do those
+/// that were used since `spared_since`.
+fn evict(cache: &Path, limit: u64, spared_since: Option<SystemTime>, is_dry_run: bool) -> Cleaned {
     let _lock = (!is_dry_run).then(|| lock(cache));
     let mut all: Vec<(Option<SystemTime>, u64, PathBuf)> =
         own_entries(cache).into_iter().map(|path| (last_use(&path), size_of(&path), path)).collect();
     all.sort();
     let total: u64 = all.iter().map(|(_, size, _)| size).sum();
     let mut cleaned = Cleaned::new(cache);
-    for (_, size, path) in all {
-        if total - cleaned.bytes < limit {
+    for (used, size, path) in all {
+        if total - cleaned.bytes < limit || spared_since.is_some_and(|since| used >= Some(since)) {
             break;
         }
         // These lists are tiny, and unlike a build they cannot be made again.
@@ -124,16 +150,25 @@ pub(crate) fn shrink(cache: &Path, limit: u64, is_dry_run: bool) -> Cleaned {
     cleaned
 }
 
-fn remove(path: &Path) -> io::Result<()> {
-    if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
+fn remove(entry: &Path) -> io::Result<()> {
+    if is_real_folder(entry) {
+        owned::mark(entry).and_then(|()| owned::remove_marked(entry))
+    } else {
+        fs::remove_file(entry)
+    }
 }
 
 fn own_entries(cache: &Path) -> Vec<PathBuf> {
     let mut own: Vec<PathBuf> = entries(cache).into_iter().filter(|path| is_own(path)).collect();
-    for compiler in subfolders(&cache.join("native/modules")) {
-        if name_of(&compiler).starts_with("wasmtime-") {
-            own.extend(entries(&compiler));
-        }
+    let native = cache.join(NATIVE);
+    if owned::is_marked(&native) {
+        let files = owned::files_below(&native, Path::new("")).into_iter();
+        own.extend(files.filter(|name| !name.ends_with(owned::MARK)).map(|name| native.join(name)));
+    }
+    if is_real_folder(&cache.join("native")) && is_real_folder(&cache.join("native/modules")) {
+        let compilers = subfolders(&cache.join("native/modules")).into_iter();
+        let compilers = compilers.filter(|folder| name_of(folder).starts_with("wasmtime-"));
+        own.extend(compilers.flat_map(|folder| entries(&folder)).filter(|file| is_regular(file)));
     }
     own
 }
@@ -141,14 +176,23 @@ fn own_entries(cache: &Path) -> Vec<PathBuf> {
 fn is_own(path: &Path) -> bool {
     let name = name_of(path);
     let (stem, ending) = name.split_once('.').unwrap_or((name, ""));
-    let is_hash = stem.len() == 16 && stem.bytes().all(|byte| byte.is_ascii_hexdigit());
     let is_version = name.split('.').count() == 3 && name.split('.').all(|part| part.parse::<u32>().is_ok());
-    let has_any = |signs: &[&str]| !path.is_symlink() && signs.iter().any(|sign| path.join(sign).exists());
+    let is_empty = |file: &Path| is_regular(file) && size_of(file) == 0;
+    let is_used = |builds: &[&str]| {
+        let has_lock = is_empty(&path.join(IN_USE)) || is_empty(&path.join("lock"));
+        is_real_folder(path)
+            && (owned::is_marked(path) || has_lock || builds.iter().any(|build| path.join(build).exists()))
+    };
     match ending {
-        "optimised" | CAMPAIGN_LIST => is_hash && path.is_file(),
-        "" => is_hash && has_any(&[IN_USE, "lock", "server.wasm"]),
-        _ => is_version && has_any(&[IN_USE, "go/raftlab", "target/wasm32-unknown-unknown"]),
+        "optimised" => is_hash(stem) && is_empty(path),
+        CAMPAIGN_LIST => is_hash(stem) && is_campaign_list(path),
+        "" => is_hash(stem) && is_used(&["server.wasm"]),
+        _ => is_version && is_used(&["go/raftlab", "target/wasm32-unknown-unknown"]),
     }
+}
+
+pub(super) fn is_campaign_list(file: &Path) -> bool {
+    is_regular(file) && fs::read(file).is_ok_and(|bytes| serde_json::from_slice::<Vec<PathBuf>>(&bytes).is_ok())
 }
 
 fn last_use(entry: &Path) -> Option<SystemTime> {
@@ -163,12 +207,15 @@ mod tests {
 
     use super::*;
 
-    /// Writes a file of 100 bytes, which was last used at this second, as was its folder.
+    /// Writes a file of 100 bytes, which was last used at this second, as was its folder. The name `own` also marks the folder.
     fn write(cache: &Path, name: &str, second: u64) -> PathBuf {
         let file = cache.join(name);
         let folder = file.parent().expect("it is in the cache");
         fs::create_dir_all(folder).expect("it can be made");
         fs::write(&file, [0; 100]).expect("it can be written");
+        if name.ends_with("/own") {
+            owned::mark(folder).expect("it can be written");
+        }
         for path in [&file, folder] {
             let time = SystemTime::UNIX_EPOCH + Duration::from_secs(second);
             File::open(path).and_then(|file| file.set_modified(time)).expect("its time can be set");
@@ -180,11 +227,11 @@ mod tests {
     fn least_recently_used_entries_go_first() {
         let cache = tempfile::tempdir().expect("it can be made");
         let files = [
-            ("000000000000000a/lock", 1),
-            ("000000000000000b/lock", 2),
+            ("000000000000000a/own", 1),
+            ("000000000000000b/server.wasm", 2),
             ("native/modules/wasmtime-1/used", 3),
             ("native/modules/wasmtime-1/unused", 4),
-            ("0.1.0/in-use", 5),
+            ("0.1.0/own", 5),
             ("native/modules/wasmtime-1/used.stats", 6),
         ];
         let files = files.map(|(name, second)| write(cache.path(), name, second));
@@ -193,14 +240,33 @@ mod tests {
     }
 
     #[test]
+    fn build_above_the_limit_stays_for_the_next_command() {
+        let cache = tempfile::tempdir().expect("it can be made");
+        let files = ["000000000000000a/own", "000000000000000b/own"].map(|name| write(cache.path(), name, 1));
+        for (limit, present) in [(10, [true, false]), (0, [false, false])] {
+            drop(Lease::with_limit(&cache.path().join("000000000000000a"), limit));
+            assert_eq!(files.each_ref().map(|file| file.exists()), present);
+        }
+    }
+
+    #[test]
     fn foreign_files_and_entries_in_use_stay() {
         let cache = tempfile::tempdir().expect("it can be made");
-        let names = ["000000000000000a/lock", "000000000000000b/photo", "1.2.3/notes", "native/x", "mine/lock"];
+        let names = [
+            "000000000000000a/own",
+            "000000000000000b/lock",
+            "000000000000000b.campaigns",
+            "000000000000000b.optimised",
+            "1.2.3/in-use",
+            "native/x",
+            "mine/own",
+        ];
         let kept = names.map(|name| write(cache.path(), name, 1));
-        let unused = write(cache.path(), "000000000000000c/lock", 1);
+        let unused = write(cache.path(), "000000000000000c/own", 1);
+        assert!(Lease::with_limit(&cache.path().join("1.2.3"), 0).is_err());
         let _lease = Lease::with_limit(&cache.path().join("000000000000000a"), 0);
         for is_dry_run in [true, false] {
-            let cleaned = shrink(cache.path(), 0, is_dry_run);
+            let cleaned = clean(cache.path(), is_dry_run);
             assert_eq!((cleaned.bytes, cleaned.is_in_use, unused.exists()), (100, true, is_dry_run));
             assert!(kept.iter().all(|file| file.exists()));
         }

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
-use super::history::SOLUTION;
-use super::runs::{RUNS, TARGETS, all_below, hand_in_around, is_own_link, remove_link};
-use super::{Cleaned, entries, is_locked, is_real_folder, size_of, subfolders};
-use crate::runner::{LOCK, StoredCampaign};
+use super::history::{SOLUTION, is_key};
+use super::runs::{IGNORE_ALL, NAME, RUNS, TARGETS, all_below, hand_in_around, has_own_name, is_own_link, remove_link};
+use super::{Cleaned, entries, is_locked, is_real_folder, is_regular, size_of, subfolders};
+use crate::owned::LIST;
+use crate::runner::{LOCK, MANIFEST, StoredCampaign, campaign_files};
 
 /// Removes the campaigns of the folder `here`. In a repository of the course, it removes those of all its folders.
 pub(crate) fn campaigns(here: &Path, is_dry_run: bool) -> Vec<Cleaned> {
@@ -35,7 +37,10 @@ fn parents(here: &Path) -> Vec<PathBuf> {
         parents.extend(all_below(&src));
         parents.push(src.with_file_name(RUNS));
     }
-    parents.push(here.join(RUNS));
+    // In a copy of `src` under another name, the link still leads to the campaigns of the original.
+    if hand_in_around(here).is_some() || !here.join(RUNS).is_symlink() {
+        parents.push(here.join(RUNS));
+    }
     // Somebody else's link can lead to the campaigns of another project.
     parents.retain(|parent| !parent.is_symlink() || is_own_link(parent));
     parents
@@ -49,23 +54,41 @@ fn remove_campaign(folder: &Path, is_dry_run: bool) -> Option<Cleaned> {
         return None;
     }
     let mut cleaned = Cleaned::new(folder);
-    if is_locked(&folder.join(LOCK)) {
-        cleaned.is_in_use = true;
-        return Some(cleaned);
+    cleaned.is_in_use = is_locked(&folder.join(LOCK));
+    // Without its own list, raftlab does not know what else is the user's.
+    let is_own = has_own_name(&campaign) && campaign_files(folder).all().is_ok();
+    cleaned.is_copy = !cleaned.is_in_use && !is_own;
+    if !cleaned.is_in_use && !cleaned.is_copy {
+        cleaned.error = remove_files(&campaign, is_dry_run, &mut cleaned.bytes).err();
     }
-    for file in [folder.join(SOLUTION)].into_iter().chain(campaign.files()).filter(|file| file.is_file()) {
+    Some(cleaned)
+}
+
+/// Adds the size of each removed file to `bytes`.
+fn remove_files(campaign: &StoredCampaign, is_dry_run: bool, bytes: &mut u64) -> io::Result<()> {
+    let (folder, own) = (&campaign.folder, campaign_files(&campaign.folder));
+    let listed: u64 = own.all()?.iter().map(|name| size_of(&folder.join(name))).sum();
+    let listed = listed + size_of(&folder.join(LIST));
+    let mut unlisted = campaign.traces();
+    unlisted.extend(Some(folder.join(SOLUTION)).filter(|file| is_key(file)));
+    unlisted.extend(Some(folder.join(LOCK)).filter(|file| is_regular(file) && size_of(file) == 0));
+    for file in unlisted {
         let size = size_of(&file);
         if !is_dry_run {
-            if let Err(error) = fs::remove_file(&file) {
-                cleaned.error = Some(error);
-                break;
-            }
+            fs::remove_file(&file)?;
             // This only succeeds after the last file of the folder.
             let _ = fs::remove_dir(file.parent().unwrap_or(folder));
         }
-        cleaned.bytes += size;
+        *bytes += size;
     }
-    Some(cleaned)
+    if !is_dry_run {
+        // The manifest goes last, so that the next command still finds a folder that is half removed.
+        own.remove_if(|name| name != Path::new(MANIFEST) && name != Path::new(NAME))?;
+        own.remove_if(|_| true)?;
+        let _ = fs::remove_dir(folder);
+    }
+    *bytes += listed;
+    Ok(())
 }
 
 /// Removes links whose campaigns are gone, and then the folder itself if that was all. Whatever stays takes no space.
@@ -76,7 +99,9 @@ fn remove_if_empty(parent: &Path) {
             let _ = remove_link(link);
         }
     }
-    if parent.ends_with(TARGETS) && inside == [parent.join(".gitignore")] {
+    let has_own_pattern =
+        |file: &Path| is_regular(file) && fs::read_to_string(file).is_ok_and(|text| text == IGNORE_ALL);
+    if parent.ends_with(TARGETS) && inside == [parent.join(".gitignore")] && has_own_pattern(&inside[0]) {
         let _ = fs::remove_file(&inside[0]);
     }
     if is_real_folder(parent) {

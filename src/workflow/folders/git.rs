@@ -1,9 +1,11 @@
 //! Keeps results out of Git.
 
-use std::fs::{self, File};
-use std::io::{self, Write as _};
+use std::fs;
+use std::io;
 use std::path::Path;
 use std::process::Command;
+
+use crate::owned;
 
 /// Lets the repository around the current folder ignore everything with this name, if there is a repository.
 ///
@@ -27,5 +29,6 @@ pub(super) fn ignore(name: &str) -> io::Result<()> {
         return Ok(());
     }
     fs::create_dir_all(folder)?;
-    File::options().create(true).append(true).open(file)?.write_all(format!("\n{name}\n").as_bytes())
+    // Half a name would hide other files from Git.
+    owned::append(&file, format!("\n{name}\n").as_bytes())
 }

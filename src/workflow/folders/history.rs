@@ -8,8 +8,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::runs::RUNS;
-use super::{cache, entries};
-use crate::runner::{MANIFEST, Manifest, StoredCampaign, TestPlan, write_whole};
+use super::{cache, entries, is_hash, is_regular};
+use crate::owned::{self, InTheWay};
+use crate::runner::{MANIFEST, Manifest, StoredCampaign, TestPlan};
 use crate::trace::Digest;
 
 /// The file of a campaign that identifies its solution.
@@ -65,12 +66,24 @@ pub(crate) fn campaigns_of(parent: &Path, sources: Option<&Path>, name: &str) ->
 /// Notes that the campaign in `folder` tests the implementation in `sources`.
 pub(crate) fn remember(folder: &Path, sources: &Path) -> io::Result<()> {
     let key = key_of(sources);
-    write_whole(&folder.join(SOLUTION), key.as_bytes())?;
+    replace_note(&folder.join(SOLUTION), key.as_bytes(), is_key)?;
     let mut recent = listed(&key);
     recent.insert(0, dunce::canonicalize(folder)?);
     recent.truncate(RECENT);
     fs::create_dir_all(cache::folder())?;
-    write_whole(&list_of(&key), &serde_json::to_vec(&recent)?)
+    replace_note(&list_of(&key), &serde_json::to_vec(&recent)?, cache::is_campaign_list)
+}
+
+/// Returns whether a file is a note about a solution. Its content tells, because it outlasts `rm FOLDER/*`.
+pub(super) fn is_key(file: &Path) -> bool {
+    is_regular(file) && fs::read_to_string(file).is_ok_and(|text| is_hash(&text))
+}
+
+fn replace_note(file: &Path, bytes: &[u8], is_own: fn(&Path) -> bool) -> io::Result<()> {
+    if fs::symlink_metadata(file).is_ok() && !is_own(file) {
+        return Err(InTheWay::error(file));
+    }
+    owned::replace(file, bytes)
 }
 
 /// Returns what identifies a solution. It is a hash, because campaigns are shared, and a path can contain a user's name.

@@ -7,11 +7,13 @@
 //! | `history` | Finds earlier campaigns |
 //! | `cache` | Compiled solutions, and the limit of their size |
 //! | `clean` | Removes campaigns |
+//! | `outputs` | Recognises raftlab's reports, so that options replace no other file |
 
 pub(crate) mod cache;
 pub(crate) mod clean;
 mod git;
 pub(crate) mod history;
+pub(crate) mod outputs;
 pub(crate) mod runs;
 
 use std::fs;
@@ -32,6 +34,15 @@ fn subfolders(folder: &Path) -> Vec<PathBuf> {
 
 fn is_real_folder(path: &Path) -> bool {
     fs::symlink_metadata(path).is_ok_and(|found| found.is_dir())
+}
+
+fn is_regular(path: &Path) -> bool {
+    fs::symlink_metadata(path).is_ok_and(|found| found.is_file())
+}
+
+/// Returns whether a text has the form of raftlab's digests.
+fn is_hash(text: &str) -> bool {
+    text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 /// Returns the last part of a path, or an empty text if that is not Unicode.
@@ -62,11 +73,13 @@ pub(crate) struct Cleaned {
     pub(crate) bytes: u64,
     /// Whether files stay because a running command uses them.
     pub(crate) is_in_use: bool,
+    /// Whether a campaign stays because raftlab has not created it under this name.
+    pub(crate) is_copy: bool,
     pub(crate) error: Option<std::io::Error>,
 }
 
 impl Cleaned {
     fn new(path: &Path) -> Cleaned {
-        Cleaned { path: path.to_owned(), bytes: 0, is_in_use: false, error: None }
+        Cleaned { path: path.to_owned(), bytes: 0, is_in_use: false, is_copy: false, error: None }
     }
 }

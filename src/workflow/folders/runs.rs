@@ -3,6 +3,8 @@
 //! The course's Makefile packs all of `src`, and deletes the archive at 20 MB. So a folder for results below `src` is a
 //! link, whose target lies beside `src`. Each link has a target of its own: a script that removes `raftlab-runs` expects
 //! an empty one afterwards.
+//!
+//! Scripts rely on paths such as `raftlab-runs/*/results.jsonl`, so the link has to stay, although some tools follow it.
 
 use std::fs;
 use std::io;
@@ -12,15 +14,26 @@ use std::os::unix::fs::symlink;
 use std::os::windows::fs::symlink_dir as symlink;
 use std::path::{Path, PathBuf};
 
-use super::{git, is_real_folder, subfolders};
+use super::{git, is_real_folder, is_regular, name_of, size_of, subfolders};
 use crate::golang::Solution;
-use crate::runner::MANIFEST;
+use crate::owned;
+use crate::runner::{MANIFEST, StoredCampaign, campaign_files};
+use crate::workflow::output;
 
 /// The default folder for campaigns.
 pub(crate) const RUNS: &str = "raftlab-runs";
 
 /// The folder beside `src` with the targets of the links.
 pub(super) const TARGETS: &str = ".raftlab-runs";
+
+/// The `.gitignore` of that folder.
+pub(super) const IGNORE_ALL: &str = "*\n";
+
+/// The file of a campaign with the name under which raftlab has created its folder.
+pub(super) const NAME: &str = ".raftlab-name";
+
+/// The default file of `--coverage`.
+pub(crate) const COVERAGE: &str = "cover.out";
 
 /// The course's deepest packages, such as `kvraft1/rsm`, lie this far below `src`.
 const PACKAGE_DEPTH: usize = 2;
@@ -35,12 +48,68 @@ pub(crate) fn prepare() -> io::Result<()> {
         let _ = remove_link(runs);
     }
     if runs.is_dir() {
+        // An earlier release left the `.gitignore` empty if the disk was full.
+        if is_own_link(runs)
+            && let Some(targets) = fs::read_link(runs)?.parent()
+        {
+            let _ = ignore_all(targets);
+        }
         return Ok(());
     }
     match create(runs) {
-        Err(error) if error.kind() == io::ErrorKind::AlreadyExists && runs.is_dir() => Ok(()),
+        // Another command has just created it, or the name is taken. This tells which.
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => owned::create_folder(runs),
+        Ok(()) if runs.is_symlink() => {
+            output::note(&format!(
+                "{RUNS} is a link to a folder outside of src. The course's Makefile leaves the results out, but `zip -r` \
+                 packs them: use `zip -ry`"
+            ));
+            Ok(())
+        }
         created => created,
     }
+}
+
+/// Keeps the default cover profile out of a hand-in, behind a link. Call this before it is written.
+pub(crate) fn prepare_coverage(file: &Path) -> io::Result<()> {
+    let is_new = file == Path::new(COVERAGE) && fs::symlink_metadata(file).is_err();
+    if is_coverage_link(file) || is_new && cfg!(unix) && hand_in_around(Path::new(".")).is_some() {
+        prepare()?;
+        let target = Path::new(RUNS).join(COVERAGE);
+        super::outputs::check_file(&target)?;
+        owned::replace(&target, b"")?;
+        if is_new {
+            let _ = git::ignore(COVERAGE);
+            // If links do not work here, the profile is a plain file.
+            let _ = symlink(target, file);
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn is_coverage_link(file: &Path) -> bool {
+    file == Path::new(COVERAGE) && fs::read_link(file).is_ok_and(|target| target == Path::new(RUNS).join(COVERAGE))
+}
+
+/// Notes the name of a new campaign in a folder that `raftlab clean` empties, which must not remove a user's copy.
+pub(crate) fn note_name(folder: &Path) -> io::Result<()> {
+    let whole = dunce::canonicalize(folder)?;
+    let parent = whole.parent().unwrap_or(&whole);
+    let is_cleaned = parent.ends_with(RUNS) || parent.ancestors().take(2).any(|above| above.ends_with(TARGETS));
+    if is_cleaned { campaign_files(folder).write(NAME, name_of(&whole).as_bytes()) } else { Ok(()) }
+}
+
+/// Returns whether raftlab has created a campaign's folder under its present name.
+pub(super) fn has_own_name(campaign: &StoredCampaign) -> bool {
+    let name = name_of(&campaign.folder);
+    if let Ok(noted) = fs::read_to_string(campaign.folder.join(NAME)) {
+        return noted == name;
+    }
+    // Earlier releases left no note. Their default names have the date, the time, the parts, and sometimes numbers.
+    let mut parts: Vec<&str> = campaign.manifest.tests.iter().map(|test| &*test.info.part).collect();
+    parts.dedup();
+    let default = format!(r"^\d{{8}}-\d{{6}}-{}(\.\d+)*$", regex::escape(&parts.join("-")));
+    regex::Regex::new(&default).is_ok_and(|default| default.is_match(name))
 }
 
 /// Creates a folder that no other command gets. Its name has a number at the end if `wanted` exists.
@@ -86,10 +155,7 @@ fn link_out_of(src: &Path, parent: &Path, link: &Path) -> io::Result<()> {
     if !is_real_folder(&targets) {
         return Err(io::ErrorKind::NotADirectory.into());
     }
-    let ignored = targets.join(".gitignore");
-    if fs::symlink_metadata(&ignored).is_err() {
-        fs::write(ignored, "*\n")?;
-    }
+    ignore_all(&targets)?;
     let target = first_free(&targets.join(link.file_name().unwrap_or_default()), |path| fs::create_dir(path))?;
     // A relative link still works after the repository has been moved or copied.
     let up: PathBuf = parent.ancestors().take_while(|folder| folder.starts_with(src)).map(|_| "..").collect();
@@ -98,6 +164,13 @@ fn link_out_of(src: &Path, parent: &Path, link: &Path) -> io::Result<()> {
         let _ = fs::remove_dir(target);
     }
     linked
+}
+
+/// Keeps the folder with the targets out of Git.
+fn ignore_all(targets: &Path) -> io::Result<()> {
+    let file = targets.join(".gitignore");
+    let is_missing = fs::symlink_metadata(&file).is_err() || is_regular(&file) && size_of(&file) == 0;
+    if is_missing { owned::replace(&file, IGNORE_ALL.as_bytes()) } else { Ok(()) }
 }
 
 #[cfg(unix)]
