@@ -158,18 +158,19 @@ fn description(part: LabKind, out: &Path) -> PathBuf {
     out.join(part.name()).with_extension("json")
 }
 
-/// Compiles a part of a solution into the folder `out`, for [`load_lab`].
+/// Compiles a part of a solution into the folder `out`, for [`load_lab`]. Returns remarks for the grader, one sentence each.
 ///
 /// # Errors
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
-pub(crate) fn compile_lab(solution: &Solution, part: LabKind, out: &Path) -> Result<(), Trouble> {
-    let compiled =
-        Build::read(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?.compile(&mut drop)?;
+pub(crate) fn compile_lab(solution: &Solution, part: LabKind, out: &Path) -> Result<Vec<String>, Trouble> {
+    let mut build = Build::read(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?;
+    let compiled = build.compile(&mut drop)?;
     // Go's own output only speeds up another build in the same place. A class would keep one for each student.
     let _ = std::fs::remove_file(compiled.file.with_extension("go.wasm"));
     let compiled = serde_json::to_string(&compiled).expect("texts and paths become JSON");
     let file = description(part, out);
-    std::fs::write(&file, compiled).map_err(|error| Trouble::Cache(file, error))
+    std::fs::write(&file, compiled).map_err(|error| Trouble::Cache(file, error))?;
+    Ok(build.remarks())
 }
 
 /// Returns whether [`compile_lab`] has compiled this part into `out`.

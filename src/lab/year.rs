@@ -73,6 +73,8 @@ enum Trait {
     Services(Services),
     /// The tester and the persister have their own package, and the services have another interface.
     TesterPackage,
+    /// The persister lacks these methods, which other editions have.
+    PersisterLacks(&'static [&'static str]),
     /// A difference in the tests whose names begin with this text.
     Test(&'static str, Change),
 }
@@ -93,6 +95,10 @@ const TRAITS: &[(u32, u32, Trait)] = &[
     (2024, 2024, Trait::Services(Services::Of2024)),
     (2025, ONWARD, Trait::Services(Services::Since2025)),
     (2025, ONWARD, Trait::TesterPackage),
+    (2018, 2022, Trait::PersisterLacks(&["Save", "SaveSnapshot"])),
+    (2023, ONWARD, Trait::PersisterLacks(&["SaveRaftState", "SaveStateAndSnapshot", "SaveSnapshot"])),
+    (2018, 2025, Trait::PersisterLacks(&["Checkpoint"])),
+    (2026, ONWARD, Trait::PersisterLacks(&["Copy"])),
     (2021, 2021, Trait::Snapshots(SnapshotFormat::GobCommand)),
     (2022, ONWARD, Trait::Snapshots(SnapshotFormat::GobLog)),
     (2021, ONWARD, Trait::Guest("snapshots")),
@@ -197,6 +203,11 @@ impl Year {
 
     pub(crate) fn has_tester_package(self) -> bool {
         self.traits().any(|one| matches!(one, Trait::TesterPackage))
+    }
+
+    #[cfg(feature = "go")]
+    pub(crate) fn persister_lacks(self, method: &str) -> bool {
+        self.traits().any(|one| matches!(one, Trait::PersisterLacks(methods) if methods.contains(&method)))
     }
 
     /// The version of the language, in editions without `go.mod`.

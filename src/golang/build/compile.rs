@@ -133,6 +133,11 @@ impl Build {
         })
     }
 
+    /// Says what the solution needs from its own versions of the files that the course replaces.
+    pub(in crate::golang) fn remarks(&self) -> Vec<String> {
+        super::replaced::remarks(&self.solution, &self.sources.borrowed)
+    }
+
     /// Returns a hash of everything that decides the program. Returns none if Go will read further files.
     pub(in crate::golang) fn digest(&self) -> Option<String> {
         let embeds = self.sources.files.values().any(|text| text.contains("//go:embed"));

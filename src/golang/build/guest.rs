@@ -122,6 +122,7 @@ pub(super) fn text(name: &str) -> &'static str {
 
 /// The package `rewriter`, which becomes a part of the compiler.
 pub(super) const REWRITER: &[(&str, &str)] = embed![
+    "rewriter/borrowed.go",
     "rewriter/file.go",
     "rewriter/hooks.go",
     "rewriter/package.go",

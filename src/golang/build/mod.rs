@@ -12,6 +12,7 @@
 //! | `paths` | import paths |
 //! | `workspace` | `go.work` |
 //! | `rewriter` | removes the course's tester, and adds calls to the student's code |
+//! | `replaced` | remarks on changes to the files that the course replaces |
 //! | `overlay` | how Go gets the changed files |
 //! | `other_systems` | packages that have no files for WASI |
 //! | `sealed` | notices damage in the caches |
@@ -33,6 +34,7 @@ mod overlay;
 mod paths;
 pub(super) mod proof;
 pub(super) mod reference;
+mod replaced;
 mod rewriter;
 pub(super) mod runtime;
 mod sealed;

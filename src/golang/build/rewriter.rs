@@ -59,6 +59,15 @@ pub(super) struct Response {
     pub(super) packages: Vec<Vec<Rewritten>>,
     pub(super) notes: Vec<String>,
     pub(super) unhooked: Vec<String>,
+    pub(super) borrowed: Vec<Borrowed>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+pub(super) struct Borrowed {
+    pub(super) file: String,
+    pub(super) name: String,
+    pub(super) is_usual: bool,
 }
 
 #[derive(Deserialize)]

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::overlay::Overlay;
 use super::paths::{Paths, REPLACED};
-use super::rewriter::{File, Hooks, Package, Request, Rewritten, rewrite};
+use super::rewriter::{Borrowed, File, Hooks, Package, Request, Rewritten, rewrite};
 use super::toolchain::{OLDEST, Toolchain};
 use super::trouble::Trouble;
 use super::{guest, reference};
@@ -16,7 +16,7 @@ use crate::golang::find::source::{Source, go_files, is_test, sources};
 use crate::golang::find::tester::{self, TESTER_ONLY};
 
 /// The course's file with the persister, and raftlab's for solutions that lack it.
-const PERSISTER: &str = "persister.go";
+pub(super) const PERSISTER: &str = "persister.go";
 const OWN_PERSISTER: &str = "raftlab_persister.go";
 
 /// The files of a build.
@@ -30,6 +30,7 @@ pub(super) struct Sources {
     pub(super) files: BTreeMap<String, String>,
     /// The functions of Raft that raftlab has to watch, but has not found.
     pub(super) unhooked: Vec<String>,
+    pub(super) borrowed: Vec<Borrowed>,
 }
 
 impl Sources {
@@ -57,6 +58,7 @@ impl Sources {
         let response = rewrite(&Request { observe, tester_only: TESTER_ONLY, packages }, go)?;
         response.notes.into_iter().for_each(tell);
         all.unhooked = response.unhooked;
+        all.borrowed = response.borrowed;
         for (folder, files) in folders.iter().zip(response.packages) {
             for mut file in files {
                 file.is_added |= is_reference(paths, lab, folder);

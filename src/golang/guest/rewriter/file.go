@@ -46,6 +46,8 @@ func parseAll(files []File) []*parsedFile {
 
 func (f *parsedFile) end() token.Pos { return f.start + token.Pos(len(f.Text)) }
 
+func (f *parsedFile) contains(at token.Pos) bool { return f.start <= at && at < f.end() }
+
 func (f *parsedFile) text(from, to token.Pos) string { return f.Text[from-f.start : to-f.start] }
 
 // edited applies edits. In an invalid file they can overlap, and it leaves those out.

@@ -57,6 +57,8 @@ type Response struct {
 	Notes []string
 	// Unhooked are the functions of a Raft below a service that need a call, but were not found.
 	Unhooked []string
+	// Borrowed is what the student's code uses of the files that the course replaces.
+	Borrowed []Borrowed
 }
 
 // Result is the output for one file.
@@ -104,6 +106,8 @@ func rewrite(request Request) Response {
 			everywhere.add(pkg.mentions(file.tree))
 		}
 	}
+
+	response.Borrowed = borrowed(packages)
 
 	for _, pkg := range packages {
 		countsClerks := pkg.Hooks != nil && pkg.Hooks.IsController && pkg.takesIDsFromPackage()

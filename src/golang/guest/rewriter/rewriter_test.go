@@ -145,3 +145,24 @@ func TestDamagedFilesKeepTheirLines(t *testing.T) {
 		}
 	}
 }
+
+func TestUsesOfReplacedFilesAreListed(t *testing.T) {
+	own := append(files("func f(p *Persister) { p.Size(1); p.Keep(); p.raftstate = nil; p.extra = 0; helper() }"), File{
+		Name: "persister.go",
+		Text: "package raft\ntype Persister struct{ raftstate, snapshot []byte; extra int }\n" +
+			"func (p *Persister) Size(int) {}\nfunc (p *Persister) Keep() { p.unused() }\nfunc (p *Persister) unused() {}",
+	})
+	tester := []File{{Name: "config.go", Text: "package raft\nfunc helper() { other() }\nfunc other() {}"}}
+	got := rewritten(Package{Own: own, Tester: tester, Persister: &File{Name: "p.go", Text: persister}}).Borrowed
+	want := []Borrowed{
+		{"config.go", "helper", false},
+		{"persister.go", "Persister", true},
+		{"persister.go", "Persister.Keep", false},
+		{"persister.go", "Persister.Size", false},
+		{"persister.go", "extra", false},
+		{"persister.go", "raftstate", true},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v", got)
+	}
+}
