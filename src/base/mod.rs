@@ -6,6 +6,7 @@
 mod alive;
 mod command;
 mod configuration;
+mod direction;
 mod instant;
 mod membership;
 mod per_server;
@@ -25,6 +26,9 @@ mod turn;
 pub use alive::Alive;
 pub use command::Command;
 pub use configuration::{Configuration, ControllerRequest, Gid, Groups, SHARDS, ShardState, ShownShards, shard_of};
+pub(crate) use direction::in_order;
+#[cfg(all(not(target_family = "wasm"), feature = "grade"))]
+pub(crate) use direction::rearranges;
 pub use instant::{Clock, Instant, ParseInstantError};
 pub(crate) use membership::Membership;
 #[cfg(not(target_family = "wasm"))]

@@ -1,8 +1,10 @@
 //! Makes the output of submissions safe to display. A terminal would execute control characters, and marks for the
 //! direction of text could make points look different.
 
+use crate::base::rearranges;
+
 /// Replaces all harmful characters except newlines and tabs.
-pub(super) fn shown(text: &str) -> String {
+pub(crate) fn shown(text: &str) -> String {
     let is_shown = |character: char| matches!(character, '\n' | '\t') || !is_harmful(character);
     text.chars().map(|character| if is_shown(character) { character } else { char::REPLACEMENT_CHARACTER }).collect()
 }
@@ -10,9 +12,7 @@ pub(super) fn shown(text: &str) -> String {
 /// Returns whether a character changes more than its own place: control characters, Unicode's line separators, and its
 /// marks for the direction of text.
 pub(crate) fn is_harmful(character: char) -> bool {
-    let arranges =
-        matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    character.is_control() || arranges
+    character.is_control() || rearranges(character)
 }
 
 #[cfg(test)]

@@ -4,12 +4,14 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
+use crate::base::in_order;
+
 /// Maximum number of characters in a rule's name. For panics, the name comes from the implementation.
 const RULE_MAX: usize = 200;
 
 /// Removes colours and control characters, which can come from the implementation. Keeps line breaks.
 pub(super) fn plain(text: &str) -> String {
-    strip_ansi_escapes::strip_str(text.replace('\t', " "))
+    strip_ansi_escapes::strip_str(in_order(text).replace('\t', " "))
 }
 
 /// Like `plain`, but also joins all lines.
@@ -31,13 +33,14 @@ pub(super) fn clipped(text: &str, max: usize) -> String {
 }
 
 /// Changes what GitHub's runner would execute if it appeared in the log of a job: `::` at the start of a line, even after
-/// white space, and `##[` anywhere. Implementations control parts of many messages.
+/// white space, and `##[` anywhere. It also replaces marks for the direction of text. Implementations control parts of many
+/// messages.
 pub(crate) fn without_commands(text: &str) -> String {
     static COMMAND: LazyLock<Regex> = LazyLock::new(|| {
         // The runner ignores invisible characters when it compares the start.
         Regex::new(r"(?mR)^((?:[\s\p{C}\p{M}]|\x1b\[[0-9;]*m)*:)([\p{C}\p{M}--\r\n]*:)").expect("it is a pattern")
     });
-    COMMAND.replace_all(text, "$1 $2").replace("##[", "## [")
+    COMMAND.replace_all(&in_order(text), "$1 $2").replace("##[", "## [")
 }
 
 /// Encodes a relative path for a link.
@@ -55,6 +58,7 @@ mod tests {
     #[test]
     fn colours_and_control_characters_are_removed() {
         assert_eq!(plain("\u{1b}[31mred\u{1b}[0m\u{7}\tand\r\nplain ε\0"), "red and\nplain ε");
+        assert_eq!([plain("a\u{202e}b"), without_commands("a\u{202e}b")], ["a\u{fffd}b"; 2]);
         assert_eq!(line(" a\n\n b\tc "), "a b c");
     }
 

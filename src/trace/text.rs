@@ -8,6 +8,7 @@ use std::io;
 
 use super::event::{Call, ClientCall, ClientMessage, Deployed, EntryOrigin, Event, Loss, Operation, ServerFault, Slow};
 use super::internal::{Answer, Description, Invocation, ReplyDescription, Sink, Topic, Transfer};
+use crate::base::in_order;
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Incarnation, Instant, PerServer, ServerId, Term,
 };
@@ -660,7 +661,7 @@ impl Line {
         self.scratch.clear();
         let mut limited = Limited { text: &mut self.scratch, limit: SHOWN };
         let complete = write!(limited, "{payload:?}").is_ok();
-        self.buffer.extend(self.scratch.bytes().map(|byte| if byte == b'\n' { b' ' } else { byte }));
+        self.buffer.extend(in_order(&self.scratch).bytes().map(|byte| if byte == b'\n' { b' ' } else { byte }));
         if !complete {
             self.text("…");
         }
@@ -669,7 +670,7 @@ impl Line {
     fn one_line(&mut self, text: fmt::Arguments<'_>) {
         self.scratch.clear();
         let _ = self.scratch.write_fmt(text);
-        self.buffer.extend(self.scratch.bytes().map(|byte| if byte == b'\n' { b' ' } else { byte }));
+        self.buffer.extend(in_order(&self.scratch).bytes().map(|byte| if byte == b'\n' { b' ' } else { byte }));
     }
 
     fn description(&mut self, description: &Description, args: &dyn fmt::Debug) {
@@ -882,6 +883,13 @@ mod tests {
         ]);
         assert_eq!(text.lines().count(), 3, "{text}");
         assert!(text.lines().all(|line| line.len() < 220), "{text}");
+    }
+
+    #[test]
+    fn print_cannot_reverse_its_line() {
+        let mut line = Line::default();
+        line.one_line(format_args!("a\u{202e}b"));
+        assert_eq!(String::from_utf8_lossy(&line.buffer), "a\u{fffd}b");
     }
 
     #[test]

@@ -20,6 +20,7 @@ const USER: &str = r##"<script>
         target.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
     const found = {
         rule: byId("failure").hidden ? null : byId("rule-name").textContent,
+        title: byId("check-title").textContent,
         evidence: byId("evidence").textContent,
         at: page.now,
         hasStates: !page.states.isDerived,

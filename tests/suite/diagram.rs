@@ -8,6 +8,7 @@ use std::fs;
 use serde_json::{Value, json};
 
 use crate::common::Bench;
+use crate::common::browser::{browser, load};
 use crate::common::diagram::{opens_at_the_failure, used};
 
 const TEST: &str = "2A/initial-election";
@@ -116,6 +117,31 @@ mod page {
         assert_eq!((&found["rule"], &found["at"]), (&Value::Null, &json!(200_000)), "{found}");
     }
 
+    /// In a student's feedback, all diagrams but the first are in closed sections.
+    #[test]
+    #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    fn waits_until_it_is_visible() {
+        let bench = Bench::new();
+        bench.run(&["view", "2C/persist1", "--seed", "1", "--out", "page.html"]).says(0, &[]);
+        let page = fs::read_to_string(bench.path("page.html")).expect("the page was written");
+        let frame = page.replace('&', "&amp;").replace('"', "&quot;");
+        let open = "const frame = document.querySelector('iframe');
+            const pause = () => new Promise(resolve => setTimeout(resolve, 200));
+            onload = async () => {
+                for (let turn = 0; turn < 10; turn++) await pause();
+                frame.hidden = false;
+                while (!frame.contentWindow.raftlab.ready) await pause();
+                document.title = `${frame.contentDocument.querySelectorAll('.server').length} states`;
+            };";
+        bench.write(
+            "outer.html",
+            &format!("<iframe hidden width=1100 height=700 srcdoc=\"{frame}\"></iframe><script>{open}</script>"),
+        );
+        let Some(browser) = browser() else { return };
+        let (dom, console) = load(&browser, &bench.path("outer.html"), &["--virtual-time-budget=30000"]);
+        assert!(dom.contains("<title>3 states</title>") && console.is_empty(), "{console:?}");
+    }
+
     /// Text from an implementation is only text.
     #[test]
     #[ignore = "needs a browser: ci/check.sh --full runs it"]
@@ -188,6 +214,7 @@ mod command {
         assert!(link.starts_with("last%20night-diagrams/initial-election-0x"), "{link}");
         let Some(found) = used(&bench, &link.replace("%20", " ")) else { return };
         assert_eq!((&found["rule"], &found["broken"]), (&json!("one leader"), &json!([])), "{found}");
+        assert!(found["title"].as_str().is_some_and(|title| title.split(' ').count() > 2), "{found}");
     }
 
     #[test]

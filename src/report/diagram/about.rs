@@ -5,6 +5,7 @@ use std::path::Path;
 use serde::Serialize;
 
 use crate::base::{Seed, ServerId};
+use crate::cluster::Check;
 use crate::fact::internal::{Fact, References, Terms};
 use crate::report::explanation::inevitable_text;
 use crate::report::internal::{ReplayCommand, located_block};
@@ -31,6 +32,8 @@ pub(super) struct About {
 #[derive(Serialize)]
 struct Failure {
     rule: String,
+    /// What has happened, if a check has failed. Its name, such as `one`, says nothing to a reader.
+    title: Option<&'static str>,
     at_us: Option<u64>,
     /// Where the page opens, if that is earlier: a call that hangs is only reported two minutes later.
     began_us: Option<u64>,
@@ -168,6 +171,7 @@ impl Failure {
     fn of(finding: &Finding, locations: &[Location], block: String, lines: Vec<String>, terms: &Terms) -> Failure {
         Failure {
             rule: plain(&finding.rule),
+            title: Check::named(&finding.rule).map(Check::title),
             at_us: finding.at.map(|at| at.as_micros()),
             began_us: beginning_of_hang(finding, locations),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),

@@ -31,7 +31,7 @@ use self::records::write_records;
 use self::sources::Sources;
 use self::states::States;
 use super::ReplayCommand;
-use crate::base::Instant;
+use crate::base::{Instant, in_order};
 use crate::runner::internal::{Explanation, Location, Problem, RunResult, is_finding_line};
 use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink, TextSink};
@@ -140,18 +140,18 @@ impl Diagram {
     pub fn html(&self) -> String {
         let about = serde_json::to_string(&self.about).expect("a description has only text and numbers");
         // Records refer to the ends of lines, so the page must get exactly the text that is parsed.
-        let trace = String::from_utf8_lossy(&self.trace).replace("\r\n", "\n");
+        let trace = in_order(&String::from_utf8_lossy(&self.trace)).replace("\r\n", "\n");
         fill(
             PAGE,
             &[
                 ("/*STYLE*/", STYLE),
                 ("/*SCRIPTS*/", &SCRIPTS.join("\n")),
                 // Without this, a text could close the script element.
-                ("\"ABOUT\"", &about.replace('<', "\\u003c")),
+                ("\"ABOUT\"", &in_order(&about).replace('<', "\\u003c")),
                 ("TRACE", &packed(trace.as_bytes())),
                 ("RECORDS", &packed_output(|output| write_records(&trace, output))),
                 ("STATES", &packed(&self.states)),
-                ("SOURCES", &packed(&self.sources)),
+                ("SOURCES", &packed(in_order(&String::from_utf8_lossy(&self.sources)).as_bytes())),
             ],
         )
     }

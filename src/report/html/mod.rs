@@ -25,6 +25,7 @@ use super::internal::Account;
 use super::row::Row;
 use super::side_by_side::SideBySide;
 use super::verdict::{note, rates, verdict, verdicts};
+use crate::base::in_order;
 use crate::gate::Verdict;
 use crate::runner::internal::Problem;
 
@@ -87,7 +88,7 @@ pub(crate) fn html(account: &Account<'_>, diagrams: &[Option<String>]) -> Result
         omitted: summary.problems().len() - mistakes.len(),
         mistakes,
     };
-    page.render()
+    Ok(in_order(&page.render()?).into_owned())
 }
 
 fn compared(account: &Account<'_>) -> Option<Compared> {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::piece::Piece;
+use crate::base::in_order;
 use crate::base::{Instant, Seed};
 use crate::runner::run::outcome::Finding;
 use crate::sources::Listing;
@@ -87,7 +88,7 @@ impl Location {
 }
 
 fn cleaned(text: &str) -> String {
-    text.chars().map(|sign| if sign.is_control() && sign != '\t' { ' ' } else { sign }).take(TEXT).collect()
+    in_order(text).chars().map(|sign| if sign.is_control() && sign != '\t' { ' ' } else { sign }).take(TEXT).collect()
 }
 
 /// The locations of some findings of a campaign. The first location of each is the statement that has done wrong.

@@ -11,9 +11,9 @@
     ];
 
     class Failure {
-        constructor(trace, sources, { rule, at_us: at, began_us: began, evidence, locations, lines, servers, indices, block, inevitable }) {
+        constructor(trace, sources, { rule, title, at_us: at, began_us: began, evidence, locations, lines, servers, indices, block, inevitable }) {
             /** `indices` are those of log entries that the evidence refers to. */
-            Object.assign(this, { trace, rule, evidence, servers, indices, block, inevitable });
+            Object.assign(this, { trace, rule, title, evidence, servers, indices, block, inevitable });
             /** The instants that the evidence names for events that happened a little earlier. */
             this.effects = new Map();
             const cited = lines.map(line => find(trace, line)).filter(event => event >= 0);
@@ -292,6 +292,7 @@
     raftlab.showFailure = page => {
         const { failure } = page;
         byId("failure").hidden = false;
+        byId("check-title").textContent = failure.title ?? "";
         byId("rule-name").textContent = failure.rule;
         byId("rule-at").textContent = clock(failure.reported);
         byId("rule-at").onclick = () => page.toFailure();

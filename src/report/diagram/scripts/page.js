@@ -256,7 +256,7 @@
             addEventListener("hashchange", () => this.recall());
             matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.recolour());
             // Drawing at once avoids a stretched picture.
-            new ResizeObserver(() => this.draw()).observe(byId("stage"));
+            new ResizeObserver(() => byId("stage").clientWidth > 0 && this.draw()).observe(byId("stage"));
         }
     }
 
@@ -269,10 +269,25 @@
         byId("command").textContent = command ?? "";
     }
 
+    /** Waits until the page has room. In a student's feedback, it can be in a section that is still closed. */
+    function hasRoom() {
+        const stage = byId("stage");
+        return new Promise(resolve => {
+            if (stage.clientWidth > 0) return resolve();
+            const observer = new ResizeObserver(() => {
+                if (stage.clientWidth === 0) return;
+                observer.disconnect();
+                resolve();
+            });
+            observer.observe(stage);
+        });
+    }
+
     async function open() {
         const about = JSON.parse(byId("about").textContent);
         introduce(about);
         const [text, records, sources] = await Promise.all(["trace", "records", "sources"].map(raftlab.embedded));
+        await hasRoom();
         const page = new Page(about, new Trace(text, JSON.parse(records)), new raftlab.Sources(sources));
         raftlab.page = page;
         if (page.failure) raftlab.showFailure(page);
@@ -285,12 +300,11 @@
         page.diagram.reveal(page.trace.lanes[page.selected]);
         raftlab.firstView = performance.now();
         // The states take longer, so the diagram appears before them.
-        setTimeout(async () => {
-            page.states = raftlab.states(page.trace, await raftlab.embedded("states"));
-            page.histories = raftlab.histories(page.trace, page.states);
-            page.draw();
-            raftlab.ready = true;
-        });
+        await new Promise(resolve => setTimeout(resolve));
+        page.states = raftlab.states(page.trace, await raftlab.embedded("states"));
+        page.histories = raftlab.histories(page.trace, page.states);
+        page.draw();
+        raftlab.ready = true;
     }
 
     open().catch(error => {
