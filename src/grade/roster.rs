@@ -44,6 +44,20 @@ const HEADERS: [(Column, &[&str]); 11] = [
     (Column::Submission, &["submission", "handin", "folder"]),
 ];
 
+/// What Canvas and spreadsheets call the rows that are no students, in the same form.
+const SUMMARIES: [&str; 10] = [
+    "pointspossible",
+    "total",
+    "totals",
+    "grandtotal",
+    "subtotal",
+    "count",
+    "average",
+    "averages",
+    "classaverage",
+    "median",
+];
+
 /// Reads a roster.
 ///
 /// # Errors
@@ -53,8 +67,14 @@ pub(crate) fn read_roster(path: &Path) -> Result<Vec<Student>, String> {
     File::open(path)
         .and_then(|file| file.take(SIZE_MAX + 1).read_to_end(&mut bytes))
         .map_err(|error| error.to_string())?;
-    if bytes.len() as u64 > SIZE_MAX || bytes.starts_with(b"PK\x03\x04") {
+    if bytes.starts_with(b"PK\x03\x04") {
         return Err("this is not a table in text; save it as CSV".to_owned());
+    }
+    if bytes.len() as u64 > SIZE_MAX {
+        return Err(format!(
+            "it is larger than {} MiB; remove all columns except the students' names and IDs",
+            SIZE_MAX >> 20
+        ));
     }
     parse(&text(&bytes))
 }
@@ -68,9 +88,24 @@ fn text(bytes: &[u8]) -> String {
     String::from_utf8(utf8(bytes).into_owned()).unwrap_or_else(|_| bytes.iter().map(western).collect())
 }
 
+/// Returns a cell in lower case, and without spaces or punctuation.
+fn key(cell: &str) -> String {
+    cell.chars().filter(|letter| letter.is_alphanumeric()).collect::<String>().to_lowercase()
+}
+
 fn column(header: &str) -> Option<Column> {
-    let key: String = header.chars().filter(|letter| letter.is_alphanumeric()).collect::<String>().to_lowercase();
+    let key = key(header);
     HEADERS.iter().find(|(_, names)| names.contains(&&*key)).map(|(column, _)| *column)
+}
+
+/// Returns whether a row sums up the others. Its other cells are empty or figures, but those of a student need not be.
+fn is_summary(student: &Student) -> bool {
+    let Student { name, id, canvas_id, login, github, email, submission, .. } = student;
+    let cells = [name, id, canvas_id, login, github, email, submission];
+    let words: Vec<String> =
+        cells.iter().filter(|cell| cell.contains(char::is_alphabetic)).map(|cell| key(cell)).collect();
+    !words.is_empty()
+        && words.iter().all(|word| SUMMARIES.contains(&word.trim_end_matches(|sign: char| sign.is_ascii_digit())))
 }
 
 fn rows(text: &str, delimiter: u8) -> Vec<csv::StringRecord> {
@@ -98,7 +133,7 @@ fn parse(text: &str) -> Result<Vec<Student>, String> {
     let is_of_canvas = header.iter().any(|cell| cell.to_lowercase().starts_with("sis"))
         || columns.starts_with(&[Some(Column::Name), Some(Column::PlainId), Some(Column::Section)])
             && header[0].eq_ignore_ascii_case("student");
-    let is_student = |student: &Student| !student.label().is_empty() && student.name != "Points Possible";
+    let is_student = |student: &Student| !student.label().is_empty() && !is_summary(student);
     let is_header = |row: &&csv::StringRecord| row.iter().eq(header.iter());
     let students: Vec<Student> = rows
         .iter()
@@ -164,6 +199,14 @@ mod tests {
         let text = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 2 (5)\n,,,,,Manual Posting\n    Points Possible,,,,,10\n\"Doe, Jane\",11,s1,jd,A,9";
         let [name, id, canvas_id, login, section] = ["Doe, Jane", "s1", "11", "jd", "A"].map(str::to_owned);
         assert_eq!(parse(text), Ok(vec![Student { name, id, canvas_id, login, section, ..Student::default() }]));
+    }
+
+    #[test]
+    fn rows_with_sums_are_no_students() {
+        let text =
+            "name,id,email\nPoints\u{a0}Possible,,\nAl Count,1,\nTotal,2,t@x.edu\nTOTAL:,2,\n,Average,\nTotal: 2,,";
+        let names: Vec<String> = parse(text).expect("it is a roster").into_iter().map(|student| student.name).collect();
+        assert_eq!(names, ["Al Count", "Total"]);
     }
 
     #[test]
