@@ -30,6 +30,7 @@ view! {
     Grade
     same: name, build_error, manifest, marks, remarks;
     viewed: summary;
+    others: left_out = Default::default(), adjustment = None;
 }
 
 impl Grade {

@@ -2,30 +2,33 @@
 #![cfg(unix)]
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io;
 use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::build_record::{self, BuildRecord};
 use super::class::{Class, Setup, SubmissionFolder};
 use super::compiling::compiler::{Compiled, Terms};
 use super::compiling::failure::Failure;
 use super::compiling::gather::Completeness;
+use super::compiling::go::read_remarks;
 use super::explaining::is_due;
+use super::grade_folder::{BUILD_LOG, grade_files};
 use super::hand_in::{Content, HandIn};
 use super::listener::{GradeError, Listener};
 use super::processes::job::Job;
 use super::processes::player::RULES;
 use super::processes::quota::Quota;
 use super::processes::task::Language;
+use super::program;
 use super::scores::ledger::Ledger;
+use super::scores::resume;
 use super::scores::score::Grade;
 use super::shown::shown;
 use super::sources::Sources;
-use crate::cluster::TesterSettings;
-use crate::lab::{Seeds, Test};
+use crate::lab::Test;
 use crate::runner::internal::{
     Event, Manifest, Next, Schedule, Slice, Stop, StoreError, StoredCampaign, TestPlan, Worker, Workers,
 };
@@ -37,8 +40,25 @@ pub(super) struct Book {
     /// None if there is nothing to play: the build failed, all tests are graded already, or grading has ended.
     pub(super) language: Option<Language>,
     pub(super) quota: Arc<Quota>,
-    /// The digest of its sources, if they have to be built.
-    unbuilt: Option<Digest>,
+    unbuilt: Option<Unbuilt>,
+}
+
+/// A submission that has to be built.
+#[derive(Clone)]
+struct Unbuilt {
+    /// The digest of its sources.
+    digest: Digest,
+    /// See [`build_record::settings`].
+    settings: String,
+}
+
+/// What is known about a submission before its folder is opened.
+#[derive(Clone)]
+struct Plan {
+    manifest: Manifest,
+    remarks: Vec<String>,
+    /// The digest of its sources.
+    read: Result<Digest, Failure>,
 }
 
 const NO_SOURCES: &str = "there are no sources: hand in the course's repository with its package `raft` in Go, or the crate's \
@@ -53,18 +73,30 @@ pub(super) fn open_all(
     quota: Duration,
     listener: &mut dyn Listener,
 ) -> Result<(Vec<Book>, Vec<Grade>), GradeError> {
-    let shared = class.clone();
-    let setup = setup.clone();
-    let open = move |place: usize| open(&shared, &setup, &shared.submissions[place], quota);
+    let (shared, own_setup) = (class.clone(), setup.clone());
+    // No folder changes before all of them are accepted.
+    let plan = move |place: usize| plan(&shared, &own_setup, &shared.submissions[place]);
+    let plans = for_all(class, listener, plan)?;
+    let (shared, setup) = (class.clone(), setup.clone());
+    let open = move |place: usize| open(&shared, &setup, plans[place].clone(), quota);
+    Ok(for_all(class, listener, open)?.into_iter().unzip())
+}
+
+/// Does some work for each submission in parallel, and returns the results in their order.
+fn for_all<T: Send + 'static>(
+    class: &Class,
+    listener: &mut dyn Listener,
+    work: impl Fn(usize) -> Result<T, GradeError> + Send + Sync + 'static,
+) -> Result<Vec<T>, GradeError> {
     let mut all = BTreeMap::new();
-    for event in in_parallel(class, 0..class.submissions.len(), open)? {
-        if let Event::Report((place, opened)) = event {
-            all.insert(place, opened?);
+    for event in in_parallel(class, 0..class.submissions.len(), work)? {
+        if let Event::Report((place, done)) = event {
+            all.insert(place, done?);
         } else {
             listener.tick();
         }
     }
-    Ok(all.into_values().unzip())
+    Ok(all.into_values().collect())
 }
 
 /// Builds some submissions in parallel. When grading has ended, it does not compile the remaining ones.
@@ -80,10 +112,10 @@ pub(super) fn build_all(
     let shared = class.clone();
     let setup = setup.clone();
     let stop = stop.clone();
-    let digests: Vec<Option<Digest>> = books.iter().map(|book| book.unbuilt).collect();
+    let unbuilt: Vec<Option<Unbuilt>> = books.iter().map(|book| book.unbuilt.clone()).collect();
     let build = move |place: usize| {
-        let digest = digests[place].filter(|_| stop.reason().is_none())?;
-        Some(build(&shared, &setup, &shared.submissions[place], digest))
+        let unbuilt = unbuilt[place].as_ref().filter(|_| stop.reason().is_none())?;
+        Some(build(&shared, &setup, &shared.submissions[place], unbuilt))
     };
     for event in in_parallel(class, places, build)? {
         let Event::Report((place, built)) = event else {
@@ -92,12 +124,15 @@ pub(super) fn build_all(
         };
         let grade = &mut grades[place];
         match built.transpose()? {
-            Some(Ok(language)) => books[place].language = Some(language),
+            Some(Ok(language)) => {
+                books[place].language = Some(language);
+                add_remarks(grade, BuildRecord::read(books[place].ledger.folder()).remarks);
+            }
             Some(Err(failure)) => note_failure(grade, failure),
             None => {}
         }
         listener.built(&grade.name, grade.build_error.as_deref());
-        if let Some(reason) = grade.not_graded() {
+        if let Some(reason) = grade.why_no_score() {
             listener.trouble(&grade.name, reason);
         }
     }
@@ -117,12 +152,8 @@ fn in_parallel<T: Send + 'static>(
     })
 }
 
-fn open(
-    class: &Class,
-    setup: &Setup,
-    submission: &SubmissionFolder,
-    quota: Duration,
-) -> Result<(Book, Grade), GradeError> {
+/// Reads a submission, and checks that its folder can take the grade.
+fn plan(class: &Class, setup: &Setup, submission: &SubmissionFolder) -> Result<Plan, GradeError> {
     let (out, hand_in) = (class.out.join(&submission.name), setup.hand_ins.get(&submission.name));
     let read = read(class, submission, hand_in);
     let mut remarks: Vec<String> =
@@ -149,16 +180,31 @@ fn open(
         }
         manifest.options.extend(go.options());
     }
+    resume::check(&out, &manifest, setup.is_auto, class.resumes)?;
+    Ok(Plan { manifest, remarks, read: read.map(|sources| sources.digest()) })
+}
+
+fn open(class: &Class, setup: &Setup, plan: Plan, quota: Duration) -> Result<(Book, Grade), GradeError> {
+    let Plan { manifest, remarks, read } = plan;
+    let out = class.out.join(&manifest.implementation);
+    let settings = build_record::settings(class, &manifest);
     let tests: Vec<Arc<Test>> = class.tests.iter().map(|(test, _)| test.clone()).collect();
     let (ledger, mut grade) =
         Ledger::open(&out, manifest, &tests, &setup.policy, setup.is_auto, remarks, class.resumes)?;
+    if let Some(adjustment) = setup.adjustments.get(&grade.name) {
+        grade.adjustment.clone_from(adjustment);
+    }
+    let record = BuildRecord::read(&out);
+    add_remarks(&mut grade, record.remarks);
     let mut unbuilt = None;
-    match read {
-        Ok(_) if ledger.is_complete() && !is_due(&grade, &out) => {}
-        Ok(sources) => unbuilt = Some(sources.digest()),
-        Err(failure) => {
+    match (read, record.error) {
+        (Ok(_), _) if ledger.is_complete() && !is_due(&grade, &out) => {}
+        (Ok(_), Some((error, then))) if then == settings => note_failure(&mut grade, Failure::Own(error)),
+        (Ok(digest), _) => unbuilt = Some(Unbuilt { digest, settings }),
+        (Err(failure), _) => {
             if let Failure::Own(refusal) = &failure {
-                write_log(&out, &shown(refusal))?;
+                let log = format!("{}\n", shown(refusal));
+                grade_files(&out).write(BUILD_LOG, log.as_bytes()).map_err(|error| StoreError::at(&out, error))?;
             }
             note_failure(&mut grade, failure);
         }
@@ -166,21 +212,30 @@ fn open(
     Ok((Book { ledger, language: None, quota: Arc::new(Quota::new(quota)), unbuilt }, grade))
 }
 
-/// Compiles the sources with this digest. It reads them again, because those of a whole class need not fit into memory.
+/// Compiles a submission. It reads the sources again, because those of a whole class need not fit into memory.
 fn build(
     class: &Class,
     setup: &Setup,
     submission: &SubmissionFolder,
-    digest: Digest,
+    unbuilt: &Unbuilt,
 ) -> Result<Result<Language, Failure>, GradeError> {
     let hand_in = setup.hand_ins.get(&submission.name);
     let sources = match read(class, submission, hand_in) {
-        Ok(sources) if sources.digest() == digest => sources,
+        Ok(sources) if sources.digest() == unbuilt.digest => sources,
         Err(obstacle @ Failure::Obstacle(_)) => return Ok(Err(obstacle)),
         _ => return Ok(Err(Failure::Obstacle(CHANGED.to_owned()))),
     };
     let content = hand_in.map(|hand_in| &hand_in.content);
-    Ok(compile(class, &sources, content, &class.out.join(&submission.name))?.map(|()| sources.language()))
+    let out = class.out.join(&submission.name);
+    Ok(compile(class, &sources, content, &out, &unbuilt.settings)?.map(|()| sources.language()))
+}
+
+fn add_remarks(grade: &mut Grade, remarks: Vec<String>) {
+    for remark in remarks.iter().map(|remark| shown(remark)) {
+        if !grade.remarks.contains(&remark) {
+            grade.remarks.push(remark);
+        }
+    }
 }
 
 fn note_failure(grade: &mut Grade, failure: Failure) {
@@ -205,29 +260,35 @@ fn compile(
     sources: &Sources<'_>,
     content: Option<&Content>,
     out: &Path,
+    settings: &str,
 ) -> Result<Result<(), Failure>, GradeError> {
     let (unsafe_code, launcher, job) =
         (class.conditions.unsafe_code, class.launcher.as_path(), &Job::new(&class.tests, class.has_reference_raft()));
     let terms = Terms { unsafe_code, processor_seconds: class.build_time.as_secs().max(1), launcher, job };
-    Ok(match sources.compile(out, &terms) {
-        Ok(Compiled::Done) => Ok(()),
+    let mut record = BuildRecord::default();
+    let outcome = match sources.compile(out, &terms) {
+        Ok(Compiled::Done) => {
+            record.remarks = read_remarks(out);
+            Ok(())
+        }
         Ok(Compiled::Error(said)) if matches!(content, Some(Content::Go { lacks_skeleton: true, .. })) => {
             let text =
                 "it is only a part of a repository, and does not compile alone; name the course's with --skeleton";
             Err(Failure::Obstacle(format!("{text}\n{}", said.trim_end())))
         }
-        Ok(Compiled::Error(said)) => Err(Failure::Own(said)),
+        Ok(Compiled::Error(said)) => {
+            record.error = Some((said.clone(), settings.to_owned()));
+            Err(Failure::Own(said))
+        }
+        Ok(Compiled::Stopped(said)) => Err(Failure::Own(said)),
         // A full disk affects all submissions. Anything else must not: a submission may have caused it on purpose.
         Err(error) if error.kind() == io::ErrorKind::StorageFull => {
             return Err(StoreError::Io { path: out.to_owned(), error }.into());
         }
         Err(error) => Err(Failure::Obstacle(error.to_string())),
-    })
-}
-
-fn write_log(out: &Path, text: &str) -> Result<(), StoreError> {
-    let path = out.join("build.log");
-    fs::write(&path, format!("{text}\n")).map_err(|error| StoreError::Io { path, error })
+    };
+    record.write(out).map_err(|error| StoreError::at(out, error))?;
+    Ok(outcome)
 }
 
 fn manifest(class: &Class, name: &str) -> Manifest {
@@ -240,7 +301,7 @@ fn manifest(class: &Class, name: &str) -> Manifest {
         format: Manifest::FORMAT,
         raftlab: env!("CARGO_PKG_VERSION").to_owned(),
         implementation: name.to_owned(),
-        program: class.labs.tester.map(TesterSettings::mark).unwrap_or_default() + &secret_runs(class),
+        program: program::marks(class),
         seed: class.seed.to_string(),
         rules: RULES.to_string(),
         determinism_checked: false,
@@ -249,13 +310,4 @@ fn manifest(class: &Class, name: &str) -> Manifest {
         tests: class.tests.iter().map(plan).collect(),
         ending: None,
     }
-}
-
-/// Returns a digest of the secret seed, or an empty text if no test uses it. It is part of the manifest, because
-/// results of another secret cannot be continued.
-fn secret_runs(class: &Class) -> String {
-    let has_secrets = class.tests.iter().any(|(test, _)| test.grading.seeds == Seeds::Secret);
-    let mut digest = Digest::EMPTY;
-    digest.bytes(class.secret.to_string().as_bytes());
-    if has_secrets { format!(" {digest}") } else { String::new() }
 }

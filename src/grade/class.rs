@@ -11,6 +11,7 @@ use super::compiling::go::{GoTools, is_go};
 use super::compiling::library::Library;
 use super::hand_in::HandIn;
 use super::processes::task::Language;
+use super::scores::adjustment::Adjustment;
 use crate::base::Seed;
 use crate::lab::{Conditions, LabTexts, Policy, Preset, Test};
 use crate::runner::Manifest;
@@ -90,6 +91,8 @@ pub(crate) struct Setup {
     pub(crate) is_auto: bool,
     /// Whether the first submissions may run before the others are built. Programs expect all builds first.
     pub(crate) grades_early: bool,
+    /// New adjustments, by the name of the submission. None removes the stored one.
+    pub(crate) adjustments: BTreeMap<String, Option<Adjustment>>,
 }
 
 impl Setup {
@@ -97,6 +100,6 @@ impl Setup {
     pub(crate) fn of_program(class: &Class) -> Setup {
         let mut policy = Policy::named(Preset::Strict);
         class.tests.iter().for_each(|(test, _)| policy.adopt(test, true, &class.conditions));
-        Setup { policy, hand_ins: BTreeMap::new(), is_auto: false, grades_early: false }
+        Setup { policy, hand_ins: BTreeMap::new(), is_auto: false, grades_early: false, adjustments: BTreeMap::new() }
     }
 }

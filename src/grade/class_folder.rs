@@ -10,36 +10,31 @@ use serde::{Deserialize, Serialize};
 use super::shown::is_harmful;
 use super::stored::{read_json, write_json};
 use super::student::Student;
-use crate::runner::{StoreError, remove_unfinished};
+use crate::lab::read_text;
+use crate::owned::{self, OwnFiles, remove_unfinished};
+use crate::runner::StoreError;
 
 const FILE: &str = "class.json";
 const FORMAT: u32 = 1;
 
-/// Names in the folder that no submission can use.
-const TAKEN: [&str; 9] = [
-    "secret",
-    FILE,
-    "canvas.csv",
-    "students.csv",
-    "grades.csv",
-    "grades.md",
-    "grades.json",
-    "grades.xml",
-    "grades.html",
-];
+/// The reports that every release writes, and those that came with `class.json`.
+const REPORTS: [&str; 4] = ["grades.csv", "grades.md", "grades.json", "grades.xml"];
+const LATER_REPORTS: [&str; 3] = ["canvas.csv", "students.csv", "grades.html"];
+
+/// Returns the names of all files of the class.
+fn file_names() -> impl Iterator<Item = &'static str> {
+    REPORTS.into_iter().chain(LATER_REPORTS).chain([FILE])
+}
 
 /// Maximum length of a submission's name in bytes. File systems allow 255.
 const NAME_MAX: usize = 200;
 
 /// Returns the name of a submission's folder. Hidden folders are raftlab's own.
-pub(super) fn folder_name(name: &str) -> String {
+pub(crate) fn folder_name(name: &str) -> String {
     let name = name.replace(is_harmful, "_");
     let name = &name[..name.floor_char_boundary(NAME_MAX)];
-    if name.is_empty() || name.starts_with('.') || TAKEN.contains(&&*name.to_lowercase()) {
-        format!("_{name}")
-    } else {
-        name.to_owned()
-    }
+    let is_taken = file_names().chain(["secret"]).any(|taken| taken == name.to_lowercase());
+    if name.is_empty() || name.starts_with('.') || is_taken { format!("_{name}") } else { name.to_owned() }
 }
 
 /// What concerns the whole class.
@@ -84,6 +79,16 @@ impl ClassFolder {
         path.join(FILE).is_file() || path.join("grades.json").is_file()
     }
 
+    /// Returns raftlab's files in the folder of a class, without those of the submissions.
+    pub(crate) fn files(path: &Path) -> OwnFiles {
+        OwnFiles::new(path, by_manifest)
+    }
+
+    /// Checks that nothing is in the way of the files of a class.
+    pub(crate) fn check_room(path: &Path) -> Result<(), StoreError> {
+        ClassFolder::files(path).check(file_names()).map_err(|error| StoreError::at(path, error))
+    }
+
     /// Opens a folder that exists.
     pub(crate) fn open(path: &Path) -> Result<ClassFolder, StoreError> {
         let at = |error| StoreError::Io { path: path.to_owned(), error };
@@ -102,7 +107,10 @@ impl ClassFolder {
     /// Returns the names of the submissions that have a folder here, sorted.
     pub(crate) fn graded(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.path).into_iter().flatten().flatten();
-        let graded = entries.filter(|entry| entry.path().join("campaign.json").is_file());
+        // A link to a campaign is no student, unless the class knows its name.
+        let is_known = |entry: &fs::DirEntry| self.class.submissions.iter().any(|name| entry.file_name() == **name);
+        let folders = entries.filter(|entry| owned::check_folder(&entry.path()).is_ok() || is_known(entry));
+        let graded = folders.filter(|entry| entry.path().join("campaign.json").is_file());
         let mut names: Vec<String> = graded.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
         names.sort();
         names
@@ -110,7 +118,22 @@ impl ClassFolder {
 
     pub(crate) fn save(&mut self) -> Result<(), StoreError> {
         self.class.format = FORMAT;
-        write_json(&self.path.join(FILE), &self.class)
+        write_json(&ClassFolder::files(&self.path), FILE, &self.class)
+    }
+}
+
+fn by_manifest(path: &Path) -> Vec<PathBuf> {
+    let has = |name: &str, keys: &[&str]| {
+        let text = read_text(&path.join(name)).unwrap_or_default();
+        let content: serde_json::Value = serde_json::from_str(&text).unwrap_or_default();
+        keys.iter().all(|key| content.get(key).is_some())
+    };
+    if has(FILE, &["format", "submissions"]) {
+        file_names().map(PathBuf::from).collect()
+    } else if has("grades.json", &["submissions", "tests", "causes"]) {
+        REPORTS.map(PathBuf::from).to_vec()
+    } else {
+        vec![]
     }
 }
 

@@ -1,12 +1,14 @@
 //! Finds the source lines of a submission's mistakes, and has the first ones drawn. Which run shows a mistake best is only
-//! known after all runs, so this comes last.
+//! known after all runs, so this comes last in each batch.
 #![cfg(unix)]
 
 use std::collections::BTreeSet;
 use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use super::grade_folder::{UNEXPLAINED, grade_files};
 use super::processes::crew::{Crew, Part, Turn};
 use super::processes::protocol::Attachment;
 use super::scores::score::{Grade, State, diagram_of};
@@ -23,10 +25,12 @@ pub(super) const GRACE: Duration = Duration::from_secs(15);
 pub(crate) trait Artist: Sync {
     /// So many submissions have mistakes to explain.
     fn begins(&self, submissions: usize);
-    /// Writes the diagram of a failure to a file. `drawing` comes from the process that has played the submission.
-    fn draw(&self, grade: &Grade, failure: &RunResult, drawing: &[u8], file: &Path);
+    /// Writes the diagram of a failure to a file below the submission's folder. `drawing` comes from the process that has played the submission.
+    fn draw(&self, grade: &Grade, failure: &RunResult, drawing: &[u8], folder: &Path, name: &Path);
     /// One of the submissions is done.
     fn advances(&self);
+    /// All of them are done.
+    fn ends(&self);
 }
 
 /// Returns the examples of a grade's first mistakes, as far as their runs can be played again.
@@ -41,11 +45,24 @@ fn unlocated(grade: &Grade) -> Vec<Symptom> {
     all
 }
 
-/// Returns whether a submission has all its runs, and lacks lines or diagrams.
+/// Returns the mistakes that lack their lines or their diagram, by the names of their diagrams.
+fn unexplained(grade: &Grade, folder: &Path) -> BTreeSet<PathBuf> {
+    let drawn = examples(grade, &grade.summary.problems(), DRAWN);
+    let undrawn = drawn.iter().map(diagram_of).filter(|name| !folder.join(name).exists());
+    undrawn.chain(unlocated(grade).iter().map(diagram_of)).collect()
+}
+
+/// Returns whether a submission has all its runs, and lacks lines or diagrams that no command has tried to make.
 pub(super) fn is_due(grade: &Grade, folder: &Path) -> bool {
-    let is_drawn = |symptom: &Symptom| folder.join(diagram_of(symptom)).exists();
-    grade.marks.iter().all(|mark| mark.state != State::Open)
-        && !(unlocated(grade).is_empty() && examples(grade, &grade.summary.problems(), DRAWN).iter().all(is_drawn))
+    let tried: BTreeSet<PathBuf> =
+        serde_json::from_slice(&fs::read(folder.join(UNEXPLAINED)).unwrap_or_default()).unwrap_or_default();
+    grade.marks.iter().all(|mark| mark.state != State::Open) && !unexplained(grade, folder).is_subset(&tried)
+}
+
+/// Notes what is still missing, so that `--resume` does not compile the submission for the same attempt.
+fn note_unexplained(grade: &Grade, folder: &Path) -> io::Result<()> {
+    let (own, missing) = (grade_files(folder), unexplained(grade, folder));
+    if missing.is_empty() { own.remove(UNEXPLAINED) } else { own.write(UNEXPLAINED, &serde_json::to_vec(&missing)?) }
 }
 
 /// Returns the run of a symptom with this symptom as its outcome.
@@ -72,23 +89,21 @@ pub(super) fn explain(crew: &Crew, part: &Part, grade: &mut Grade, artist: Optio
     // The lines decide which symptoms are one mistake.
     let mut kept = BTreeSet::new();
     for symptom in examples(grade, &grade.summary.problems(), DRAWN) {
-        let file = part.folder.join(diagram_of(&symptom));
-        if !file.exists()
+        let name = diagram_of(&symptom);
+        if !part.folder.join(&name).exists()
             && let Some((_, Some(drawing))) = ask(grade, &symptom, Attachment::Drawing)
         {
-            artist.draw(grade, &focused(&symptom), &drawing, &file);
+            artist.draw(grade, &focused(&symptom), &drawing, &part.folder, &name);
         }
-        kept.insert(file);
+        kept.insert(name);
     }
-    remove_other_diagrams(grade, &part.folder, &kept);
-}
-
-/// More runs can have brought better examples.
-fn remove_other_diagrams(grade: &Grade, folder: &Path, kept: &BTreeSet<PathBuf>) {
-    let folders = grade.summary.tests.iter().filter_map(|test| fs::read_dir(folder.join(&test.test.name)).ok());
-    for file in folders.flatten().flatten().map(|entry| entry.path()) {
-        if file.extension().is_some_and(|kind| kind == "html") && !kept.contains(&file) {
-            let _ = fs::remove_file(file);
-        }
+    // More runs can have brought better examples. If anything here fails, it only costs space or time.
+    let is_diagram = |name: &Path| {
+        let is_of_test = grade.summary.tests.iter().any(|test| name.parent() == Some(Path::new(&test.test.name)));
+        is_of_test && name.extension().is_some_and(|kind| kind == "html")
+    };
+    let _ = grade_files(&part.folder).remove_if(|name| is_diagram(name) && !kept.contains(name));
+    if crew.stop.reason().is_none() && !part.quota_to_explain.is_spent() {
+        let _ = note_unexplained(grade, &part.folder);
     }
 }

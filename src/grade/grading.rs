@@ -1,7 +1,6 @@
 //! Grades a class: builds, plays and scores all submissions.
 #![cfg(unix)]
 
-use std::fs;
 use std::io;
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
@@ -13,6 +12,7 @@ use rayon::prelude::*;
 use super::building::{Book, build_all, open_all};
 use super::class::{Class, Setup};
 use super::explaining::{self, Artist};
+use super::grade_folder::BUILD;
 use super::listener::{GradeError, Listener};
 use super::processes::crew::{Crew, Part, Playing, Report};
 use super::processes::job::Job;
@@ -23,6 +23,7 @@ use super::scores::auto::MOST_RUNS;
 use super::scores::score::Grade;
 use super::shown::shown;
 use crate::lab::Test;
+use crate::owned;
 use crate::runner::internal::{Ending, Event, Order, Stop, Worker, Workers};
 use crate::sandbox::{Confinement, Gap};
 
@@ -39,6 +40,7 @@ pub(crate) fn grade_with(
 ) -> Result<(Vec<Grade>, Ending), GradeError> {
     let stop = Stop::new(interrupted, class.deadline);
     let (mut books, mut grades) = open_all(class, setup, quota(class, setup), listener)?;
+    let longer = Stop::new(interrupted, class.deadline.map(|deadline| deadline + explaining::GRACE));
     let mut gaps = Vec::new();
     for batch in batches(class, setup) {
         build_all(class, setup, batch.clone(), &mut books, &mut grades, &stop, listener)?;
@@ -47,7 +49,7 @@ pub(crate) fn grade_with(
             listener.graded(&grades, place);
         }
         // With `-n auto`, the results of one round can ask for a second one.
-        let mut due: Vec<usize> = batch.collect();
+        let mut due: Vec<usize> = batch.clone().collect();
         loop {
             let planned: Vec<Vec<u64>> = books.iter().map(|book| book.ledger.planned()).collect();
             let crew = crew(class, setup, &books, &due, &stop);
@@ -59,37 +61,47 @@ pub(crate) fn grade_with(
                 break;
             }
         }
-    }
-    let is_complete = grades.iter().all(Grade::is_final);
-    let ending = if is_complete { Ending::Complete } else { stop.reason().unwrap_or(Ending::Stuck) };
-    for (book, grade) in books.iter_mut().zip(&mut grades) {
-        let lacks_runs = !grade.is_final() && grade.not_graded().is_none();
-        let mut ending = ending;
-        if lacks_runs && book.quota.is_spent() {
-            grade.remarks.push(book.quota.remark());
-            listener.trouble(&grade.name, &book.quota.remark());
-            // Its tests stay open. With a score by the runs so far, a submission could gain by wasting time.
-            ending = Ending::Interrupted;
-        } else if lacks_runs && ending == Ending::Stuck {
-            grade.summary.obstacle = Some("a worker of raftlab has ended before its runs".to_owned());
+        for place in batch.clone() {
+            close(&mut books[place], &mut grades[place], &stop, listener);
         }
-        if let Err(error) = book.ledger.close(grade, ending) {
-            listener.trouble(&grade.name, &error.to_string());
+        let places: Vec<usize> = batch.collect();
+        explain_all(class.jobs, &crew(class, setup, &books, &places, &longer), &mut grades, artist)?;
+        for place in places {
+            tidy(&books[place], &mut grades[place], class.submissions[place].language, listener);
+            listener.finished(&grades, place);
         }
     }
-    let longer = Stop::new(interrupted, class.deadline.map(|deadline| deadline + explaining::GRACE));
-    let everybody: Vec<usize> = (0..books.len()).collect();
-    explain_all(class.jobs, &crew(class, setup, &books, &everybody, &longer), &mut grades, artist)?;
-    for ((book, grade), submission) in books.iter().zip(&mut grades).zip(&class.submissions) {
-        if submission.language == Language::Go {
-            // A replay compiles the sources, and so does `--resume`.
-            let _ = fs::remove_dir_all(book.ledger.folder().join("build"));
-        }
-        if let Err(error) = book.ledger.tidy_locations(grade) {
-            listener.trouble(&grade.name, &error.to_string());
-        }
-    }
+    let ending =
+        if grades.iter().all(Grade::is_final) { Ending::Complete } else { stop.reason().unwrap_or(Ending::Stuck) };
     Ok((grades, longer.reason().filter(|reason| *reason == Ending::Interrupted).unwrap_or(ending)))
+}
+
+/// Ends the runs of a submission, and decides what missing ones mean.
+fn close(book: &mut Book, grade: &mut Grade, stop: &Stop, listener: &mut dyn Listener) {
+    let lacks_runs = !grade.is_final() && grade.not_graded().is_none();
+    let mut ending = if grade.is_final() { Ending::Complete } else { stop.reason().unwrap_or(Ending::Stuck) };
+    if lacks_runs && book.quota.is_spent() {
+        grade.remarks.push(book.quota.remark());
+        listener.trouble(&grade.name, &book.quota.remark());
+        // Its tests stay open. With a score by the runs so far, a submission could gain by wasting time.
+        ending = Ending::Interrupted;
+    } else if lacks_runs && ending == Ending::Stuck {
+        grade.summary.obstacle = Some("a worker of raftlab has ended before its runs".to_owned());
+    }
+    if let Err(error) = book.ledger.close(grade, ending) {
+        listener.trouble(&grade.name, &error.to_string());
+    }
+}
+
+/// Removes what an explained submission no longer needs.
+fn tidy(book: &Book, grade: &mut Grade, language: Language, listener: &mut dyn Listener) {
+    if let Err(error) = book.ledger.tidy_locations(grade) {
+        listener.trouble(&grade.name, &error.to_string());
+    }
+    if language == Language::Go {
+        // A replay compiles the sources, and so does `--resume`.
+        let _ = owned::remove_marked(&book.ledger.folder().join(BUILD));
+    }
 }
 
 /// Splits the class into the groups that are built and run together. They grow, so that the first grade comes early.
@@ -139,6 +151,7 @@ fn explain_all(jobs: usize, crew: &Crew, grades: &mut [Grade], artist: Option<&d
     };
     let pool = rayon::ThreadPoolBuilder::new().num_threads(jobs.min(due.len())).build().map_err(io::Error::other)?;
     pool.install(|| due.into_par_iter().with_max_len(1).for_each(explain));
+    artist.inspect(|artist| artist.ends());
     Ok(())
 }
 

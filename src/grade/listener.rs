@@ -17,6 +17,8 @@ pub(crate) trait Listener {
     fn run_finished(&mut self, name: &str, result: &RunResult);
     /// At least one more test of the submission `grades[place]` is graded.
     fn graded(&mut self, grades: &[Grade], place: usize);
+    /// This command does no more for the submission `grades[place]`, whose mistakes now have their lines and diagrams.
+    fn finished(&mut self, _grades: &[Grade], _place: usize) {}
     /// This system cannot enforce a restriction.
     fn not_enforced(&mut self, gap: &Gap);
     /// A submission cannot be graded, for a reason that is not its fault.

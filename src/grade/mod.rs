@@ -11,21 +11,29 @@
 //! | `hand_in` | Unpacks downloads, and finds each student's sources |
 //! | `student`, `roster` | Whose a hand-in is |
 //! | `class_folder`, `stored` | The grades of earlier commands |
+//! | `grade_folder`, `copying` | Which files of a grade are raftlab's, and how a merge copies them |
+//! | `earlier_grades` | Keeps a grade before it is replaced |
+//! | `program` | What identifies the program behind stored runs |
 //! | `shown` | Replaces control characters in text of submissions |
 //! | `explaining` | Finds the source lines of the mistakes, and has them drawn |
-//! | `building` | Builds all submissions, and decides whose fault a failure is |
+//! | `building`, `build_record` | Builds all submissions, decides whose fault a failure is, and stores that |
 //! | `sources` | The sources of a submission in any language |
 
 // Most of these modules use processes and sockets, and exist only on Unix. Each of them has an attribute for this.
+mod build_record;
 mod building;
 mod class;
 mod class_folder;
 mod compiling;
+mod copying;
+pub(crate) mod earlier_grades;
 mod explaining;
+mod grade_folder;
 mod grading;
 mod hand_in;
 mod listener;
 mod processes;
+mod program;
 mod roster;
 mod scores;
 mod shown;
@@ -33,6 +41,7 @@ mod sources;
 mod stored;
 mod student;
 
+pub(crate) use scores::adjustment::{Adjustment, Change};
 pub(crate) use scores::auto;
 pub(crate) use scores::cost::Cost;
 pub use scores::score::{Mark, State};
@@ -41,14 +50,18 @@ pub(crate) use student::{Student, find as find_students};
 #[cfg(unix)]
 pub(crate) use {
     class::Setup,
-    class_folder::{ClassFile, ClassFolder},
-    compiling::go::own_files,
+    class_folder::{ClassFile, ClassFolder, folder_name},
+    compiling::go::{own_files, write_remarks},
     compiling::go_libraries::download_libraries,
+    copying::{check_copy, copy_grade},
     explaining::Artist,
+    grade_folder::{PUBLISHED, adopt, check_room, check_room_for_reports, grade_files},
     grading::grade_with,
     hand_in::{Content, HandIn, IntakeError, Unpacker, Upload, uploads},
     processes::job::Job,
+    program::{secret_mark, secret_of, sources_of, tester_of},
     roster::read_roster,
+    shown::shown,
     stored::Details,
 };
 #[cfg(unix)]

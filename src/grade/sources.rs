@@ -13,6 +13,7 @@ use super::compiling::go::{GoSources, GoTools, compile_go};
 use super::compiling::library::{Library, names_of};
 use super::compiling::parsing::remarks_on;
 use super::compiling::submission::RustSources;
+use super::grade_folder::grade_files;
 use super::processes::task::Language;
 use super::shown::shown;
 use crate::trace::Digest;
@@ -85,7 +86,7 @@ impl Sources<'_> {
                 compile(submission, folder, library, terms)
             }
             Sources::Go(sources, go) => {
-                write_all(&sources.files, folder)?;
+                write_all(&sources.files, &grade_files(folder))?;
                 compile_go(sources, folder, go, terms)
             }
         }

@@ -13,19 +13,24 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::compiling::go::is_go;
+use super::grade_folder::{ADJUSTMENT, GRADE, grade_files};
 use super::hand_in::Origin;
+use super::scores::adjustment::Adjustment;
 use super::scores::iterations::Iterations;
-use super::scores::ledger::{TRACES, empty, scoring, timeless};
-use super::scores::resume::GRADE_FILE;
+use super::scores::ledger::{TRACES, empty, place_in, scoring, timeless};
 use super::scores::score::{Grade, Mark, State};
 use crate::lab::{
-    Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, Statement, Test, Visibility, read_text,
+    Conditions, Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, Statement, Test, UnsafeCode, Visibility,
+    read_text,
 };
 use crate::oracle::RuleSet;
-use crate::runner::{Manifest, StoreError, StoredCampaign, TestPlan, write_whole};
+use crate::owned::OwnFiles;
+use crate::runner::internal::{Manifest, RunResult, StoreError, StoredCampaign, TestPlan};
 
 /// The version of `grade.json`. Until format 1, it had no policy, and the stored outcome of a run said whether it earns points.
-const FORMAT: u32 = 2;
+/// A release that only knows format 2 would ignore adjustments and count all tests, so only grades with these get format 3.
+const FORMAT: u32 = 3;
+const PLAIN_FORMAT: u32 = 2;
 
 /// What reports need beyond a [`Grade`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -35,6 +40,44 @@ pub(crate) struct Details {
     pub(crate) origin: Origin,
     /// The options with which the student repeats a run.
     pub(crate) options_at_home: Vec<String>,
+    /// None in the grades of earlier releases.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) conditions: Option<BuildConditions>,
+}
+
+/// What the lab files have required of the sources.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct BuildConditions {
+    forbids_unsafe: bool,
+    dependencies: Vec<String>,
+}
+
+impl From<&Conditions> for BuildConditions {
+    fn from(conditions: &Conditions) -> BuildConditions {
+        let forbids_unsafe = conditions.unsafe_code == UnsafeCode::Forbid;
+        BuildConditions { forbids_unsafe, dependencies: conditions.dependencies.clone() }
+    }
+}
+
+impl Details {
+    /// Reads those of a grade, without its runs. They are empty if the folder does not tell.
+    pub(crate) fn read(folder: &Path) -> Details {
+        read_json::<GradeFile>(&folder.join(GRADE)).ok().flatten().unwrap_or_default().details
+    }
+
+    /// Says how the sources were built with other conditions than these.
+    pub(crate) fn other_conditions(&self, wanted: &Conditions) -> Option<String> {
+        let (stored, wanted) = (self.conditions.as_ref()?, BuildConditions::from(wanted));
+        let key = if stored.forbids_unsafe == wanted.forbids_unsafe { "dependencies" } else { "unsafe_code" };
+        (*stored != wanted).then(|| format!("it was built with another value of `{key}`"))
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct AdjustmentFile {
+    format: u32,
+    #[serde(flatten)]
+    adjustment: Adjustment,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -46,6 +89,8 @@ struct GradeFile {
     not_graded: Option<String>,
     remarks: Vec<String>,
     marks: Vec<StoredMark>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    left_out: Vec<StoredMark>,
     #[serde(default)]
     policy: Option<Policy>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -54,6 +99,9 @@ struct GradeFile {
 
 #[derive(Serialize, Deserialize)]
 struct StoredMark {
+    /// Earlier releases stored no name, and a mark for each test of the campaign.
+    #[serde(default)]
+    test: Option<String>,
     state: State,
     /// In hundredths of a point.
     score: u64,
@@ -61,6 +109,55 @@ struct StoredMark {
     credit: String,
     visibility: Visibility,
     seeds: Seeds,
+}
+
+impl StoredMark {
+    fn of(test: &str, &Mark { grading, state, score, max }: &Mark) -> StoredMark {
+        let Grading { credit, visibility, seeds, .. } = grading;
+        let (test, credit) = (Some(test.to_owned()), credit.to_string());
+        StoredMark { test, state, score: score.0, max: max.0, credit, visibility, seeds }
+    }
+
+    fn mark(&self, file: &Path) -> Result<Mark, StoreError> {
+        let &StoredMark { state, score, max, visibility, seeds, .. } = self;
+        let credit = self.credit.parse().map_err(|error| unreadable(file, error))?;
+        let grading = Grading { credit, visibility, seeds, iterations: None };
+        Ok(Mark { grading, state, score: Points(score), max: Points(max) })
+    }
+}
+
+/// Marks with the names of their tests.
+type Marks = Vec<(String, Mark)>;
+
+impl GradeFile {
+    fn read(folder: &Path) -> Result<GradeFile, StoreError> {
+        read_json(&folder.join(GRADE))?.map_or_else(|| of_earlier_release(folder), Ok)
+    }
+
+    /// Returns the marks that count, and those that are left out. There are none if grading was killed before it wrote any.
+    fn marks(&self, campaign: &StoredCampaign) -> Result<(Marks, Marks), StoreError> {
+        let (file, tests) = (campaign.folder.join(GRADE), &campaign.manifest.tests);
+        let named = |(place, stored): (usize, &StoredMark)| {
+            let test = match &stored.test {
+                Some(name) => campaign.manifest.test_named(name),
+                None => tests.get(place),
+            };
+            let test = test.ok_or_else(|| unreadable(&file, "it has other tests than campaign.json"))?;
+            Ok((test.info.name.clone(), stored.mark(&file)?))
+        };
+        let all = |marks: &[StoredMark]| marks.iter().enumerate().map(named).collect::<Result<Marks, StoreError>>();
+        Ok((all(&self.marks)?, all(&self.left_out)?))
+    }
+}
+
+fn read_adjustment(folder: &Path) -> Result<Option<Adjustment>, StoreError> {
+    Ok(read_json::<AdjustmentFile>(&folder.join(ADJUSTMENT))?.map(|file| file.adjustment))
+}
+
+/// Returns the mark of a test whose grading is unknown. It is hidden, so that it reveals nothing.
+fn open_mark(test: &TestPlan) -> Mark {
+    let grading = Grading { visibility: Visibility::Hidden, seeds: Seeds::Secret, ..Grading::default() };
+    Mark { grading, state: State::Open, score: Points::default(), max: Points::whole(test.info.points) }
 }
 
 /// Reads a JSON file of grading, or returns none if it does not exist.
@@ -79,10 +176,10 @@ pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<Option<T>, S
     }
 }
 
-pub(super) fn write_json(path: &Path, content: &impl Serialize) -> Result<(), StoreError> {
+pub(super) fn write_json(own: &OwnFiles, name: &str, content: &impl Serialize) -> Result<(), StoreError> {
     let text = serde_json::to_string_pretty(content).map_err(io::Error::from);
-    text.and_then(|text| write_whole(path, (text + "\n").as_bytes()))
-        .map_err(|error| StoreError::Io { path: path.to_owned(), error })
+    text.and_then(|text| own.write(name, (text + "\n").as_bytes()))
+        .map_err(|error| StoreError::at(&own.folder().join(name), error))
 }
 
 fn unreadable(path: &Path, text: impl ToString) -> StoreError {
@@ -92,52 +189,77 @@ fn unreadable(path: &Path, text: impl ToString) -> StoreError {
 impl Grade {
     /// Writes what the runs in `folder` do not tell.
     pub(crate) fn save(&self, details: &Details, folder: &Path) -> Result<(), StoreError> {
-        let stored = |&Mark { grading, state, score, max }: &Mark| {
-            let Grading { credit, visibility, seeds, .. } = grading;
-            StoredMark { state, score: score.0, max: max.0, credit: credit.to_string(), visibility, seeds }
-        };
+        let own = grade_files(folder);
+        match self.adjustment.clone() {
+            Some(adjustment) => write_json(&own, ADJUSTMENT, &AdjustmentFile { format: FORMAT, adjustment })?,
+            None => own.remove(ADJUSTMENT).map_err(|error| StoreError::at(folder, error))?,
+        }
+        let counted = self.manifest.tests.iter().zip(&self.marks);
         let file = GradeFile {
-            format: FORMAT,
+            format: if self.left_out.is_empty() && self.adjustment.is_none() { PLAIN_FORMAT } else { FORMAT },
             details: details.clone(),
             build_error: self.build_error.clone(),
             not_graded: self.summary.obstacle.clone(),
             remarks: self.remarks.clone(),
-            marks: self.marks.iter().map(stored).collect(),
+            marks: counted.map(|(test, mark)| StoredMark::of(&test.info.name, mark)).collect(),
+            left_out: self.left_out.iter().map(|(test, mark)| StoredMark::of(test, mark)).collect(),
             policy: self.policy().cloned(),
             is_auto: self.is_auto(),
         };
-        write_json(&folder.join(GRADE_FILE), &file)
+        write_json(&own, GRADE, &file)
+    }
+
+    /// Stores the titles of its tests, which belong to the campaign. No grading may have that open.
+    pub(crate) fn save_titles(&self, folder: &Path) -> Result<(), StoreError> {
+        StoredCampaign::open(folder)?.set_points(&self.manifest.tests)
     }
 
     /// Reads the grade in a submission's folder.
     pub(crate) fn open(folder: &Path) -> Result<(Grade, Details), StoreError> {
-        let stored = StoredCampaign::open(folder)?;
-        let path = folder.join(GRADE_FILE);
-        let file = match read_json::<GradeFile>(&path)? {
-            Some(file) => file,
-            None => of_earlier_release(folder)?,
-        };
+        let (stored, file) = (StoredCampaign::open(folder)?, GradeFile::read(folder)?);
+        let (marks, left_out) = file.marks(&stored)?;
+        let mut manifest = stored.manifest.clone();
+        if !marks.is_empty() {
+            manifest.tests = marks.iter().filter_map(|(name, _)| stored.manifest.test_named(name).cloned()).collect();
+        }
         let name = folder.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        let mut grade = Grade::unplayed(name, stored.manifest.clone(), file.not_graded);
-        // Grading was killed before it wrote any mark if there is none.
-        if ![0, grade.marks.len()].contains(&file.marks.len()) {
-            return Err(unreadable(&path, "it has other tests than campaign.json"));
+        let mut grade = Grade::unplayed(name, manifest, file.not_graded);
+        for (mark, (_, stored)) in grade.marks.iter_mut().zip(marks) {
+            *mark = stored;
         }
-        for (mark, StoredMark { state, score, max, credit, visibility, seeds }) in
-            grade.marks.iter_mut().zip(file.marks)
-        {
-            let credit = credit.parse().map_err(|error| unreadable(&path, error))?;
-            *mark = Mark {
-                grading: Grading { credit, visibility, seeds, iterations: None },
-                state,
-                score: Points(score),
-                max: Points(max),
-            };
-        }
+        grade.left_out = left_out.into_iter().collect();
+        grade.adjustment = read_adjustment(folder)?;
         (grade.build_error, grade.remarks) = (file.build_error, file.remarks);
         let policy = file.policy.unwrap_or_else(|| grade.earlier_policy());
         grade.read_runs(&stored, &policy, file.is_auto)?;
         Ok((grade, file.details))
+    }
+
+    /// Takes from `folder` what a grading must not lose: the adjustment, and the marks of the tests that it leaves out.
+    pub(super) fn recall(&mut self, folder: &Path) -> Result<(), StoreError> {
+        self.adjustment = read_adjustment(folder)?;
+        let stored = StoredCampaign::open(folder)?;
+        // A grading repairs damaged marks.
+        let (marks, left_out) = GradeFile::read(folder).and_then(|file| file.marks(&stored)).unwrap_or_default();
+        self.left_out = stored.manifest.tests.iter().map(|test| (test.info.name.clone(), open_mark(test))).collect();
+        self.left_out.extend(left_out.into_iter().chain(marks));
+        self.left_out.retain(|name, _| self.manifest.test_named(name).is_none());
+        Ok(())
+    }
+
+    /// Lets only these tests of the campaign count, in this order.
+    pub(crate) fn choose_tests(&mut self, stored: &StoredCampaign, names: &[&str]) -> Result<(), StoreError> {
+        if self.manifest.tests.iter().map(|test| &test.info.name).eq(names) {
+            return Ok(());
+        }
+        let (policy, is_auto) = (self.policy().cloned().unwrap_or_default(), self.is_auto());
+        let counted = self.manifest.tests.iter().map(|test| test.info.name.clone());
+        self.left_out.extend(counted.zip(self.marks.drain(..)));
+        self.manifest.tests = names.iter().filter_map(|name| stored.manifest.test_named(name).cloned()).collect();
+        for test in &self.manifest.tests {
+            self.marks.push(self.left_out.remove(&test.info.name).unwrap_or_else(|| open_mark(test)));
+        }
+        self.read_runs(stored, &policy, is_auto)
     }
 
     /// Returns the policy of a grade that does not store one.
@@ -162,8 +284,12 @@ impl Grade {
         let (mut summary, mut seen) =
             (empty(&self.manifest, Some(scoring)), vec![Iterations::default(); self.marks.len()]);
         stored.read_runs(|result| {
-            if seen[summary.place_of(&result)].insert(result.iteration) {
-                summary.add_graded(&timeless(result));
+            if let Some(place) = place_in(&summary, &result)
+                && seen[place].insert(result.iteration)
+            {
+                // The grade can have another title for the test.
+                let test = summary.tests[place].test.clone();
+                summary.add_graded(&timeless(RunResult { test, ..result }));
             }
         })?;
         summary
@@ -180,16 +306,18 @@ impl Grade {
 
     /// Returns a grade without runs. Its tests are hidden, because their grading is unknown.
     pub(crate) fn unplayed(name: String, manifest: Manifest, obstacle: Option<String>) -> Grade {
-        let grading = Grading { visibility: Visibility::Hidden, seeds: Seeds::Secret, ..Grading::default() };
-        let mark = |test: &TestPlan| Mark {
-            grading,
-            state: State::Open,
-            score: Points::default(),
-            max: Points::whole(test.info.points),
-        };
-        let (marks, mut summary) = (manifest.tests.iter().map(mark).collect(), empty(&manifest, None));
+        let (marks, mut summary) = (manifest.tests.iter().map(open_mark).collect(), empty(&manifest, None));
         summary.obstacle = obstacle;
-        Grade { name, build_error: None, manifest, summary, marks, remarks: vec![] }
+        Grade {
+            name,
+            build_error: None,
+            manifest,
+            summary,
+            marks,
+            remarks: vec![],
+            left_out: Default::default(),
+            adjustment: None,
+        }
     }
 
     /// Returns whether the stored runs tell the score under a policy. Earlier releases left out runs that could not earn
@@ -204,17 +332,20 @@ impl Grade {
         })
     }
 
-    /// Computes the scores again from the runs in `folder`, with a policy, and with the points and the visibility of these tests.
+    /// Computes the scores again from the runs in `folder`, with a policy, and with the points, titles and visibility of these tests.
     /// Returns whether a mark or the deductions have changed.
     pub(crate) fn rescore(&mut self, folder: &Path, tests: &[Arc<Test>], policy: &Policy) -> Result<bool, StoreError> {
         let (before, charges_alike) = (self.marks.clone(), self.policy().is_some_and(|own| own.charges_like(policy)));
-        for (plan, mark) in self.manifest.tests.iter().zip(&mut self.marks) {
+        let mut has_new_title = false;
+        for (plan, mark) in self.manifest.tests.iter_mut().zip(&mut self.marks) {
             mark.grading.credit = policy.credit(&plan.info.name);
             if let Some(test) = tests.iter().find(|test| test.info.name == plan.info.name) {
                 (mark.grading.visibility, mark.max) = (test.grading.visibility, test.points());
+                has_new_title |= plan.info.title != test.info.title;
+                Arc::make_mut(&mut plan.info).title.clone_from(&test.info.title);
             }
         }
-        if self.marks != before || self.policy() != Some(policy) {
+        if has_new_title || self.marks != before || self.policy() != Some(policy) {
             self.read_runs(&StoredCampaign::open(folder)?, policy, self.is_auto())?;
         }
         for (played, mark) in self.summary.tests.iter().zip(&mut self.marks) {
@@ -260,6 +391,7 @@ fn earlier_mark(properties: &[Property]) -> Option<StoredMark> {
     let value = |name| values(properties, name).next();
     let points = |name| serde_json::from_str::<Points>(value(name)?).ok().map(|points| points.0);
     Some(StoredMark {
+        test: None,
         state: word(value("state")?)?,
         score: points("score")?,
         max: points("max-score")?,

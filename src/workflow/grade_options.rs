@@ -11,7 +11,7 @@ use crate::oracle::RuleSet;
 pub(crate) struct GradeArgs {
     /// Folders, archives or single files of students. Or one folder or archive with the whole class, as Canvas, Gradescope
     /// or GitHub Classroom provide it.
-    #[arg(value_name = "DIR|FILE", required_unless_present_any = ["prepare", "resume", "write_lab"])]
+    #[arg(value_name = "DIR|FILE", required_unless_present_any = ["prepare", "resume", "write_lab", "adjustment"])]
     pub(crate) submissions: Vec<PathBuf>,
 
     /// Grade these parts or tests. The default is everything in the lab files, or the four parts of Raft. Without --edition,
@@ -50,6 +50,24 @@ pub(crate) struct GradeArgs {
     /// The students, as a CSV file with columns such as name, id, email and login. Canvas's exported gradebook works.
     #[arg(long, value_name = "FILE")]
     pub(super) roster: Option<PathBuf>,
+
+    /// Whose the hand-in is, or whose score to adjust: the name of a submission, or a name, login or ID from the roster.
+    #[arg(long, value_name = "NAME", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[arg(conflicts_with_all = ["prepare", "write_lab", "download_libraries", "partition"])]
+    pub(super) student: Option<String>,
+
+    /// Change the score of --student by points or by a share: +2, -1.5 or -10%. This replaces an earlier adjustment, and
+    /// `none` removes it. It stays when the class or the student is graded again.
+    #[arg(long, value_name = "CHANGE", allow_hyphen_values = true, group = "adjustment", requires = "student")]
+    pub(super) adjust: Option<String>,
+
+    /// Like --adjust, but name the score. This also works for a hand-in that raftlab cannot grade.
+    #[arg(long, value_name = "POINTS", group = "adjustment", requires = "student")]
+    pub(super) set_score: Option<String>,
+
+    /// Why the score is adjusted. The feedback and the gradebook show this.
+    #[arg(long, value_name = "TEXT", requires = "adjustment")]
+    pub(super) reason: Option<String>,
 
     /// The name of the assignment in canvas.csv. The default names the parts.
     #[arg(long, value_name = "NAME")]
@@ -94,7 +112,7 @@ pub(crate) struct GradeArgs {
     pub(crate) time_budget: Option<std::time::Duration>,
 
     /// Continue an interrupted command. Submissions that have changed are graded again. Without submissions, compute the
-    /// grades from the stored runs, with another policy or the points of --lab.
+    /// grades from the stored runs, with another policy, the points of --lab, or only the tests of --lab and --test.
     #[arg(long)]
     pub(crate) resume: bool,
 

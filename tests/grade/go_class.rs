@@ -51,14 +51,14 @@ pub(crate) fn class() -> &'static (School, Ended) {
 }
 
 /// Returns a new school with a copy of the grades.
-fn graded_school() -> School {
+pub(crate) fn graded_school() -> School {
     let school = School::for_go();
     common::copy_all(&class().0.bench.path("grades"), &school.bench.path("grades"));
     school
 }
 
 /// Returns these columns of a CSV file, with a line for each row.
-fn columns(school: &School, file: &str, names: &[&str]) -> Vec<String> {
+pub(crate) fn columns(school: &School, file: &str, names: &[&str]) -> Vec<String> {
     let mut reader = csv::Reader::from_path(school.bench.path(file)).expect("it is there");
     let head = reader.headers().expect("it has a head").clone();
     let places: Vec<usize> =
@@ -170,7 +170,7 @@ fn points_change_without_the_hand_ins() {
     assert_eq!(columns(&school, "grades/grades.csv", &["score", "max"])[0], "12.5|12.5");
     assert!(school.text("grades/doejane/feedback.md").contains("12.5 of 12.5 points"));
     school.bench.write("points.toml", &school.text("points.toml").replace("iterations = 2", "iterations = 200"));
-    school.graded("--resume --lab points.toml --out grades").says(3, &["has 2 iterations, and not 200"]);
+    school.graded("--resume --lab points.toml --out grades").says(2, &["has 2 iterations, and not 200"]);
     school.bench.write("points.toml", "[[test]]\nname = \"\"\npoints = 5\n");
     school.graded("--resume --lab points.toml --out grades").says(2, &["points.toml:2", "it is empty"]);
 }
@@ -178,9 +178,9 @@ fn points_change_without_the_hand_ins() {
 #[test]
 fn any_policy_is_computed_without_the_hand_ins() {
     let school = graded_school();
-    school
-        .bench
-        .write("own.toml", "[grading]\ndeductions = { heartbeat-rate = 20 }\n[[test]]\nname = \"initial-election\"\n");
+    let tests =
+        ["initial-election", "re-election", "many-elections"].map(|name| format!("[[test]]\nname = \"{name}\"\n"));
+    school.bench.write("own.toml", &format!("[grading]\ndeductions = {{ heartbeat-rate = 20 }}\n{}", tests.concat()));
     for (options, score) in [
         ("--rules none", 15.0),
         ("--policy strict", 0.0),
@@ -203,6 +203,17 @@ fn any_policy_is_computed_without_the_hand_ins() {
         assert!((sum - score).abs() < 0.001, "{options}: Gradescope adds up to {sum}");
     }
     assert_eq!(school.text("grades/roerick/feedback.html"), class().0.text("grades/roerick/feedback.html"));
+}
+
+/// Rick's one mistake breaks two rules, and is named after the first.
+#[test]
+fn deduction_names_its_rule_if_the_title_has_another() {
+    let school = graded_school();
+    assert!(school.text("grades/roerick/feedback.md").contains("rate\u{201d}.** This has a deduction of 5 %."));
+    school.graded("--resume --deduct heartbeat-rate=0,idle-traffic=10 --out grades").says(3, &[]);
+    for file in ["grades/roerick/feedback.md", "grades/grades.html"] {
+        assert!(school.text(file).contains("This was seen with idle traffic, which has a deduction of 10 %"), "{file}");
+    }
 }
 
 /// Without `--edition`, the hand-in decides what 3A means.

@@ -15,7 +15,7 @@ use crate::workflow::grading::files::Files;
 use crate::workflow::grading::folder::{open, taken};
 use crate::workflow::grading::intake::Intake;
 use crate::workflow::grading::progress::Progress;
-use crate::workflow::grading::{diagrams, earlier, intake, labs, libraries, place, plan, starter, tools};
+use crate::workflow::grading::{diagrams, earlier, intake, labs, libraries, place, plan, regrade, starter, tools};
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::options::MessageFormat;
 use show::Show;
@@ -28,7 +28,7 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
         return tools::prepare(args);
     }
     if args.submissions.is_empty() {
-        return earlier::recompute(args);
+        return regrade::run(args);
     }
     intake::check(args)?;
     if args.download_libraries {
@@ -36,13 +36,13 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     }
     let mut folder = open(&args.out)?;
     earlier::describe_class(args, &mut folder)?;
-    let mut intake = Intake::read(args, &folder.path)?;
+    let mut intake = Intake::read(args, &folder)?;
     let mut earlier = Earlier::read(&folder, &intake, args)?;
     let labs = labs::select(args, &intake.editions, &earlier.precedent)?;
     let mut class = plan::class(args, &labs, &intake, &folder.path)?;
     earlier.join(&class, &labs, args)?;
     folder.class.is_auto = args.is_auto();
-    let mut files = Files::of_class(args, folder, &labs, &intake, earlier.grades, earlier.is_rescored)?;
+    let mut files = Files::of_class(args, folder, &labs, &intake, earlier)?;
     let _lease = place::lease(args)?;
     tools::provide(args, &mut class, &mut intake)?;
     files.begin(&intake)?;
@@ -51,7 +51,6 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut show = Show::new(args, &class, &labs, files);
     let graded =
         grade_with(&class, &intake.setup(&labs.policy, args.is_auto()), &interrupted, &mut show, Some(&diagrams));
-    drop(diagrams);
     let (grades, ending) = graded.map_err(|error| failed(&error, &class.out))?;
     show.end(&grades, ending);
     Ok(exit(&grades, ending, show.lost_something()))

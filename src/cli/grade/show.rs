@@ -97,11 +97,9 @@ impl Show {
     /// Ends the display: writes all files, and says where they are.
     pub(super) fn end(&mut self, grades: &[Grade], ending: Ending) {
         self.progress.bar.finish_and_clear();
+        grades.iter().for_each(|grade| self.show(grade));
         let errors = self.files.end(grades, &mut |text| output::warning(&text));
         self.tell(errors);
-        for grade in grades.iter().filter(|grade| !self.shown_names.contains(&grade.name)) {
-            output::say(&self.line(grade));
-        }
         match ending {
             Ending::Interrupted => output::say("interrupted: --resume continues"),
             Ending::TimeBudget => output::say("the time budget is used up: grades are based on the runs so far"),
@@ -110,9 +108,17 @@ impl Show {
         output::say(&self.files.summary());
     }
 
+    /// Shows a grade, and how it differs from the stored one. It does so once.
+    fn show(&mut self, grade: &Grade) {
+        if self.shown_names.insert(grade.name.clone()) {
+            let lines = [Some(self.line(grade)), self.files.change_of(grade)];
+            self.progress.bar.suspend(|| lines.iter().flatten().for_each(|line| output::say(line)));
+        }
+    }
+
     /// Formats a grade, such as `alice  35 of 40  2C/figure8 0 of 5; 2 remarks`.
     fn line(&self, grade: &Grade) -> String {
-        if let Some(reason) = grade.not_graded() {
+        if let Some(reason) = grade.why_no_score() {
             return format!(
                 "{}  {}: {}",
                 grade.name,
@@ -140,7 +146,11 @@ impl Show {
         detail.extend(Verdicts::of(grade, is_told).text());
         let [earned, max] = [|mark: &Mark| mark.score, |mark: &Mark| mark.max]
             .map(|points| tests().map(|(_, mark)| points(mark)).sum::<Points>());
-        let score = charge.applied_to(earned);
+        let mut score = charge.applied_to(earned);
+        if let Some(adjustment) = &grade.adjustment {
+            score = adjustment.change.applied_to(score, max);
+            detail.insert(0, adjustment.change.to_string());
+        }
         format!("{}  {score} of {max}  {}", grade.name, detail.join("; ")).trim_end().to_owned()
     }
 }
@@ -168,10 +178,14 @@ impl Listener for Show {
         errors.extend(self.files.class_now_and_then(grades));
         self.tell(errors);
         if grade.is_final() {
-            let line = self.line(grade);
-            self.progress.bar.suspend(|| output::say(&line));
-            self.shown_names.insert(grade.name.clone());
+            self.show(grade);
         }
+    }
+
+    fn finished(&mut self, grades: &[Grade], place: usize) {
+        let mut errors = self.files.finish(&grades[place]);
+        errors.extend(self.files.class_now_and_then(grades));
+        self.tell(errors);
     }
 
     fn not_enforced(&mut self, gap: &Gap) {

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
+use crate::grade::grade_folder::{BUILD, BUILD_LOG, grade_files};
 use crate::grade::processes::death::TROUBLE;
 use crate::grade::processes::job::Job;
 use crate::grade::processes::launcher::confined;
@@ -19,6 +20,7 @@ use crate::grade::processes::processor::memory_used;
 use crate::grade::processes::task::{Language, Task};
 use crate::grade::shown::shown;
 use crate::lab::UnsafeCode;
+use crate::owned;
 use crate::runner::{Stopwatch, wait};
 use crate::sandbox::Confinement;
 
@@ -68,6 +70,8 @@ pub(in crate::grade) enum Compiled {
     Done,
     /// The compiler's output. The submission cannot be played.
     Error(String),
+    /// The same, if the compiler has reached a limit or was killed. Another attempt can end differently.
+    Stopped(String),
 }
 
 /// The place where compilers work on one submission.
@@ -100,9 +104,10 @@ impl Workshop<'_> {
     /// # Errors
     /// If the folder cannot be created.
     pub(in crate::grade) fn open<'a>(folder: &'a Path, terms: &'a Terms<'a>) -> io::Result<Workshop<'a>> {
-        let out = folder.join("build");
+        let out = folder.join(BUILD);
         // What was compiled for an earlier hand-in must not be played.
-        let _ = fs::remove_dir_all(&out);
+        owned::remove_marked(&out)?;
+        owned::take_marked(&out)?;
         fs::create_dir_all(out.join("tmp"))?;
         Ok(Workshop {
             folder,
@@ -179,10 +184,11 @@ impl Workshop<'_> {
             log.push_str(error);
             log.push('\n');
         }
-        fs::write(self.folder.join("build.log"), &log)?;
+        grade_files(self.folder).write(BUILD_LOG, log.as_bytes())?;
         Ok(match error {
             None => Compiled::Done,
-            Some(_) => Compiled::Error(log),
+            Some(_) if self.has_reported_errors => Compiled::Error(log),
+            Some(_) => Compiled::Stopped(log),
         })
     }
 }

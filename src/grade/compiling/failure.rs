@@ -2,7 +2,7 @@
 #![cfg(unix)]
 
 /// Why a submission cannot be played.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(in crate::grade) enum Failure {
     /// It earns no points.
     Own(String),

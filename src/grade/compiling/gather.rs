@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Dir, Mode, OFlags};
 
 use super::embedded::Embedded;
+use crate::grade::grade_folder::RESULTS;
+use crate::owned::OwnFiles;
 
 /// Maximum number of files in a submission.
 const FILES_MAX: usize = 2_000;
@@ -22,9 +24,6 @@ const WITH_LIBRARIES: usize = 4;
 const DEPTH_MAX: usize = 32;
 /// Maximum length of a path below `src`, in bytes. The copy of a submission can be in a folder with a longer path.
 const PATH_MAX: usize = 1_024;
-
-/// The folders and links in which `raftlab test` keeps a student's results. They are no part of a hand-in.
-pub(in crate::grade) const RESULTS: [&str; 2] = ["raftlab-runs", ".raftlab-runs"];
 
 /// Why a submission cannot be built. It tells the author what to change.
 pub(super) type Refusal = String;
@@ -153,20 +152,12 @@ fn names(folder: &Path) -> io::Result<Vec<OsString>> {
     Ok(names)
 }
 
-/// Writes files to the `src` folder in `folder`, and removes its old contents.
-pub(in crate::grade) fn write_all(files: &BTreeMap<PathBuf, Vec<u8>>, folder: &Path) -> io::Result<()> {
-    let root = folder.join("src");
-    // Files of an earlier submission must not become part of this one.
-    match fs::remove_dir_all(&root) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-        _ => {}
-    }
-    for (path, bytes) in files {
-        let target = root.join(path);
-        target.parent().map_or(Ok(()), fs::create_dir_all)?;
-        fs::write(&target, bytes)?;
-    }
-    Ok(())
+/// Writes files to the `src` folder among `own`, instead of those of an earlier call.
+pub(in crate::grade) fn write_all(files: &BTreeMap<PathBuf, Vec<u8>>, own: &OwnFiles) -> io::Result<()> {
+    let root = Path::new("src");
+    own.remove_if(|name| name.starts_with(root))?;
+    own.claim(files.keys().map(|path| root.join(path)))?;
+    files.iter().try_for_each(|(path, bytes)| fs::write(own.folder().join(root).join(path), bytes))
 }
 
 /// Returns the only folder in a folder. Archives often contain a single folder.

@@ -90,6 +90,18 @@ pub(crate) fn own_files(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
     Ok(own.iter().filter_map(|path| folder.join("src").join(path).canonicalize().ok()).collect())
 }
 
+/// The file in which the process that compiles a submission leaves its remarks.
+const REMARKS: &str = "build/remarks.json";
+
+pub(crate) fn write_remarks(folder: &Path, remarks: &[String]) -> io::Result<()> {
+    fs::write(folder.join(REMARKS), serde_json::to_vec(remarks)?)
+}
+
+/// Returns what the last build has remarked. It can quote the submission.
+pub(in crate::grade) fn read_remarks(folder: &Path) -> Vec<String> {
+    serde_json::from_slice(&fs::read(folder.join(REMARKS)).unwrap_or_default()).unwrap_or_default()
+}
+
 impl GoSources {
     /// Reads the sources in a folder. A refusal only costs points if the lab demands it.
     pub(in crate::grade) fn read(
@@ -213,7 +225,9 @@ pub(in crate::grade) fn compile_go(
     let is_proven = error.is_some() && workshop.has_reported_errors;
     let error = if error.is_none() { workshop.prepare(Language::Go)? } else { error };
     match workshop.conclude(error)? {
-        Compiled::Error(said) if !is_proven => Err(io::Error::other(said.trim().trim_start_matches("error: "))),
+        Compiled::Error(said) | Compiled::Stopped(said) if !is_proven => {
+            Err(io::Error::other(said.trim().trim_start_matches("error: ")))
+        }
         compiled => Ok(compiled),
     }
 }

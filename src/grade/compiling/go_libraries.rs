@@ -7,6 +7,7 @@ use super::gather::{Wanted, gather, write_all};
 use super::go::base;
 use crate::golang::download;
 use crate::grade::shown::shown;
+use crate::owned::OwnFiles;
 
 /// Downloads the libraries of the sources in `folder`. It can write to `work`.
 ///
@@ -20,8 +21,11 @@ pub(crate) fn download_libraries(folder: &Path, work: &Path) -> Result<(), Strin
     else {
         return Ok(());
     };
-    write_all(&files, work).map_err(|error| format!("cannot write to {}: {error}", work.display()))?;
-    match download(&work.join("src").join(module), work) {
+    // Go can add files to the module, so each hand-in gets a folder of its own.
+    let own = tempfile::tempdir_in(work).map_err(|error| format!("cannot write to {}: {error}", work.display()))?;
+    write_all(&files, &OwnFiles::new(own.path(), |_| vec![]))
+        .map_err(|error| format!("cannot write to {}: {error}", work.display()))?;
+    match download(&own.path().join("src").join(module), work) {
         Ok(None) => Ok(()),
         Ok(Some(errors)) => Err(shown(errors.trim_end())),
         Err(trouble) => Err(trouble.to_string()),

@@ -13,6 +13,7 @@ use std::process::{Command, Stdio};
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::owned;
 use crate::sources::{PROFILE, Raftlab, package_manifest};
 
 /// The target that submissions are compiled for.
@@ -46,7 +47,9 @@ pub struct Library {
 /// If cargo is missing or fails, or if the compiler does not support WebAssembly. Cargo prints its messages to stderr.
 pub fn library(raftlab: &Raftlab, more: &[String], cache: &Path) -> Result<Library, String> {
     let (package, target) = (cache.join("package"), cache.join("target"));
-    write(&package, raftlab, more).map_err(|error| format!("cannot write to {}: {error}", package.display()))?;
+    take(&package)
+        .and_then(|()| write(&package, raftlab, more))
+        .map_err(|error| format!("cannot write to {}: {error}", package.display()))?;
     let chosen = std::env::var_os("RUSTC").filter(|compiler| !compiler.is_empty()).map(PathBuf::from);
     let rustc = chosen.as_deref().unwrap_or(Path::new("rustc"));
     let sysroot = PathBuf::from(ask(rustc, &["--print", "sysroot"], &package)?);
@@ -84,6 +87,16 @@ pub(in crate::grade) fn names_of(more: &[String]) -> Vec<String> {
 
 fn split(library: &str) -> (&str, &str) {
     library.split_once('@').unwrap_or((library, "*"))
+}
+
+/// Creates the folder of the package. The user chooses the cache, which can contain a crate of their own.
+fn take(package: &Path) -> io::Result<()> {
+    // Earlier releases left no mark.
+    let manifest = fs::read_to_string(package.join("Cargo.toml")).unwrap_or_default();
+    if manifest.contains(&format!("name = \"{PACKAGE}\"")) && !package.is_symlink() {
+        owned::mark(package)?;
+    }
+    owned::take_marked(package)
 }
 
 fn write(package: &Path, raftlab: &Raftlab, more: &[String]) -> io::Result<()> {

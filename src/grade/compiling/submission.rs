@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use toml::{Table, Value};
 
 use super::gather::{Gathered, Refusal, Wanted, gather, only_folder, read_text, write_all};
+use crate::grade::grade_folder::grade_files;
 use crate::sources::{Source, dependencies, is_dependency};
 use crate::trace::Digest;
 
@@ -100,7 +101,7 @@ impl RustSources {
 
     /// Writes the files to compile to the `src` folder in `folder`.
     pub(in crate::grade) fn write(&self, folder: &Path) -> io::Result<()> {
-        write_all(&self.files, folder)
+        write_all(&self.files, &grade_files(folder))
     }
 }
 

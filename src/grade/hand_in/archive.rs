@@ -6,7 +6,7 @@ use std::path::{Component, Path, PathBuf};
 
 use flate2::read::MultiGzDecoder;
 
-use crate::grade::compiling::gather::RESULTS;
+use crate::grade::grade_folder::RESULTS;
 
 /// The endings of archives that raftlab unpacks, the longest first.
 const ENDINGS: [&str; 5] = [".tar.gz", ".tgz", ".tar", ".zip", ".gz"];

@@ -13,6 +13,7 @@ use crate::grade::compiling::gather::{BYTES_MAX, Gathered, Wanted, gather, open_
 use crate::grade::compiling::go::{has_go, is_base};
 use crate::grade::compiling::remarks::named;
 use crate::grade::compiling::submission::is_rust;
+use crate::owned::OwnFiles;
 
 /// Limits of the search for sources: the depth, and the number of folders.
 const DEPTH: usize = 6;
@@ -189,7 +190,8 @@ impl Search<'_> {
     /// Returns a new folder with these files.
     fn write(&mut self, files: &assemble::Files) -> Result<PathBuf, Problem> {
         let folder = self.new_folder();
-        write_all(files, &folder).map_err(|error| problem("its files cannot be copied", error))?;
+        write_all(files, &OwnFiles::new(&folder, |_| vec![]))
+            .map_err(|error| problem("its files cannot be copied", error))?;
         Ok(folder.join("src"))
     }
 

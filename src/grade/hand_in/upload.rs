@@ -15,6 +15,7 @@ use super::gradescope::{self, METADATA};
 use super::layout::{entries, has_sources, is_one_hand_in};
 use super::{IntakeError, Origin, canvas};
 use crate::grade::class_folder::folder_name;
+use crate::runner::MANIFEST;
 
 /// The files of one student or team.
 #[derive(Debug)]
@@ -29,8 +30,18 @@ pub(crate) struct Upload {
 }
 
 impl Upload {
-    pub(crate) fn is_folder(&self, folder: &Path) -> bool {
-        matches!(&self.files, Files::Folder(own) if own == folder)
+    /// Returns whether its files are in or below a folder.
+    pub(crate) fn is_in(&self, folder: &Path) -> bool {
+        match &self.files {
+            Files::Folder(own) => own.starts_with(folder),
+            Files::Archives(files) => files.iter().any(|file| file.starts_with(folder)),
+            Files::Single(files) => files.values().any(|file| file.starts_with(folder)),
+        }
+    }
+
+    /// Returns whether it is an archive of the course's Makefile, whose name does not tell the student.
+    pub(crate) fn is_anonymous(&self) -> bool {
+        matches!(&self.files, Files::Archives(files) if files.iter().all(|file| is_handin_of_course(file)))
     }
 }
 
@@ -51,7 +62,7 @@ pub(super) fn file_name(path: &Path) -> String {
 }
 
 /// Returns the uploads in these paths. If `may_be_class` is set, a single path can contain many, and an archive of a
-/// class is unpacked below `work`. `warn` receives what is skipped.
+/// class is unpacked below `work`. Its parent is the folder of the grades. `warn` receives what is skipped.
 pub(crate) fn uploads(
     paths: &[PathBuf],
     may_be_class: bool,
@@ -66,6 +77,10 @@ pub(crate) fn uploads(
     };
     let is_class = class.is_some();
     paths = class.unwrap_or(paths);
+    // The grades can be in the folder of the class, or beside its archives.
+    let out = work.parent().unwrap_or(work);
+    let is_grade = |path: &Path| path.parent() == Some(out) && path.join(MANIFEST).is_file();
+    paths.retain(|path| path != out && !(is_class && is_grade(path)));
     let (downloads, others): (Vec<PathBuf>, Vec<PathBuf>) =
         paths.into_iter().partition(|path| path.is_file() && canvas::is_download(path));
     let mut submitters = BTreeMap::new();

@@ -2,7 +2,6 @@
 #![cfg(unix)]
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -13,10 +12,11 @@ use super::cut::Cut;
 use super::iterations::Iterations;
 use super::resume;
 use super::score::{Grade, Mark, State};
+use crate::grade::grade_folder::grade_files;
 use crate::grade::shown::shown;
 use crate::lab::{Grading, Points, Policy, Preset, Test};
 use crate::runner::internal::{
-    Ending, Locations, Manifest, RunResult, Scoring, Store, StoreError, StoredCampaign, Summary, TestPlan, write_whole,
+    Ending, Locations, Manifest, RunResult, Scoring, Store, StoreError, StoredCampaign, Summary, TestPlan,
 };
 
 /// What only the first failures of a test come with.
@@ -82,19 +82,16 @@ impl Ledger {
         remarks: Vec<String>,
         goes_on: bool,
     ) -> Result<(Ledger, Grade), StoreError> {
-        let store = if goes_on {
-            resume::open(folder, &mut manifest, tests, is_auto)?
-        } else {
-            Store::create(folder, &manifest)?
-        };
+        let store = resume::open(folder, &mut manifest, is_auto, goes_on)?;
         let page = |plan: &TestPlan| Page { planned: plan.iterations.unwrap_or(0), ..Page::default() };
         let mut pages: Vec<Page> = manifest.tests.iter().map(page).collect();
         let mut scoring = scoring(&manifest, policy, tests.iter().map(|test| test.grading));
         scoring.is_auto = is_auto;
         let mut summary = empty(&manifest, Some(scoring));
         StoredCampaign::open(folder)?.read_runs(|result| {
-            let place = summary.place_of(&result);
-            if pages[place].add(&result) {
+            if let Some(place) = place_in(&summary, &result)
+                && pages[place].add(&result)
+            {
                 summary.add_graded(&timeless(result));
             }
         })?;
@@ -107,8 +104,18 @@ impl Ledger {
             max: test.points(),
         };
         let marks = tests.iter().map(mark).collect();
-        let mut grade = Grade { name, build_error: None, manifest, summary, marks, remarks };
+        let mut grade = Grade {
+            name,
+            build_error: None,
+            manifest,
+            summary,
+            marks,
+            remarks,
+            left_out: Default::default(),
+            adjustment: None,
+        };
         let mut ledger = Ledger { folder: folder.to_owned(), pages, store };
+        grade.recall(folder)?;
         for place in 0..ledger.pages.len() {
             ledger.settle(&mut grade, place)?;
         }
@@ -152,7 +159,7 @@ impl Ledger {
         if !self.pages[place].counts(result.iteration) {
             return Ok(false);
         }
-        let io = |error| StoreError::Io { path: self.folder.clone(), error };
+        let io = |error| StoreError::at(&self.folder, error);
         if let Some(trace) = trace {
             result.trace = Some(self.store_trace(&result, &trace).map_err(io)?);
         }
@@ -204,7 +211,8 @@ impl Ledger {
         let pages = &mut self.pages;
         let mut seen = vec![Iterations::default(); pages.len()];
         self.store.retain_runs(|result| {
-            let (place, iteration) = (summary.place_of(&result), result.iteration);
+            let Some(place) = place_in(&summary, &result) else { return true };
+            let iteration = result.iteration;
             let is_kept = pages[place].counts(iteration) && seen[place].insert(iteration);
             if is_kept {
                 summary.add_graded(&timeless(result));
@@ -247,9 +255,7 @@ impl Ledger {
     }
 
     fn store_trace(&self, result: &RunResult, trace: &[u8]) -> io::Result<PathBuf> {
-        let folder = self.folder.join(&result.test.name);
-        fs::create_dir_all(&folder)?;
-        let path = folder.join(format!("{:06}-{}.log", result.iteration, result.seed));
+        let name = Path::new(&result.test.name).join(format!("{:06}-{}.log", result.iteration, result.seed));
         let mut text = Vec::new();
         // An invalid trace does not affect the grade.
         if zstd::Decoder::new(trace).and_then(|trace| trace.take(TRACE_MAX as u64 + 1).read_to_end(&mut text)).is_err()
@@ -257,8 +263,8 @@ impl Ledger {
             text = b"the process that played the run did not send a trace\n".to_vec();
         }
         // The submission has printed some of it.
-        write_whole(&path, beginning(shown(&String::from_utf8_lossy(&text))).as_bytes())?;
-        Ok(path)
+        grade_files(&self.folder).write(&name, beginning(shown(&String::from_utf8_lossy(&text))).as_bytes())?;
+        Ok(self.folder.join(name))
     }
 
     /// Keeps only the traces of the first failures by iteration. The order in which runs are played is random.
@@ -268,13 +274,11 @@ impl Ledger {
             failure.trace = None;
         }
         let kept: BTreeSet<&Path> = test.failures.iter().filter_map(|failure| failure.trace.as_deref()).collect();
-        let entries = fs::read_dir(self.folder.join(&test.test.name)).into_iter().flatten().flatten();
-        let traces =
-            entries.map(|entry| entry.path()).filter(|path| path.extension().is_none_or(|kind| kind != "html"));
-        for path in traces.filter(|path| !kept.contains(path.as_path())) {
-            // A superfluous trace does no harm.
-            let _ = fs::remove_file(path);
-        }
+        let is_trace = |name: &Path| {
+            name.parent() == Some(Path::new(&test.test.name)) && name.extension().is_some_and(|kind| kind == "log")
+        };
+        // A superfluous trace does no harm.
+        let _ = grade_files(&self.folder).remove_if(|name| is_trace(name) && !kept.contains(&*self.folder.join(name)));
     }
 
     /// Keeps only the locations of the same failures, and of the examples of mistakes.
@@ -283,7 +287,8 @@ impl Ledger {
         let examples = origins.iter().map(|origin| (&origin.lead().result, &origin.lead().finding));
         let failures = grade.summary.tests.iter().flat_map(|test| test.failures.iter().take(TRACES));
         let failures = failures.filter_map(|failure| Some((failure, failure.run.outcome.finding()?)));
-        let mut locations = Locations::default();
+        // The lines of tests that are left out are needed if these count again.
+        let mut locations = if grade.left_out.is_empty() { Locations::default() } else { self.store.locations() };
         for (result, finding) in failures.chain(examples) {
             if let Some(found) = grade.summary.locations.found(result.seed, finding) {
                 locations.insert_found(result.seed, finding, found.clone());
@@ -291,8 +296,13 @@ impl Ledger {
         }
         grade.summary.locations = locations;
         let locations = &grade.summary.locations;
-        self.store.set_locations(locations).map_err(|error| StoreError::Io { path: self.folder.clone(), error })
+        self.store.set_locations(locations).map_err(|error| StoreError::at(&self.folder, error))
     }
+}
+
+/// Returns the place of a run's test, unless the grade leaves it out.
+pub(in crate::grade) fn place_in(summary: &Summary, result: &RunResult) -> Option<usize> {
+    summary.tests.iter().position(|test| test.test.name == result.test.name)
 }
 
 /// Shortens a trace that is too long.

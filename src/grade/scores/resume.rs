@@ -1,17 +1,11 @@
 //! Decides which stored runs of a submission `--resume` can keep.
 #![cfg(unix)]
 
-use std::fs;
-use std::io;
 use std::path::Path;
-use std::sync::Arc;
 
 use super::auto::MOST_RUNS;
-use crate::lab::Test;
-use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCampaign};
-
-/// The file with the marks, which are only valid for the runs beside it.
-pub(in crate::grade) const GRADE_FILE: &str = "grade.json";
+use crate::grade::{earlier_grades, grade_folder};
+use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCampaign, TestPlan};
 
 /// Pairs of an earlier and a later release in which a seed gives the same run in Rust, if the manifests name the same rules.
 const SAME_RUNS: [(&str, &str); 2] = [("0.1.1", "0.1.3"), ("0.1.2", "0.1.3")];
@@ -19,51 +13,92 @@ const SAME_RUNS: [(&str, &str); 2] = [("0.1.1", "0.1.3"), ("0.1.2", "0.1.3")];
 /// Release 0.1.1 stored a failure of this rule instead of a run, once the submission had used up its quota.
 const QUOTA_SPENT: &str = "limit submission_time";
 
-/// Opens the store in `folder`, and empties it if its runs are those of another program. With `is_auto`, `manifest` gets the
-/// numbers of runs that were decided before.
-pub(super) fn open(
+/// What to do with the folder of a submission.
+enum Start {
+    New,
+    /// Its runs are those of another program.
+    Replace,
+    /// Its runs stay, and the campaign gets this manifest.
+    Continue(Box<Manifest>),
+}
+
+/// Checks that [`open`] will accept the folder. This changes nothing.
+pub(in crate::grade) fn check(
     folder: &Path,
-    manifest: &mut Manifest,
-    tests: &[Arc<Test>],
+    manifest: &Manifest,
     is_auto: bool,
-) -> Result<Store, StoreError> {
-    let mut stored = match StoredCampaign::open(folder) {
-        Err(StoreError::Missing { .. }) => return Store::create(folder, manifest),
-        stored => stored?,
-    };
-    let has_same_runs =
-        stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
-    // The results of any other release must stay. `Store::reopen` explains why it cannot continue them.
-    if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
-        if stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {
-            begin_anew(folder, tests)?;
+    goes_on: bool,
+) -> Result<(), StoreError> {
+    grade_folder::check_room(folder, manifest.tests.iter().map(|test| &*test.info.name))?;
+    decide(folder, &mut manifest.clone(), is_auto, goes_on).map(drop)
+}
+
+/// Opens the store in `folder`. Only with `goes_on` may it have runs already. If they are those of another program, their grade
+/// becomes an earlier one. With `is_auto`, `manifest` gets the numbers of runs that were decided before.
+pub(super) fn open(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) -> Result<Store, StoreError> {
+    let at = |error| StoreError::at(folder, error);
+    let start = decide(folder, manifest, is_auto, goes_on)?;
+    grade_folder::adopt(folder).map_err(at)?;
+    let whole = match start {
+        Start::Continue(whole) => whole,
+        Start::New | Start::Replace => {
+            if matches!(start, Start::Replace) {
+                earlier_grades::keep_whole(folder).map_err(at)?;
+            }
+            // Even a new folder can have files, if the last command was killed right here.
+            grade_folder::empty(folder).map_err(at)?;
             return Store::create(folder, manifest);
         }
-        stored.set_points(&manifest.tests)?;
-        manifest.raftlab.clone_from(&stored.manifest.raftlab);
-    }
-    for (plan, earlier) in manifest.tests.iter_mut().zip(&stored.manifest.tests) {
-        if is_auto && earlier.iterations == Some(MOST_RUNS) {
-            plan.iterations = earlier.iterations;
-        }
-    }
+    };
+    StoredCampaign::open(folder)?.set_manifest(Manifest::clone(&whole))?;
     let has_run = |result: RunResult| result.run.outcome.finding().is_none_or(|finding| finding.rule != QUOTA_SPENT);
     let mut have_all_run = true;
-    let mut store = Store::reopen(folder, manifest, |result| have_all_run &= has_run(result))?;
+    let mut store = Store::reopen(folder, &whole, |result| have_all_run &= has_run(result))?;
     if !have_all_run {
         store.retain_runs(has_run)?;
     }
     Ok(store)
 }
 
-/// Removes the results of another program.
-fn begin_anew(folder: &Path, tests: &[Arc<Test>]) -> Result<(), StoreError> {
-    let io = |error| StoreError::Io { path: folder.to_owned(), error };
-    let is_gone = |removed: io::Result<()>| match removed {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(io(error)),
-        _ => Ok(()),
+fn decide(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) -> Result<Start, StoreError> {
+    if !goes_on {
+        return Store::check_free(folder).map(|()| Start::New);
+    }
+    let mut stored = match StoredCampaign::open(folder) {
+        Err(StoreError::Missing { .. }) => return Ok(Start::New),
+        stored => stored?,
     };
-    is_gone(fs::remove_file(folder.join(GRADE_FILE)))?;
-    is_gone(fs::remove_file(folder.join("campaign.json")))?;
-    tests.iter().try_for_each(|test| is_gone(fs::remove_dir_all(folder.join(&test.info.name))))
+    let has_same_runs =
+        stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
+    // The results of any other release must stay. `Store::check_continues` explains why it cannot continue them.
+    if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
+        if stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {
+            return Ok(Start::Replace);
+        }
+        manifest.raftlab.clone_from(&stored.manifest.raftlab);
+    }
+    let before = stored.manifest.tests.len();
+    for plan in &mut manifest.tests {
+        add_test(&mut stored.manifest.tests, plan, is_auto);
+    }
+    // The campaign keeps the runs of the tests that are left out, so that they can count again.
+    let as_wanted = |stored: &TestPlan| manifest.test_named(&stored.info.name).unwrap_or(stored).clone();
+    let wanted = Manifest { tests: stored.manifest.tests.iter().map(as_wanted).collect(), ..manifest.clone() };
+    Store::check_continues(&stored, &wanted)?;
+    // New tests can come from another lab file, which the commands in reports must name.
+    let options = if wanted.tests.len() > before { wanted.options } else { stored.manifest.options };
+    Ok(Start::Continue(Box::new(Manifest { options, ending: None, ..stored.manifest })))
+}
+
+/// Adds a test to the stored ones, or updates its points and its title there.
+fn add_test(stored: &mut Vec<TestPlan>, plan: &mut TestPlan, is_auto: bool) {
+    let Some(earlier) = stored.iter_mut().find(|earlier| earlier.info.name == plan.info.name) else {
+        return stored.push(plan.clone());
+    };
+    if earlier.digest == plan.digest {
+        earlier.info = plan.info.clone();
+    }
+    if is_auto && earlier.iterations == Some(MOST_RUNS) {
+        plan.iterations = earlier.iterations;
+    }
 }

@@ -1,7 +1,9 @@
 //! The grade of one submission.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use super::adjustment::{Adjustment, Change};
 use crate::lab::{Charge, Credit, Grading, Points, Policy, Preset};
 use crate::runner::internal::{Manifest, Summary, Symptom, TestSummary};
 
@@ -24,6 +26,9 @@ pub(crate) struct Grade {
     pub(crate) marks: Vec<Mark>,
     /// Remarks on the sources and the runs for the grader, one sentence each.
     pub(crate) remarks: Vec<String>,
+    /// The marks of the tests that have stored runs, but do not count. `manifest` and `summary` lack these tests.
+    pub(crate) left_out: BTreeMap<String, Mark>,
+    pub(crate) adjustment: Option<Adjustment>,
 }
 
 /// The score of one test.
@@ -101,20 +106,39 @@ impl Grade {
         self.marks.iter_mut().for_each(|mark| mark.state = State::NotBuilt);
     }
 
-    /// Returns why the submission has no score, if that is not its fault.
+    /// Returns why raftlab cannot compute a score, if that is not the submission's fault.
     pub(crate) fn not_graded(&self) -> Option<&str> {
         self.summary.why_no_score()
+    }
+
+    /// Returns whether an instructor has named the score, so that the runs do not matter.
+    pub(crate) fn has_set_score(&self) -> bool {
+        self.adjustment.as_ref().is_some_and(|adjustment| matches!(adjustment.change, Change::Set(_)))
+    }
+
+    /// Like [`Grade::not_graded`], unless an instructor has named the score.
+    pub(crate) fn why_no_score(&self) -> Option<&str> {
+        if self.has_set_score() { None } else { self.not_graded() }
     }
 
     /// Returns the score for a gradebook, or none if the submission is not graded, or not yet.
     pub(crate) fn final_score(&self) -> Option<Points> {
         let is_open = self.marks.iter().any(|mark| mark.state == State::Open);
-        (!is_open && self.not_graded().is_none()).then(|| self.score())
+        (self.has_set_score() || !is_open && self.not_graded().is_none()).then(|| self.score())
+    }
+
+    /// Returns the score so far, with its adjustment.
+    pub(crate) fn score(&self) -> Points {
+        self.adjusted(self.computed_score())
     }
 
     /// Returns the points that all tests earned, less the deductions.
-    pub(crate) fn score(&self) -> Points {
+    pub(crate) fn computed_score(&self) -> Points {
         self.charge().applied_to(self.earned())
+    }
+
+    fn adjusted(&self, score: Points) -> Points {
+        self.adjustment.as_ref().map_or(score, |adjustment| adjustment.change.applied_to(score, self.max()))
     }
 
     /// Returns the points that all tests earned.
@@ -159,7 +183,7 @@ impl Grade {
         let earns = |(place, (test, mark)): (usize, (&TestSummary, &Mark))| {
             mark.earns(test, policy.credit(&test.test.name), scoring.passed(place, preset))
         };
-        Some(scoring.charge(&policy, |_| true).applied_to(self.tests().enumerate().map(earns).sum()))
+        Some(self.adjusted(scoring.charge(&policy, |_| true).applied_to(self.tests().enumerate().map(earns).sum())))
     }
 
     /// Returns the maximum number of points for all tests.

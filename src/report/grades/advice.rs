@@ -32,19 +32,22 @@ pub(super) struct Advice {
 }
 
 impl Cost {
-    pub(super) fn text(self) -> String {
+    pub(super) fn text(&self) -> String {
         match self {
             Cost::FailsRuns => "This fails runs".to_owned(),
             Cost::Deduction(percent) => format!("This has a deduction of {percent}"),
+            Cost::RelatedDeduction(offence, percent) => {
+                format!("This was seen with {offence}, which has a deduction of {percent}")
+            }
             Cost::Nothing => "This costs no points".to_owned(),
         }
     }
 
     /// Returns the name of its style.
-    pub(super) fn kind(self) -> &'static str {
+    pub(super) fn kind(&self) -> &'static str {
         match self {
             Cost::FailsRuns => "failed",
-            Cost::Deduction(_) => "deduction",
+            Cost::Deduction(_) | Cost::RelatedDeduction(..) => "deduction",
             Cost::Nothing => "free",
         }
     }
@@ -62,7 +65,7 @@ pub(super) fn advice(grade: &Grade, replay: &ReplayCommand) -> Vec<Advice> {
         let description = Description { priority: None, is_secret, ..describe(&problems, place, &summary) };
         let text = plain(&description.text(Detail::Lines(2 * MOST_LINES), replay));
         all.push(Advice {
-            title: names::title(&lead.finding.rule),
+            title: names::title_of_problem(problem),
             demand: names::demand(&lead.finding.rule),
             cost,
             location: problem.locations().first().cloned(),

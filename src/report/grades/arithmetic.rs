@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use super::mark;
 use crate::grade::internal::Grade;
 use crate::lab::{Charge, Points};
+use crate::report::plain::line;
 
 /// Names the deductions, such as `5 % for heartbeat rate and 10 % for safety, together at most 12 %`.
 pub(super) fn deductions(charge: &Charge) -> Option<String> {
@@ -15,13 +16,11 @@ pub(super) fn deductions(charge: &Charge) -> Option<String> {
 
 /// Explains the score to an instructor. Returns none if it is the sum of the tests.
 pub(super) fn sentence(grade: &Grade) -> Option<String> {
-    let deductions = deductions(&grade.charge()).filter(|_| grade.not_graded().is_none())?;
-    Some(format!(
-        "The tests earn {} points. Less {deductions}, that is {} of {}.",
-        grade.earned(),
-        grade.score(),
-        grade.max()
-    ))
+    let (earned, computed, max) = (grade.earned(), grade.computed_score(), grade.max());
+    let deductions = deductions(&grade.charge()).filter(|_| grade.not_graded().is_none());
+    let deducted =
+        deductions.map(|items| format!("The tests earn {earned} points. Less {items}, that is {computed} of {max}."));
+    joined([deducted, adjustment(grade)])
 }
 
 /// Explains the score to its student. A total would reveal the scores of tests that they do not see.
@@ -29,17 +28,41 @@ pub(super) fn sentence_for_student(grade: &Grade) -> Option<String> {
     if grade.marks.iter().all(mark::is_shown) {
         return sentence(grade);
     }
-    let deductions = deductions(&grade.charge_in(mark::is_shown)).filter(|_| grade.not_graded().is_none())?;
-    Some(format!("The points of all tests are reduced by {deductions}."))
+    let deductions = deductions(&grade.charge_in(mark::is_shown)).filter(|_| grade.not_graded().is_none());
+    joined([deductions.map(|items| format!("The points of all tests are reduced by {items}.")), adjustment(grade)])
 }
 
-/// Returns the score of each test less its share of the deductions, for services that add up the tests and have no
-/// negative scores. Their sum is exactly the score.
+/// Says how an instructor has changed the score, and why.
+pub(super) fn adjustment(grade: &Grade) -> Option<String> {
+    let adjustment = grade.adjustment.as_ref()?;
+    Some(format!("The score is {}. The instructor's reason: {}", adjustment.change, line(&adjustment.reason)))
+}
+
+fn joined(sentences: [Option<String>; 2]) -> Option<String> {
+    let sentences: Vec<String> = sentences.into_iter().flatten().collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// Returns the score of each test with its share of the deductions and of the adjustment, for services that add up the
+/// tests and have no negative scores. Their sum is exactly the score.
 pub(super) fn net_scores(grade: &Grade) -> Vec<Points> {
     let rest = grade.charge().total.rest();
     let shares: Vec<Share> =
         grade.marks.iter().map(|mark| Share { exact: mark.score.0 * rest, most: mark.max.0 }).collect();
-    rounded(&shares, 10_000, grade.score().0).into_iter().map(Points).collect()
+    let (computed, score) = (grade.computed_score().0, grade.score().0);
+    let mut scores = rounded(&shares, 10_000, computed);
+    // The visible tests take the adjustment first. Shares in proportion would reveal the scores of the others.
+    let mut places: Vec<usize> = (0..scores.len()).collect();
+    places.sort_by_key(|place| !mark::is_shown(&grade.marks[*place]));
+    let (mut to_add, mut to_subtract) = (score.saturating_sub(computed), computed.saturating_sub(score));
+    for place in places {
+        let added = to_add.min(shares[place].most.saturating_sub(scores[place]));
+        let subtracted = to_subtract.min(scores[place]);
+        scores[place] = scores[place] + added - subtracted;
+        to_add -= added;
+        to_subtract -= subtracted;
+    }
+    scores.into_iter().map(Points).collect()
 }
 
 /// A part of a sum.

@@ -199,6 +199,8 @@ fn entries(grade: &Grade, replay: &ReplayCommand) -> Vec<Entry> {
     // The format has no text for the submission as a whole.
     if let (Some(first), Some(_)) = (entries.first_mut(), &grade.build_error) {
         first.output = Some(feedback::of_submission(grade, replay));
+    } else if let (Some(first), Some(adjustment)) = (entries.first_mut(), arithmetic::adjustment(grade)) {
+        first.output = Some(format!("{adjustment}\n{}", first.output.take().unwrap_or_default()));
     }
     entries
 }

@@ -46,16 +46,25 @@ pub(super) struct Feedback<'a> {
     mistakes: Mistakes,
     /// The visible test that has described each cause.
     described: BTreeMap<Key, String>,
+    is_adjusted: bool,
 }
 
 impl<'a> Feedback<'a> {
     pub(super) fn new(grade: &'a Grade, replay: &'a ReplayCommand) -> Feedback<'a> {
-        Feedback { replay, summary: &grade.summary, mistakes: Mistakes::default(), described: BTreeMap::new() }
+        Feedback {
+            replay,
+            summary: &grade.summary,
+            mistakes: Mistakes::default(),
+            described: BTreeMap::new(),
+            is_adjusted: grade.adjustment.is_some(),
+        }
     }
 
     /// Returns the feedback on a test, as plain text. `net` is its score after the deductions.
     pub(super) fn of_test(&mut self, test: &TestSummary, mark: &Mark, net: Points) -> String {
-        let less = if net < mark.score {
+        let less = if net != mark.score && self.is_adjusted {
+            format!(" With its share of the submission's deductions and adjustment, that is {net}.")
+        } else if net < mark.score {
             format!(" After the submission's deductions, that is {net}.")
         } else {
             String::new()
@@ -144,7 +153,9 @@ pub(super) fn progress(grade: &Grade) -> String {
 
 fn state(grade: &Grade) -> &'static str {
     let is_any = |state| grade.marks.iter().any(|mark| mark.state == state);
-    if grade.not_graded().is_some() {
+    if grade.has_set_score() && (grade.not_graded().is_some() || is_any(State::Open)) {
+        "raftlab has not graded the submission, so an instructor has set its score."
+    } else if grade.not_graded().is_some() {
         "The submission is not graded, and has no score yet. Please tell your instructor."
     } else if grade.build_error.is_some() {
         "The submission does not build, so no test could run."

@@ -35,6 +35,9 @@ pub(crate) fn gradescope(grade: &Grade, replay: &ReplayCommand) -> String {
     // A total would replace the sum of the tests' scores.
     if grade.marks.is_empty() {
         results["score"] = json!(0);
+    } else if grade.has_set_score() && grade.not_graded().is_some() {
+        // The tests have no scores that could add up to it.
+        results["score"] = mark::number(grade.score());
     }
     format!("{results:#}\n")
 }
@@ -49,7 +52,7 @@ fn tests(grade: &Grade, replay: &ReplayCommand) -> Vec<Value> {
     let scored = numbered.zip(arithmetic::net_scores(grade));
     let graded = scored.filter(|((_, (_, mark)), _)| mark::cell(grade, mark).is_some());
     let graded = graded.map(|((number, (test, mark)), net)| one(test, mark, net, &number, &mut feedback));
-    graded.chain(grade.not_graded().map(not_graded)).collect()
+    graded.chain(grade.why_no_score().map(not_graded)).collect()
 }
 
 /// The format always has a total. While a test is hidden, Gradescope does not show it to the student.

@@ -6,6 +6,7 @@ use askama::Template;
 
 use super::advice::{Advice, advice};
 use super::{arithmetic, feedback, mark};
+use crate::base::in_order;
 use crate::grade::internal::{Grade, Mark, State};
 use crate::lab::{Credit, Points};
 use crate::report::ReplayCommand;
@@ -59,6 +60,8 @@ pub(crate) fn feedback_html(
     if !is_all_shown {
         notes.push("There are other tests, which are not shown here. So there is no total.".to_owned());
         notes.extend(arithmetic::sentence_for_student(grade));
+    } else {
+        notes.extend(arithmetic::adjustment(grade));
     }
     let with_diagram = |advice: Advice| {
         let page = advice.diagram.as_deref().and_then(&diagram);
@@ -74,7 +77,7 @@ pub(crate) fn feedback_html(
         mistakes: advice(grade, replay).into_iter().map(with_diagram).collect(),
         tests: shown.map(|(test, mark)| Tested::of(grade, test, mark)).collect(),
     };
-    page.render()
+    Ok(in_order(&page.render()?).into_owned())
 }
 
 fn sum(grade: &Grade) -> Vec<Summand> {
@@ -82,11 +85,24 @@ fn sum(grade: &Grade) -> Vec<Summand> {
     let how = if is_share { "Each test earns the share of its runs that pass" } else { "The tests earn" };
     let mut sum = vec![Summand { text: how.to_owned(), points: grade.earned().to_string() }];
     if let Some(deductions) = arithmetic::deductions(&grade.charge()) {
-        let deducted = Points(grade.earned().0 - grade.score().0);
-        sum.push(Summand { text: format!("Less {deductions}"), points: format!("\u{2212}{deducted}") });
+        sum.push(Summand {
+            text: format!("Less {deductions}"),
+            points: difference(grade.earned(), grade.computed_score()),
+        });
+    }
+    if grade.adjustment.is_some() {
+        sum.push(Summand { text: "Adjustment".to_owned(), points: difference(grade.computed_score(), grade.score()) });
+    }
+    if sum.len() > 1 {
         sum.push(Summand { text: "Score".to_owned(), points: grade.score().to_string() });
     }
     sum
+}
+
+/// Writes a difference with its sign.
+fn difference(before: Points, after: Points) -> String {
+    let sign = if after > before { "+" } else { "\u{2212}" };
+    format!("{sign}{}", Points(before.0.abs_diff(after.0)))
 }
 
 impl Tested {

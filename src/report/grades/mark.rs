@@ -11,8 +11,9 @@ use crate::runner::internal::TestSummary;
 /// Says how far a submission has been graded.
 pub(super) fn state_of(grade: &Grade) -> &'static str {
     match (&grade.build_error, grade.is_final()) {
-        _ if grade.not_graded().is_some() => "not graded",
+        _ if grade.why_no_score().is_some() => "not graded",
         (Some(_), _) => "not built",
+        _ if grade.has_set_score() => "graded",
         (None, true) => "graded",
         (None, false) => "partial",
     }
@@ -20,7 +21,7 @@ pub(super) fn state_of(grade: &Grade) -> &'static str {
 
 /// Returns the score so far, or none if the submission is not graded.
 pub(super) fn score_of(grade: &Grade) -> Option<Points> {
-    grade.not_graded().is_none().then(|| grade.score())
+    grade.why_no_score().is_none().then(|| grade.score())
 }
 
 /// Returns the score of a test for a table. Without verdicts, a submission that is not graded has none.

@@ -2,6 +2,8 @@
 
 use crate::oracle::rule_named;
 use crate::report::headline::title_of_failure;
+use crate::report::plain::rule_name;
+use crate::runner::Problem;
 
 /// Returns a title for the findings with this name.
 pub(super) fn title(name: &str) -> String {
@@ -14,4 +16,13 @@ pub(super) fn title(name: &str) -> String {
 /// Returns what a rule demands, or an empty text for other findings.
 pub(super) fn demand(name: &str) -> &'static str {
     rule_named(name).map_or("", |rule| rule.says)
+}
+
+/// Like [`title`], for one of a student's mistakes. Several of them can be races, so these name their variables.
+pub(super) fn title_of_problem(problem: &Problem<'_>) -> String {
+    let title = title(&problem.lead().finding.rule);
+    match problem.lead().variable() {
+        Some(variable) => format!("{title} on {}", rule_name(variable)),
+        None => title,
+    }
 }

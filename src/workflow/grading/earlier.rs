@@ -3,15 +3,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use super::super::error::Failed;
 use super::super::error::wrong;
-use super::super::error::{Exit, Failed};
-use super::super::grade_options::{GradeArgs, Iterations};
-use super::super::options::SeedChoice;
+use super::super::grade_options::GradeArgs;
 use super::super::output;
-use super::files::Files;
+use super::changes::Changes;
 use super::intake::Intake;
-use super::labs::{self, Labs, Precedent};
-use super::policy;
+use super::labs::{Labs, Precedent};
 use crate::grade::internal::{Class, ClassFolder, Details, Grade, read_roster};
 use crate::lab::{Policy, Test};
 use crate::report::count;
@@ -24,6 +22,8 @@ pub(crate) struct Earlier {
     /// Whether their points have changed, so that their files have to be written again.
     pub(crate) is_rescored: bool,
     pub(crate) precedent: Precedent,
+    /// The scores of all stored grades.
+    pub(super) changes: Changes,
 }
 
 impl Earlier {
@@ -39,7 +39,9 @@ impl Earlier {
             .map_err(wrong)?;
         let services = grades.first().map(|(grade, _)| grade.manifest.services());
         let policy = grades.iter().find_map(|(grade, _)| policy_of(grade)).unwrap_or_default();
-        Ok(Earlier { grades, is_rescored: false, precedent: Precedent { services, policy } })
+        let mut changes = Changes::default();
+        grades.iter().for_each(|(grade, _)| changes.remember(grade, &folder.path.join(&grade.name)));
+        Ok(Earlier { grades, is_rescored: false, precedent: Precedent { services, policy }, changes })
     }
 
     /// Reads the grades of the other submissions than those of this command.
@@ -58,10 +60,15 @@ impl Earlier {
         }
         check_raft(folder, args)?;
         let mut earlier = Earlier::named(folder, &others)?;
-        if others.is_empty() {
+        let mut policy = None;
+        for path in again.iter().map(|name| folder.path.join(name)) {
             // Damaged grades are reported when they are continued.
-            let stored = again.iter().find_map(|name| policy_of(&Grade::open(&folder.path.join(name)).ok()?.0));
-            earlier.precedent.policy = stored.unwrap_or_default();
+            let Ok((grade, _)) = Grade::open(&path) else { continue };
+            earlier.changes.remember(&grade, &path);
+            policy = policy.or(policy_of(&grade));
+        }
+        if others.is_empty() {
+            earlier.precedent.policy = policy.unwrap_or_default();
         }
         Ok(earlier)
     }
@@ -78,11 +85,12 @@ impl Earlier {
                 .map(|(test, iterations)| (test.path(), (!args.is_auto()).then_some(*iterations)))
                 .collect(),
         };
-        for (grade, _) in &mut self.grades {
+        for (grade, details) in &mut self.grades {
             let rescored = rescore(grade, &class.out, &tests, &labs.policy)?;
             let points = (rescored && !args.resume)
                 .then(|| "the points or the policy differ, which --resume would change for everybody".to_owned());
-            if let Some(difference) = own.difference(&Terms::of(&grade.manifest, args.is_auto())).or(points) {
+            let difference = own.difference(&Terms::of(&grade.manifest, args.is_auto()));
+            if let Some(difference) = difference.or(details.other_conditions(&labs.conditions)).or(points) {
                 return Err(Failed::usage(format!(
                     "{} has been graded in another way: {difference}. Use the same options as then, or another --out",
                     class.out.join(&grade.name).display()
@@ -95,7 +103,7 @@ impl Earlier {
 }
 
 /// Refuses a folder whose runs have another Raft, before any of them is replaced.
-fn check_raft(folder: &ClassFolder, args: &GradeArgs) -> Result<(), Failed> {
+pub(super) fn check_raft(folder: &ClassFolder, args: &GradeArgs) -> Result<(), Failed> {
     let stored = folder.graded().iter().find_map(|name| StoredCampaign::open(&folder.path.join(name)).ok());
     if stored.is_some_and(|stored| stored.manifest.has_reference_raft() != args.reference_raft) {
         return Err(Failed::usage(format!(
@@ -113,7 +121,7 @@ fn policy_of(grade: &Grade) -> Option<Policy> {
 }
 
 /// Computes a grade in the folder `out` again. Returns whether it has changed.
-fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy: &Policy) -> Result<bool, Failed> {
+pub(super) fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy: &Policy) -> Result<bool, Failed> {
     let folder = out.join(&grade.name);
     let earlier = "has been graded by an earlier release, which ended a run at its first error";
     if !grade.can_be_scored_by(policy) {
@@ -173,63 +181,4 @@ pub(crate) fn describe_class(args: &GradeArgs, folder: &mut ClassFolder) -> Resu
     }
     folder.class.assignment = args.assignment.clone().or(folder.class.assignment.take());
     Ok(())
-}
-
-/// Writes all reports again from the stored runs, with the points of the lab files if there are any.
-pub(crate) fn recompute(args: &GradeArgs) -> Result<Exit, Failed> {
-    let out = args.out.display();
-    if !ClassFolder::is_one(&args.out) {
-        return Err(Failed::usage(format!(
-            "{out} contains no grades; name the submissions, or their grades with --out"
-        )));
-    }
-    let mut folder = super::folder::open(&args.out)?;
-    if args.reference_raft {
-        check_raft(&folder, args)?;
-    }
-    describe_class(args, &mut folder)?;
-    let mut earlier = Earlier::all(&folder)?;
-    let labs = (!args.lab.labs.is_empty()).then(|| labs::select(args, &[], &earlier.precedent)).transpose()?;
-    let policy = match &labs {
-        Some(labs) => labs.policy.clone(),
-        None => policy::stated(args, &earlier.precedent.policy, None)?,
-    };
-    let tests: Vec<Arc<Test>> = labs.iter().flat_map(|labs| labs.lab.tests().cloned()).collect();
-    if let Some(wanted) = earlier.grades.first().and_then(|(grade, _)| other_runs(args, &tests, grade)) {
-        output::warning(&format!("{wanted}. The stored runs count; for others, grade the hand-ins into another --out"));
-    }
-    for (grade, _) in &mut earlier.grades {
-        let is_played = |test: &&Arc<Test>| grade.manifest.tests.iter().any(|plan| plan.info.name == test.info.name);
-        if let Some(test) = tests.iter().find(|test| !is_played(test)) {
-            let (name, test) = (&grade.name, test.path());
-            return Err(Failed::usage(format!(
-                "{out}/{name} has no runs of {test}; grade the hand-ins into another --out"
-            )));
-        }
-        rescore(grade, &args.out, &tests, &policy)?;
-    }
-    if !args.quiet {
-        output::say(&format!("policy: {policy}"));
-    }
-    super::files::write_all(Files::of_stored(folder, earlier.grades))
-}
-
-/// Says which other runs than the stored ones the arguments or the lab files ask for.
-fn other_runs(args: &GradeArgs, tests: &[Arc<Test>], grade: &Grade) -> Option<String> {
-    let played = &grade.manifest;
-    if args.seed.is_some_and(|seed| !matches!(seed, SeedChoice::Given(seed) if seed == played.seed())) {
-        return Some(format!("the runs have the seed {}, and not that of --seed", played.seed));
-    }
-    let typed = match args.iterations {
-        Some(Iterations::Auto) if !grade.is_auto() => return Some("the runs are not those of `-n auto`".to_owned()),
-        Some(Iterations::Auto) => return None,
-        Some(Iterations::Fixed(runs)) => Some(runs),
-        None => None,
-    };
-    played.tests.iter().find_map(|plan| {
-        let stated =
-            tests.iter().find(|test| test.info.name == plan.info.name).and_then(|test| test.grading.iterations);
-        let (wanted, stored) = (typed.or(stated)?, plan.iterations?);
-        (wanted != stored).then(|| format!("{} has {}, and not {wanted}", plan.info.path(), count(stored, "iteration")))
-    })
 }

@@ -8,17 +8,25 @@ use std::time::{Duration, Instant};
 
 use super::super::error::wrong;
 use super::super::error::{Exit, Failed};
+use super::super::folders::outputs;
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::super::output::write_one;
+use super::changes::Changes;
+use super::earlier::Earlier;
 use super::intake::Intake;
-use super::labs::{Labs, PUBLISHED};
-use crate::grade::internal::{ClassFolder, Details, Grade, Language, MODULE, diagram_of};
+use super::labs::Labs;
+use super::student;
+use crate::grade::internal::{
+    ClassFolder, Details, Grade, Language, MODULE, adopt, check_room, check_room_for_reports, diagram_of, grade_files,
+};
+use crate::owned::OwnFiles;
 use crate::report::internal::{
     ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_html, feedback_markdown, grade_junit,
     grade_markdown, gradescope,
 };
-use crate::runner::{Manifest, Problem};
+use crate::runner::StoreError;
+use crate::runner::{MANIFEST, Manifest, Problem};
 
 /// Minimum time between two updates of the class's files during grading.
 const CLASS_INTERVAL: Duration = Duration::from_secs(2);
@@ -40,11 +48,12 @@ pub(crate) struct Files {
     gradescope: Option<PathBuf>,
     classroom: Option<(PathBuf, ClassroomContext)>,
     class_written: Option<Instant>,
+    changes: Changes,
 }
 
 impl Files {
     /// Returns the files of grades that are all stored.
-    pub(super) fn of_stored(folder: ClassFolder, grades: Vec<(Grade, Details)>) -> Files {
+    pub(super) fn of_stored(folder: ClassFolder, Earlier { grades, changes, .. }: Earlier) -> Files {
         let (earlier, details): (Vec<Grade>, Vec<Details>) = grades.into_iter().unzip();
         let details = earlier.iter().map(|grade| grade.name.clone()).zip(details).collect();
         Files {
@@ -56,45 +65,63 @@ impl Files {
             gradescope: None,
             classroom: None,
             class_written: None,
+            changes,
         }
     }
 
+    /// Returns the files of a grading, if nothing is in their way.
     pub(crate) fn of_class(
         args: &GradeArgs,
         folder: ClassFolder,
         labs: &Labs,
         intake: &Intake,
-        earlier: Vec<(Grade, Details)>,
-        is_rescored: bool,
+        earlier: Earlier,
     ) -> Result<Files, Failed> {
+        if let Some(request) = &intake.adjustment {
+            student::check_range(request, labs.lab.tests().map(|test| test.points()).sum())?;
+        }
+        let [(in_rust, published), (in_go, _)] = [false, true].map(|is_go| labs.at_home(is_go));
+        let mut files = Files { rewrites_earlier: earlier.is_rescored, published, ..Files::of_stored(folder, earlier) };
+        files.add_scores(args, intake.names.len())?;
+        files.check_room()?;
+        for (upload, hand_in) in &intake.hand_ins {
+            let folder = files.folder.path.join(&upload.name);
+            check_room(&folder, labs.lab.tests().map(|test| &*test.info.name)).map_err(wrong)?;
+            let published = grade_files(&folder).check(files.published.iter().map(|(name, _)| name));
+            published.map_err(|error| wrong(StoreError::at(&folder, error)))?;
+            let is_go = hand_in.content.language() == Some(Language::Go);
+            let options_at_home = if is_go { &in_go } else { &in_rust }.clone();
+            let conditions = Some((&labs.conditions).into());
+            let details = Details { is_go, origin: upload.origin.clone(), options_at_home, conditions };
+            files.details.insert(upload.name.clone(), details);
+        }
+        Ok(files)
+    }
+
+    /// Adds the files of `--gradescope` and `--classroom`, for a command with so many submissions.
+    pub(super) fn add_scores(&mut self, args: &GradeArgs, submissions: usize) -> Result<(), Failed> {
         for (option, wanted) in [("--gradescope", &args.gradescope), ("--classroom", &args.classroom)] {
-            if wanted.is_some() && intake.names.len() > 1 {
+            let Some(file) = wanted else { continue };
+            if submissions > 1 {
                 return Err(Failed::usage(format!(
                     "{option} only works for one submission; in a class, each submission's folder has its own file"
                 )));
             }
+            outputs::check_score(file)?;
         }
-        let environment = |name: &str| std::env::var(name).ok();
-        let classroom = args.classroom.clone().map(|path| {
-            let context = ClassroomContext::from_environment(environment);
-            context.map(|context| (path, context)).map_err(|error| Failed::usage(format!("--classroom: {error}")))
-        });
-        let [(in_rust, published), (in_go, _)] = [false, true].map(|is_go| labs.at_home(is_go));
-        let mut files = Files {
-            rewrites_earlier: is_rescored,
-            published,
-            gradescope: args.gradescope.clone(),
-            classroom: classroom.transpose()?,
-            ..Files::of_stored(folder, earlier)
-        };
-        for (upload, hand_in) in &intake.hand_ins {
-            let is_go = hand_in.content.language() == Some(Language::Go);
-            let options_at_home = if is_go { &in_go } else { &in_rust }.clone();
-            files
-                .details
-                .insert(upload.name.clone(), Details { is_go, origin: upload.origin.clone(), options_at_home });
+        self.gradescope.clone_from(&args.gradescope);
+        if let Some(file) = &args.classroom {
+            let context = ClassroomContext::from_environment(|name| std::env::var(name).ok());
+            self.classroom =
+                Some((file.clone(), context.map_err(|error| Failed::usage(format!("--classroom: {error}")))?));
         }
-        Ok(files)
+        Ok(())
+    }
+
+    /// Checks that nothing is in the way of the stored grades that get new reports.
+    pub(super) fn check_room(&self) -> Result<(), Failed> {
+        let mut rewritten = self.earlier.iter().filter(|_| self.rewrites_earlier);
+        rewritten.try_for_each(|grade| check_room_for_reports(&self.folder.path.join(&grade.name))).map_err(wrong)
     }
 
     /// Records who belongs to the class, so that a merge notices if grading is killed.
@@ -118,9 +145,13 @@ impl Files {
     }
 
     /// Writes the reports about a submission. Returns an error for each file that cannot be written.
-    pub(crate) fn submission(&self, grade: &Grade) -> Vec<String> {
+    pub(crate) fn submission(&mut self, grade: &Grade) -> Vec<String> {
+        let folder = self.folder.path.join(&grade.name);
+        if let Err(error) = adopt(&folder).and_then(|()| self.changes.keep(grade, &folder)) {
+            return vec![format!("cannot keep the earlier grade in {}, so it stays: {error}", folder.display())];
+        }
         let details = &self.details[&grade.name];
-        let (folder, home, here) = (self.folder.path.join(&grade.name), at_home(grade, details), self.here(grade));
+        let (home, here) = (at_home(grade, details), self.here(grade));
         let diagram = |path: &Path| {
             let file = folder.join(path);
             file.metadata().ok().filter(|found| found.len() <= EMBEDDED_MAX).and_then(|_| fs::read_to_string(file).ok())
@@ -136,13 +167,42 @@ impl Files {
                 feedback_html(grade, self.author(grade), &home, diagram).map_err(|error| error.to_string()),
             ),
         ];
-        let own = own.map(|(name, text)| (folder.join(name), text)).into_iter();
-        let gradescope = self.gradescope.clone().map(|path| (path, Ok(results)));
+        let mut errors = write_all_in(&grade_files(&folder), own);
+        let gradescope = self.gradescope.as_ref().map(|path| (path, results));
         // This format cannot say that there is no score.
-        let result = self.classroom.as_ref().filter(|_| grade.not_graded().is_none());
-        let result = result.map(|(path, context)| (path.clone(), Ok(classroom(grade, context, &home))));
-        let mut errors = all(own.chain(gradescope).chain(result));
+        let result = self.classroom.as_ref().filter(|_| grade.why_no_score().is_none());
+        let result = result.map(|(path, context)| (path, classroom(grade, context, &home)));
+        errors.extend(gradescope.into_iter().chain(result).filter_map(|(path, text)| write_one(path, Ok(text)).err()));
+        // The marks come last. If the command is killed before, the next one still sees that the reports are out of date.
         errors.extend(grade.save(details, &folder).err().map(|error| error.to_string()));
+        errors
+    }
+
+    /// Writes all files of a submission that this command has graded.
+    pub(crate) fn finish(&mut self, grade: &Grade) -> Vec<String> {
+        let mut errors = self.submission(grade);
+        let published = self.published.iter().map(|(name, text)| (name.as_str(), Ok(text.clone())));
+        errors.extend(write_all_in(&grade_files(&self.folder.path.join(&grade.name)), published));
+        errors
+    }
+
+    /// Says how the score of a submission has changed, if it has. It does so once.
+    pub(crate) fn change_of(&mut self, grade: &Grade) -> Option<String> {
+        self.changes.take_text(grade, &self.folder.path.join(&grade.name))
+    }
+
+    /// Writes the reports of the stored grades, if their terms have changed, and says which scores have.
+    fn rewrite_earlier(&mut self) -> Vec<String> {
+        let (earlier, mut errors) = (std::mem::take(&mut self.earlier), Vec::new());
+        for grade in &earlier {
+            let folder = self.folder.path.join(&grade.name);
+            if self.rewrites_earlier && folder.join(MANIFEST).exists() {
+                errors.extend(self.submission(grade));
+                errors.extend(grade.save_titles(&folder).err().map(|error| error.to_string()));
+                self.change_of(grade).inspect(|text| output::say(text));
+            }
+        }
+        self.earlier = earlier;
         errors
     }
 
@@ -163,20 +223,9 @@ impl Files {
         errors
     }
 
-    /// Writes all files. Returns an error for each that cannot be written.
+    /// Writes the files of the stored grades and of the class. Returns an error for each that cannot be written.
     pub(crate) fn end(&mut self, grades: &[Grade], warn: &mut dyn FnMut(String)) -> Vec<String> {
-        let mut errors = Vec::new();
-        let earlier =
-            self.earlier.iter().filter(|grade| self.rewrites_earlier && self.folder.path.join(&grade.name).exists());
-        for grade in grades.iter().chain(earlier) {
-            errors.extend(self.submission(grade));
-        }
-        for folder in
-            grades.iter().map(|grade| self.folder.path.join(&grade.name)).filter(|_| !self.published.is_empty())
-        {
-            let _ = fs::create_dir_all(folder.join(PUBLISHED));
-            errors.extend(all(self.published.iter().map(|(path, text)| (folder.join(path), Ok(text.clone())))));
-        }
+        let mut errors = self.rewrite_earlier();
         errors.extend(self.class(grades, warn));
         errors.extend(self.folder.save().err().map(|error| error.to_string()));
         errors
@@ -214,7 +263,7 @@ impl Files {
             ("grades.html", &|| book.html(&title).map_err(|error| error.to_string())),
             ("canvas.csv", &|| Ok(book.canvas(&title))),
         ];
-        all(files.into_iter().map(|(name, text)| (self.folder.path.join(name), text())))
+        write_all_in(&ClassFolder::files(&self.folder.path), files.into_iter().map(|(name, text)| (name, text())))
     }
 
     fn row<'a>(&self, grade: &'a Grade) -> Row<'a> {
@@ -253,9 +302,16 @@ pub(super) fn at_home(grade: &Grade, details: &Details) -> ReplayCommand {
     ReplayCommand::new(if details.is_go { "raftlab" } else { "cargo run --release --" }, &options)
 }
 
-/// Writes all files. Returns the errors.
-fn all(files: impl Iterator<Item = (PathBuf, Result<String, String>)>) -> Vec<String> {
-    files.filter_map(|(path, text)| write_one(&path, text).err()).collect()
+/// Writes reports to a folder. Returns the errors.
+fn write_all_in<'a>(
+    own: &OwnFiles,
+    reports: impl IntoIterator<Item = (&'a str, Result<String, String>)>,
+) -> Vec<String> {
+    let write = |(name, text): (&str, Result<String, String>)| {
+        let error = text.and_then(|text| own.write(name, text.as_bytes()).map_err(|error| error.to_string())).err()?;
+        Some(format!("cannot write the report {}: {error}", own.folder().join(name).display()))
+    };
+    reports.into_iter().filter_map(write).collect()
 }
 
 /// Writes the files of stored grades, and says who has no score.

@@ -7,8 +7,9 @@ use crate::grade::ClassFolder;
 
 /// Opens the folder for grades. Creates it if it does not exist.
 pub(crate) fn open(out: &Path) -> Result<ClassFolder, Failed> {
-    std::fs::create_dir_all(out)
+    crate::owned::create_folder(out)
         .map_err(|error| Failed::trouble(format!("cannot write grades to {}: {error}", out.display())))?;
+    ClassFolder::check_room(out).map_err(wrong)?;
     ClassFolder::open(out).map_err(wrong)
 }
 

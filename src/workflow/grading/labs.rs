@@ -7,6 +7,7 @@ use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
 use super::policy;
 use crate::golang::Solution;
+use crate::grade::PUBLISHED;
 use crate::lab::{
     Conditions, Edition, Inspection, Lab, LabTexts, Part, Policy, Seeds, Services, Test, UnsafeCode, Visibility, Year,
 };
@@ -16,9 +17,6 @@ const PARTS: [&str; 4] = ["2A", "2B", "2C", "2D"];
 
 /// The years of each of [`Services::ALL`].
 const WHEN: [&str; 3] = ["until 2023", "in 2024", "since 2025"];
-
-/// The folder beside a student's feedback with the lab files that its commands need.
-pub(super) const PUBLISHED: &str = "labs";
 
 /// The tests to grade, and the requirements of their labs.
 pub(crate) struct Labs {

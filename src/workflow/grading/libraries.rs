@@ -10,7 +10,7 @@ use crate::report::count;
 pub(crate) fn download(args: &GradeArgs) -> Result<Exit, Failed> {
     let work =
         tempfile::tempdir().map_err(|error| Failed::trouble(format!("cannot create a temporary folder: {error}")))?;
-    let intake = Intake::read(args, work.path())?;
+    let intake = Intake::read(args, &super::folder::open(work.path())?)?;
     let (mut complete, mut exit) = (0, Exit::Passed);
     for (upload, hand_in) in
         intake.hand_ins.iter().filter(|(_, hand_in)| hand_in.content.language() == Some(Language::Go))

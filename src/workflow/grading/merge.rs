@@ -1,15 +1,16 @@
 //! `raftlab merge` for grades: joins the slices of a class, or the classes of several graders.
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 
 use super::super::error::wrong;
 use super::super::error::{Exit, Failed};
 use super::super::output;
+use super::changes::Changes;
 use super::earlier::{Earlier, Terms};
 use super::files::{Files, write_all};
-use crate::grade::internal::{ClassFile, ClassFolder, Details, Grade};
+use crate::grade::internal::{
+    ClassFile, ClassFolder, Details, Grade, check_copy, check_room_for_reports, copy_grade, secret_of,
+};
 use crate::lab::Seeds;
 
 pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
@@ -31,13 +32,15 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
             out.display()
         )));
     }
-    for part in &parts {
-        for name in part.graded() {
-            let target = folder.path.join(&name);
-            let _ = fs::remove_dir_all(&target);
-            copy(&part.path.join(&name), &target)
-                .map_err(|error| Failed::trouble(format!("cannot copy to {}: {error}", target.display())))?;
-        }
+    let copies = parts
+        .iter()
+        .flat_map(|part| part.graded().into_iter().map(|name| (part.path.join(&name), folder.path.join(name))));
+    let copies: Vec<(PathBuf, PathBuf)> = copies.collect();
+    copies.iter().try_for_each(|(from, to)| check_copy(from, to)).map_err(wrong)?;
+    folder.graded().iter().try_for_each(|name| check_room_for_reports(&folder.path.join(name))).map_err(wrong)?;
+    let changes = Changes::before_merge(&folder);
+    for (from, to) in &copies {
+        copy_grade(from, to).map_err(|error| Failed::trouble(format!("cannot copy to {}: {error}", to.display())))?;
     }
     let before = std::mem::replace(&mut folder.class, class);
     folder.class.add(before.submissions);
@@ -55,7 +58,7 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
         let grade = Grade::unplayed(name.clone(), manifest, Some("its slice is missing".to_owned()));
         earlier.grades.push((grade, Details::default()));
     }
-    write_all(Files::of_stored(folder, earlier.grades))
+    write_all(Files::of_stored(folder, Earlier { changes, ..earlier }))
 }
 
 /// Returns the whole class, if the parts belong together.
@@ -114,20 +117,5 @@ fn difference(grade: &Grade, other: &Grade, folders: [&ClassFolder; 2]) -> Optio
 /// Returns the digest of the secret with which a submission was played, if there is one.
 fn secret(grade: &Grade) -> Option<&str> {
     let has_one = grade.final_score().is_some() && grade.marks.iter().any(|mark| mark.grading.seeds == Seeds::Secret);
-    grade.manifest.program.rsplit_once(' ').map(|(_, digest)| digest).filter(|_| has_one)
-}
-
-/// Copies folders and regular files.
-fn copy(from: &Path, to: &Path) -> io::Result<()> {
-    fs::create_dir_all(to)?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let (kind, target) = (entry.file_type()?, to.join(entry.file_name()));
-        if kind.is_dir() {
-            copy(&entry.path(), &target)?;
-        } else if kind.is_file() {
-            fs::copy(entry.path(), target)?;
-        }
-    }
-    Ok(())
+    secret_of(&grade.manifest).filter(|_| has_one)
 }

@@ -11,11 +11,14 @@
 //! | `tools`, `place`, `self_check` | the compilers, and whether they work |
 //! | `secret` | the seed of secret runs |
 //! | `earlier` | grades that are already in the folder |
+//! | `regrade`, `changes` | `--resume` without hand-ins; which scores a command changes |
+//! | `student` | `--student` and `--adjust` |
 //! | `merge` | `raftlab merge` for grades |
 //! | `files`, `diagrams` | the results |
 //! | `folder` | the folder for the grades |
 //! | `task` | the work of the processes that compile and run a submission |
 
+mod changes;
 pub(crate) mod diagrams;
 pub(crate) mod earlier;
 pub(crate) mod files;
@@ -28,8 +31,10 @@ pub(crate) mod place;
 pub(crate) mod plan;
 pub(crate) mod policy;
 pub(crate) mod progress;
+pub(crate) mod regrade;
 pub(crate) mod secret;
 pub(crate) mod self_check;
 pub(crate) mod starter;
+mod student;
 pub(crate) mod task;
 pub(crate) mod tools;

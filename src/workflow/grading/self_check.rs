@@ -22,7 +22,7 @@ pub(crate) fn run(args: &GradeArgs, class: &Class, language: Language) -> Result
     if !args.quiet {
         output::say(&format!("checking this machine with the reference in {language:?}"));
     }
-    let work = WorkFolder::new(&class.out, ".self-check")?;
+    let work = WorkFolder::new(&class.out, ".raftlab-self-check")?;
     let problem = match graded(class, language, &work.0) {
         Ok(grade) => problem(&grade),
         Err(error) => Some(error.to_string()),

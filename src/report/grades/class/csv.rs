@@ -13,7 +13,7 @@ const FORMULA: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
 
 const BEFORE: [&str; 4] = ["submission", "score", "max", "state"];
 const AFTER: [&str; 5] = ["played", "passed", "failed", "cause", "remarks"];
-const VERDICTS: [&str; 5] = ["passed course tests", "broken rules", "reason", "late", "deductions"];
+const VERDICTS: [&str; 6] = ["passed course tests", "broken rules", "reason", "late", "deductions", "adjustment"];
 type Field = fn(&Student) -> &str;
 const STUDENT: [(&str, Field); 4] =
     [("student", Student::label), ("id", |one| &one.id), ("login", |one| &one.login), ("email", |one| &one.email)];
@@ -66,9 +66,10 @@ fn verdicts(row: &Row<'_>) -> [String; VERDICTS.len()] {
     [
         verdicts.passed.to_string(),
         verdicts.broken.join(", "),
-        row.grade.not_graded().map(rule_name).unwrap_or_default(),
+        row.grade.why_no_score().map(rule_name).unwrap_or_default(),
         if row.is_late { "late" } else { "" }.to_owned(),
         arithmetic::deductions(&row.grade.charge()).unwrap_or_default(),
+        row.grade.adjustment.as_ref().map(ToString::to_string).unwrap_or_default(),
     ]
 }
 

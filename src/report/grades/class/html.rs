@@ -1,7 +1,7 @@
 //! A class as one page that needs no network and no scripts. askama escapes all values.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use askama::Template;
 
@@ -66,7 +66,13 @@ struct Alternative {
 struct Common {
     title: String,
     demand: &'static str,
-    /// The most that it costs anybody.
+    submissions: usize,
+    /// The same mistake can fail the runs of one student, and cost another one nothing.
+    groups: Vec<Group>,
+}
+
+/// The submissions for which a mistake has the same cost.
+struct Group {
     cost: Cost,
     submissions: usize,
     /// Rows and their names.
@@ -83,6 +89,7 @@ struct Line {
     /// The points that the tests have lost, unless there are none.
     lost: Option<Points>,
     deductions: Vec<String>,
+    adjustment: Option<String>,
     /// What is unusual.
     notes: String,
     /// The score under each named policy.
@@ -119,7 +126,7 @@ impl Gradebook<'_> {
             presets: Preset::ALL.into_iter().map(|preset| Alternative::of(preset, &grades)).collect(),
             not_graded: grades
                 .iter()
-                .filter_map(|grade| Some((line(&grade.name), rule_name(grade.not_graded()?))))
+                .filter_map(|grade| Some((line(&grade.name), rule_name(grade.why_no_score()?))))
                 .collect(),
             bars: bars(&grades),
             causes: self.common(),
@@ -132,27 +139,42 @@ impl Gradebook<'_> {
 
     /// Returns the errors that are no consequence of others, the most common first.
     fn common(&self) -> Vec<Common> {
-        let mut kinds: BTreeMap<String, (Cost, BTreeSet<usize>)> = BTreeMap::new();
+        let mut kinds: BTreeMap<String, BTreeMap<usize, Cost>> = BTreeMap::new();
         for (place, row) in self.rows.iter().enumerate() {
             let problems = row.grade.summary.problems();
             for (mistake, cost) in row.grade.mistakes(&problems) {
-                let rule = rule_name(&problems[mistake].lead().finding.rule);
-                let (most, rows) = kinds.entry(rule).or_insert((cost, BTreeSet::new()));
-                *most = cost.or_worse(*most);
-                rows.insert(place);
+                // What costs most comes first.
+                kinds
+                    .entry(rule_name(&problems[mistake].lead().finding.rule))
+                    .or_default()
+                    .entry(place)
+                    .or_insert(cost);
             }
         }
-        let common = kinds.into_iter().map(|(rule, (cost, rows))| Common {
+        let common = kinds.into_iter().map(|(rule, costs)| Common {
             title: names::title(&rule),
             demand: names::demand(&rule),
-            cost,
-            submissions: rows.len(),
-            who: rows.into_iter().take(SHOWN).map(|place| (place, self.rows[place].name())).collect(),
+            submissions: costs.len(),
+            groups: self.groups(costs),
         });
         let mut common: Vec<Common> = common.collect();
-        common.sort_by_key(|kind| (Reverse(kind.submissions), kind.cost));
+        common.sort_by_key(|kind| (Reverse(kind.submissions), kind.groups[0].cost.clone()));
         common.truncate(SHOWN);
         common
+    }
+
+    /// Groups rows by what a mistake costs them.
+    fn groups(&self, costs: BTreeMap<usize, Cost>) -> Vec<Group> {
+        let mut rows: BTreeMap<Cost, Vec<usize>> = BTreeMap::new();
+        for (place, cost) in costs {
+            rows.entry(cost).or_default().push(place);
+        }
+        let group = |(cost, places): (Cost, Vec<usize>)| Group {
+            cost,
+            submissions: places.len(),
+            who: places.into_iter().take(SHOWN).map(|place| (place, self.rows[place].name())).collect(),
+        };
+        rows.into_iter().map(group).collect()
     }
 }
 
@@ -209,10 +231,10 @@ impl Line {
             name,
             feedback: link_to("feedback.html"),
             score: mark::or(grade.final_score(), "–"),
-            lost: grade
-                .final_score()
-                .map(|_| Points(grade.max().0 - grade.earned().0))
-                .filter(|lost| lost.0 > 0 && grade.build_error.is_none()),
+            lost: grade.final_score().map(|_| Points(grade.max().0 - grade.earned().0)).filter(|lost| {
+                lost.0 > 0 && grade.build_error.is_none() && (grade.is_final() || !grade.has_set_score())
+            }),
+            adjustment: grade.adjustment.as_ref().map(|adjustment| line(&adjustment.to_string())),
             deductions: deductions.chain(cap).collect(),
             alternatives: Preset::ALL.map(|preset| mark::or(grade.score_under(preset), "–")),
             notes: notes.join(", "),

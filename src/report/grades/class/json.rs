@@ -34,7 +34,7 @@ fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
     json!({
         "students": row.students,
         "late": row.is_late,
-        "not_graded": grade.not_graded().map(feedback::build_error),
+        "not_graded": grade.why_no_score().map(feedback::build_error),
         "checks_met": verdicts.passed,
         "broken_rules": verdicts.broken,
         "name": grade.name,
@@ -44,6 +44,7 @@ fn submission(row: &Row<'_>, replay: &ReplayCommand) -> Value {
         "policy": grade.policy().map(|policy| policy.preset().name()),
         "deductions": charge.items.iter().map(|(offence, percent)| json!({ "for": offence, "percent": percent })).collect::<Vec<Value>>(),
         "deducted_percent": charge.total,
+        "adjustment": grade.adjustment,
         "score_under": Preset::ALL.iter().map(|preset| (preset.name(), grade.score_under(*preset).map(mark::number))).collect::<Value>(),
         "max": mark::number(grade.max()),
         "build_error": grade.build_error.as_deref().map(feedback::build_error),

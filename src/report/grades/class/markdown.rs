@@ -36,9 +36,11 @@ impl Gradebook<'_> {
         let (grades, overview) = (&self.grades(), self.overview().map_or_else(String::new, |overview| overview + "\n"));
         let mut page = format!("## Grades of {}\n\n{overview}\n", count(grades.len() as u64, "submission"));
         page.push_str(&table(HEAD, self.rows.iter().map(submission).collect()));
-        let reason = |grade: &&Grade| Some(format!("{}: {}", grade.name, rule_name(grade.not_graded()?)));
+        let reason = |grade: &&Grade| Some(format!("{}: {}", grade.name, rule_name(grade.why_no_score()?)));
         let deductions = |grade: &&Grade| Some(format!("{}: {}", grade.name, arithmetic::deductions(&grade.charge())?));
         page.push_str(&list("Deductions", grades.iter().filter_map(deductions)));
+        let adjustment = |grade: &&Grade| Some(format!("{}: {}", grade.name, grade.adjustment.as_ref()?));
+        page.push_str(&list("Adjustments", grades.iter().filter_map(adjustment)));
         page.push_str(&list("Not graded", grades.iter().filter_map(reason)));
         page.push_str(&list("Without a hand-in", self.absent.iter().map(|student| student.label().to_owned())));
         let tests = tests_of(grades);

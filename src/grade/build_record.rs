@@ -1,0 +1,48 @@
+//! What the build of a hand-in has shown, so that `--resume` need not compile it again.
+#![cfg(unix)]
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+
+use super::class::Class;
+use super::grade_folder::{BUILD_RECORD, grade_files};
+use crate::runner::Manifest;
+use crate::trace::Digest;
+
+/// It is removed with the sources that it describes.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct BuildRecord {
+    /// Errors that the compiler has found in the sources, and [`settings`] then.
+    pub(super) error: Option<(String, String)>,
+    /// For the grader, one sentence each.
+    pub(super) remarks: Vec<String>,
+}
+
+impl BuildRecord {
+    /// A damaged record only costs a build, so it counts as none.
+    pub(super) fn read(folder: &Path) -> BuildRecord {
+        serde_json::from_slice(&fs::read(folder.join(BUILD_RECORD)).unwrap_or_default()).unwrap_or_default()
+    }
+
+    pub(super) fn write(&self, folder: &Path) -> io::Result<()> {
+        if *self == BuildRecord::default() {
+            return grade_files(folder).remove(BUILD_RECORD);
+        }
+        grade_files(folder).write(BUILD_RECORD, &serde_json::to_vec_pretty(self)?)
+    }
+}
+
+/// Returns a digest of what decides, beside its sources, whether a hand-in compiles.
+pub(super) fn settings(class: &Class, manifest: &Manifest) -> String {
+    let labs: BTreeSet<&str> = class.tests.iter().map(|(test, _)| test.lab().name()).collect();
+    let conditions = &class.conditions;
+    let mut digest = Digest::EMPTY;
+    let all =
+        (labs, &conditions.dependencies, conditions.unsafe_code, manifest.go_version(), env!("CARGO_PKG_VERSION"));
+    digest.bytes(format!("{all:?}").as_bytes());
+    digest.to_string()
+}

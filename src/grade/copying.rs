@@ -1,0 +1,63 @@
+//! Copies the grade of a submission to the folder of another class, for `raftlab merge`.
+#![cfg(unix)]
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::earlier_grades;
+use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, GRADE, grade_files};
+use crate::owned::{self, files_below};
+use crate::runner::{MANIFEST, StoreError};
+
+/// Checks that nothing is in the way of [`copy_grade`].
+pub(crate) fn check_copy(from: &Path, to: &Path) -> Result<(), StoreError> {
+    grade_folder::check_room(to, [])?;
+    grade_files(to).check(names(from)).map_err(|error| StoreError::at(to, error))
+}
+
+/// Replaces the grade in `to`, and keeps it if it is another one. An adjustment in `to` stays.
+pub(crate) fn copy_grade(from: &Path, to: &Path) -> io::Result<()> {
+    let differs = |name: &str| fs::read(from.join(name)).ok() != fs::read(to.join(name)).ok();
+    grade_folder::adopt(to)?;
+    earlier_grades::copy_all(from, to)?;
+    // Without a list, the files that a user has added to the sources cannot be told from the others.
+    let own = grade_files(to);
+    let lacks_sources =
+        own.all()?.iter().any(|name| name.starts_with(grade_folder::SOURCES) && !from.join(name).exists());
+    if to.join(MANIFEST).exists() && (differs(MANIFEST) || differs(GRADE) || lacks_sources) {
+        earlier_grades::keep_whole(to)?;
+    }
+    grade_folder::empty(to)?;
+
+    let mut names = names(from);
+    names.retain(|name| name != Path::new(ADJUSTMENT) || !to.join(ADJUSTMENT).exists());
+    // Only the manifest makes the folder a grade, so it comes last.
+    names.sort_by_key(|name| name == Path::new(MANIFEST));
+    own.claim(&names)?;
+    let built = regular_files(from, BUILD);
+    if !built.is_empty() {
+        owned::take_marked(&to.join(BUILD))?;
+    }
+    for name in built.iter().chain(&names) {
+        let copy = to.join(name);
+        copy.parent().map_or(Ok(()), fs::create_dir_all)?;
+        fs::copy(from.join(name), copy)?;
+    }
+    Ok(())
+}
+
+/// Returns the files that the list of the copy gets. They include a grader's own notes, but not the hidden files of raftlab.
+fn names(folder: &Path) -> Vec<PathBuf> {
+    let is_hidden =
+        |name: &Path| name.to_string_lossy().starts_with(".raftlab-") || name == Path::new(crate::runner::LOCK);
+    let mut names = regular_files(folder, "");
+    names.retain(|name| !is_hidden(name) && !name.starts_with(BUILD) && !name.starts_with(EARLIER));
+    names
+}
+
+fn regular_files(folder: &Path, below: &str) -> Vec<PathBuf> {
+    let mut names = files_below(folder, Path::new(below));
+    names.retain(|name| fs::symlink_metadata(folder.join(name)).is_ok_and(|found| found.is_file()));
+    names
+}

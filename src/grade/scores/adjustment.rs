@@ -1,0 +1,120 @@
+//! An instructor's change of one score.
+
+use std::fmt;
+use std::str::FromStr;
+
+use serde::{Deserialize, Serialize};
+
+use crate::lab::{Percent, Points};
+
+/// A change of a score, and why. It applies after the deductions.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Adjustment {
+    pub(crate) change: Change,
+    /// The student reads this.
+    pub(crate) reason: String,
+}
+
+/// As text, these are `+2`, `-2`, `-10%` and `=12`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub(crate) enum Change {
+    Add(Points),
+    Subtract(Points),
+    SubtractShare(Percent),
+    /// This also gives a score to a submission that raftlab cannot grade.
+    Set(Points),
+}
+
+impl Change {
+    /// Returns the new score. Gradebooks and autograders expect it between 0 and the maximum.
+    pub(crate) fn applied_to(self, score: Points, max: Points) -> Points {
+        let changed = match self {
+            Change::Add(points) => Points(score.0 + points.0),
+            Change::Subtract(points) => Points(score.0.saturating_sub(points.0)),
+            Change::SubtractShare(percent) => Points(score.0 - percent.of(score).0),
+            Change::Set(points) => points,
+        };
+        changed.min(max)
+    }
+}
+
+impl FromStr for Change {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Change, String> {
+        let wrong =
+            || "expected points with a sign, such as +2 or -1.5, or a share of the score, such as -10%".to_owned();
+        let points = |number: &str| serde_json::from_str::<Points>(number).map_err(|_| wrong());
+        // Feedback shows the typographic minus, so people copy it.
+        let text = text.trim().replace('\u{2212}', "-");
+        match text.split_at_checked(1) {
+            Some(("-", share)) if share.ends_with('%') => {
+                Ok(Change::SubtractShare(share.parse().map_err(|_| wrong())?))
+            }
+            Some(("-", number)) => points(number).map(Change::Subtract),
+            Some(("+", number)) => points(number).map(Change::Add),
+            Some(("=", number)) => points(number).map(Change::Set),
+            _ => Err(wrong()),
+        }
+    }
+}
+
+impl TryFrom<String> for Change {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Change, String> {
+        text.parse()
+    }
+}
+
+impl From<Change> for String {
+    fn from(change: Change) -> String {
+        match change {
+            Change::Add(points) => format!("+{points}"),
+            Change::Subtract(points) => format!("-{points}"),
+            Change::SubtractShare(percent) => format!("-{}%", percent.number()),
+            Change::Set(points) => format!("={points}"),
+        }
+    }
+}
+
+/// Writes a few words for a table, such as `adjusted by +2` or `set to 12`.
+impl fmt::Display for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Change::Add(points) => write!(f, "adjusted by +{points}"),
+            Change::Subtract(points) => write!(f, "adjusted by -{points}"),
+            Change::SubtractShare(percent) => write!(f, "adjusted by -{percent}"),
+            Change::Set(points) => write!(f, "set to {points}"),
+        }
+    }
+}
+
+/// Writes the change and its reason.
+impl fmt::Display for Adjustment {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.change, self.reason)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn score_stays_between_zero_and_the_maximum() {
+        for (text, score) in [("+2.5", 1250), ("+9", 1500), ("-0.25", 975), ("-11", 0), ("-12.5%", 875), ("=3", 300)] {
+            let change: Change = text.parse().expect("it is a change");
+            assert_eq!(change.applied_to(Points::whole(10), Points::whole(15)), Points(score), "{text}");
+            assert_eq!(String::from(change), text);
+        }
+    }
+
+    #[test]
+    fn change_needs_a_sign() {
+        for text in ["", "2", "+10%", "--2", "-101%", "+1e99", "+0.001", "é"] {
+            assert!(text.parse::<Change>().is_err(), "{text}");
+        }
+    }
+}

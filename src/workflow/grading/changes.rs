@@ -1,0 +1,86 @@
+//! Announces each score that a command changes, and keeps the earlier grade.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::path::Path;
+
+use crate::grade::internal::{Adjustment, ClassFolder, Grade, earlier_grades, sources_of};
+use crate::lab::Points;
+
+/// The grades as they were when the command began, by the name of the submission.
+#[derive(Default)]
+pub(crate) struct Changes(BTreeMap<String, Before>);
+
+struct Before {
+    score: Points,
+    max: Points,
+    adjustment: Option<Adjustment>,
+    /// The digest of the hand-in.
+    program: String,
+    /// Whether it is among the earlier grades already.
+    is_kept: bool,
+}
+
+impl Before {
+    /// A grade without a final score has nothing to lose.
+    fn of(grade: &Grade, is_kept: bool) -> Option<Before> {
+        let (adjustment, program) = (grade.adjustment.clone(), grade.manifest.program.clone());
+        Some(Before { score: grade.final_score()?, max: grade.max(), adjustment, program, is_kept })
+    }
+
+    fn has_other_score(&self, grade: &Grade) -> bool {
+        (Some(self.score), self.max, &self.adjustment) != (grade.final_score(), grade.max(), &grade.adjustment)
+    }
+}
+
+impl Changes {
+    /// Remembers a grade that was just read from this folder.
+    pub(super) fn remember(&mut self, grade: &Grade, folder: &Path) {
+        // A command that was killed can have replaced a hand-in without finishing its new grade.
+        let replaced = || Before::of(&Grade::open(&earlier_grades::newest(folder)?).ok()?.0, true);
+        let is_unfinished = grade.not_graded().is_none();
+        let before = Before::of(grade, false).or_else(|| is_unfinished.then(replaced)?);
+        self.0.extend(before.map(|before| (grade.name.clone(), before)));
+    }
+
+    /// Reads the grades of a folder that a merge will replace. That keeps them itself.
+    pub(super) fn before_merge(folder: &ClassFolder) -> Changes {
+        let grades = folder.graded().into_iter().filter_map(|name| Grade::open(&folder.path.join(name)).ok());
+        Changes(grades.filter_map(|(grade, _)| Some((grade.name.clone(), Before::of(&grade, true)?))).collect())
+    }
+
+    /// Keeps the stored grade if this one is about to replace it with another score.
+    pub(super) fn keep(&mut self, grade: &Grade, folder: &Path) -> io::Result<()> {
+        let Some(before) = self.0.get_mut(&grade.name) else { return Ok(()) };
+        // The grading itself has kept the grade of another hand-in.
+        if !before.is_kept && before.program == grade.manifest.program && before.has_other_score(grade) {
+            earlier_grades::keep_scores(folder)?;
+            before.is_kept = true;
+        }
+        Ok(())
+    }
+
+    /// Says how a grade has changed, if it has. It does so once.
+    pub(super) fn take_text(&mut self, grade: &Grade, folder: &Path) -> Option<String> {
+        let before = self.0.remove(&grade.name)?;
+        let is_replaced = before.program != grade.manifest.program;
+        if !is_replaced && !before.has_other_score(grade) {
+            return None;
+        }
+        let points = |score: Points, max: Points| {
+            if before.max == grade.max() { score.to_string() } else { format!("{score} of {max}") }
+        };
+        let now = grade.final_score().map_or("without a score".to_owned(), |score| points(score, grade.max()));
+        let mut text = format!("{}: was {}, now {now}", grade.name, points(before.score, before.max));
+        if sources_of(&before.program) != sources_of(&grade.manifest.program) {
+            text.push_str(", with other sources");
+        }
+        if let Some(adjustment) = &grade.adjustment {
+            text.push_str(&format!(" ({adjustment})"));
+        }
+        if let Some(kept) = earlier_grades::newest(folder) {
+            text.push_str(&format!("; the earlier grade is in {}", kept.display()));
+        }
+        Some(text)
+    }
+}
