@@ -23,14 +23,14 @@ jobs:
     env:
       RAFTLAB_HISTORIES: ${{ github.workspace }}/../histories
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - name: Get the public histories
         if: matrix.name == 'full'
         run: |
           git clone --quiet --depth 1 https://github.com/anishathalye/porcupine "$RUNNER_TEMP/porcupine"
           cp -R "$RUNNER_TEMP/porcupine/test_data" "$RAFTLAB_HISTORIES"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry

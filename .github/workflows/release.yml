@@ -30,7 +30,7 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal --component llvm-tools --target ${{ matrix.target }}
       - if: contains(matrix.target, 'musl')
         run: sudo apt-get update && sudo apt-get install -y musl-tools
@@ -41,7 +41,7 @@ jobs:
         run: cargo build --locked --release --target ${{ matrix.target }} --features grade
       - id: pinned
         run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: ${{ steps.pinned.outputs.go }}
           cache: false
@@ -51,7 +51,7 @@ jobs:
           [ "$RUNNER_OS" != Windows ] || program=$program.exe
           ci/smoke.sh "$program"
           ci/release.sh "$program" ${{ matrix.target }} dist
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.target }}
           path: dist
@@ -64,7 +64,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           path: dist
           merge-multiple: true

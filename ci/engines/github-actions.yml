@@ -21,7 +21,7 @@ jobs:
   build:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           repository: ${{ vars.RAFTLAB || github.repository }}
       - run: rustup toolchain install stable --profile minimal
@@ -29,7 +29,7 @@ jobs:
       - run: |
           cargo +stable install --locked --path . --root built ${{ vars.RAFTLAB && '--features go' || '' }}
           cp built/bin/* built/raftlab
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: program
           path: built/raftlab
@@ -44,15 +44,15 @@ jobs:
       matrix:
         slice: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         if: vars.RAFTLAB
       # With another version of Go, the same seeds play other runs.
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         if: vars.RAFTLAB
         with:
           go-version: 1.27.3
           cache: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: program
           path: ${{ runner.temp }}
@@ -63,7 +63,7 @@ jobs:
           "$raftlab" test all -n 2000 --traces failed --time-budget 4m --seed "${GITHUB_RUN_NUMBER:-0x5eed}" \
             --out "slices/${{ matrix.slice }}" --partition "slice:${{ matrix.slice }}/${{ strategy.job-total }}" || [ $? -eq 1 ]
       # Also upload the results of a slice that did not end.
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: slice-${{ matrix.slice }}
@@ -77,10 +77,10 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: program
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: slice-*
           path: slices
@@ -93,7 +93,7 @@ jobs:
           ./raftlab merge slices/* --out campaign || code=$?
           ./raftlab report campaign --github --html campaign/report.html || [ "$code" -ne 0 ]
           exit "$code"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: campaign

@@ -32,14 +32,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         if: env.WRITTEN_IN == 'go'
         with:
           go-version: ${{ env.GO }}
           cache: false
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         if: env.WRITTEN_IN == 'go'
         id: cache
         with:
@@ -48,7 +48,7 @@ jobs:
       - if: env.WRITTEN_IN == 'go' && steps.cache.outputs.cache-hit != 'true'
         run: cargo +stable install --locked --git "$RAFTLAB" --rev "$RAFTLAB_COMMIT" --features go --root ~/raftlab raftlab
       # The usual action saves nothing if the gate fails.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: env.WRITTEN_IN == 'go' && steps.cache.outputs.cache-hit != 'true'
         with:
           key: ${{ steps.cache.outputs.cache-primary-key }}
@@ -63,7 +63,7 @@ jobs:
           read -ra parts <<<"$PARTS"
           "${raftlab[@]}" test "${parts[@]}" -n "$ITERATIONS" --baseline raft-baseline.json --allow-known \
             --traces failed --out "$RUNNER_TEMP/campaign" --github
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: campaign

@@ -23,13 +23,13 @@ jobs:
   grade:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      - uses: actions/checkout@v7
         with:
           repository: ${{ vars.RAFTLAB }}
           path: raftlab
       # With another version of Go, the same seeds play other runs.
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.3
           cache: false
@@ -60,7 +60,7 @@ jobs:
             head -c 1000000 grades/grades.md >>"$GITHUB_STEP_SUMMARY"
           fi
           exit "$code"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: grades

@@ -21,13 +21,13 @@ jobs:
   test:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # With another version of Go, the same seeds play other runs.
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.3
           cache: false
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         id: cache
         with:
           key: raftlab-1-${{ runner.os }}-go1.27.3
@@ -37,7 +37,7 @@ jobs:
           rustup toolchain install stable --profile minimal
           cargo +stable install --locked --git "$RAFTLAB" --features go --root ~/raftlab raftlab
       # The usual action saves nothing if a test fails.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: steps.cache.outputs.cache-hit != 'true'
         with:
           key: ${{ steps.cache.outputs.cache-primary-key }}
@@ -45,7 +45,7 @@ jobs:
       - run: |
           read -ra parts <<<"$PARTS"
           ~/raftlab/bin/raftlab test "${parts[@]}" -n "$ITERATIONS" --traces failed --github
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: traces
