@@ -13,7 +13,8 @@ set -uo pipefail
 
 # Go's cache must not be shared between machines, and home folders often are.
 cache=${TMPDIR:-/tmp}/raftlab-$(id -u)
-if { [ -d "$cache" ] || mkdir -m 700 "$cache"; } && [ -O "$cache" ] && [ ! -L "$cache" ]; then
+# The tasks of a node start at the same time, so another one may create the folder first.
+if { mkdir -m 700 "$cache" 2>/dev/null || [ -d "$cache" ]; } && [ -O "$cache" ] && [ ! -L "$cache" ]; then
     export GOCACHE=${GOCACHE:-$cache/go} RAFTLAB_CACHE=${RAFTLAB_CACHE:-$cache}
 fi
 
