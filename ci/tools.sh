@@ -16,7 +16,7 @@ skip() {
 }
 
 missing=()
-for program in curl git jq parallel shellcheck unzip; do
+for program in curl git jq parallel shellcheck unzip zstd; do
     has $program || missing+=("$program")
 done
 python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)

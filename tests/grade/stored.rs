@@ -57,3 +57,20 @@ fn grades_of_format_1_keep_their_policy_until_another_is_named() {
     school.graded("--resume --policy strict --out grades").says(0, &[]);
     assert_eq!(school.text("grades/grades.csv"), table);
 }
+
+#[test]
+fn grades_of_recorded_releases_keep_their_scores_and_feedback() {
+    let releases = std::fs::read_dir(Path::new(ROOT).join("tests/stored/releases")).expect("it is there");
+    let releases: Vec<_> = releases.flatten().collect();
+    assert!(!releases.is_empty());
+    for release in releases {
+        let school = School::for_go();
+        common::copy_all(&release.path().join("grades"), &school.bench.path("grades"));
+        let (table, before) = (school.text("grades/grades.csv"), school.submission("grades", "forgets-vote"));
+        school.graded("--resume --out grades").says(0, &["policy: standard"]);
+        assert_eq!(school.text("grades/grades.csv"), table, "{release:?}");
+        assert!(before["score"].as_f64() < before["max"].as_f64(), "the sample has no deduction: {before}");
+        let feedback = school.text("grades/forgets-vote/feedback.md");
+        assert!(feedback.contains("durable before visible") && feedback.contains("persist.go"), "{feedback}");
+    }
+}

@@ -28,6 +28,54 @@ fn text(bench: &Bench, file: &str) -> String {
     fs::read_to_string(bench.path(file)).expect("it is there")
 }
 
+/// Returns the versions whose samples `ci/record.sh` has stored.
+fn recorded_releases() -> Vec<String> {
+    let folders =
+        fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/releases")).expect("it is there");
+    let versions: Vec<String> = folders.flatten().map(|folder| folder.file_name().to_string_lossy().into()).collect();
+    assert!(!versions.is_empty());
+    versions
+}
+
+#[test]
+fn campaigns_of_recorded_releases_keep_their_runs_and_findings() {
+    for version in recorded_releases() {
+        let bench = stored(&format!("releases/{version}"));
+        bench.shell("$PROGRAM merge slice1 slice2 --out both").says(0, &["6/6 passed"]);
+        for campaign in ["both", "passing"] {
+            let compare = ["compare", "baseline.json", campaign, "--gate", "gate.toml"];
+            bench.run(&compare).says(0, &["6 pairs", "the same as"]);
+        }
+        let checked = text(&bench, "check/results.jsonl").lines().count();
+        bench.run(&["merge", "check"]).says(0, &[&format!("{checked} runs passed")]);
+        for lab in ["labs/2A.toml", "labs/gradescope-lab.toml"] {
+            bench.run(&["list", lab]).says(0, &[]);
+        }
+
+        let (rule, sentence) = ("durable before visible", "a crash would lose the rest");
+        bench.shell("$PROGRAM merge failing --out merged").says(1, &[rule, "raft/persist.go:"]);
+        bench.shell("$PROGRAM report failing --junit r.xml --markdown r.md --html r.html").says(0, &[]);
+        bench.shell("$PROGRAM view failing/persist1/*.log --out view.html").says(0, &[]);
+        bench.shell("$PROGRAM show failing/persist1/*.log >shown").says(0, &[]);
+        for file in ["r.xml", "r.md", "r.html", "view.html", "shown"] {
+            let shown = text(&bench, file);
+            assert!(shown.contains(rule) && shown.contains(sentence), "{version}, {file}: {shown}");
+        }
+    }
+}
+
+#[test]
+fn baselines_of_recorded_releases_compare() {
+    let bench = Bench::new();
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored");
+    for version in recorded_releases() {
+        for file in [format!("go-baselines/{version}.json.zst"), format!("releases/{version}/all-tests.json.zst")] {
+            let baseline = folder.join(file).to_string_lossy().into_owned();
+            bench.run(&["compare", &baseline, &baseline]).says(0, &["are identical", "the same as"]);
+        }
+    }
+}
+
 #[test]
 fn reports_and_diagrams_keep_the_findings() {
     for (format, rule, sentence, best) in FORMATS {

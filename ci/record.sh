@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# Records a commit as a release, so that CI compares all later commits with it. Commit the files that the script writes.
+#
+# Usage: ci/record.sh [COMMIT]
+# Everything comes from COMMIT, which is HEAD by default. So the script can also record a release after later commits.
+# RAFTLAB is the program of that commit, with the feature `grade`. By default, the script builds it. Needs git, jq and zstd.
+set -euo pipefail
+[ -z "${RAFTLAB:-}" ] || RAFTLAB=$(realpath "$RAFTLAB")
+cd "$(dirname "$0")/.."
+source ci/records.sh
+
+[ $# -le 1 ] || { echo "usage: $0 [COMMIT]" >&2; exit 2; }
+commit=$(git rev-parse --quiet --verify "${1:-HEAD}^{commit}") || fail "this clone has no commit ${1:-HEAD}: fetch it"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+sources=$work/sources
+mkdir "$sources"
+# With the times of the commit, cargo could take an earlier build for this one.
+git archive "$commit" | tar -xmC "$sources"
+version=$(version_in "$sources")
+
+released=$(recorded version)
+[ "$(printf '%s\n' "$version" "$released" | sort -V | tail -n 1)" != "$released" ] ||
+    fail "$commit has version $version, but $released is already recorded: a release needs a higher version"
+if ! grep -qxF "$version" <(headings); then
+    cmp -s CHANGELOG.md "$sources/CHANGELOG.md" ||
+        fail "CHANGELOG.md has changed since $commit: put the changes of that commit under the heading \"$version\""
+    [ "$(headings | head -n 1)" = Unreleased ] || fail "CHANGELOG.md has no heading \"Unreleased\": describe the changes of $version"
+fi
+
+if [ -z "${RAFTLAB:-}" ]; then
+    target=$(realpath -m "${CARGO_TARGET_DIR:-target}")/record
+    cargo build --locked --features grade --manifest-path "$sources/Cargo.toml" --target-dir "$target"
+    RAFTLAB=$target/debug/raftlab
+fi
+[ "$("$RAFTLAB" -V)" = "raftlab $version" ] || fail "$RAFTLAB is not raftlab $version: build it from $commit"
+
+go=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' "$sources/ci/digests.txt")
+if [ "$(go env GOVERSION 2>/dev/null)" != "go$go" ]; then
+    PATH=$(ci/go.sh "$go" "${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools")/bin:$PATH
+fi
+"$sources/ci/smoke.sh" "$RAFTLAB" || fail "$RAFTLAB does not have the digests of $commit: build it from that commit"
+
+(cd "$sources/labs/go" && "$RAFTLAB" test all -n 1 --traces none --save-baseline "$work/go.json.zst")
+ci/samples.sh "$RAFTLAB" "$sources" "$work/samples"
+zstd -q -19 "$sources/ci/baseline.json" -o "$work/samples/all-tests.json.zst"
+
+# The repository only changes now that all steps have succeeded.
+{ read -r go_baseline && read -r samples; } < <(pieces_of "$version")
+[ ! -e "$samples" ] || fail "$samples exists, but $version is not recorded: remove it"
+mkdir -p "$(dirname "$samples")"
+mv "$work/samples" "$samples"
+mv "$work/go.json.zst" "$go_baseline"
+{
+    echo "# ci/record.sh writes this file, and ci/version.sh checks it."
+    echo "version $version"
+    echo "commit $commit"
+    sed 's/^/digest /' "$sources/ci/digests.txt"
+    recorded stored | sed 's/^/stored /'
+    for piece in "$go_baseline" "$samples"; do
+        echo "stored $piece $(checksum "$piece")"
+    done
+} >"$work/released.txt"
+cp "$work/released.txt" ci/released.txt
+if ! grep -qxF "$version" <(headings); then
+    sed "s/^## Unreleased$/## $version/" "$sources/CHANGELOG.md" >CHANGELOG.md
+fi
+
+cat <<STEPS
+Recorded $commit as $version. Now:
+1. Add the new public types of $version to tests/suite/released/types.rs.
+2. Commit these changes, once ci/version.sh passes.
+3. To publish the release, push the tag v$version.
+STEPS
+ci/version.sh
