@@ -25,6 +25,14 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
+      # The runner has a Go of its own, but the pinned runs only hold for one version.
+      - id: pinned
+        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-go@v7
+        if: matrix.name == 'quick'
+        with:
+          go-version: ${{ steps.pinned.outputs.go }}
+          cache: false
       - name: Get the public histories
         if: matrix.name == 'full'
         run: |

@@ -121,6 +121,43 @@ fn run(bench: &Bench, arguments: &[&str]) -> Ended {
     common::run(process(bench, arguments))
 }
 
+/// Returns the baseline with the runs that seeds must give. A new version keeps that of the last release, until it has its own.
+/// `ci/version.sh` checks that the changelog names the recorded release, and that nobody has replaced its baseline.
+fn pinned_baseline() -> PathBuf {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/go-baselines");
+    let own = folder.join(concat!(env!("CARGO_PKG_VERSION"), ".json.zst"));
+    if own.exists() {
+        return own;
+    }
+    let changelog = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("CHANGELOG.md"));
+    let changelog = changelog.expect("it is text");
+    let mut headings = changelog.lines().filter_map(|line| line.strip_prefix("## "));
+    let released = headings.find(|heading| *heading != "Unreleased").expect("there is a release");
+    folder.join(format!("{released}.json.zst"))
+}
+
+/// Asserts that the baseline has each run of a campaign, with the same digest. Only another Go excuses a difference.
+fn assert_same_runs(ended: &Ended, baseline: &Path) {
+    let comparison = ended.json_of("comparison").pop().unwrap_or_else(|| panic!("no comparison:\n{}", ended.stderr));
+    let text = zstd::decode_all(std::fs::File::open(baseline).expect("it is there")).expect("it is compressed");
+    let stored: Value = serde_json::from_slice(&text).expect("it is JSON");
+    let options = stored["campaign"]["options"].as_array().expect("it is a list");
+    let go = options.iter().skip_while(|option| *option != "--go-version").nth(1).and_then(Value::as_str);
+    let go = go.expect("the baseline names its Go");
+    let installed = std::process::Command::new("go").args(["env", "GOVERSION"]).output().expect("Go is installed");
+    if String::from_utf8_lossy(&installed.stdout).trim() != go {
+        return common::skip(&format!("the runs of {} only hold for {go}", baseline.display()));
+    }
+    let runs = ended.json_of("run").len();
+    assert!(
+        runs > 0 && comparison["identical"] == runs,
+        "only {} of {runs} runs are those of {}. If that is intended, see \"Changing runs\" in CONTRIBUTING.md.\n{}",
+        comparison["identical"],
+        baseline.display(),
+        ended.stderr
+    );
+}
+
 #[test]
 fn go_reference_passes() {
     let reference = reference();
@@ -149,15 +186,10 @@ fn go_reference_passes() {
         "5X",
     ];
     let options = ["-n", "1", "--traces", "none", "--verdict-only", "--message-format", "json", "--go", folder];
-    let released = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/go-baselines/0.1.2.json.zst");
-    let ended = run(&Bench::new(), &[&["test", "--baseline", released], &parts[..], &options].concat());
-    let comparison = ended.json_of("comparison").pop().unwrap_or_else(|| panic!("no comparison:\n{}", ended.stderr));
-    // Runs only have no pairs if raftlab or Go has another version.
-    assert!(
-        comparison["identical"] == comparison["pairs"] || comparison["paired"] == false,
-        "seeds give other runs than in the last release, so raise the version:\n{}",
-        ended.stderr
-    );
+    let baseline = pinned_baseline();
+    let gate = ["test", "--baseline", baseline.to_str().expect("it is text")];
+    let ended = run(&Bench::new(), &[&gate, &parts[..], &options].concat());
+    assert_same_runs(&ended, &baseline);
     ended.says(
         0,
         &[
