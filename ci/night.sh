@@ -2,12 +2,14 @@
 # What takes too long for CI.
 #
 #   ci/night.sh                      all stages
+#   ci/night.sh --list               prints the stages; .github/workflows/night.yml has a job for each
 #   ci/night.sh slow                 ci/check.sh --slow
 #   ci/night.sh bugs                 all known bugs in Rust
 #   ci/night.sh go                   all tests of both references in Go, all their known bugs with all habits, and the fairness of grades over those
 #   ci/night.sh libraries            the adapters in Rust, with each run played twice
 #   ci/night.sh platforms            ci/platforms.sh
 #   ci/night.sh fuzz                 ci/fuzz.sh
+#   ci/night.sh slurm                ci/slurm.sh
 #   ci/night.sh semver               compares the public interface with that of the last release
 #   ci/night.sh seeds                every test 2000 times, with the reference and new seeds
 #   ci/night.sh 2C -n 20000          the same with any other arguments of `raftlab test`
@@ -20,11 +22,17 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+stages=(slow bugs go libraries platforms fuzz slurm semver seeds)
+
 case "$*" in
+    --list)
+        printf '%s\n' "${stages[@]}"
+        exit 0
+        ;;
     "")
         failed=()
-        for stage in slow bugs go libraries platforms fuzz semver seeds; do
-            ci/night.sh $stage || failed+=("$stage")
+        for stage in "${stages[@]}"; do
+            ci/night.sh "$stage" || failed+=("$stage")
         done
         [ ${#failed[@]} = 0 ] || { echo "these stages have failed: ${failed[*]}" >&2; exit 1; }
         exit 0
@@ -41,13 +49,14 @@ case "$*" in
         ;;
     semver)
         command -v cargo-semver-checks >/dev/null || cargo install --locked cargo-semver-checks
+        source ci/records.sh
         # Otherwise, the numbers of the versions would decide which changes are allowed.
-        exec cargo semver-checks --baseline-rev 0350a22 --all-features --release-type minor
+        exec cargo semver-checks --baseline-rev "$(recorded commit)" --all-features --release-type minor
         ;;
 esac
 
 if [ -z "${RAFTLAB:-}" ]; then
-    cargo build --locked --release --features go
+    cargo build --locked --release --features grade
     RAFTLAB=$(cargo metadata --format-version 1 --no-deps | jq -r .target_directory)/release/raftlab
 fi
 
@@ -58,6 +67,10 @@ case "$*" in
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go2026
         TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test golang --test grade -- planted_bugs habits:: fairness::
+        ;;
+    slurm)
+        source ci/tools.sh
+        exec ci/slurm.sh "$RAFTLAB"
         ;;
     seeds) set -- all -n 2000 ;;
 esac

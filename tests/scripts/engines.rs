@@ -1,6 +1,7 @@
 //! Checks the files in `ci`. Scripts must be correct, and manifests must be consistent. The tests also run the
 //! commands that the files contain, but without the engines.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -141,6 +142,17 @@ mod scripts {
             ended.says(ends, &[]);
             assert!(!ended.stderr.contains("requeue"), "{code}, {restarts}: {}", ended.stderr);
         }
+    }
+
+    #[test]
+    fn slurm_task_uses_the_cache_that_another_task_has_just_created() {
+        let bench = Bench::new();
+        bench.write("mkdir", "#!/bin/sh\n/bin/mkdir \"$@\"\nexit 1\n");
+        bench.write("raftlab", "#!/bin/sh\necho \"cache $RAFTLAB_CACHE\" >&2\n");
+        let script = ci("engines/slurm.sbatch");
+        let task = format!("TMPDIR=. SLURM_ARRAY_TASK_ID=1 RAFTLAB=./raftlab bash {} night 2A", script.display());
+        let line = format!("chmod +x mkdir raftlab; unset RAFTLAB_CACHE; PATH=$PWD:$PATH; {task}");
+        bench.shell(&line).says(0, &["cache ./raftlab-"]);
     }
 
     #[test]
@@ -301,12 +313,23 @@ mod github_actions {
     use super::*;
 
     #[test]
-    fn semver_check_is_scheduled_and_has_the_history() {
-        let workflow = &yaml("../.github/workflows/semver.yml")[0];
+    fn each_stage_of_the_night_has_a_scheduled_job() {
+        let workflow = &yaml("../.github/workflows/night.yml")[0];
         assert!(workflow["on"]["schedule"][0]["cron"].as_str().is_some());
-        let job = &workflow["jobs"]["semver"];
-        assert_eq!(job["steps"][0]["with"]["fetch-depth"].as_integer(), Some(0));
-        assert_eq!(job["steps"][2]["run"].as_str(), Some("ci/night.sh semver"));
+        let job = &workflow["jobs"]["stage"];
+        assert_eq!(command(job, "night.sh"), "ci/night.sh ${{ matrix.stage }}");
+        assert_eq!(job["steps"][0]["with"]["fetch-depth"].as_integer(), Some(0), "semver needs the history");
+        let jobs = job["strategy"]["matrix"]["stage"].as_sequence().expect("it is a list");
+        let jobs: Vec<&str> = jobs.iter().filter_map(Yaml::as_str).collect();
+
+        let listed = Bench::new().shell(&format!("'{}' --list", ci("night.sh").display()));
+        assert_eq!(listed.text().lines().collect::<Vec<_>>(), jobs);
+        // A stage that the script can run, but does not list, would be missing in both.
+        let script = fs::read_to_string(ci("night.sh")).expect("it can be read");
+        let branch = regex::Regex::new(r"(?m)^    ([a-z][a-z |]*)\)").expect("it is valid");
+        let branches: Vec<String> = branch.captures_iter(&script).map(|found| found[1].to_owned()).collect();
+        let runnable: BTreeSet<&str> = branches.iter().flat_map(|branch| branch.split(" | ")).collect();
+        assert_eq!(runnable, jobs.into_iter().collect());
     }
 
     /// Returns the command of a job that contains `part`.
@@ -471,22 +494,40 @@ exit "${CODE:-0}"
 mod releases {
     use super::*;
 
+    /// Cargo gets a registry without crates. So it stops after it has chosen the package, and compiles nothing.
     #[test]
-    fn other_digests_need_another_version() {
-        if !installed("jq", "jq") {
+    fn commands_for_a_git_url_select_the_package() {
+        if !installed("git", "git") {
             return;
         }
-        for edit in [
-            "echo 'rust 0' >ci/digests.txt",
-            "jq '.tests[9].runs[9][1] = 0' ci/baseline.json >new; mv new ci/baseline.json",
-        ] {
-            let bench = Bench::new();
-            crate::common::copy_all(&ci(""), &bench.path("ci"));
-            bench.write("Cargo.toml", "version = \"9.0.0\"");
-            bench.shell("ci/version.sh --release && ci/version.sh").says(0, &[]);
-            bench.shell(&format!("{edit}; ci/version.sh --release")).says(1, &["raise the version"]);
-            bench.write("Cargo.toml", "version = \"9.0.1\"");
-            bench.shell("ci/version.sh").says(0, &[]);
+        let bench = Bench::new();
+        let root = env!("CARGO_MANIFEST_DIR");
+        let git = format!(
+            "git --git-dir=$PWD/repository --work-tree='{root}' -c user.name=test -c user.email=test@localhost"
+        );
+        let commit =
+            format!("{git} add -- '{root}'/Cargo.* '{root}/src' '{root}/labs' '{root}/benches' '{root}/tests'");
+        bench.shell(&format!("git init -q --bare repository && {commit} && {git} commit -qm all")).says(0, &[]);
+        bench.shell("mkdir cargo no-crates").says(0, &[]);
+        bench.write(
+            "cargo/config.toml",
+            "[source.crates-io]\nreplace-with = 'none'\n[source.none]\ndirectory = 'no-crates'\n",
+        );
+        let install = |command: &str| {
+            let command = command.replace("+stable", "").replace("URL", "$RAFTLAB").replace("~/", "");
+            let settings = "RAFTLAB=file://$PWD/repository RAFTLAB_COMMIT=$(git -C repository rev-parse HEAD)";
+            bench.shell(&format!("export CARGO_HOME=$PWD/cargo {settings}; {command}"))
+        };
+        install("cargo install --locked --git URL --features go").says(101, &["multiple packages with binaries"]);
+
+        let search = format!(
+            "cd '{root}' && grep -rhoE 'cargo [+a-z ]*install [^`]*--git [^`]*' *.md docs ci .github labs/*/*.md src"
+        );
+        let found = bench.shell(&search);
+        assert!(found.text().contains("--git URL"), "docs/install.md has no such command: {}", found.stderr);
+        for command in found.text().lines() {
+            let chosen = concat!("Installing raftlab v", env!("CARGO_PKG_VERSION"), " (file://");
+            install(command).says(101, &[chosen, "no matching package"]);
         }
     }
 
