@@ -2,8 +2,9 @@
 # Runs raftlab's own checks.
 #
 #   ci/check.sh           The tests that only need Rust, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
-#   ci/check.sh --full    Nearly all other tests, and the lints. ci/tools.sh fetches what they need.
-#   ci/check.sh --slow    The slowest tests, and the build of the package. ci/night.sh runs this.
+#   ci/check.sh --full    Nearly all other tests, the cases in tests/cases, and the lints. ci/tools.sh fetches what they need.
+#   ci/check.sh --slow    The slowest tests and cases, the oldest Go, the lints of the adapters in Rust, and the build of the package.
+#                         ci/night.sh runs this.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -11,6 +12,7 @@ cd "$(dirname "$0")/.."
 step() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
 
 target=${CARGO_TARGET_DIR:-target}
+raftlab=$target/debug/raftlab
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -23,19 +25,24 @@ first=(
     services::reference_passes
     concurrency::race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict
     deadlock_is_reported_with_the_waiting_goroutines
-    lines::omission_shows_the_write_that_is_not_saved
+    lines::cause_begins_with_the_wrong_statement_in_every_report
     go_class::course_tests_alone_can_decide
 )
 
-# The tests that belong to the last command. Each takes a minute or more of CPU time, and faster ones cover most of its code.
+# The tests that belong to the last command. Each takes about half a minute or more of CPU time, and faster ones cover most of its code.
 slowest=(
     adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
     concurrency::shrinking_names_the_stall_that_matters
+    planted_bugs_are_caught
     services::mistake_in_the_raft_of_a_group_has_its_line
     services::planted_bugs_are_caught
+    solution_may_apply_while_it_holds_its_lock
     fairness::repairing_a_mistake_never_lowers_the_score
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
+    variants::pushes_shards
+    variants::stops_shards_early
+    variants::waits_for_controller
 )
 
 # Test programs only print the time of each test with this variable. It names no crate, so no compiler is affected.
@@ -46,6 +53,9 @@ tests() {
     cargo test --locked --features grade --no-fail-fast --config "target.'cfg(all())'.runner = ['env', '$unstable']" \
         "$@" -Zunstable-options --report-time
 }
+
+# Runs tests/cases with these arguments. Its harness has no option for times.
+cases() { cargo test --locked --features grade --test cases -- "$@"; }
 
 # Fails unless the log of some tests has this many passes.
 expect_passes() {
@@ -61,9 +71,17 @@ build() { cargo test --locked --features grade --no-run --quiet "$@"; }
 
 # `cargo test` would build the named examples as tests, and not as the programs that the tests start.
 build_quick() {
-    build --lib --test suite --test golang --test grade
+    build --test suite --test golang --test grade
     cargo build --locked --features grade --quiet --example impostors --example variants
 }
+
+build_all() {
+    build --test '*'
+    cargo build --locked --features grade --quiet --examples
+}
+
+# The unit tests are a second compilation of the whole library. They are short, so optimising them costs more than it saves.
+unit_tests=(--lib --config profile.dev.package.raftlab.opt-level=0)
 
 quick() {
     step "Go, and the programs of the tests"
@@ -72,7 +90,11 @@ quick() {
     wait $!
 
     step "tests that only need Rust"
-    tests --lib --test suite --
+    # Much of this build uses one core. The suite needs the lock of cargo's folder for a moment.
+    { sleep 5; build "${unit_tests[@]}"; } &
+    tests --test suite --
+    wait $!
+    tests "${unit_tests[@]}" -- --include-ignored
     cargo test --locked --features grade --doc
 
     step "solutions in Go"
@@ -88,10 +110,6 @@ inspect() {
     rustfmt --edition 2024 --check labs/libraries/*/src/main.rs labs/libraries/empty/main.rs
 
     step "lints"
-    # The adapters come first, because later tests need the lock of this target folder.
-    for manifest in labs/libraries/*/Cargo.toml; do
-        like_tests cargo clippy --release --manifest-path "$manifest" --target-dir "$target/tmp/grade/target" -- -D warnings
-    done
     cargo clippy --locked --workspace --all-targets --all-features -- -D warnings
     ci/lint.sh
 
@@ -99,11 +117,39 @@ inspect() {
     RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --all-features --no-deps --quiet
 }
 
+# Runs each test with the reference so many times. The baseline has the first 20 runs of each.
+main_job() {
+    step "the main job, shortened"
+    "$raftlab" test all --iterations "$1" --traces failed --out "$work/all"
+
+    # The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
+    # raftlab test all --iterations 20 --save-baseline ci/baseline.json
+    step "the reference is not worse than its baseline"
+    "$raftlab" compare ci/baseline.json "$work/all" --message-format json >"$work/comparison"
+    jq -es 'any(.type == "comparison" and .identical == .pairs)' "$work/comparison" >/dev/null ||
+        { echo "seeds give other runs: save a new ci/baseline.json" >&2; exit 1; }
+}
+
 slow() {
     step "the slowest tests"
     source ci/tools.sh
     tests --test golang --test grade --test suite -- --include-ignored --exact "${slowest[@]}" | tee "$work/slow"
     expect_passes "$work/slow" ${#slowest[@]}
+
+    step "the oldest Go"
+    tests --test golang -- --exact toolchains::busy_waiting_and_files_work_with_every_toolchain | tee "$work/oldest"
+    expect_passes "$work/oldest" 1
+
+    step "the slowest cases"
+    cases --ignored
+
+    main_job 20
+
+    # Each adapter has other libraries, so Rust checks raftlab once more for each.
+    step "lints of the adapters"
+    for manifest in labs/libraries/*/Cargo.toml; do
+        like_tests cargo clippy --release --manifest-path "$manifest" --target-dir "$target/tmp/grade/target" -- -D warnings
+    done
 
     # Checks what a user of the package gets. An old folder could contain a file that the package lacks.
     # With the times in the archive, which are always the same, cargo would not notice changes.
@@ -118,32 +164,34 @@ slow() {
 full() {
     # Two things run at a time where one alone would leave a core idle: downloads, and compilers of a single crate.
     step "tools, and the programs of the tests"
-    build &
+    build_all &
     source ci/tools.sh
     wait $!
 
     step "tests"
-    # The tests need the lock of cargo's folder for a moment. Those that start later may have to wait for the lints.
-    { sleep 5; inspect; } >"$work/inspection" 2>&1 &
     failed=0
-    tests --test golang --test grade --test scripts -- --exact "${first[@]/#/--skip=}" "${slowest[@]/#/--skip=}" || failed=1
-    tests --lib --test suite -- --ignored --exact "${slowest[@]/#/--skip=}" || failed=1
+    skipped=(--exact "${first[@]/#/--skip=}" "${slowest[@]/#/--skip=}")
+    # Each version of Go needs its own compiler and library, which take minutes to build.
+    TEST_GOROOTS=$newest tests --test golang -- "${skipped[@]}" || failed=1
+    # The remaining tests often wait for a single compiler, so the lints and the cases run beside them.
+    # The tests need the lock of cargo's folder for a moment. Those that start later may have to wait for the lints.
+    {
+        sleep 5
+        inspect &
+        wait $! || failed=1
+        step "cases"
+        cases --test-threads $((($(getconf _NPROCESSORS_ONLN) + 1) / 2)) || failed=1
+        exit $failed
+    } >"$work/inspection" 2>&1 &
+    tests --test grade --test scripts -- "${skipped[@]}" || failed=1
+    tests --test suite -- --ignored "${skipped[@]}" || failed=1
     wait $! || failed=1
     cat "$work/inspection"
     [ $failed = 0 ] || { echo "a test or a check has failed; see above" >&2; exit 1; }
 
     # tests/suite/student.rs has already built and run raftlab without features, in the release profile.
-    step "the main job, shortened"
-    raftlab=$target/debug/raftlab
-    "$raftlab" test all --iterations 20 --traces failed --out "$work/all"
+    main_job 5
     "$target/debug/examples/reference" test 2A --iterations 5 --traces none
-
-    # The reference must not get worse. If that is intended, or if seeds play other runs, commit a new baseline:
-    # raftlab test all --iterations 20 --save-baseline ci/baseline.json
-    step "the reference is not worse than its baseline"
-    "$raftlab" compare ci/baseline.json "$work/all" --message-format json >"$work/comparison"
-    jq -es 'any(.type == "comparison" and .identical == .pairs)' "$work/comparison" >/dev/null ||
-        { echo "seeds give other runs: save a new ci/baseline.json" >&2; exit 1; }
 
     # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
     # for the service. They use the libraries that tests/suite/student.rs has already compiled.

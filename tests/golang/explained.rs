@@ -136,34 +136,10 @@ fn field_that_snapshots_leave_out_is_named() {
 }
 
 #[test]
-fn changed_command_is_not_blamed_on_raft() {
-    let ended =
-        of_2024_with("state-shares-maps-with-log").run(&["test", "5B/shards-static", "-n", "3", "--traces", "none"]);
-    ended.says(1, &["state machine safety", "has changed since `Start` accepted it"]);
-    let location = first_location(&ended.stderr);
-    assert!(location.starts_with("shardkv/group.go:") && location.contains("in install"), "{}", ended.stderr);
-}
-
-#[test]
-fn mistakes_of_lab_5_lead_to_their_own_functions() {
-    let solution = with_bug("open-change-left-alone")
-        .with("shardkv1/shardgrp/client.go", "for range ck.servers {", "for ; ; time.Sleep(20 * time.Millisecond) {")
-        .with("shardkv1/shardgrp/client.go", "\treturn nil, true\n", "")
-        .with("shardkv1/shardgrp/client.go", "\t\"reflect\"\n", "\t\"reflect\"\n\t\"time\"\n")
-        .with("shardkv1/client.go", "isRepeated || hasFailed", "isRepeated && hasFailed");
-    let test = |name: &str| solution.run(&[&["test", name], &ONCE[..]].concat());
-
-    let hang = solution.run(&["test", "5A/shards-join-leave", "-n", "1", "--out", "out"]);
-    hang.says(1, &["has not returned", "tries again and again", "(group 1)", "shut down since", "is in shard"]);
-    assert!(first_location(&hang.stderr).starts_with("shardkv1/shardgrp/client.go:"), "{}", hang.stderr);
+fn trace_of_a_clerk_that_tries_for_ever_is_shortened() {
+    let solution = with_bug("clerk-waits-for-a-departed-group");
+    solution.run(&["test", "5A/shards-join-leave", "-n", "1", "--out", "out"]).says(1, &["has not returned"]);
     solution.run(&["grep", r"TEST \d+ events are omitted", "out"]).says(0, &[]);
-
-    let refused = test("5A/shards-writers-unreliable").stderr;
-    assert!(first_location(&refused).starts_with("shardkv1/client.go:"), "{refused}");
-
-    let unfinished = test("5C/shards-cut-off-join").stderr;
-    assert!(first_location(&unfinished).contains("in InitController"), "{unfinished}");
-    assert!(!unfinished.contains("before the first leader"), "{unfinished}");
 }
 
 #[test]

@@ -52,13 +52,6 @@ fn cause_begins_with_the_wrong_statement_in_every_report() {
 }
 
 #[test]
-fn omission_shows_the_write_that_is_not_saved() {
-    let solution = Solution::new().with("raft/election.go", "\trf.persist()\n\targs := ", "\targs := ");
-    let ended = solution.run(&[&["test", "3C/persist1"], &ONCE[..]].concat());
-    ended.says(1, &["durable before visible", "--> raft/election.go:", ", in campaign, at ", "and no save followed"]);
-}
-
-#[test]
 fn mistakes_of_go_have_their_own_findings() {
     let solution = Solution::new().renamed("Base", "base").with(
         "raft/raft.go",
@@ -67,20 +60,6 @@ fn mistakes_of_go_have_their_own_findings() {
     );
     let ended = solution.run(&["test", "3D/snapshot-install-crash", "-n", "3", "--fail-fast", "--traces", "none"]);
     ended.says(1, &["--> raft/log.go:", "gob leaves out Log.base", "WARNING go vet", "show passes lock by value"]);
-}
-
-#[test]
-fn reply_that_keeps_an_old_value_is_reported() {
-    let solution = Solution::new().with("raft/election.go", "var reply RequestVoteReply", "var reply RequestVoteReply\n\trf.peers[peer].Call(\"Raft.RequestVote\", &args, &reply)\n\trf.peers[peer].Call(\"Raft.RequestVote\", &RequestVoteArgs{}, &reply)");
-    let ended = solution.run(&[&["test", "3A/initial-election", "--rules", "reused-reply"], &ONCE[..]].concat());
-    ended.says(0, &["reused reply", "--> raft/election.go:", "VoteGranted still has its value"]);
-}
-
-#[test]
-fn type_that_is_not_registered_is_named() {
-    let solution = Solution::new().with("raft/raft.go", "Command: command}", "Command: Log{}}");
-    let ended = solution.run(&[&["test", "3B/basic-agree"], &ONCE[..]].concat());
-    ended.says(1, &["--> raft/persist.go:", "gob cannot encode a raft.Log in an interface: call labgob.Register"]);
 }
 
 /// In part B, students do not save yet.

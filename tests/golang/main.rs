@@ -280,6 +280,19 @@ fn planted_bugs_are_caught() {
     catches_bugs(&reference().join("bugs"), || Solution::new().with_services(), habits::groups_for);
 }
 
+/// Only the night tier runs the bugs, but a change of the reference should show at once which patches it breaks.
+#[test]
+fn planted_bugs_apply_with_all_habits() {
+    for entry in std::fs::read_dir(reference().join("bugs")).expect("there are bugs").flatten() {
+        let patch = std::fs::read_to_string(entry.path()).expect("it is text");
+        let name = entry.file_name().to_string_lossy().replace(".patch", "");
+        for habits in habits::groups_for(&name) {
+            // These panic if an edit does not apply.
+            Solution::new().with_services().with_bug(&patch).with_habits(&habits);
+        }
+    }
+}
+
 fn is_whole_gallery() -> bool {
     std::env::var_os("TEST_WHOLE_GALLERY").is_some()
 }
@@ -571,14 +584,6 @@ fn hundreds_of_goroutines_may_poll() {
 	go rf.apply()";
     let solution = Solution::new().with("raft/raft.go", "\tgo rf.apply()", polls);
     solution.run(&["test", "3A/initial-election", "-n", "1", "--traces", "none"]).says(0, &[]);
-}
-
-#[test]
-fn methods_in_replaced_files_are_named() {
-    let solution = Solution::new();
-    std::fs::rename(solution.0.path("src/raft/persist.go"), solution.0.path("src/raft/persister.go"))
-        .expect("it can be renamed");
-    solution.run(&["test", "3A", "-n", "1", "--traces", "none"]).says(0, &["move these to another file: ", "restore"]);
 }
 
 #[test]

@@ -130,12 +130,3 @@ fn habits_that_resemble_mistakes_pass() {
     ended.says(1, &["data race on calls", "course tests: 2/2 passed"]);
     assert!(!ended.stderr.contains("kinds") && !ended.stderr.contains("DEADLOCK"), "{}", ended.stderr);
 }
-
-#[test]
-fn handler_that_labrpc_ignores_is_located_at_its_declaration() {
-    let solution = Solution::new()
-        .with("raft/election.go", "reply *RequestVoteReply) {", "reply *RequestVoteReply) error {")
-        .with("raft/election.go", "\treply.Term = rf.currentTerm\n", "\treply.Term = rf.currentTerm\n\treturn nil\n");
-    let ended = solution.test("3A/initial-election");
-    ended.says(1, &["--> raft/election.go:70, in RequestVote"]);
-}

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{ONCE, Solution, reference};
+use super::{ONCE, Solution};
 
 const LAST: &str = "rf.log.Entries[len(rf.log.Entries)-1].Command";
 
@@ -69,11 +69,4 @@ fn report_names_the_first_wrong_step_or_the_missing_link() {
         assert_eq!(problem["locations"][0]["function"], function, "{problem:#}");
         assert!(problem.to_string().contains(words), "{problem:#}");
     }
-}
-
-#[test]
-fn race_in_a_call_leads_to_the_statement_that_shares_the_log() {
-    let patch = std::fs::read_to_string(reference().join("bugs/entries-share-the-log.patch")).expect("it is there");
-    let ended = Solution::new().with_bug(&patch).test("3B/rejoin");
-    ended.says(1, &["data race", "^ put a slice of the log itself into the request"]);
 }
