@@ -16,13 +16,18 @@ pub(crate) fn check_copy(from: &Path, to: &Path) -> Result<(), StoreError> {
     grade_files(to).check(names(from)).map_err(|error| StoreError::at(to, error))
 }
 
+/// Returns whether both grades have an adjustment, and these differ.
+pub(crate) fn have_other_adjustments(from: &Path, to: &Path) -> bool {
+    matches!([from, to].map(|folder| fs::read(folder.join(ADJUSTMENT))), [Ok(one), Ok(other)] if one != other)
+}
+
 /// Replaces the grade in `to`, and keeps it if it is another one. An adjustment in `to` stays.
 pub(crate) fn copy_grade(from: &Path, to: &Path) -> io::Result<()> {
     let differs = |name: &str| fs::read(from.join(name)).ok() != fs::read(to.join(name)).ok();
     grade_folder::adopt(to)?;
     earlier_grades::copy_all(from, to)?;
-    // Without a list, the files that a user has added to the sources cannot be told from the others.
     let own = grade_files(to);
+    // In the folder of an earlier release, a file that a user has added to the sources counts as one of them.
     let lacks_sources =
         own.all()?.iter().any(|name| name.starts_with(grade_folder::SOURCES) && !from.join(name).exists());
     if to.join(MANIFEST).exists() && (differs(MANIFEST) || differs(GRADE) || lacks_sources) {

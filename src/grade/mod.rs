@@ -53,7 +53,7 @@ pub(crate) use {
     class_folder::{ClassFile, ClassFolder, folder_name},
     compiling::go::{own_files, write_remarks},
     compiling::go_libraries::download_libraries,
-    copying::{check_copy, copy_grade},
+    copying::{check_copy, copy_grade, have_other_adjustments},
     explaining::Artist,
     grade_folder::{PUBLISHED, adopt, check_room, check_room_for_reports, grade_files},
     grading::grade_with,

@@ -99,7 +99,9 @@ fn adjustment_is_shown_and_survives_regrades_and_merges() {
 
     let adjusted = scores(&school);
     common::copy_all(&class().0.bench.path("grades"), &school.bench.path("slice"));
-    school.bench.run(&["merge", "slice", "--out", "grades"]).says(0, &["roerick: was 13, now 12.25"]);
+    school.graded("--student roerick --adjust -5 --reason other --out slice").says(3, &[]);
+    let said = ["roerick: was 13, now 12.25", "grades/roerick keeps its adjustment"];
+    school.bench.run(&["merge", "slice", "--out", "grades"]).says(0, &said);
     assert_eq!(scores(&school)[..4], adjusted[..4]);
     adjust("--student roerick --adjust none").says(0, &["roerick: was 12.25, now 14.25"]);
     assert_eq!(school.text("grades/roerick/feedback.html"), class().0.text("grades/roerick/feedback.html"));

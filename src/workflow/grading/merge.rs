@@ -9,7 +9,8 @@ use super::changes::Changes;
 use super::earlier::{Earlier, Terms};
 use super::files::{Files, write_all};
 use crate::grade::internal::{
-    ClassFile, ClassFolder, Details, Grade, check_copy, check_room_for_reports, copy_grade, secret_of,
+    ClassFile, ClassFolder, Details, Grade, check_copy, check_room_for_reports, copy_grade, have_other_adjustments,
+    secret_of,
 };
 use crate::lab::Seeds;
 
@@ -40,6 +41,12 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
     folder.graded().iter().try_for_each(|name| check_room_for_reports(&folder.path.join(name))).map_err(wrong)?;
     let changes = Changes::before_merge(&folder);
     for (from, to) in &copies {
+        if have_other_adjustments(from, to) {
+            let (from, to) = (from.display(), to.display());
+            output::warning(&format!(
+                "{to} keeps its adjustment, although {from} has another one; --adjust changes it"
+            ));
+        }
         copy_grade(from, to).map_err(|error| Failed::trouble(format!("cannot copy to {}: {error}", to.display())))?;
     }
     let before = std::mem::replace(&mut folder.class, class);
