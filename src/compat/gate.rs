@@ -1,14 +1,8 @@
-//! Reads, writes and compares baselines without the details of their runs.
+//! Reads, writes and compares baselines in their released type.
 
 use std::path::Path;
 
-use crate::gate::{Baseline, BaselineError, Comparison, Detailed, Incomparable, Thresholds, compare_detailed};
-
-impl Detailed {
-    fn plain(baseline: &Baseline) -> Detailed {
-        Detailed { baseline: baseline.clone(), details: None }
-    }
-}
+use crate::gate::{Baseline, BaselineError, Comparison, Detailed, Incomparable, Measure, Thresholds, compare_measures};
 
 impl Baseline {
     /// Opens a campaign's folder or a baseline file.
@@ -16,7 +10,7 @@ impl Baseline {
     /// # Errors
     /// If it cannot be read.
     pub fn open(path: &Path) -> Result<Baseline, BaselineError> {
-        Ok(Detailed::open(path)?.baseline)
+        Ok(Detailed::open(path)?.released())
     }
 
     /// Reads a baseline file.
@@ -24,21 +18,21 @@ impl Baseline {
     /// # Errors
     /// If it cannot be read.
     pub fn read(path: &Path) -> Result<Baseline, BaselineError> {
-        Ok(Detailed::read(path)?.baseline)
+        Ok(Detailed::read(path)?.released())
     }
 
     /// Writes the baseline atomically. After an error, the old file is unchanged.
     ///
-    /// A `Baseline` has no field for the `details` that `--save-baseline` stores. To keep them, copy the file instead.
-    ///
     /// # Errors
     /// Those of the file system.
     pub fn write(&self, path: &Path) -> Result<(), BaselineError> {
-        Detailed::plain(self).write(path)
+        Detailed::of_released(self).write(path)
     }
 }
 
 /// Compares `campaign` with `baseline`. `names` are their names, the baseline first.
+///
+/// It compares what [`Figure`](crate::gate::Figure) names. The command line also compares the time to apply.
 ///
 /// # Errors
 /// If the campaigns did not play the same runs.
@@ -48,5 +42,7 @@ pub fn compare(
     names: [&str; 2],
     thresholds: &Thresholds,
 ) -> Result<Comparison, Incomparable> {
-    compare_detailed([&Detailed::plain(baseline), &Detailed::plain(campaign)], names, thresholds, false)
+    let released: Vec<Measure> =
+        Measure::IN_EACH_RUN.into_iter().filter(|measure| matches!(measure, Measure::Of(_))).collect();
+    compare_measures([baseline, campaign].map(Detailed::of_released).each_ref(), names, thresholds, false, &released)
 }

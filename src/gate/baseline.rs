@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::details::{Detail, Details};
+use super::kept::{Digests, Kept};
 use crate::lab::utf8;
 use crate::runner::internal::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
 use crate::trace::Digest;
@@ -57,6 +58,9 @@ pub struct Reelections {
     p50_us: Option<u64>,
     p99_us: Option<u64>,
     max_us: Option<u64>,
+    /// The details of the test's runs, if a program has this baseline.
+    #[serde(skip)]
+    kept: Option<&'static Kept>,
 }
 
 /// The figures of one run. Times are in microseconds.
@@ -123,6 +127,27 @@ pub(crate) struct Detailed {
 impl Detailed {
     pub(super) fn detail(&self, test: usize, iteration: u64) -> &Detail {
         self.details.as_ref().and_then(|details| details[test].get(&iteration)).unwrap_or(Detail::NONE)
+    }
+
+    /// Returns whether servers have agreed on commands, but no run says how long they took to apply them.
+    pub(super) fn lacks_times_to_apply(&self) -> bool {
+        let has_ops = self.baseline.tests.iter().flat_map(|test| test.runs.values()).any(|run| run.ops > 0);
+        has_ops && self.details.iter().flatten().flatten().all(|(_, run)| run.time_to_apply_us.is_none())
+    }
+
+    /// Converts it to the type that programs get.
+    pub(crate) fn released(self) -> Baseline {
+        let mut baseline = self.baseline;
+        for (test, details) in baseline.tests.iter_mut().zip(self.details.into_iter().flatten()) {
+            test.reelections.kept = Some(Kept::new(test.digests(), details));
+        }
+        baseline
+    }
+
+    /// Reverses [`Detailed::released`].
+    pub(crate) fn of_released(baseline: &Baseline) -> Detailed {
+        let details = baseline.tests.iter().map(|test| test.reelections.kept?.of_runs(&test.digests())).collect();
+        Detailed { baseline: baseline.clone(), details }
     }
 
     pub(crate) fn open(path: &Path) -> Result<Detailed, BaselineError> {
@@ -220,6 +245,10 @@ impl Baseline {
 }
 
 impl TestRuns {
+    fn digests(&self) -> Digests {
+        self.runs.iter().map(|(iteration, run)| (*iteration, run.digest)).collect()
+    }
+
     /// Returns the sums that people look for in the file. Figures are means per run.
     fn sums(&self) -> Sums {
         let runs = self.runs.len() as u64;
@@ -408,20 +437,20 @@ impl Collector {
         result.run.reelections.iter().for_each(|duration| test.reelections.add(duration.as_millis() as u64));
     }
 
-    /// Like [`Collector::finish`], with the details of the runs.
-    pub(crate) fn detailed(mut self) -> Detailed {
-        let details = self.tests.iter_mut().map(|test| std::mem::take(&mut test.details)).collect();
-        Detailed { baseline: self.finish(), details: Some(details) }
-    }
-
     /// Returns the baseline with all collected runs.
     pub fn finish(self) -> Baseline {
+        self.detailed().released()
+    }
+
+    /// Like [`Collector::finish`], in raftlab's own type.
+    pub(crate) fn detailed(mut self) -> Detailed {
+        let details = self.tests.iter_mut().map(|test| std::mem::take(&mut test.details)).collect();
         let tests = self.tests.into_iter().map(|test| {
             let micros = |percent| test.reelections.percentile(percent).map(|millis| millis * 1_000);
-            let reelections = Reelections { p50_us: micros(50), p99_us: micros(99), max_us: micros(100) };
+            let reelections = Reelections { p50_us: micros(50), p99_us: micros(99), max_us: micros(100), kept: None };
             let cpu_us = test.cpu_us / (test.runs.len() as u64).max(1);
             TestRuns { runs: test.runs, cpu_us, reelections }
         });
-        Baseline { tests: tests.collect(), manifest: self.manifest }
+        Detailed { baseline: Baseline { tests: tests.collect(), manifest: self.manifest }, details: Some(details) }
     }
 }

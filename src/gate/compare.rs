@@ -3,14 +3,20 @@
 use std::sync::Arc;
 
 use super::baseline::{Detailed, Played};
-use super::figure::Figure;
+use super::figure::{Figure, Measure};
 use super::pairing::{Failures, Incomparable, Paired, bytes_agree, pair, seeds_agree};
 use super::problems::{Occurrences, occurrences};
-use super::stats::{holm, sign_test, signed_rank_test};
+use super::stats::{holm, sign_test, signed_rank_test, t_test};
 use super::thresholds::Thresholds;
 use super::unpaired;
 use crate::base::Seed;
 use crate::lab::TestInfo;
+
+const CPU: Measure = Measure::Of(Figure::Cpu);
+
+/// A figure of a single test is shown if chance alone makes it look so much worse at most this often, before Holm's
+/// correction.
+const SUSPECT: f64 = 0.005;
 
 /// How a figure or a whole campaign has changed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -79,11 +85,17 @@ pub struct Row {
     pub chance: Option<f64>,
     /// The verdict, or none if the figure is only shown.
     pub verdict: Option<Verdict>,
+    /// What the row compares. raftlab only reads this, and programs only get rows in which it is their `figure`.
+    pub(crate) measure: Measure,
     /// If this is set, the row counts the runs without this problem instead of those that pass.
     pub(crate) problem: Option<String>,
     /// Whether chance alone hardly explains the change.
     pub(crate) is_significant: bool,
+    /// Whether a single test looks worse, although that is not certain among so many figures.
+    pub(crate) is_suspect: bool,
     evidence: Evidence,
+    /// The evidence of the t-test, for a measured figure of a single test.
+    distance: Evidence,
     is_paired: bool,
 }
 
@@ -131,7 +143,7 @@ impl Comparison {
 
     /// Returns whether runs fail more often than in the baseline, or in a new way.
     pub(crate) fn has_more_problems(&self) -> bool {
-        self.rows().any(|(_, row)| row.figure == Figure::Passed && row.verdict == Some(Verdict::Worse))
+        self.rows().any(|(_, row)| row.measure == Measure::Of(Figure::Passed) && row.verdict == Some(Verdict::Worse))
     }
 
     fn rows_mut(&mut self) -> impl Iterator<Item = &mut Row> {
@@ -139,19 +151,42 @@ impl Comparison {
     }
 }
 
-/// Like [`compare`]. With `allows_known`, a problem is only worse if it is new or more frequent.
+/// Compares all figures of two campaigns. With `allows_known`, a problem is only worse if it is new or more frequent.
 pub(crate) fn compare_detailed(
     sides: [&Detailed; 2],
     names: [&str; 2],
     thresholds: &Thresholds,
     allows_known: bool,
 ) -> Result<Comparison, Incomparable> {
+    let lacking = sides.into_iter().zip(names).filter(|(side, _)| side.lacks_times_to_apply());
+    let lacking: Vec<&str> = lacking.map(|(_, name)| name).collect();
+    let mut measures = Measure::IN_EACH_RUN.to_vec();
+    measures.retain(|measure| *measure != Measure::TimeToApply || lacking.is_empty());
+    let mut comparison = compare_measures(sides, names, thresholds, allows_known, &measures)?;
+    match lacking[..] {
+        [] => {}
+        [name] => comparison.remarks.push(format!(
+            "the time to apply is not compared, because {name} does not contain it; release 0.1.3 and earlier ones did not measure it"
+        )),
+        _ => comparison.remarks.push("the time to apply is not compared, because neither campaign contains it".to_owned()),
+    }
+    Ok(comparison)
+}
+
+/// Like [`compare_detailed`], with these of the figures that are measured in each run.
+pub(crate) fn compare_measures(
+    sides: [&Detailed; 2],
+    names: [&str; 2],
+    thresholds: &Thresholds,
+    allows_known: bool,
+    measures: &[Measure],
+) -> Result<Comparison, Incomparable> {
     let [baseline, campaign] = sides.map(|side| &side.baseline);
     let (paired, remarks) = pair(sides, names, allows_known)?;
     let seed = baseline.manifest.seed.parse().unwrap_or(Seed(0));
     let failures = Failures::of(&paired, seed);
-    let tests: Vec<TestComparison> = paired.iter().map(test).collect();
-    let overall = if tests.len() > 1 { overall(&paired, &tests) } else { Vec::new() };
+    let tests: Vec<TestComparison> = paired.iter().map(|paired| test(paired, measures)).collect();
+    let overall = if tests.len() > 1 { overall(&paired, &tests, measures) } else { Vec::new() };
     let names = names.map(str::to_owned);
     let mut comparison = Comparison { names, remarks, tests, overall, failures };
     if !seeds_agree(&baseline.manifest, &campaign.manifest) && comparison.identical() < comparison.pairs() {
@@ -172,7 +207,7 @@ fn without_bytes(comparison: &mut Comparison) {
         .remarks
         .push("bytes are not compared, because raftlab 0.1.0 encoded messages in Go differently".to_owned());
     for rows in comparison.tests.iter_mut().map(|test| &mut test.rows).chain([&mut comparison.overall]) {
-        rows.retain(|row| row.figure != Figure::Bytes);
+        rows.retain(|row| row.measure != Measure::Of(Figure::Bytes));
     }
 }
 
@@ -203,7 +238,7 @@ fn without_pairs(comparison: &mut Comparison, paired: &[Paired<'_>]) {
     let single = comparison.tests.iter_mut().map(|test| &mut test.rows).zip(paired.chunks(1));
     for (rows, tests) in single.chain([(&mut comparison.overall, paired)]) {
         for row in rows.iter_mut() {
-            (row.evidence.worse, row.evidence.better) = unpaired::chances(row.figure, tests);
+            (row.evidence.worse, row.evidence.better) = unpaired::chances(row.measure, tests);
             row.is_paired = false;
         }
     }
@@ -214,30 +249,32 @@ fn is_identical((one, other): &(&Played, &Played)) -> bool {
     fate(one) == fate(other)
 }
 
-fn test(paired: &Paired<'_>) -> TestComparison {
+fn test(paired: &Paired<'_>, measures: &[Measure]) -> TestComparison {
     let identical = paired.runs.iter().filter(|pair| is_identical(pair)).count() as u64;
     let mut rows = vec![passed(&paired.runs), clean(&paired.runs)];
-    rows.extend(Figure::MEASURED.map(|figure| measured(figure, std::slice::from_ref(paired))));
-    rows.push(Row::new(Figure::Cpu, Some(paired.cpu_us), Evidence::NONE));
+    for &measure in measures {
+        rows.push(Row { distance: distance(measure, paired), ..measured(measure, std::slice::from_ref(paired)) });
+    }
+    rows.push(Row::new(CPU, Some(paired.cpu_us), Evidence::NONE));
     TestComparison { test: paired.test.clone(), pairs: paired.runs.len() as u64, identical, rows }
 }
 
 /// Compares all tests together. The means of different tests cannot be combined, but their relative changes can.
-fn overall(paired: &[Paired<'_>], tests: &[TestComparison]) -> Vec<Row> {
+fn overall(paired: &[Paired<'_>], tests: &[TestComparison], measures: &[Measure]) -> Vec<Row> {
     let all: Vec<(&Played, &Played)> = paired.iter().flat_map(|test| test.runs.iter().copied()).collect();
     let mut rows = vec![passed(&all), clean(&all)];
     // A proof belongs to a single test, whose own row already shows it.
     rows.iter_mut().for_each(|row| row.evidence.is_proof = false);
-    rows.extend(Figure::MEASURED.map(|figure| {
-        let own = tests.iter().flat_map(|test| &test.rows).filter(|row| row.figure == figure);
+    rows.extend(measures.iter().map(|&measure| {
+        let own = tests.iter().flat_map(|test| &test.rows).filter(|row| row.measure == measure);
         let changes: Vec<f64> = own.filter_map(|row| row.change).collect();
         let change = (!changes.is_empty()).then(|| changes.iter().sum::<f64>() / changes.len() as f64);
-        Row { change, ..Row::new(figure, None, measured(figure, paired).evidence) }
+        Row { change, ..Row::new(measure, None, measured(measure, paired).evidence) }
     }));
     let runs = all.len() as f64;
     let cpu = paired.iter().map(|test| (test.cpu_us, test.runs.len() as f64 / runs));
     let cpu = cpu.fold((0.0, 0.0), |sum, (cpu, share)| (sum.0 + cpu.0 * share, sum.1 + cpu.1 * share));
-    rows.push(Row::new(Figure::Cpu, Some(cpu), Evidence::NONE));
+    rows.push(Row::new(CPU, Some(cpu), Evidence::NONE));
     rows
 }
 
@@ -266,17 +303,17 @@ fn share(figure: Figure, is_good: &[(bool, bool)]) -> Row {
     };
     let total = is_good.len() as f64;
     let (before, now) = (bad_before as f64, (bad_before + lost - won) as f64);
-    Row::new(figure, (total > 0.0).then(|| ((total - before) / total, (total - now) / total)), evidence)
+    Row::new(Measure::Of(figure), (total > 0.0).then(|| ((total - before) / total, (total - now) / total)), evidence)
 }
 
 /// Compares a measured figure of these tests.
-fn measured(figure: Figure, tests: &[Paired<'_>]) -> Row {
+fn measured(measure: Measure, tests: &[Paired<'_>]) -> Row {
     let (mut before, mut now, mut differences) = (Vec::new(), Vec::new(), Vec::new());
     for (one, other) in tests.iter().flat_map(|test| &test.measured) {
-        let (Some(old), Some(new)) = (figure.of(one), figure.of(other)) else { continue };
+        let (Some(old), Some(new)) = (measure.of(one), measure.of(other)) else { continue };
         before.push(old);
         now.push(new);
-        if !is_identical(&(one, other)) && old != new {
+        if !is_identical(&(&one.run, &other.run)) && old != new {
             // This relative difference only changes its sign if both values are swapped.
             differences.push((new - old) / (new + old));
         }
@@ -285,8 +322,17 @@ fn measured(figure: Figure, tests: &[Paired<'_>]) -> Row {
     let means = (!before.is_empty()).then(|| (mean(&before), mean(&now)));
     let opposite: Vec<f64> = differences.iter().map(|difference| -difference).collect();
     let (more, fewer) = (signed_rank_test(&differences), signed_rank_test(&opposite));
-    let (worse, better) = if figure.more_is_better() { (fewer, more) } else { (more, fewer) };
-    Row::new(figure, means, Evidence { worse, better, pairs: differences.len() as u64, is_proof: false })
+    let (worse, better) = if measure.more_is_better() { (fewer, more) } else { (more, fewer) };
+    Row::new(measure, means, Evidence { worse, better, pairs: differences.len() as u64, is_proof: false })
+}
+
+/// Tests how far a figure of one test has moved, compared with how much its runs vary.
+fn distance(measure: Measure, test: &Paired<'_>) -> Evidence {
+    let [before, now] = test.values(measure);
+    let Some(more) = t_test(&now, &before).filter(|_| before != now) else { return Evidence::NONE };
+    let fewer = t_test(&before, &now).unwrap_or(1.0);
+    let (worse, better) = if measure.more_is_better() { (fewer, more) } else { (more, fewer) };
+    Evidence { worse, better, pairs: now.len() as u64, is_proof: false }
 }
 
 impl Evidence {
@@ -294,15 +340,20 @@ impl Evidence {
 }
 
 impl Row {
-    fn new(figure: Figure, means: Option<(f64, f64)>, evidence: Evidence) -> Row {
+    fn new(measure: Measure, means: Option<(f64, f64)>, evidence: Evidence) -> Row {
         let (baseline, campaign) = means.unzip();
         let change = means.and_then(|(before, now)| match (before == now, before == 0.0) {
             (true, _) => Some(0.0),
             (false, true) => None,
             (false, false) => Some(now / before - 1.0),
         });
+        let figure = match measure {
+            Measure::Of(figure) => figure,
+            Measure::TimeToApply => Figure::VirtualTime,
+        };
         Row {
             figure,
+            measure,
             baseline,
             campaign,
             change,
@@ -310,47 +361,63 @@ impl Row {
             verdict: None,
             problem: None,
             is_significant: false,
+            is_suspect: false,
             evidence,
+            distance: Evidence::NONE,
             is_paired: true,
         }
     }
 
     /// Returns whether the mean has changed in this direction by enough to matter.
     fn has_moved(&self, to: Verdict, thresholds: &Thresholds) -> bool {
-        let more_is = if self.figure.more_is_better() { Verdict::Better } else { Verdict::Worse };
+        let more_is = if self.measure.more_is_better() { Verdict::Better } else { Verdict::Worse };
         // The baseline's mean is 0, so there is no relative change. Any increase matters.
         let Some(change) = self.change else { return self.campaign.is_some() && more_is == to };
         let change = if more_is == to { change } else { -change };
-        change > 0.0 && change >= thresholds.least_change(self.figure)
+        change > 0.0 && change >= thresholds.least_change(self.measure)
     }
+}
+
+/// Returns for each row the probabilities that chance alone makes it look as much worse, and as much better, after
+/// Holm's correction. They are 1 for a row without this kind of evidence.
+fn corrected(comparison: &Comparison, kind: fn(&Row) -> Evidence) -> Vec<(f64, f64)> {
+    let all: Vec<Evidence> = comparison.rows().map(|(_, row)| kind(row)).collect();
+    let questions = || all.iter().filter(|evidence| evidence.pairs > 0);
+    let worse = holm(&questions().map(|evidence| evidence.worse).collect::<Vec<f64>>());
+    let better = holm(&questions().map(|evidence| evidence.better).collect::<Vec<f64>>());
+    let mut answers = worse.into_iter().zip(better);
+    let answer = |evidence: &Evidence| if evidence.pairs > 0 { answers.next() } else { None };
+    all.iter().map(answer).map(|chances| chances.unwrap_or((1.0, 1.0))).collect()
 }
 
 /// Gives every figure its verdict.
 fn judge(comparison: &mut Comparison, thresholds: &Thresholds) {
-    let questions: Vec<Evidence> =
-        comparison.rows().map(|(_, row)| row.evidence).filter(|evidence| evidence.pairs > 0).collect();
-    let [worse, better] = [|evidence: &Evidence| evidence.worse, |evidence: &Evidence| evidence.better]
-        .map(|of| holm(&questions.iter().map(of).collect::<Vec<f64>>()));
-    let mut corrected = worse.into_iter().zip(better);
-    for row in comparison.rows_mut().filter(|row| row.figure != Figure::Cpu) {
+    let by_ranks = corrected(comparison, |row| row.evidence);
+    let by_distance = corrected(comparison, |row| row.distance);
+    for ((row, ranks), distance) in comparison.rows_mut().zip(by_ranks).zip(by_distance) {
+        if row.measure == CPU {
+            continue;
+        }
         if row.evidence.pairs == 0 {
             row.verdict = Some(Verdict::Same);
             continue;
         }
-        let (worse, better) = corrected.next().unwrap_or((1.0, 1.0));
+        let (worse, better) = (ranks.0.min(distance.0), ranks.1.min(distance.1));
         row.chance = Some(worse.min(better));
         let is_sure = |chance: f64| chance <= thresholds.false_alarms;
         row.is_significant = is_sure(worse.min(better));
-        row.verdict = Some(if row.evidence.is_proof || is_sure(worse) && row.has_moved(Verdict::Worse, thresholds) {
+        let looks_worse = row.has_moved(Verdict::Worse, thresholds);
+        row.verdict = Some(if row.evidence.is_proof || is_sure(worse) && looks_worse {
             Verdict::Worse
         } else if is_sure(better) && row.has_moved(Verdict::Better, thresholds) {
             Verdict::Better
         } else {
             Verdict::Same
         });
+        row.is_suspect = row.verdict == Some(Verdict::Same) && looks_worse && row.distance.worse <= SUSPECT;
     }
     judge_cpu(comparison, thresholds);
-    remark_on_certainty(comparison, &questions, thresholds);
+    remark_on_certainty(comparison, thresholds);
 }
 
 /// Judges processor time over all runs together, and only if the user has set a ratio.
@@ -362,20 +429,24 @@ fn judge_cpu(comparison: &mut Comparison, thresholds: &Thresholds) {
         [single] => &mut single.rows,
         _ => &mut comparison.overall,
     };
-    for row in rows.iter_mut().filter(|row| row.figure == Figure::Cpu) {
+    for row in rows.iter_mut().filter(|row| row.measure == CPU) {
         let is_worse = row.has_moved(Verdict::Worse, thresholds);
         row.verdict = Some(if is_worse { Verdict::Worse } else { Verdict::Same });
     }
 }
 
-/// Adds a remark if so few pairs differ that statistics cannot give a verdict other than `Same`.
-fn remark_on_certainty(comparison: &mut Comparison, questions: &[Evidence], thresholds: &Thresholds) {
-    let Some(most) = questions.iter().map(|evidence| evidence.pairs).max() else { return };
-    let surest = f64::powf(0.5, most as f64) * questions.len() as f64;
+/// Adds a remark if so few pairs differ that the tests of ranks cannot give a verdict other than `Same`.
+fn remark_on_certainty(comparison: &mut Comparison, thresholds: &Thresholds) {
+    let differing: Vec<u64> = comparison.rows().map(|(_, row)| row.evidence.pairs).filter(|pairs| *pairs > 0).collect();
+    let Some(&most) = differing.iter().max() else { return };
+    let surest = f64::powf(0.5, most as f64) * differing.len() as f64;
     if surest > thresholds.false_alarms && (comparison.is_paired() || comparison.verdict() == Verdict::Same) {
         let other = if comparison.verdict() == Verdict::Same { "" } else { " other" };
         comparison.remarks.push(format!(
             "too few runs differ to call any{other} figure better or worse ({most} at most); use more --iterations"
         ));
+    } else if comparison.rows().any(|(_, row)| row.is_suspect) {
+        let remark = "to find out whether a change of a single test is chance, play both sides with more --iterations";
+        comparison.remarks.push(remark.to_owned());
     }
 }

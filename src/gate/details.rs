@@ -16,6 +16,9 @@ pub(crate) struct Detail {
     /// How many of the run's bytes were gob's descriptions of types.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) type_bytes: Option<u64>,
+    /// The median time from `Start` until the leader has applied the command. Release 0.1.3 did not measure it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) time_to_apply_us: Option<u64>,
     /// The names of all its findings, including warnings.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) problems: BTreeSet<String>,
@@ -28,13 +31,19 @@ pub(crate) struct Detail {
 }
 
 impl Detail {
-    pub(super) const NONE: &Detail =
-        &Detail { type_bytes: None, problems: BTreeSet::new(), only_breaks_rules: false, is_slow: false };
+    pub(super) const NONE: &Detail = &Detail {
+        type_bytes: None,
+        time_to_apply_us: None,
+        problems: BTreeSet::new(),
+        only_breaks_rules: false,
+        is_slow: false,
+    };
 
     pub(super) fn of(run: &Run) -> Detail {
         let is_slow = run.measured.slow_runs > 0;
         Detail {
             type_bytes: run.measured.type_bytes,
+            time_to_apply_us: run.measured.time_to_apply_us,
             problems: run.findings().map(problem).collect(),
             only_breaks_rules: !run.outcome.passed() && run.checks_met == Some(true) && !is_slow,
             is_slow,

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `baseline` | the figures of a campaign, and their file |
 //! | `details`, `problems` | all findings of each run, and how often each one appears |
+//! | `kept` | lets the released `Baseline` keep the details |
 //! | `figure` | the figures that are compared |
 //! | `pairing` | finds the runs that two campaigns have in common |
 //! | `stats`, `unpaired` | the statistical tests |
@@ -22,7 +23,7 @@
 //!
 //! *Known problems.* With `--allow-known`, a problem is worse without statistics if the baseline lacks it, or if it
 //! is in every run of a test that never had it. McNemar's test compares each of the others separately, so that a
-//! frequent one hides none.
+//! frequent one hides none. A test that the baseline lacks is worse if it fails its own checks.
 //!
 //! *Measured figures.* Wilcoxon's signed-rank test examines the relative differences of pairs in which both runs
 //! passed. It only assumes that the differences are symmetric around 0 if a change has no effect. This is true here,
@@ -30,13 +31,17 @@
 //! longest elections. The sign test assumes even less, but it ignores the size of differences, and needs far more
 //! runs.
 //!
+//! *Single tests.* Ranks need about twenty pairs to be certain, however large a change is. A total can then hide a test
+//! that has become ten times slower. So from five runs on, Student's t-test also examines the logarithms of each test's
+//! figures. It has its own correction. It assumes a normal distribution, so its limit on false alarms is approximate.
+//!
 //! *Other versions* of raftlab or Go can give a seed another run. Then Fisher's exact test and the Mann-Whitney test
-//! replace these two.
+//! replace McNemar's and Wilcoxon's.
 //!
 //! *Changes that matter.* With enough runs, even a difference of 0.1 % is significant. So a figure only gets better
 //! or worse if its mean has also changed by the minimum in the thresholds.
 //!
-//! *Many figures.* Fifty tests with eight figures give hundreds of chances for a false alarm. Holm's correction
+//! *Many figures.* Fifty tests with nine figures give hundreds of chances for a false alarm. Holm's correction
 //! limits the probability of any false alarm to the value in the thresholds, even if the figures depend on each
 //! other. Worse and better are separate one-sided tests, each with this limit. Figures without a differing pair are
 //! not tested: if it is known which pairs differ, chance only decides the direction of the differences. Each figure
@@ -50,6 +55,7 @@ mod baseline;
 mod compare;
 mod details;
 mod figure;
+mod kept;
 mod pairing;
 mod problems;
 mod stats;
@@ -58,9 +64,10 @@ mod unpaired;
 
 pub use baseline::{Baseline, BaselineError, Collector, Played, TestRuns};
 pub use compare::{Comparison, Row, TestComparison, Verdict};
+pub(crate) use compare::{compare_detailed, compare_measures};
 pub use figure::Figure;
 pub use pairing::{FailedRun, Failures, Incomparable, check};
 pub use thresholds::{Thresholds, ThresholdsError};
-pub(crate) use {baseline::Detailed, compare::compare_detailed};
+pub(crate) use {baseline::Detailed, figure::Measure};
 
 pub use crate::compat::compare;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::baseline::{Detailed, Played};
 use super::details::Detail;
+use super::figure::{Measure, Sample};
 use crate::base::Seed;
 use crate::lab::TestInfo;
 use crate::runner::{Ending, Manifest, TestPlan};
@@ -22,13 +23,20 @@ pub(super) struct Paired<'a> {
     /// Pairs of runs, the baseline's first.
     pub(super) runs: Vec<(&'a Played, &'a Played)>,
     /// The pairs whose figures can be compared. Those of a run that has ended early mean nothing.
-    pub(super) measured: Vec<(Played, Played)>,
+    pub(super) measured: Vec<(Sample, Sample)>,
     /// The iterations whose latest failure was on the slow machine.
     slow: Vec<u64>,
     /// The index of the test in each campaign.
     pub(super) places: [usize; 2],
     /// Mean processor time per run in each campaign, in microseconds.
     pub(super) cpu_us: (f64, f64),
+}
+
+impl Paired<'_> {
+    /// Returns the values of a figure in the baseline's runs, and in the campaign's.
+    pub(super) fn values(&self, measure: Measure) -> [Vec<f64>; 2] {
+        [0, 1].map(|side| self.measured.iter().filter_map(|(one, other)| measure.of([one, other][side])).collect())
+    }
 }
 
 /// The runs that failed in one or both campaigns.
@@ -240,7 +248,10 @@ fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Pair
     let runs: Vec<_> =
         baseline.runs.iter().filter_map(|(iteration, run)| Some((run, campaign.runs.get(iteration)?))).collect();
     let is_whole = |run: &Played, detail: &Detail| run.failure.is_none() || allows_known && detail.only_breaks_rules;
-    let less = |run: &Played, bytes: u64| Played { bytes: run.bytes.saturating_sub(bytes), ..run.clone() };
+    let sample = |run: &Played, detail: &Detail, type_bytes: u64| Sample {
+        run: Played { bytes: run.bytes.saturating_sub(type_bytes), ..run.clone() },
+        time_to_apply_us: detail.time_to_apply_us,
+    };
     let mut measured = Vec::new();
     let mut slow = Vec::new();
     for (one, other) in &runs {
@@ -251,7 +262,7 @@ fn paired(sides: [&Detailed; 2], places: [usize; 2], allows_known: bool) -> Pair
         if is_whole(one, before) && is_whole(other, now) {
             // Descriptions of types can only be left out if both runs have counted them.
             let (types_before, types_now) = before.type_bytes.zip(now.type_bytes).unwrap_or_default();
-            measured.push((less(one, types_before), less(other, types_now)));
+            measured.push((sample(one, before, types_before), sample(other, now, types_now)));
         }
     }
     let test = sides[0].baseline.manifest.tests[places[0]].info.clone();

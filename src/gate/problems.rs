@@ -28,10 +28,9 @@ pub(super) fn occurrences(sides: [&Detailed; 2], paired: &[Paired<'_>]) -> Vec<O
     let [before, now] = sides.map(|side| problems_by_run(side, sides));
     let known: BTreeSet<&String> = before.iter().flat_map(BTreeMap::values).flatten().collect();
     let seen: BTreeSet<&String> = now.iter().flat_map(BTreeMap::values).flatten().collect();
-    let unchecked = failures_without_baseline(sides[1], &now, paired);
-    let mut all = Vec::new();
+    let mut all = failures_without_baseline(sides[1], paired);
     for &problem in known.union(&seen) {
-        if !known.contains(problem) || unchecked.contains(problem) {
+        if !known.contains(problem) {
             // Runs without a partner count, too. Otherwise, their errors would pass the gate.
             let is_free = now.iter().flat_map(BTreeMap::values).map(|run| (true, !run.contains(problem))).collect();
             all.push(Occurrences { problem: problem.clone(), test: None, is_free, is_new: true });
@@ -75,22 +74,19 @@ fn problems_by_run(side: &Detailed, sides: [&Detailed; 2]) -> Vec<ByIteration> {
     tests.map(|(place, test)| test.runs.values().map(|run| (run.iteration, problems(place, run))).collect()).collect()
 }
 
-/// Returns the problems of the runs that fail a test which the baseline lacks. Most tests share their checks, so a known
-/// name is no evidence that such a failure is known.
-fn failures_without_baseline<'a>(
-    campaign: &Detailed,
-    problems: &'a [ByIteration],
-    paired: &[Paired<'_>],
-) -> BTreeSet<&'a String> {
-    let mut found = BTreeSet::new();
+/// Returns one problem for each test that the baseline lacks, and that fails its own checks. Most tests share these, so a
+/// known name is no evidence that such a failure is known.
+fn failures_without_baseline(campaign: &Detailed, paired: &[Paired<'_>]) -> Vec<Occurrences> {
+    let mut found = Vec::new();
     for (place, test) in campaign.baseline.tests.iter().enumerate() {
         if paired.iter().any(|pair| pair.places[1] == place) {
             continue;
         }
-        for run in test.runs.values() {
-            if run.failure.is_some() && !campaign.detail(place, run.iteration).only_breaks_rules {
-                found.extend(&problems[place][&run.iteration]);
-            }
+        let passes = |run: &Played| run.failure.is_none() || campaign.detail(place, run.iteration).only_breaks_rules;
+        if !test.runs.values().all(passes) {
+            let problem = format!("a failure of the new test {}", campaign.baseline.manifest.tests[place].info.path());
+            let is_free = test.runs.values().map(|run| (true, passes(run))).collect();
+            found.push(Occurrences { problem, test: None, is_free, is_new: true });
         }
     }
     found

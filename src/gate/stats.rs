@@ -1,11 +1,17 @@
 //! Statistical tests. All of them are one-sided, and return the probability that chance alone favours the first side
 //! as much as the data does. A small value is evidence for the first side.
 
-use statrs::distribution::{Binomial, ContinuousCDF as _, DiscreteCDF as _, Normal};
+use statrs::distribution::{Binomial, ContinuousCDF as _, DiscreteCDF as _, Normal, StudentsT};
 
 /// With more differences than this, the normal distribution approximates the exact one. Its tails are heavier, so it
 /// never overstates the evidence.
 const EXACT: usize = 60;
+
+/// The t-test needs this many values on each side. Fewer ones too often miss a rare kind of run.
+const FEWEST_VALUES: usize = 5;
+
+/// The t-test assumes that values vary by at least this share, even if a few of them happen to agree.
+const LEAST_SPREAD: f64 = 0.02;
 
 /// Returns the probability that at least `this` of `this + other` fair coin flips fall on this side. If the arguments
 /// count the pairs that changed in each direction, this is McNemar's exact test.
@@ -59,6 +65,27 @@ fn normal_tail(ranks: &[usize], sum: usize) -> f64 {
     });
     // The continuity correction is half a step. Sums of doubled ranks have a step of 2, so it is 1.
     Normal::standard().sf((sum as f64 - mean - 1.0) / f64::sqrt(variance))
+}
+
+/// Student's t-test on the logarithms of two samples. Returns the probability that `these` values are so much higher
+/// than the `others`, or none if there are too few.
+pub(super) fn t_test(these: &[f64], others: &[f64]) -> Option<f64> {
+    let count = these.len().min(others.len());
+    if count < FEWEST_VALUES {
+        return None;
+    }
+    let [(this, this_variance), (other, other_variance)] = [these, others].map(mean_of_logarithms);
+    let t = (this - other) / f64::sqrt(this_variance + other_variance);
+    Some(StudentsT::new(0.0, 1.0, 2.0 * (count - 1) as f64).ok()?.sf(t))
+}
+
+/// Returns the mean of the logarithms, and the variance of this mean.
+fn mean_of_logarithms(values: &[f64]) -> (f64, f64) {
+    let count = values.len() as f64;
+    let logarithms = || values.iter().map(|value| value.ln_1p());
+    let mean = logarithms().sum::<f64>() / count;
+    let variance = logarithms().map(|value| (value - mean).powi(2)).sum::<f64>() / (count - 1.0);
+    (mean, variance.max(LEAST_SPREAD.powi(2)) / count)
 }
 
 /// Holm's correction for multiple tests. If all tests with a corrected value of at most `x` are called significant,
@@ -139,6 +166,17 @@ mod tests {
             let share = (0..4_000).filter(|_| wrong()).count() as f64 / 4_000.0;
             assert!((0.038..0.060).contains(&share), "{pairs}: {share}");
         }
+    }
+
+    /// The logarithms have a variance of 2.5, so t is their shift. With 8 degrees of freedom, the critical value for
+    /// 0.025 is 2.306.
+    #[test]
+    fn t_test_matches_a_critical_value() {
+        let sample = |shift: f64| [1.0, 2.0, 3.0, 4.0, 5.0].map(|logarithm| f64::exp_m1(logarithm + shift));
+        is(t_test(&sample(2.306), &sample(0.0)).expect("there are enough"), 0.025, 4);
+        is(t_test(&sample(0.0), &sample(2.306)).expect("there are enough"), 0.975, 4);
+        assert_eq!(t_test(&sample(9.0)[1..], &sample(0.0)), None);
+        assert!(t_test(&[101.0; 5], &[100.0; 5]) > Some(0.2), "equal values do not make a small change certain");
     }
 
     /// Eight of nine flips fall on one side. The probability is 10/512.

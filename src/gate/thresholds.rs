@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::figure::Figure;
+use super::figure::{Figure, Measure};
 use crate::lab::{Source, read_text};
 
 /// The conditions for a verdict.
@@ -26,6 +26,7 @@ struct Changes<T> {
     rpcs_per_op: T,
     bytes_per_op: T,
     ops: T,
+    time_to_apply: T,
     reelection: T,
     longest_reelection: T,
 }
@@ -37,6 +38,7 @@ impl Default for Thresholds {
             rpcs_per_op: 0.05,
             bytes_per_op: 0.05,
             ops: 0.05,
+            time_to_apply: 0.2,
             reelection: 0.1,
             longest_reelection: 0.1,
         };
@@ -74,7 +76,11 @@ impl Thresholds {
     }
 
     /// Returns the smallest relative change of a figure's mean that matters.
-    pub(super) fn least_change(&self, figure: Figure) -> f64 {
+    pub(super) fn least_change(&self, measure: Measure) -> f64 {
+        let figure = match measure {
+            Measure::Of(figure) => figure,
+            Measure::TimeToApply => return self.changes.time_to_apply,
+        };
         match figure {
             // Every significant change matters.
             Figure::Passed | Figure::Clean => 0.0,
@@ -107,6 +113,7 @@ fn parse(source: &Source) -> Result<Thresholds, ThresholdsError> {
         rpcs_per_op: change(&given.rpcs_per_op, "rpcs_per_op", own.rpcs_per_op)?,
         bytes_per_op: change(&given.bytes_per_op, "bytes_per_op", own.bytes_per_op)?,
         ops: change(&given.ops, "ops", own.ops)?,
+        time_to_apply: change(&given.time_to_apply, "time_to_apply", own.time_to_apply)?,
         reelection: change(&given.reelection, "reelection", own.reelection)?,
         longest_reelection: change(&given.longest_reelection, "longest_reelection", own.longest_reelection)?,
     };
@@ -154,8 +161,8 @@ mod tests {
         assert_eq!(read(""), Ok(Thresholds::default()));
         let own = read("false_alarms = 0.01\ncpu_ratio = 3\n[least_change_percent]\nops = 20").expect("it is right");
         assert_eq!((own.false_alarms, own.cpu_ratio), (0.01, Some(3.0)));
-        assert_eq!(own.least_change(Figure::Ops), 0.2);
-        assert_eq!(own.least_change(Figure::VirtualTime), Thresholds::default().least_change(Figure::VirtualTime));
+        assert_eq!(own.least_change(Measure::Of(Figure::Ops)), 0.2);
+        assert_eq!(own.least_change(Measure::TimeToApply), Thresholds::default().least_change(Measure::TimeToApply));
     }
 
     #[test]

@@ -3,28 +3,27 @@
 use statrs::distribution::{ContinuousCDF as _, DiscreteCDF as _, Hypergeometric, Normal};
 
 use super::baseline::Played;
-use super::figure::Figure;
+use super::figure::{Figure, Measure};
 use super::pairing::Paired;
 
 /// The values of the baseline's runs, and of the campaign's.
 type Samples = [Vec<f64>; 2];
 
 /// Returns the probabilities that chance alone makes a figure of these tests look as much worse, and as much better.
-pub(super) fn chances(figure: Figure, tests: &[Paired<'_>]) -> (f64, f64) {
-    let is_share = matches!(figure, Figure::Passed | Figure::Clean);
-    let value = |run: &Played| match figure {
-        Figure::Passed => Some(f64::from(run.failure.is_none())),
-        Figure::Clean => run.failure.is_none().then_some(f64::from(run.warnings == 0)),
-        _ => figure.of(run),
+pub(super) fn chances(measure: Measure, tests: &[Paired<'_>]) -> (f64, f64) {
+    let is_good = |run: &Played| match measure {
+        Measure::Of(Figure::Passed) => Some(f64::from(run.failure.is_none())),
+        _ => run.failure.is_none().then_some(f64::from(run.warnings == 0)),
     };
-    let samples = |test: &Paired<'_>| {
-        let runs =
-            if is_share { test.runs.clone() } else { test.measured.iter().map(|(one, other)| (one, other)).collect() };
-        [0, 1].map(|side| runs.iter().filter_map(|(one, other)| value([one, other][side])).collect())
+    let shares = |test: &Paired<'_>| {
+        [0, 1].map(|side| test.runs.iter().filter_map(|(one, other)| is_good([one, other][side])).collect())
     };
-    let samples: Vec<Samples> = tests.iter().map(samples).collect();
-    let (fewer, more) = if is_share { fisher(&samples) } else { rank_sum(&samples) };
-    if figure.more_is_better() { (fewer, more) } else { (more, fewer) }
+    let (fewer, more) = if measure.is_share() {
+        fisher(&tests.iter().map(shares).collect::<Vec<Samples>>())
+    } else {
+        rank_sum(&tests.iter().map(|test| test.values(measure)).collect::<Vec<Samples>>())
+    };
+    if measure.more_is_better() { (fewer, more) } else { (more, fewer) }
 }
 
 /// Like [`chances`], for whether the runs of both campaigns are good.

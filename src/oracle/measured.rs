@@ -16,6 +16,9 @@ pub(crate) struct Measured {
     /// How many of a single run's bytes were gob's descriptions of types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) type_bytes: Option<u64>,
+    /// The median time of a single run from `Start` until the leader has applied the command.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) time_to_apply_us: Option<u64>,
     /// Number of AppendEntries that no rule could judge, although others were readable.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) unread_appends: u64,
@@ -39,6 +42,7 @@ impl Measured {
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
             pairs: self.pairs.or(other.pairs),
             type_bytes: None,
+            time_to_apply_us: None,
             unread_appends: self.unread_appends.saturating_add(other.unread_appends),
             on_normal_machine: false,
             slow_runs: self.slow_runs.saturating_add(other.slow_runs),

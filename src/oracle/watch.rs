@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::findings::Findings;
 use super::internal::{Judged, Measured, RuleSet, Severity, Shown, Stage, Violation, World};
 use super::rules::Rules;
+use super::tracking::apply_times::ApplyTimes;
 use super::tracking::occasions::Occasions;
 use crate::base::{Instant, Profile};
 use crate::fact::internal::Fact;
@@ -19,6 +20,7 @@ pub(crate) struct Watch {
     findings: Findings,
     shown: Shown,
     occasions: Occasions,
+    apply_times: ApplyTimes,
     world: World,
     rules: Rules,
     hides_snapshots: bool,
@@ -40,6 +42,7 @@ impl Watch {
             findings: Findings::new(stage, turned_off),
             shown,
             occasions: Occasions::default(),
+            apply_times: ApplyTimes::default(),
             world: World::new(checked.looks_inside()),
             rules: Rules::new(|rule| checked.has(rule.name)),
             hides_snapshots: false,
@@ -113,6 +116,11 @@ impl Watch {
         self.rules.reelection.oracle.durations()
     }
 
+    /// Returns for each command how long its leader took from `Start` until it applied it, in microseconds.
+    pub(crate) fn apply_times_us(&self) -> &[u64] {
+        &self.apply_times.micros
+    }
+
     /// Returns what the rules could not decide by the end of the run. Such a run has no violation, but it does not
     /// pass either.
     pub(crate) fn undecided(&self) -> &[Fact] {
@@ -139,6 +147,7 @@ impl Sink for Watch {
         }
         self.shown.observe(event);
         self.occasions.observe(event);
+        self.apply_times.observe(at, event);
         self.rules.check_clocks(&mut self.findings, &self.world, at);
         self.world.observe(at, event);
         self.rules.observe(&mut self.findings, &self.world, at, event);
@@ -284,6 +293,17 @@ mod tests {
         history.at(3_250).state(1, 2, false).state(1, 2, true);
         let All(watch) = history.legal();
         assert_eq!(watch.reelections(), [Duration::from_millis(300), Duration::from_millis(250)]);
+    }
+
+    #[test]
+    fn command_is_timed_until_its_leader_applies_it() {
+        let mut history = led();
+        history.at(2_310).accept(0, 1, 1, 7).at(2_312).accept(0, 2, 1, 8).accept(0, 3, 1, 9);
+        history.at(2_313).apply(1, 1, 7).at(2_315).apply(0, 1, 7).apply(0, 2, 8);
+        // The next leader replaces the third command.
+        history.at(2_320).disconnect(0).at(2_900).elected(1, 2).accept(1, 3, 2, 10).at(2_901).apply(0, 3, 10);
+        let All(watch) = history.legal();
+        assert_eq!(watch.apply_times_us(), [5_000, 3_000]);
     }
 
     #[test]

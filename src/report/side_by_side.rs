@@ -1,11 +1,12 @@
 //! The comparison of two campaigns as text. The terminal, Markdown and the HTML page share it.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::ReplayCommand;
 use super::plain::{clipped, line};
 use super::units::count;
-use crate::gate::{Comparison, FailedRun, Figure, Row, TestComparison, Verdict};
+use crate::gate::{Comparison, FailedRun, Figure, Measure, Row, TestComparison, Verdict};
 
 /// Maximum number of failures of each kind that are named.
 const NAMED: usize = 10;
@@ -75,17 +76,19 @@ impl SideBySide {
     }
 }
 
-/// Returns whether a row is shown. All changes are. Totals are shown, too, unless all runs are identical or no run
-/// has the figure.
+/// Returns whether a row is shown. All changes are, and those of single tests that a total could hide. Totals are
+/// shown, too, unless all runs are identical or no run has the figure.
 fn is_worth_a_line(comparison: &Comparison, (test, row): &(Option<&TestComparison>, &Row)) -> bool {
     let has_changed = row.verdict.is_some_and(|verdict| verdict != Verdict::Same);
     let sums_up = test.is_none() || comparison.tests.len() == 1;
-    has_changed || (sums_up && row.change.or(row.campaign).is_some() && comparison.identical() < comparison.pairs())
+    has_changed
+        || row.is_suspect
+        || (sums_up && row.change.or(row.campaign).is_some() && comparison.identical() < comparison.pairs())
 }
 
 impl Figures {
     fn of(comparison: &Comparison, test: Option<&TestComparison>, row: &Row) -> Figures {
-        let value = |value: Option<f64>| value.map_or_else(|| "unknown".to_owned(), |value| shown(row.figure, value));
+        let value = |value: Option<f64>| value.map_or_else(|| "unknown".to_owned(), |value| shown(row.measure, value));
         let (figure, [baseline, now]) = match (row.baseline, row.change) {
             // Different tests have no common mean, only a mean of their changes.
             (None, Some(change)) => (format!("{}, % of baseline", subject(row)), [1.0, 1.0 + change].map(percent)),
@@ -101,25 +104,47 @@ impl Figures {
     }
 }
 
-/// Returns a row's verdict in words. If the values differ and the verdict is `Same`, says why.
+/// Returns a row's verdict in words. It never contradicts the rows that it sums up.
 pub(super) fn word(comparison: &Comparison, test: Option<&TestComparison>, row: &Row) -> String {
-    if row.verdict != Some(Verdict::Same) {
-        return row.verdict.map_or("not judged", Verdict::name).to_owned();
+    let Some(verdict) = row.verdict else { return "not judged".to_owned() };
+    let others = [Verdict::Worse, Verdict::Better].into_iter().filter(|other| *other != verdict);
+    let parts: Vec<String> = others.filter_map(|other| parts_with(other, comparison, test, row)).collect();
+    match verdict {
+        Verdict::Same if parts.is_empty() => why_same(row).to_owned(),
+        Verdict::Same => parts.join(", "),
+        _ if parts.is_empty() => verdict.name().to_owned(),
+        _ => format!("{}, but {}", verdict.name(), parts.join(", ")),
     }
-    if test.is_none() {
-        let alike = comparison.rows().filter(|(_, other)| (other.figure, &other.problem) == (row.figure, &row.problem));
-        let worse = alike.filter(|(_, other)| other.verdict == Some(Verdict::Worse)).count();
-        if worse > 0 {
-            return format!("worse in {}", count(worse as u64, "test"));
-        }
+}
+
+/// Counts the tests or the problems with this verdict among those that a row sums up, as in `worse in 2 tests`.
+fn parts_with(verdict: Verdict, comparison: &Comparison, test: Option<&TestComparison>, row: &Row) -> Option<String> {
+    let is_within =
+        |other: Option<&TestComparison>| test.is_none_or(|test| other.is_none_or(|other| other.test == test.test));
+    let changed = || comparison.rows().filter(|(of, other)| other.verdict == Some(verdict) && is_within(*of));
+    let is_alike = |other: &Row| (other.measure, &other.problem) == (row.measure, &row.problem);
+    let tests = changed().filter(|(of, other)| of.is_some() && is_alike(other)).count();
+    if tests > 0 {
+        return Some(format!("{} in {}", verdict.name(), count(tests as u64, "test")));
     }
-    let word = match (row.change, row.campaign) {
+    // A problem makes runs fail or warn. With a single test, its rows are the totals.
+    let is_total = test.is_none() || comparison.tests.len() == 1;
+    let sums_up_problems =
+        row.measure.is_share() && row.problem.is_none() && row.change.is_some_and(|change| change != 0.0);
+    let own = changed().filter(|(of, _)| is_total || of.is_some());
+    let problems: BTreeSet<&String> = own.filter_map(|(_, other)| other.problem.as_ref()).collect();
+    (sums_up_problems && !problems.is_empty())
+        .then(|| format!("{} in {}", verdict.name(), count(problems.len() as u64, "problem")))
+}
+
+/// Says why a row is neither better nor worse.
+fn why_same(row: &Row) -> &'static str {
+    match (row.change, row.campaign) {
         (None, None) => "not judged",
         (Some(0.0), _) => "same",
         _ if row.is_significant || row.chance.is_none() => "within the threshold",
         _ => "could be chance",
-    };
-    word.to_owned()
+    }
 }
 
 /// Returns the test's path, or `all tests`.
@@ -131,12 +156,13 @@ pub(super) fn name(test: Option<&TestComparison>) -> String {
 fn subject(row: &Row) -> String {
     match &row.problem {
         Some(problem) => format!("runs without \"{}\"", clipped(&line(problem), FAILURE_MAX).trim_end()),
-        None => row.figure.title().to_owned(),
+        None => row.measure.title().to_owned(),
     }
 }
 
 fn title(row: &Row) -> String {
-    let unit = match row.figure {
+    let Measure::Of(figure) = row.measure else { return format!("{}, ms", subject(row)) };
+    let unit = match figure {
         Figure::Passed | Figure::Clean => ", %",
         Figure::VirtualTime => ", s",
         Figure::Reelection | Figure::LongestReelection | Figure::Cpu => ", ms",
@@ -146,7 +172,8 @@ fn title(row: &Row) -> String {
 }
 
 /// Formats a value in the unit of [`title`].
-fn shown(figure: Figure, value: f64) -> String {
+fn shown(measure: Measure, value: f64) -> String {
+    let Measure::Of(figure) = measure else { return format!("{:.2}", value / 1e3) };
     match figure {
         Figure::Passed | Figure::Clean => percent(value),
         Figure::VirtualTime => format!("{:.2}", value / 1e6),

@@ -72,6 +72,42 @@ mod planted {
     }
 
     #[test]
+    fn waiting_for_the_heartbeat_is_worse_after_five_runs() {
+        let mut bench = Bench::variant("plain");
+        let play =
+            |bench: &Bench, gate: &str| bench.shell(&format!("$PROGRAM test 2B/basic-agree -n 5 --traces none {gate}"));
+        play(&bench, "--save-baseline base.json").says(0, &[]);
+        bench.becomes("slow");
+        play(&bench, "--baseline base.json").says(5, &["time to apply, ms", "time to apply of 2B/basic-agree (+"]);
+    }
+
+    #[test]
+    fn total_does_not_hide_a_single_test() {
+        let bench = Bench::new();
+        let save =
+            "$PROGRAM test 2B/basic-agree 2B/fail-agree 2C/persist3 -n 5 --traces none --save-baseline base.json";
+        bench.shell(save).says(0, &[]);
+        // Compares the baseline with a copy in which the first test's times to apply are multiplied.
+        let compare = |factors: [u64; 5]| {
+            let mut file: serde_json::Value =
+                serde_json::from_slice(&fs::read(bench.path("base.json")).unwrap()).unwrap();
+            let test = &mut file["tests"][0];
+            for (place, factor) in factors.into_iter().enumerate() {
+                test["runs"][place][1] = "0".into();
+                let time = &mut test["details"][(place + 1).to_string()]["time_to_apply_us"];
+                *time = (time.as_u64().expect("it is measured") * factor).into();
+            }
+            bench.write("now.json", &file.to_string());
+            bench.run(&["compare", "base.json", "now.json"])
+        };
+        compare([10; 5])
+            .says(5, &["worse in 1 test", "worse than base.json: time to apply of 2B/basic-agree (+900.0 %)"]);
+        bench.run(&["compare", "now.json", "base.json"]).says(0, &["better in 1 test"]);
+        compare([2, 2, 3, 4, 9]).says(0, &["2B/basic-agree  time to apply, ms", "could be chance"]);
+        compare([1, 1, 1, 1, 99]).says(0, &["neither better nor worse"]);
+    }
+
+    #[test]
     fn faster_elections_are_better() {
         let mut bench = baseline_of(Bench::variant("slow-elections"));
         bench.becomes("plain");
@@ -104,7 +140,7 @@ mod planted {
         fs::create_dir(bench.path("ci")).expect("a folder can be made");
         fs::rename(bench.path("lax.toml"), bench.path("ci/gate.toml")).expect("it can be moved");
         against_base(&bench, &[]).says(0, &["neither better nor worse than base.json"]);
-        bench.write("ci/gate.toml", "false_alarms = 1e-30");
+        bench.write("ci/gate.toml", "false_alarms = 1e-300");
         against_base(&bench, &[]).says(0, &["too few runs differ", "more --iterations"]);
     }
 }
@@ -241,6 +277,32 @@ mod files {
         let json: serde_json::Value = serde_json::from_str(&text).expect("it is JSON");
         assert_eq!(json["tests"][2]["sums"]["passed"], 20);
         assert_eq!(text.lines().filter(|line| line.starts_with('[')).count(), 60, "a line for each run");
+    }
+
+    #[test]
+    fn programs_keep_the_details_of_a_baseline() {
+        let bench = baseline_of(Bench::new());
+        let text = |name: &str| fs::read_to_string(bench.path(name)).expect("it is there");
+        let mut baseline = Baseline::read(&bench.path("base.json")).expect("it can be read");
+        baseline.write(&bench.path("copy.json")).expect("it can be written");
+        assert!(text("base.json").contains("time_to_apply_us"));
+        assert_eq!(text("copy.json"), text("base.json"));
+
+        // Nothing is known about a run that a program has replaced.
+        let other = baseline.tests[1].runs[&2].digest;
+        baseline.tests[1].runs.get_mut(&1).expect("it is there").digest = other;
+        baseline.write(&bench.path("copy.json")).expect("it can be written");
+        assert!(!text("copy.json").contains("details"));
+    }
+
+    #[test]
+    fn baseline_without_times_to_apply_says_so() {
+        let bench = baseline_of(Bench::new());
+        assert!(!against_base(&bench, &[]).stderr.contains("not compared"));
+        let text = fs::read_to_string(bench.path("base.json")).expect("it can be read");
+        bench.write("base.json", &text.replace("time_to_apply_us", "unknown"));
+        against_base(&bench, &[])
+            .says(0, &["the time to apply is not compared, because base.json does not contain it"]);
     }
 
     #[test]

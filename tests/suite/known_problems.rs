@@ -21,7 +21,12 @@ fn known_failures_pass_and_others_do_not() {
     bench.becomes("silent");
     test(&bench, gate).says(1, &["worse than base.json: runs without "]);
     test(&bench, "--save-baseline base.json").says(1, &[]);
-    test(&bench, &format!("{gate} re-election")).says(1, &["worse than base.json"]);
+    // The new test fails, but the problems that the baseline has stay known.
+    let ended = test(&bench, &format!("{gate} re-election --message-format json"));
+    ended.says(1, &["worse than base.json"]);
+    let worse = ended.json_of("figure").into_iter().filter(|row| row["verdict"] == "worse");
+    let worse: Vec<Value> = worse.map(|row| row["problem"].clone()).collect();
+    assert_eq!(worse, ["a failure of the new test 2A/re-election"]);
 }
 
 /// A problem in some iterations of the test with this index.
@@ -65,6 +70,9 @@ fn each_problem_is_counted_separately() {
     compare(&bench, &[ALWAYS], &[RARE, ALWAYS], same).says(5, &["runs without \"vote uniqueness\" of all tests"]);
     compare(&bench, &[RARE, ALWAYS], &[(RARE.0, 0, 1..=18), ALWAYS], same).says(5, &["vote uniqueness"]);
     compare(&bench, &[RARE], &[(RARE.0, 1, 5..=6)], same).says(0, &["neither better nor worse"]);
+    let ended = compare(&bench, &[], &[RARE], same);
+    ended.says(5, &["worse in 1 problem"]);
+    assert!(!ended.stderr.contains("could be chance"), "{}", ended.stderr);
     compare(&bench, &[ALWAYS], &[], same).says(0, &["better than"]);
 
     let more_rpcs = |file: &mut Value| {

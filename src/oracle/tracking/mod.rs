@@ -5,6 +5,7 @@
 //! | `members` | Which servers are live, and which one leads |
 //! | `term_runs` | The terms in a server's log |
 //! | `configurations`, `groups` | What a shard controller, and the groups of a sharded service, have shown |
+//! | `apply_times` | How long leaders take to apply a command |
 //! | `calm` | Since when there has been no fault |
 //! | `idle` | Whether the cluster has anything left to do |
 //! | `occasions` | what a run has offered to the rules |
@@ -14,6 +15,7 @@
 //! | `suspects` | Suspicious events that are judged at the end of their instant |
 //! | `unanswered` | Requests whose handlers have not returned yet |
 
+pub(super) mod apply_times;
 pub(super) mod calm;
 pub(super) mod configurations;
 pub(super) mod groups;

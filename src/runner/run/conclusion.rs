@@ -80,6 +80,7 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     let mut measured = watches().fold(Measured::default(), |all, watch| all.or(watch.measured()));
     measured.pairs = parts.deployment.pairs.take();
     measured.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
+    measured.time_to_apply_us = median(watches().flat_map(|watch| watch.apply_times_us().to_vec()).collect());
     let mut judged = Judged::default();
     if is_watched {
         for watch in members.iter().map(|member| &member.watch).chain(&parts.across) {
@@ -318,6 +319,11 @@ impl RunParts {
         let servers = culprit.and_then(server_of_group).into_iter().collect();
         Finding { at: Some(self.sim.now()), servers, ..Finding::new(rule, evidence) }
     }
+}
+
+fn median(mut values: Vec<u64>) -> Option<u64> {
+    let middle = values.len() / 2;
+    (!values.is_empty()).then(|| *values.select_nth_unstable(middle).1)
 }
 
 fn has_wrong_state(outcome: &Outcome, also: &[Finding]) -> bool {
