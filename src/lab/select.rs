@@ -38,7 +38,7 @@ impl Lab {
     /// only the tests whose path or course name matches. Each test appears once, in the course's order.
     ///
     /// A name is a part (`2C`), a test (`2C/figure8-unreliable` or `figure8-unreliable`), the course's name of a
-    /// test in any edition, a target of the course's `Makefile` (`kvraft1`), or `all`. Case does not matter.
+    /// test in any edition, a target of the course's `Makefile` (`kvraft1`), a package (`./raft1`), or `all`. Case does not matter.
     ///
     /// # Errors
     /// If a name is unknown.
@@ -91,7 +91,25 @@ impl Lab {
 }
 
 /// The ways in which a name can mean a test. The first one that fits any test counts.
-const WAYS: [fn(&str, &Test) -> bool; 4] = [means, is_renumbered, is_in_any_part, is_of_target];
+const WAYS: [fn(&str, &Test) -> bool; 5] = [means, is_of_package, is_renumbered, is_in_any_part, is_of_target];
+
+/// `go test` takes a package, such as `./raft1` or `6.5840/kvraft1/...`.
+fn is_of_package(name: &str, test: &Test) -> bool {
+    let path = name.replace('\\', "/");
+    if !["./", "../", "6.5840/", "6.824/"].iter().any(|start| path.starts_with(start)) {
+        return false;
+    }
+    let (folders, parent): (&[&str], _) = match test.lab() {
+        LabKind::Raft => (&["raft", "raft1"], None),
+        LabKind::Controller => (&["shardctrler", "shardmaster"], None),
+        LabKind::Lock => (&["lock"], Some("kvsrv1")),
+        LabKind::Machine => (&["rsm"], Some("kvraft1")),
+        lab => (&[lab.name()], None),
+    };
+    let tree = path.strip_suffix("/...");
+    let folder = tree.unwrap_or(&path).trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+    test.info.is_of_course() && (folders.contains(&folder) || tree.is_some() && parent == Some(folder))
+}
 
 /// Since 2026, students run the tests of a package with `make`.
 fn is_of_target(name: &str, test: &Test) -> bool {
@@ -154,6 +172,15 @@ mod tests {
         let all: Vec<String> = Lab::course(Edition::To2023).tests().map(|test| test.path()).collect();
         assert_eq!(select(&["all"], None).as_ref(), Ok(&all));
         assert_eq!(select(&[], None).as_ref(), Ok(&all));
+    }
+
+    #[test]
+    fn package_means_the_course_tests_of_its_lab() {
+        for name in ["./raft1", "./raft/", "../raft/...", "6.5840/raft1", r".\src\raft\"] {
+            assert_eq!(select(&[name], None), select(&["2A", "2B", "2C", "2D"], None), "{name}");
+        }
+        assert_eq!(select(&["./shardmaster"], Some("TestBasic")), select(&["4A/controller-basic"], None));
+        assert!(select(&["./labrpc"], None).is_err());
     }
 
     #[test]

@@ -18,6 +18,7 @@ fn tests_have_many_names() {
         ("persist1, persist2", "persist1 persist2"),
         ("-run 'Persist[13]'", "persist1 persist3"),
         ("-run=TestRejoin", "rejoin"),
+        ("./raft1 --race -v=true --run Basic -test.run Rejoin --count=9", "rejoin"),
         ("TestPersist13C", "persist1"),
         ("TestPersist12C --edition 2024", "persist1"),
         ("TestBasic4A", "controller-basic"),
