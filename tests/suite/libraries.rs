@@ -71,18 +71,26 @@ fn run_with(
     steps: &str,
     script: impl Fn(&Env, Input) + Send + Sync + 'static,
 ) -> Run {
-    let bench = Bench::new();
-    bench.write("own.toml", &format!("[[test]]\nname = \"own\"\n{keys}\nsteps = '''\n{steps}'''"));
-    let lab = LabTexts::read(&[bench.path("own.toml")], Edition::To2023).unwrap().lab().unwrap();
-    let script: Script = Arc::new(script);
-    let library = Library::new(Duration::from_secs(2), move |env| {
-        script(&env, Input::Start(env.ctx().incarnation().life));
-        Scripted { env, script: script.clone(), ticks: 0 }
-    });
-    let library = library
+    let library = scripted(script)
         .with_features([Feature::Reads, Feature::Changes, Feature::Transfers])
         .with_choices("size", [1, 2, 3])
         .with_choices("flag", [true, false]);
+    run_library(library, &format!("{keys}\nsteps = '''\n{steps}'''"), seed, rules)
+}
+
+fn scripted(script: impl Fn(&Env, Input) + Send + Sync + 'static) -> Library {
+    let script: Script = Arc::new(script);
+    Library::new(Duration::from_secs(2), move |env| {
+        script(&env, Input::Start(env.ctx().incarnation().life));
+        Scripted { env, script: script.clone(), ticks: 0 }
+    })
+}
+
+/// Runs the test with these keys.
+fn run_library(library: Library, keys: &str, seed: u64, rules: &str) -> Run {
+    let bench = Bench::new();
+    bench.write("own.toml", &format!("[[test]]\nname = \"own\"\n{keys}"));
+    let lab = LabTexts::read(&[bench.path("own.toml")], Edition::To2023).unwrap().lab().unwrap();
     let rules = Rules { watching: rules.parse().unwrap(), strict: true, ..Rules::ALL };
     play(lab.tests().next().unwrap(), RunConfig::new(library, rules), Seed(seed), None, None)
 }
@@ -194,6 +202,71 @@ fn messages_arrive_whether_or_not_they_answer_one() {
     });
     found.sort();
     assert_eq!(found, ["", "again", "never answered", "never answered"]);
+}
+
+/// S0 calls S1, which confirms the receipt, and accepts the entry with a one-way message.
+#[test]
+fn one_way_message_is_never_the_result_of_a_call() {
+    struct Mixed {
+        env: Env,
+        answers: &'static [&'static str],
+        notes: Arc<Mutex<Vec<String>>>,
+    }
+
+    impl Node for Mixed {
+        fn receive(&mut self, message: Message) {
+            if self.env.id() == 1 {
+                return self.notes.lock().unwrap().push(format!("receives {:?}", message.data));
+            }
+            self.env.store().append(entries(&[1]));
+            self.env.show(State::new(1, 1, Role::Follower, 0));
+            let accepted = Meaning::Accepted { term: 1, index: 1 };
+            for answer in self.answers {
+                match *answer {
+                    "sync" => self.env.store().sync(),
+                    "send" => self.env.send(1, accepted, b"accepted"),
+                    "reply" => self.env.reply(&message, accepted, b"result"),
+                    _ => self.env.reply(&message, Meaning::Other, b"result"),
+                }
+            }
+        }
+
+        fn propose(&mut self, _: Bytes) {}
+    }
+
+    let both = [r#"receives b"accepted""#, r#"returns Some(b"result")"#];
+    let unsynced = Some("durable before visible");
+    let cases: [(&[&str], &[&str], _); 7] = [
+        (&["sync", "send", "receipt"], &both, None),
+        (&["receipt", "sync", "send"], &both, None),
+        (&["sync", "send", "reply"], &both, None),
+        (&["sync", "reply", "send"], &both, None),
+        (&["receipt", "receipt", "sync", "send"], &both, None),
+        (&["sync", "send"], &[both[0], "returns None"], None),
+        (&["receipt", "send", "sync"], &[], unsynced),
+    ];
+    for (answers, expected, rule) in cases {
+        let notes = Arc::new(Mutex::new(vec![]));
+        let shared = notes.clone();
+        let library = Library::new(Duration::from_secs(2), move |env: Env| {
+            env.store().set_vote(1, 1);
+            env.store().sync();
+            let (own, notes) = (env.clone(), shared.clone());
+            if env.id() == 1 {
+                env.ctx().spawn(async move {
+                    own.ctx().sleep(Duration::from_secs(1)).await;
+                    let append = Meaning::Append { term: 1, index: 0, log_term: 0, entries: 1, commit: 0 };
+                    let result = own.call(2, append, b"").await;
+                    notes.lock().unwrap().push(format!("returns {result:?}"));
+                });
+            }
+            Mixed { env, answers, notes: shared.clone() }
+        });
+        assert_finds(&run_library(library, "servers = 2\nsteps = 'sleep 6 s'", 1, "durable-before-visible"), rule);
+        let mut notes = notes.lock().unwrap().clone();
+        notes.sort();
+        assert!(rule.is_some() || notes == expected, "{answers:?}: {notes:?}");
+    }
 }
 
 #[test]

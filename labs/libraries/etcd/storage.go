@@ -52,7 +52,15 @@ func (n *node) use(members *pb.ConfState) {
 	n.env.ShowMembers(members.Voters, members.VotersOutgoing, members.Learners)
 }
 
+// write keeps the order that the library's README prescribes. A Ready never has both a snapshot and entries, because the
+// adapter takes one after each message.
 func (n *node) write(ready *raft.Ready) {
+	entries := make([]library.Entry, len(ready.Entries))
+	for i, e := range ready.Entries {
+		entries[i] = library.Entry{Index: get(e.Index), Term: get(e.Term), Kind: uint8(get(e.Type)), Data: e.Data}
+	}
+	n.env.Store.Append(entries...)
+	must(n.Append(ready.Entries))
 	if !raft.IsEmptyHardState(ready.HardState) {
 		n.env.Store.SetVote(get(ready.Term), get(ready.Vote))
 	}
@@ -62,12 +70,6 @@ func (n *node) write(ready *raft.Ready) {
 		must(n.ApplySnapshot(snapshot))
 		n.env.Restore(snapshot.Data)
 	}
-	entries := make([]library.Entry, len(ready.Entries))
-	for i, e := range ready.Entries {
-		entries[i] = library.Entry{Index: get(e.Index), Term: get(e.Term), Kind: uint8(get(e.Type)), Data: e.Data}
-	}
-	n.env.Store.Append(entries...)
-	must(n.Append(ready.Entries))
 }
 
 func (n *node) compact(index, term uint64, data []byte) {

@@ -79,6 +79,11 @@ impl Meaning {
         }
     }
 
+    /// Returns whether another message can answer this one.
+    pub(super) fn expects_answer(self) -> bool {
+        matches!(self, Meaning::Vote { .. } | Meaning::PreVote { .. }) || self.reach().is_some()
+    }
+
     /// Returns whether this is the kind of reply that a request gets.
     pub(super) fn can_answer(self, request: Meaning) -> bool {
         match self {

@@ -61,6 +61,8 @@ pub(in crate::cluster) struct ShownMembers {
     lost_vote_by: PerServer<Index>,
     /// Those of the newest leader, with its term.
     of_leader: Option<(Term, Membership)>,
+    /// The servers whose removal the test has asked for. That can take effect at any later time.
+    asked_to_leave: ServerSet,
 }
 
 impl Cluster {
@@ -82,6 +84,11 @@ impl Cluster {
         self.shown_members.borrow().of_servers.values().any(Option::is_some)
     }
 
+    /// Returns the servers that a test must not add, promote or demote any more.
+    pub(crate) fn gone_for_good(&self) -> ServerSet {
+        if self.offers(Feature::Rejoins) { ServerSet::default() } else { self.shown_members.borrow().asked_to_leave }
+    }
+
     pub(crate) fn fact_about_members(&self, server: ServerId) -> Fact {
         Fact::HasMembers { server, members: self.members_of(server).to_string() }
     }
@@ -98,6 +105,8 @@ impl Cluster {
                     "asks {leader} for the voters {} and the learners {}",
                     new.voters, new.learners
                 ));
+                let asked_to_leave = self.shown_members.borrow().asked_to_leave.with(change.removed);
+                self.shown_members.borrow_mut().asked_to_leave = asked_to_leave;
                 self.ask(leader, |_| env.with_node(|node| node.change(change)));
             }
         }

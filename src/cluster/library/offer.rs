@@ -24,6 +24,8 @@ pub enum Feature {
     Learners,
     /// It also handles several servers at once.
     JointChanges,
+    /// A removed server may become a member again, with its identity and its store.
+    Rejoins,
 }
 
 impl Feature {
@@ -35,6 +37,7 @@ impl Feature {
             Feature::Changes => "changes",
             Feature::Learners => "learners",
             Feature::JointChanges => "joint-changes",
+            Feature::Rejoins => "rejoins",
         }
     }
 }

@@ -26,13 +26,21 @@ fn draw(t: &Tester, first: Option<ServerId>, fewest_voters: usize, random: &mut 
     let mut servers: Vec<ServerId> = t.servers().collect();
     random.shuffle(&mut servers);
     servers.sort_by_key(|server| Some(*server) != first);
+    let gone = t.gone_for_good();
+    servers.retain(|server| members.all().contains(*server) || !gone.contains(*server));
+    // If a removal is final, the test would soon run out of servers. So it prefers promotions and demotions.
+    let rarity = if t.offers(Feature::Rejoins) { 1 } else { 3 };
     let mut change = Change::default();
     for server in servers {
         let mut larger = change;
         let is_learner = members.learners.contains(server);
-        let target = if !is_learner && t.offers(Feature::Learners) && random.chance(1, 2) {
+        let is_voter = members.voters.contains(server);
+        let odds = if is_voter { 2 * rarity } else { 2 };
+        let target = if gone.contains(server) {
+            &mut larger.removed
+        } else if !is_learner && t.offers(Feature::Learners) && random.chance(odds - 1, odds) {
             &mut larger.learners
-        } else if members.voters.contains(server) || is_learner && random.chance(1, 4) {
+        } else if is_voter || is_learner && random.chance(1, 4 * rarity) {
             &mut larger.removed
         } else {
             &mut larger.voters

@@ -112,6 +112,33 @@ fn leader_only_gets_what_a_change_adds_and_keeps_a_voter() {
 }
 
 #[test]
+fn removed_server_only_returns_if_the_library_allows_it() {
+    let rejoins = |feature: Feature, seed| {
+        // The members, the removed servers, and whether one of these has returned.
+        let seen = Arc::new(Mutex::new((BTreeSet::from([1, 2, 3, 4, 5]), BTreeSet::new(), false)));
+        let shared = seen.clone();
+        let library = scripted(move |env, input| {
+            lead_alone(env, &input);
+            let Input::Change(change) = input else { return };
+            let (members, removed, has_rejoined) = &mut *shared.lock().unwrap();
+            *has_rejoined |= change.voters().any(|id| removed.contains(&id));
+            removed.extend(change.removed());
+            members.retain(|id| change.removed().all(|gone| gone != *id));
+            members.extend(change.voters());
+            env.show_members(&Vec::from_iter(members.iter().copied()), &[], &[]);
+        });
+        // Nobody replicates, so the run only fails after its changes.
+        let keys = "servers = 5\nscenario = 'library-swarm-changes'\nparameters = { rounds = 30 }";
+        run_library(library.with_features([Feature::Changes, feature]), keys, seed, "none");
+        let (_, removed, has_rejoined) = &*seen.lock().unwrap();
+        (!removed.is_empty()).then_some(*has_rejoined)
+    };
+    let over_seeds = |feature| (0..6).filter_map(|seed| rejoins(feature, seed)).max();
+    assert_eq!(over_seeds(Feature::JointChanges), Some(false));
+    assert_eq!(over_seeds(Feature::Rejoins), Some(true));
+}
+
+#[test]
 fn commit_needs_both_majorities_of_the_leaders_members() {
     let wrong = Some("commit certificate");
     let cases: [([&[u64]; 3], _); 3] =

@@ -22,7 +22,7 @@ type Raft = openraft::Raft<Types, Storage>;
 fn main() -> ExitCode {
     use Feature::*;
     let library = Library::new(Duration::from_millis(150), Server::start)
-        .with_features([Transfers, Reads, Changes, Learners, JointChanges])
+        .with_features([Transfers, Reads, Changes, Learners, JointChanges, Rejoins])
         .with_choices("pre_vote", [true, false])
         .with_choices("max_payload_entries", [300, 4])
         .with_choices("lease_reads", [false, true]);

@@ -15,7 +15,7 @@ use storage::Storage;
 fn main() -> ExitCode {
     use Feature::*;
     let library = Library::new(Duration::from_secs(1), Server::start)
-        .with_features([Transfers, Reads, FollowerReads, Changes, Learners, JointChanges])
+        .with_features([Transfers, Reads, FollowerReads, Changes, Learners, JointChanges, Rejoins])
         .with_choices("pre_vote", [true, false])
         .with_choices("check_quorum", [true, false])
         .with_choices("max_inflight_msgs", [256, 4, 1])
