@@ -6,7 +6,7 @@ use super::baseline::{Detailed, Played};
 use super::figure::{Figure, Measure};
 use super::pairing::{Failures, Incomparable, Paired, bytes_agree, pair, seeds_agree};
 use super::problems::{Occurrences, occurrences};
-use super::stats::{holm, sign_test, signed_rank_test, t_test};
+use super::stats::{holm, paired_t_test, sign_test, signed_rank_test, t_test};
 use super::thresholds::Thresholds;
 use super::unpaired;
 use crate::base::Seed;
@@ -253,7 +253,9 @@ fn test(paired: &Paired<'_>, measures: &[Measure]) -> TestComparison {
     let identical = paired.runs.iter().filter(|pair| is_identical(pair)).count() as u64;
     let mut rows = vec![passed(&paired.runs), clean(&paired.runs)];
     for &measure in measures {
-        rows.push(Row { distance: distance(measure, paired), ..measured(measure, std::slice::from_ref(paired)) });
+        let distance = distance(measure, paired);
+        let is_suspect = distance.worse <= SUSPECT || is_worse_in_pairs(measure, paired);
+        rows.push(Row { distance, is_suspect, ..measured(measure, std::slice::from_ref(paired)) });
     }
     rows.push(Row::new(CPU, Some(paired.cpu_us), Evidence::NONE));
     TestComparison { test: paired.test.clone(), pairs: paired.runs.len() as u64, identical, rows }
@@ -335,6 +337,13 @@ fn distance(measure: Measure, test: &Paired<'_>) -> Evidence {
     Evidence { worse, better, pairs: now.len() as u64, is_proof: false }
 }
 
+/// Returns whether a figure of one test is suspect if each run is compared with its partner.
+fn is_worse_in_pairs(measure: Measure, test: &Paired<'_>) -> bool {
+    let pairs = test.measured.iter().filter_map(|(one, other)| measure.of(one).zip(measure.of(other)));
+    let higher_if_worse = |(before, now)| if measure.more_is_better() { (before, now) } else { (now, before) };
+    paired_t_test(&pairs.map(higher_if_worse).collect::<Vec<_>>()).is_some_and(|chance| chance <= SUSPECT)
+}
+
 impl Evidence {
     const NONE: Evidence = Evidence { worse: 1.0, better: 1.0, pairs: 0, is_proof: false };
 }
@@ -406,18 +415,27 @@ fn judge(comparison: &mut Comparison, thresholds: &Thresholds) {
         row.chance = Some(worse.min(better));
         let is_sure = |chance: f64| chance <= thresholds.false_alarms;
         row.is_significant = is_sure(worse.min(better));
-        let looks_worse = row.has_moved(Verdict::Worse, thresholds);
-        row.verdict = Some(if row.evidence.is_proof || is_sure(worse) && looks_worse {
+        row.verdict = Some(if row.evidence.is_proof || is_sure(worse) && row.has_moved(Verdict::Worse, thresholds) {
             Verdict::Worse
         } else if is_sure(better) && row.has_moved(Verdict::Better, thresholds) {
             Verdict::Better
         } else {
             Verdict::Same
         });
-        row.is_suspect = row.verdict == Some(Verdict::Same) && looks_worse && row.distance.worse <= SUSPECT;
     }
+    keep_hidden_suspects(comparison, thresholds);
     judge_cpu(comparison, thresholds);
     remark_on_certainty(comparison, thresholds);
+}
+
+/// Only keeps the suspects whose change would matter, and which no verdict shows.
+fn keep_hidden_suspects(comparison: &mut Comparison, thresholds: &Thresholds) {
+    let worse = comparison.overall.iter().filter(|row| row.verdict == Some(Verdict::Worse));
+    let worse: Vec<Measure> = worse.map(|row| row.measure).collect();
+    for row in comparison.rows_mut() {
+        let is_hidden = row.verdict == Some(Verdict::Same) && !worse.contains(&row.measure);
+        row.is_suspect &= is_hidden && row.has_moved(Verdict::Worse, thresholds);
+    }
 }
 
 /// Judges processor time over all runs together, and only if the user has set a ratio.
@@ -442,9 +460,13 @@ fn remark_on_certainty(comparison: &mut Comparison, thresholds: &Thresholds) {
     let surest = f64::powf(0.5, most as f64) * differing.len() as f64;
     if surest > thresholds.false_alarms && (comparison.is_paired() || comparison.verdict() == Verdict::Same) {
         let other = if comparison.verdict() == Verdict::Same { "" } else { " other" };
-        comparison.remarks.push(format!(
-            "too few runs differ to call any{other} figure better or worse ({most} at most); use more --iterations"
-        ));
+        let sees_large_changes = comparison.rows().any(|(_, row)| row.distance.pairs > 0);
+        let what = if sees_large_changes {
+            "judge small changes".to_owned()
+        } else {
+            format!("call any{other} figure better or worse")
+        };
+        comparison.remarks.push(format!("too few runs differ to {what} ({most} at most); use more --iterations"));
     } else if comparison.rows().any(|(_, row)| row.is_suspect) {
         let remark = "to find out whether a change of a single test is chance, play both sides with more --iterations";
         comparison.remarks.push(remark.to_owned());

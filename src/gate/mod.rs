@@ -34,6 +34,7 @@
 //! *Single tests.* Ranks need about twenty pairs to be certain, however large a change is. A total can then hide a test
 //! that has become ten times slower. So from five runs on, Student's t-test also examines the logarithms of each test's
 //! figures. It has its own correction. It assumes a normal distribution, so its limit on false alarms is approximate.
+//! A test that only looks worse before this correction gets no verdict, but reports show it.
 //!
 //! *Other versions* of raftlab or Go can give a seed another run. Then Fisher's exact test and the Mann-Whitney test
 //! replace McNemar's and Wilcoxon's.

@@ -74,17 +74,26 @@ pub(super) fn t_test(these: &[f64], others: &[f64]) -> Option<f64> {
     if count < FEWEST_VALUES {
         return None;
     }
-    let [(this, this_variance), (other, other_variance)] = [these, others].map(mean_of_logarithms);
+    let [(this, this_variance), (other, other_variance)] =
+        [these, others].map(|values| mean(values.iter().map(|value| value.ln_1p())));
     let t = (this - other) / f64::sqrt(this_variance + other_variance);
     Some(StudentsT::new(0.0, 1.0, 2.0 * (count - 1) as f64).ok()?.sf(t))
 }
 
-/// Returns the mean of the logarithms, and the variance of this mean.
-fn mean_of_logarithms(values: &[f64]) -> (f64, f64) {
-    let count = values.len() as f64;
-    let logarithms = || values.iter().map(|value| value.ln_1p());
-    let mean = logarithms().sum::<f64>() / count;
-    let variance = logarithms().map(|value| (value - mean).powi(2)).sum::<f64>() / (count - 1.0);
+/// Like [`t_test`], for pairs of values. It sees a change that is smaller than the differences between the pairs.
+pub(super) fn paired_t_test(pairs: &[(f64, f64)]) -> Option<f64> {
+    if pairs.len() < FEWEST_VALUES {
+        return None;
+    }
+    let (difference, variance) = mean(pairs.iter().map(|(this, other)| this.ln_1p() - other.ln_1p()));
+    Some(StudentsT::new(0.0, 1.0, (pairs.len() - 1) as f64).ok()?.sf(difference / variance.sqrt()))
+}
+
+/// Returns the mean of logarithms, and the variance of this mean.
+fn mean(logarithms: impl ExactSizeIterator<Item = f64> + Clone) -> (f64, f64) {
+    let count = logarithms.len() as f64;
+    let mean = logarithms.clone().sum::<f64>() / count;
+    let variance = logarithms.map(|value| (value - mean).powi(2)).sum::<f64>() / (count - 1.0);
     (mean, variance.max(LEAST_SPREAD.powi(2)) / count)
 }
 
@@ -177,6 +186,15 @@ mod tests {
         is(t_test(&sample(0.0), &sample(2.306)).expect("there are enough"), 0.975, 4);
         assert_eq!(t_test(&sample(9.0)[1..], &sample(0.0)), None);
         assert!(t_test(&[101.0; 5], &[100.0; 5]) > Some(0.2), "equal values do not make a small change certain");
+    }
+
+    /// With 4 degrees of freedom, the critical value for 0.025 is 2.776.
+    #[test]
+    fn paired_t_test_matches_a_critical_value() {
+        let shift = 2.776 * f64::sqrt(0.5);
+        let pair = |(other, noise): (f64, f64)| (f64::exp_m1(other + shift + noise), other.exp_m1());
+        let pairs = [(9.0, -2.0), (3.0, -1.0), (20.0, 0.0), (1.0, 1.0), (14.0, 2.0)].map(pair);
+        is(paired_t_test(&pairs).expect("there are enough"), 0.025, 4);
     }
 
     /// Eight of nine flips fall on one side. The probability is 10/512.

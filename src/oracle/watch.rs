@@ -297,12 +297,13 @@ mod tests {
 
     #[test]
     fn command_is_timed_until_its_leader_applies_it() {
-        let mut history = led();
+        let mut history = History::new(ToTheEnd(Watch::new(RuleSet::ALL)), 3);
+        history.at(300).elected(0, 1);
         history.at(2_310).accept(0, 1, 1, 7).at(2_312).accept(0, 2, 1, 8).accept(0, 3, 1, 9);
         history.at(2_313).apply(1, 1, 7).at(2_315).apply(0, 1, 7).apply(0, 2, 8);
         // The next leader replaces the third command.
         history.at(2_320).disconnect(0).at(2_900).elected(1, 2).accept(1, 3, 2, 10).at(2_901).apply(0, 3, 10);
-        let All(watch) = history.legal();
+        let ToTheEnd(watch) = history.legal();
         assert_eq!(watch.apply_times_us(), [5_000, 3_000]);
     }
 
