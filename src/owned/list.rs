@@ -86,6 +86,10 @@ impl OwnFiles {
     /// Removes those of raftlab's files that `is_removed` accepts, and the folders that become empty.
     pub(crate) fn remove_if(&self, is_removed: impl Fn(&Path) -> bool) -> io::Result<()> {
         let listed = self.listed()?;
+        // A grading asks this after each test, and a hand-in with its libraries has thousands of files.
+        if !listed.iter().any(|name| is_removed(name)) {
+            return Ok(());
+        }
         let (removed, kept): (BTreeSet<PathBuf>, BTreeSet<PathBuf>) =
             self.all()?.into_iter().partition(|name| is_removed(name));
         if !removed.is_empty() && !self.has_list() {

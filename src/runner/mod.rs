@@ -61,12 +61,13 @@ pub use scheduling::watch::Watch;
 pub(crate) use shrink::FewerFaults;
 pub use shrink::{Effort, Milestone, Obstacle, Story};
 pub use slice::Slice;
-#[cfg(feature = "grade")]
 pub use storage::files::write_whole;
 pub use storage::manifest::{Manifest, TestPlan};
 pub use storage::merge::Contradiction;
 pub(crate) use storage::record::Gives;
-pub(crate) use storage::store::{LOCK, MANIFEST, campaign_files, files_by_manifest};
+#[cfg(all(unix, feature = "grade"))]
+pub(crate) use storage::store::files_by_manifest;
+pub(crate) use storage::store::{LOCK, MANIFEST, campaign_files};
 pub use storage::store::{Store, StoreError, StoredCampaign};
 #[cfg(feature = "grade")]
 pub(crate) use {explain::cited_lines, results::scoring::Scoring};

@@ -464,13 +464,11 @@ mod traces {
     }
 
     #[test]
-    fn trace_errors_do_not_affect_results() {
+    fn file_with_the_name_of_a_test_is_refused() {
         let bench = Bench::new();
         fs::create_dir(bench.path("out")).expect("the folder can be written");
         bench.write("out/initial-election", "in the way");
-        let ended = campaign(&bench);
-        ended.says(3, &["error: cannot store a trace: out/initial-election/", "3 runs passed, 0 failed"]);
-        assert_eq!(ended.stderr.matches("cannot store").count(), 1, "{}", ended.stderr);
+        campaign(&bench).says(2, &["error: out/initial-election: raftlab has not written this"]);
     }
 
     /// Limits files to 512 bytes. As on a full disk, a write then fails in the middle.
@@ -481,6 +479,7 @@ mod traces {
         let ended =
             bench.shell(&format!("trap '' XFSZ; ulimit -f 1; exec \"$PROGRAM\" test {CHEAP} -n 3 --out out -q"));
         ended.says(3, &["error: cannot store a trace: out/initial-election/00000", "3 runs passed, 0 failed"]);
+        assert_eq!(ended.stderr.matches("cannot store a trace").count(), 1, "{}", ended.stderr);
         assert_eq!(bench.traces("out"), Vec::<String>::new());
     }
 }

@@ -11,21 +11,23 @@ use crate::owned::{InTheWay, check_named};
 use crate::workflow::error::Failed;
 
 /// How these files begin, in every release. A new format needs a row.
-const BEGINNINGS: [&str; 8] = [
+const BEGINNINGS: [&str; 9] = [
     // --junit
     r#"\A<\?xml[^>]*>\s*<testsuites name="raftlab: "#,
     // --markdown
     r"\A## raftlab\\?: ",
     // --html, and diagrams
     r"(?s)\A<!DOCTYPE html>.{0,1000}<title>raftlab(: | view<)",
-    // --save-baseline
-    r#"(?s)\A\{\s*"campaign":\s*\{.{0,200}"raftlab":"#,
+    // --save-baseline. It must also replace a damaged one.
+    r#"\A\{\s*"campaign":"#,
     // --coverage. The format has no comments, so this also fits the profiles of `go test`.
     r"\Amode: (set|count|atomic)\n",
     // shrink
     r"(?m)\A(#.*\n)*# Shrunk from ",
     // replay: a trace with or without colours, or the states at one instant
     r"\A(\x1b\[[0-9;]*m)*\d{3,}\.\d{6}\s",
+    // bugs --findings
+    r#"\A\{"bug":"#,
     // replay --prints
     r"\AYour code printed \d",
 ];

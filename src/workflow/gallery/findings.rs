@@ -9,6 +9,8 @@ use serde_json::{Value, json};
 use super::super::error::Failed;
 use super::patches::{Bug, Listed};
 use super::play::{Catch, Report};
+use crate::runner::write_whole;
+use crate::workflow::folders::outputs;
 
 /// A file with findings, one JSON object per line.
 pub(crate) struct Findings {
@@ -21,6 +23,7 @@ impl Findings {
     /// Opens the file and reads it. An unwritable file is reported here, before any bug is played. Lines about bugs
     /// that are not in `played` are kept.
     pub(crate) fn open(path: &Path, bugs: &[Listed], played: &[Bug]) -> Result<Findings, Failed> {
+        outputs::check([path])?;
         let file = fs::OpenOptions::new().append(true).create(true).open(path);
         let text = file.and_then(|_| fs::read_to_string(path));
         let text = text.map_err(|error| Failed::usage(format!("cannot write {}: {error}", path.display())))?;
@@ -33,7 +36,7 @@ impl Findings {
     pub(crate) fn write(mut self, reports: &[Report]) -> Result<(), Failed> {
         self.kept.extend(reports.iter().map(|report| (report.name.clone(), lines(report))));
         let lines: String = self.kept.into_values().collect();
-        fs::write(&self.path, lines)
+        write_whole(&self.path, lines.as_bytes())
             .map_err(|error| Failed::trouble(format!("cannot write {}: {error}", self.path.display())))
     }
 }

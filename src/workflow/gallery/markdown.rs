@@ -13,6 +13,7 @@ use super::play::Report;
 use super::row::Row;
 use super::subject::Subject;
 use super::totals::{First, totals};
+use crate::runner::write_whole;
 
 const BEGIN: &str = "<!-- the matrix: written by `raftlab bugs --write` -->";
 const END: &str = "<!-- the end of the matrix -->";
@@ -65,7 +66,7 @@ impl Page {
     pub(crate) fn write(self, reports: &[Report], iterations: u64) -> Result<(), Failed> {
         let matrix = self.matrix(reports.iter().map(|report| Row::of(report, iterations)).collect());
         let page = format!("{}{BEGIN}\n{matrix}\n{END}{}", self.before, self.after);
-        fs::write(&self.path, page)
+        write_whole(&self.path, page.as_bytes())
             .map_err(|error| Failed::trouble(format!("cannot write {}: {error}", self.path.display())))
     }
 
