@@ -277,7 +277,8 @@
             const observer = new ResizeObserver(() => {
                 if (stage.clientWidth === 0) return;
                 observer.disconnect();
-                resolve();
+                // Drawing changes sizes, which browsers report as an error within an observer.
+                setTimeout(resolve);
             });
             observer.observe(stage);
         });
