@@ -1,7 +1,7 @@
 //! Reads and builds the submissions of a class, and decides whose fault it is if that fails.
 #![cfg(unix)]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 use std::path::Path;
@@ -74,8 +74,10 @@ pub(super) fn open_all(
     listener: &mut dyn Listener,
 ) -> Result<(Vec<Book>, Vec<Grade>), GradeError> {
     let (shared, own_setup) = (class.clone(), setup.clone());
+    let stored = class.submissions.iter().filter_map(|one| StoredCampaign::open(&class.out.join(&one.name)).ok());
+    let played = stored.flat_map(|stored| stored.manifest.tests).map(|test| test.info.name.clone()).collect();
     // No folder changes before all of them are accepted.
-    let plan = move |place: usize| plan(&shared, &own_setup, &shared.submissions[place]);
+    let plan = move |place: usize| plan(&shared, &own_setup, &shared.submissions[place], &played);
     let plans = for_all(class, listener, plan)?;
     let (shared, setup) = (class.clone(), setup.clone());
     let open = move |place: usize| open(&shared, &setup, plans[place].clone(), quota);
@@ -152,8 +154,13 @@ fn in_parallel<T: Send + 'static>(
     })
 }
 
-/// Reads a submission, and checks that its folder can take the grade.
-fn plan(class: &Class, setup: &Setup, submission: &SubmissionFolder) -> Result<Plan, GradeError> {
+/// Reads a submission, and checks that its folder can take the grade. `played` are the tests with stored runs in the class.
+fn plan(
+    class: &Class,
+    setup: &Setup,
+    submission: &SubmissionFolder,
+    played: &BTreeSet<String>,
+) -> Result<Plan, GradeError> {
     let (out, hand_in) = (class.out.join(&submission.name), setup.hand_ins.get(&submission.name));
     let read = read(class, submission, hand_in);
     let mut remarks: Vec<String> =
@@ -180,7 +187,7 @@ fn plan(class: &Class, setup: &Setup, submission: &SubmissionFolder) -> Result<P
         }
         manifest.options.extend(go.options());
     }
-    resume::check(&out, &manifest, setup.is_auto, class.resumes)?;
+    resume::check(&out, &manifest, played, setup.is_auto, class.resumes)?;
     Ok(Plan { manifest, remarks, read: read.map(|sources| sources.digest()) })
 }
 

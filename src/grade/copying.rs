@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use super::earlier_grades;
 use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, GRADE, grade_files};
 use crate::owned::{self, files_below};
-use crate::runner::{MANIFEST, StoreError};
+use crate::runner::{LOCK, MANIFEST, StoreError};
 
 /// Checks that nothing is in the way of [`copy_grade`].
 pub(crate) fn check_copy(from: &Path, to: &Path) -> Result<(), StoreError> {
@@ -40,6 +40,10 @@ pub(crate) fn copy_grade(from: &Path, to: &Path) -> io::Result<()> {
     // Only the manifest makes the folder a grade, so it comes last.
     names.sort_by_key(|name| name == Path::new(MANIFEST));
     own.claim(&names)?;
+    // No list has this empty file, but the copy should equal the grade of a single machine.
+    if from.join(LOCK).exists() {
+        owned::open_lock(&to.join(LOCK))?;
+    }
     let built = regular_files(from, BUILD);
     if !built.is_empty() {
         owned::take_marked(&to.join(BUILD))?;
@@ -54,8 +58,7 @@ pub(crate) fn copy_grade(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Returns the files that the list of the copy gets. They include a grader's own notes, but not the hidden files of raftlab.
 fn names(folder: &Path) -> Vec<PathBuf> {
-    let is_hidden =
-        |name: &Path| name.to_string_lossy().starts_with(".raftlab-") || name == Path::new(crate::runner::LOCK);
+    let is_hidden = |name: &Path| name.to_string_lossy().starts_with(".raftlab-") || name == Path::new(LOCK);
     let mut names = regular_files(folder, "");
     names.retain(|name| !is_hidden(name) && !name.starts_with(BUILD) && !name.starts_with(EARLIER));
     names

@@ -116,16 +116,14 @@ fn different_gradings_are_not_mixed() {
 /// Otherwise, one student could prevent the grades of all others.
 #[test]
 fn submission_that_cannot_be_compiled_does_not_affect_others() {
-    let school = school(&["folder/src/main.rs", "folder/src/raft", "raftlab-grades/alice"]);
-    for name in ["alice", "carol", "long-name"] {
+    let school = school(&["folder/src/main.rs", "folder/src/raft", "alice"]);
+    for name in ["carol", "long-name"] {
         school.hand_in(name);
     }
     let manifest = format!("[package]\nname = \"{}\"\nedition = \"2024\"", "x".repeat(200_000));
     school.bench.write("long-name/Cargo.toml", &manifest);
     school.bench.write("folder/src/main.rs/x", "");
     school.bench.write("folder/src/raft/mod.rs", "");
-    // There is a file in the place of the folder that the compiler needs.
-    school.bench.write("raftlab-grades/alice/build", "");
     let ended = school.graded("alice long-name folder carol --test 2A/initial-election -n 1");
     ended.says(3, &["alice cannot be graded: ", "carol  5 of 5", "long-name  5 of 5", "src/main.rs is a folder"]);
     let class = school.class("raftlab-grades");
@@ -133,7 +131,7 @@ fn submission_that_cannot_be_compiled_does_not_affect_others() {
         class["submissions"].as_array().into_iter().flatten().filter_map(|one| one["state"].as_str()).collect();
     assert_eq!(states, ["not graded", "graded", "not built", "graded"]);
     // The command can be repeated when the reason is gone.
-    fs::remove_file(school.bench.path("raftlab-grades/alice/build")).expect("it is there");
+    school.hand_in("alice");
     school.graded("alice long-name folder carol --test 2A/initial-election -n 1 --resume").says(0, &["alice  5 of 5"]);
 }
 

@@ -48,6 +48,22 @@ fn left_out_tests_keep_their_runs_and_their_points() {
 }
 
 #[test]
+fn late_student_gets_the_runs_of_a_test_that_counts_again() {
+    let school = School::for_go();
+    ["ann", "bob"].iter().for_each(|name| school.hand_in_go(name, None));
+    let grade =
+        |who: &str, tests: &str| school.graded(&format!("{who} --edition 2024 --test {tests} -n 1 --out grades"));
+    let [one, both] = ["3A/re-election", "3A/initial-election,3A/re-election"];
+    grade("ann", both).says(0, &[]);
+    grade("--resume", one).says(0, &["ann: was 10 of 10, now 5 of 5"]);
+    grade("bob", one).says(0, &[]);
+    grade("--resume", both).says(2, &["bob has no runs of 3A/initial-election"]);
+    grade("ann bob --resume", both).says(0, &["bob: was 5 of 5, now 10 of 10"]);
+    grade("--resume", both).says(0, &[]);
+    assert_eq!(scores(&school), ["10|10", "10|10"]);
+}
+
+#[test]
 fn terms_that_need_other_runs_are_refused() {
     let school = graded_school();
     let test = "[[test]]\nname = \"initial-election\"\n";

@@ -1,6 +1,7 @@
 //! Decides which stored runs of a submission `--resume` can keep.
 #![cfg(unix)]
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::auto::MOST_RUNS;
@@ -23,14 +24,25 @@ enum Start {
 }
 
 /// Checks that [`open`] will accept the folder. This changes nothing.
+///
+/// A stored grade can only gain tests that are among the `played` ones of its class. A late student lacks those that were left
+/// out at the time. Any other test suggests that the folder is that of another lab.
 pub(in crate::grade) fn check(
     folder: &Path,
     manifest: &Manifest,
+    played: &BTreeSet<String>,
     is_auto: bool,
     goes_on: bool,
 ) -> Result<(), StoreError> {
     grade_folder::check_room(folder, manifest.tests.iter().map(|test| &*test.info.name))?;
-    decide(folder, &mut manifest.clone(), is_auto, goes_on).map(drop)
+    let start = decide(folder, &mut manifest.clone(), is_auto, goes_on)?;
+    match manifest.tests.iter().find(|test| !played.contains(&test.info.name)) {
+        Some(new) if matches!(start, Start::Continue(_)) => {
+            let differences = vec![format!("they play other tests, and no student has runs of {}", new.info.path())];
+            Err(StoreError::Another { folder: folder.to_owned(), differences })
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Opens the store in `folder`. Only with `goes_on` may it have runs already. If they are those of another program, their grade

@@ -98,7 +98,8 @@ fn choose_tests(grade: &mut Grade, folder: &Path, tests: &[Arc<Test>]) -> Result
     let stored = StoredCampaign::open(folder).map_err(wrong)?;
     if let Some(test) = tests.iter().find(|test| stored.manifest.test_named(&test.info.name).is_none()) {
         return Err(Failed::usage(format!(
-            "{} has no runs of {}. No grade has changed. To play them, name the hand-ins, too",
+            "{} has no runs of {}. No grade has changed. If other students have some, name all hand-ins, too. \
+             Otherwise, grade the hand-ins into another --out",
             folder.display(),
             test.path()
         )));
