@@ -32,7 +32,10 @@ first=(
 # The tests that belong to the last command. Each takes about half a minute or more of CPU time, and faster ones cover most of its code.
 slowest=(
     adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
+    both_compilers_play_the_same_runs
     concurrency::shrinking_names_the_stall_that_matters
+    hundreds_of_goroutines_may_poll
+    library::one_process_tests_twenty_solutions
     planted_bugs_are_caught
     services::mistake_in_the_raft_of_a_group_has_its_line
     services::planted_bugs_are_caught
@@ -40,6 +43,7 @@ slowest=(
     fairness::repairing_a_mistake_never_lowers_the_score
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
+    variants::patient_clerk
     variants::pushes_shards
     variants::stops_shards_early
     variants::waits_for_controller
@@ -185,10 +189,17 @@ full() {
     } >"$work/inspection" 2>&1 &
     tests --test grade --test scripts -- "${skipped[@]}" || failed=1
     tests --test suite -- --ignored "${skipped[@]}" || failed=1
+    # The cases only use half of the cores. A job of its own ends at its first error, and lets them finish.
+    beside=$!
+    commands &
     wait $! || failed=1
+    wait $beside || failed=1
     cat "$work/inspection"
     [ $failed = 0 ] || { echo "a test or a check has failed; see above" >&2; exit 1; }
+}
 
+# Runs the built programs as a user would.
+commands() {
     # tests/suite/student.rs has already built and run raftlab without features, in the release profile.
     main_job 5
     "$target/debug/examples/reference" test 2A --iterations 5 --traces none
