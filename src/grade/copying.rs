@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::earlier_grades;
 use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, GRADE, grade_files};
+use super::scores::score::Grade;
 use crate::owned::{self, files_below};
 use crate::runner::{LOCK, MANIFEST, StoreError};
 
@@ -30,7 +31,9 @@ pub(crate) fn copy_grade(from: &Path, to: &Path) -> io::Result<()> {
     // In the folder of an earlier release, a file that a user has added to the sources counts as one of them.
     let lacks_sources =
         own.all()?.iter().any(|name| name.starts_with(grade_folder::SOURCES) && !from.join(name).exists());
-    if to.join(MANIFEST).exists() && (differs(MANIFEST) || differs(GRADE) || lacks_sources) {
+    // An earlier merge can have copied a slice that was not finished. That has no score to keep.
+    let has_score = || Grade::open(to).is_ok_and(|(grade, _)| grade.final_score().is_some());
+    if to.join(MANIFEST).exists() && (lacks_sources || (differs(MANIFEST) || differs(GRADE)) && has_score()) {
         earlier_grades::keep_whole(to)?;
     }
     grade_folder::empty(to)?;
