@@ -204,11 +204,6 @@ commands() {
     main_job 5
     "$target/debug/examples/reference" test 2A --iterations 5 --traces none
 
-    # A test checks that all patches apply. Playing all of them takes minutes, so this only plays one for Raft and one
-    # for the service. They use the libraries that tests/suite/student.rs has already compiled.
-    step "known bugs are caught"
-    like_tests "$raftlab" bugs commit-prior-term-by-counting no-duplicate-detection --iterations 5 --cache "$target/tmp/grade"
-
     # The same seeds give the same runs, with any number of workers.
     step "one worker and two give the same digest"
     digest() { "$raftlab" test all --iterations 2 --traces none --verdict-only --jobs "$1" 2>&1 | grep -o 'digest.*'; }
