@@ -494,7 +494,7 @@ exit "${CODE:-0}"
 mod releases {
     use super::*;
 
-    /// Cargo gets a registry without crates. So it stops after it has chosen the package, and compiles nothing.
+    /// The destination has a file `raftlab` already. So cargo stops after it has chosen the package, and downloads nothing.
     #[test]
     fn commands_for_a_git_url_select_the_package() {
         if !installed("git", "git") {
@@ -508,11 +508,7 @@ mod releases {
         let commit =
             format!("{git} add -- '{root}'/Cargo.* '{root}/src' '{root}/labs' '{root}/benches' '{root}/tests'");
         bench.shell(&format!("git init -q --bare repository && {commit} && {git} commit -qm all")).says(0, &[]);
-        bench.shell("mkdir cargo no-crates").says(0, &[]);
-        bench.write(
-            "cargo/config.toml",
-            "[source.crates-io]\nreplace-with = 'none'\n[source.none]\ndirectory = 'no-crates'\n",
-        );
+        bench.shell("mkdir -p cargo/bin raftlab/bin && touch cargo/bin/raftlab raftlab/bin/raftlab").says(0, &[]);
         let install = |command: &str| {
             let command = command.replace("+stable", "").replace("URL", "$RAFTLAB").replace("~/", "");
             let settings = "RAFTLAB=file://$PWD/repository RAFTLAB_COMMIT=$(git -C repository rev-parse HEAD)";
@@ -526,8 +522,7 @@ mod releases {
         let found = bench.shell(&search);
         assert!(found.text().contains("--git URL"), "docs/install.md has no such command: {}", found.stderr);
         for command in found.text().lines() {
-            let chosen = concat!("Installing raftlab v", env!("CARGO_PKG_VERSION"), " (file://");
-            install(command).says(101, &[chosen, "no matching package"]);
+            install(command).says(101, &["binary `raftlab` already exists in destination"]);
         }
     }
 
