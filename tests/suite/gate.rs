@@ -104,6 +104,7 @@ mod planted {
             .says(5, &["worse in 1 test", "worse than base.json: time to apply of 2B/basic-agree (+900.0 %)"]);
         bench.run(&["compare", "now.json", "base.json"]).says(0, &["better in 1 test"]);
         compare([2, 2, 3, 4, 9]).says(0, &["2B/basic-agree  time to apply, ms", "could be chance"]);
+        compare([2, 2, 3, 4, 9]).says(0, &["too few runs differ to judge small changes (5 at most)"]);
         compare([1, 1, 1, 1, 99]).says(0, &["neither better nor worse"]);
     }
 
@@ -303,6 +304,7 @@ mod files {
         bench.write("base.json", &text.replace("time_to_apply_us", "unknown"));
         against_base(&bench, &[])
             .says(0, &["the time to apply is not compared, because base.json does not contain it"]);
+        bench.run(&["compare", "base.json", "base.json"]).says(0, &["because neither campaign contains it"]);
     }
 
     #[test]
