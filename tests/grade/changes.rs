@@ -124,6 +124,14 @@ fn adjustment_is_shown_and_survives_regrades_and_merges() {
 }
 
 #[test]
+fn bonus_at_the_maximum_does_not_look_like_a_penalty() {
+    let school = graded_school();
+    school.graded("--student doejane --adjust +2 --reason bonus --out grades").says(3, &["was 15, now 15"]);
+    let page = school.text("grades/doejane/feedback.html");
+    assert!(page.contains(r#"<td>Adjustment</td><td class="number">0</td>"#), "{page}");
+}
+
+#[test]
 fn mailed_archive_replaces_a_grade_in_the_open() {
     let school = graded_school();
     school.hand_in_go("jane", None);

@@ -99,8 +99,11 @@ fn sum(grade: &Grade) -> Vec<Summand> {
     sum
 }
 
-/// Writes a difference with its sign.
+/// Writes a difference with its sign. A bonus at the maximum changes nothing, and must not look like a penalty.
 fn difference(before: Points, after: Points) -> String {
+    if after == before {
+        return "0".to_owned();
+    }
     let sign = if after > before { "+" } else { "\u{2212}" };
     format!("{sign}{}", Points(before.0.abs_diff(after.0)))
 }
