@@ -169,9 +169,11 @@ impl School {
     pub(crate) fn running_processes(&self, folder: &str) -> Vec<String> {
         let folder = self.bench.path(folder).display().to_string();
         let numbers = fs::read_dir("/proc").into_iter().flatten().flatten().map(|entry| entry.path());
-        let commands = numbers.filter_map(|number| fs::read(number.join("cmdline")).ok());
-        let commands = commands.map(|command| String::from_utf8_lossy(&command).replace('\0', " "));
-        commands.filter(|command| command.contains(&folder)).collect()
+        let described = |number: PathBuf| {
+            let command = String::from_utf8_lossy(&fs::read(number.join("cmdline")).ok()?).replace('\0', " ");
+            Some(format!("{command} in {}", fs::read_link(number.join("cwd")).unwrap_or_default().display()))
+        };
+        numbers.filter_map(described).filter(|command| command.contains(&folder)).collect()
     }
 
     /// Asserts that all processes that were started from a folder end within five seconds.

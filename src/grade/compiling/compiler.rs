@@ -15,7 +15,7 @@ use std::time::Duration;
 use crate::grade::grade_folder::{BUILD, BUILD_LOG, grade_files};
 use crate::grade::processes::death::TROUBLE;
 use crate::grade::processes::job::Job;
-use crate::grade::processes::launcher::confined;
+use crate::grade::processes::launcher::{Group, confined};
 use crate::grade::processes::processor::memory_used;
 use crate::grade::processes::task::{Language, Task};
 use crate::grade::shown::shown;
@@ -143,9 +143,11 @@ impl Workshop<'_> {
     pub(in crate::grade) fn run(&mut self, mut compiler: Command) -> io::Result<Option<String>> {
         let said = self.out.join("said");
         let file = File::create(&said)?;
-        let child = compiler.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file).spawn()?;
+        let group = Group::start(self.terms.launcher)?;
+        let child = group.spawn(compiler.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file))?;
         let mut stopwatch = Stopwatch::start();
         let (status, excess) = wait(child, |compiler| excess(compiler.id(), stopwatch.read(), &self.out))?;
+        drop(group);
         self.log.push_str(&beginning(&said)?);
         if status.code() == Some(TROUBLE) {
             has_space(&self.out)?;

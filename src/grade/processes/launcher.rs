@@ -6,12 +6,43 @@
 use std::io;
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 
+use rustix::process::{Signal, kill_current_process_group};
+
+use crate::runner::end_group;
 use crate::sandbox::Confinement;
 
 /// The first argument of such a process. A confinement, a program and its arguments follow.
 const CONFINED: &str = "confined-by-raftlab-grade";
+
+/// The only argument of a process that leads a [`Group`].
+const LEADER: &str = "leads-a-group-for-raftlab-grade";
+
+/// A process group that ends when it is dropped, or when this process is killed.
+///
+/// A compiler ends with its parent, but the programs that it has started do not. They would go on writing to a folder that the
+/// next grading removes. So the group's leader reads from a pipe, and kills the group when that closes.
+pub(in crate::grade) struct Group(Child);
+
+impl Group {
+    pub(in crate::grade) fn start(launcher: &Path) -> io::Result<Group> {
+        let mut leader = Command::new(launcher);
+        leader.arg(LEADER).env_clear().stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        leader.process_group(0).spawn().map(Group)
+    }
+
+    pub(in crate::grade) fn spawn(&self, command: &mut Command) -> io::Result<Child> {
+        command.process_group(self.0.id().cast_signed()).spawn()
+    }
+}
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        end_group(&mut self.0);
+        let _ = self.0.wait();
+    }
+}
 
 /// Returns a command that becomes `program`, confined. The caller adds the arguments. `launcher` is the
 /// path of raftlab itself, which calls [`become_confined`] when it starts.
@@ -22,11 +53,16 @@ pub(in crate::grade) fn confined(launcher: &Path, confinement: &Confinement, pro
     Ok(command)
 }
 
-/// Becomes a confined program if the arguments say so. In this case, it only returns if the program cannot be
-/// started, and returns the error. Otherwise, it returns none.
+/// Becomes a confined program, or the leader of its process group, if the arguments say so. In this case, it only returns
+/// if that fails, and returns the error. Otherwise, it returns none.
 pub fn become_confined() -> Option<io::Error> {
     let mut arguments = std::env::args_os().skip(1);
-    if arguments.next()? != CONFINED {
+    let first = arguments.next()?;
+    if first == LEADER {
+        let _ = io::copy(&mut io::stdin(), &mut io::sink());
+        return kill_current_process_group(Signal::KILL).err().map(io::Error::from);
+    }
+    if first != CONFINED {
         return None;
     }
     let confinement = arguments.next()?.into_string().ok()?;
