@@ -56,6 +56,12 @@ pub trait Raft {
     /// wherever they wait. Nothing that it sends, saves or applies from now on has an effect.
     fn kill(&self) {}
 
+    /// Returns the commands that a server has applied after [`Raft::kill`], each with its instant. Only one in Go can.
+    #[doc(hidden)]
+    fn applied_after_kill(&self) -> Vec<(Instant, Index, Command)> {
+        Vec::new()
+    }
+
     /// Shows the server's internal state to the rules that check it. Optional: raftlab does not check what a server
     /// does not show.
     fn inspect(&self) -> Option<&dyn Inspect> {

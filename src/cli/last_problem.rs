@@ -4,18 +4,20 @@ use std::path::Path;
 
 use super::args::RunArgs;
 use super::failed::Options;
+use crate::base::Seed;
+use crate::lab::Test;
 use crate::report::count;
-use crate::runner::Symptom;
+use crate::runner::internal::{Finding, Manifest, StoredCampaign, Symptom};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_of;
 use crate::workflow::folders::runs::RUNS;
 use crate::workflow::output;
 
-/// Returns the example of the problem with this number, counted from 1. Adds the campaign's options to `args`.
-pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<Symptom, Failed> {
+/// Returns the example of the problem with this number, counted from 1, and its campaign. Adds the campaign's options to `args`.
+pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(Symptom, Manifest), Failed> {
     let solution = Subject::find(&args.subject, own)?;
-    let Some(campaign) = campaigns_of(Path::new(RUNS), solution.sources().as_deref(), &solution.name).next() else {
+    let Some(campaign) = last_campaign(&solution) else {
         return Err(Failed::usage(
             "this solution has no results yet: run `raftlab check` first, or name a test and its --seed",
         ));
@@ -45,5 +47,30 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<Sy
         result.test.path(),
         result.seed
     ));
-    Ok(problem.lead().clone())
+    Ok((problem.lead().clone(), campaign.manifest.clone()))
+}
+
+/// Returns how a run has failed in the last campaign, and that campaign, if it has had another program than `subject`.
+pub(super) fn failure_before_change(
+    subject: &Subject,
+    test: &Test,
+    seed: Seed,
+    go: &str,
+) -> Option<(Finding, Manifest)> {
+    let campaign = last_campaign(subject).filter(|StoredCampaign { manifest, .. }| {
+        let has_same_options =
+            manifest.go_version() == Some(go) && manifest.has_reference_raft() == subject.has_reference_raft();
+        has_same_options && subject.differs_from(manifest)
+    })?;
+    let mut failure = None;
+    let read = campaign.read_runs(|result| {
+        if result.seed == seed && result.test.path() == test.path() {
+            failure = result.run.outcome.finding().cloned();
+        }
+    });
+    Some((read.ok().and(failure)?, campaign.manifest))
+}
+
+fn last_campaign(solution: &Subject) -> Option<StoredCampaign> {
+    campaigns_of(Path::new(RUNS), solution.sources().as_deref(), &solution.name).next()
 }

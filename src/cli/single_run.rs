@@ -6,19 +6,21 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::args::RunArgs;
+use super::last_problem;
 use super::resolve::without_snapshots;
-use crate::base::Seed;
+use crate::base::{Seed, shortened};
 use crate::lab::Test;
-use crate::report::ReplayCommand;
+use crate::report::{ReplayCommand, count};
 use crate::runner::internal::{
-    Explanation, Finding, LineFinder, Location, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom, confirm,
-    explain, play_watched,
+    Explanation, Finding, LineFinder, Location, Manifest, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom,
+    confirm, explain, play_watched,
 };
 use crate::sources::Listing;
 use crate::trace::internal::Sink;
+use crate::workflow::campaign::again::{self, is_alike};
 use crate::workflow::campaign::locate::{best_examples, lines_of, summary_of};
 use crate::workflow::campaign::subject::{Own, Subject};
-use crate::workflow::error::Failed;
+use crate::workflow::error::{Exit, Failed};
 use crate::workflow::options::LabArgs;
 use crate::workflow::output;
 
@@ -36,13 +38,23 @@ pub(super) struct SingleRun {
     pub(super) replay: ReplayCommand,
     /// The problem that the user has asked for by its number, as its campaign has seen it.
     pub(super) problem: Option<Symptom>,
+    /// For a run that the user has named: how it has failed in the last campaign, and what has changed since.
+    before_change: Option<(Finding, String)>,
+}
+
+/// Says why a seed of an earlier campaign can give another run now.
+fn change_since(earlier: &Manifest) -> String {
+    if earlier.raftlab == env!("CARGO_PKG_VERSION") {
+        return "the code has changed since the last results".to_owned();
+    }
+    format!("the last results are from raftlab {}", shortened(&earlier.raftlab, 20))
 }
 
 impl SingleRun {
     /// Finds the test and the implementation. `own` is the implementation that this program was built with. Without
     /// `--seed` and `--iteration`, `test` is the number of a problem. `jobs` workers can play variants of it.
     pub(super) fn find(test: Option<&str>, args: &mut RunArgs, own: Own<'_>, jobs: usize) -> Result<SingleRun, Failed> {
-        let (name, problem) = match test {
+        let (name, earlier) = match test {
             Some(name) if args.names_run() => (name.to_owned(), None),
             None if args.names_run() => return Err(Failed::usage("name the test to which this run belongs")),
             _ => {
@@ -52,8 +64,8 @@ impl SingleRun {
                         "which run of {name}? Add --seed or --iteration, or give the number of a problem instead"
                     ))
                 };
-                let problem = super::last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
-                (problem.result.test.path(), Some(problem))
+                let (problem, campaign) = last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
+                (problem.result.test.path(), Some((problem, campaign)))
             }
         };
         let mut names = vec![name];
@@ -63,16 +75,58 @@ impl SingleRun {
         subject.prepare(std::slice::from_ref(&test), &mut args.subject, jobs)?;
         subject.build(&test)?;
         let iteration = args.iteration.unwrap_or(0);
-        Ok(SingleRun {
+        let seed = args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration));
+        let go = args.subject.go_version.as_deref().filter(|_| earlier.is_none());
+        let before_change = go.and_then(|go| last_problem::failure_before_change(&subject, &test, seed, go));
+        let mut single = SingleRun {
             config: RunConfig::new(subject.implementation.clone(), args.rules.into()).in_year(subject.labs(&args.lab)),
-            seed: args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration)),
+            seed,
             iteration,
             listing: subject.listing(),
             patience: args.stuck_after,
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
-            problem,
-        })
+            problem: None,
+            before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign))),
+        };
+        single.problem = match earlier {
+            Some((problem, campaign)) if subject.differs_from(&campaign) => single.find_again(problem, &campaign)?,
+            unchanged => unchanged.map(|(problem, _)| problem),
+        };
+        Ok(single)
+    }
+
+    /// Returns a problem as the changed code has it. If its seed no longer shows it, this searches for one that does.
+    fn find_again(&mut self, problem: Symptom, campaign: &Manifest) -> Result<Option<Symptom>, Failed> {
+        let SingleRun { test, config, seed, patience, .. } = &*self;
+        let (change, path, rule) = (change_since(campaign), test.path(), &problem.finding.rule);
+        let stuck = format!("{change}, and this run no longer ends. To see why, name it: `{path} --seed {seed}`");
+        let mut result = self.result(play_watched(test, config, *seed, None, *patience, move |_| {
+            output::error(&stuck);
+            std::process::exit(Exit::Failed as i32);
+        }));
+        let finding_in =
+            |result: &RunResult| result.run.findings().find(|own| is_alike(own, &problem.finding)).cloned();
+        if finding_in(&result).is_none() {
+            output::note(&format!(
+                "{change}, and this seed no longer shows `{rule}`; searching up to {} runs of {path} for it, for {:?} at most",
+                again::RUNS,
+                again::TIME
+            ));
+            let searched = again::search(test, config, campaign.seed(), *patience, &problem.finding);
+            let (found, runs) = searched.map_err(Failed::trouble)?;
+            let Some(found) = found else {
+                let runs = count(runs, "run");
+                output::warning(&format!("`{rule}` has not appeared in {runs}; `raftlab check` can confirm a fix"));
+                return Ok(None);
+            };
+            output::note(&format!("found it again: `{path} --seed {}`", found.seed));
+            (self.seed, self.iteration, result) = (found.seed, found.iteration, found);
+        }
+        let mut again = problem.clone();
+        again.finding = finding_in(&result).expect("the run has it");
+        again.result = result;
+        Ok(Some(again))
     }
 
     /// Plays the run on this thread. If one of its steps takes too long, another thread calls `given_up` with the
@@ -89,6 +143,14 @@ impl SingleRun {
 
     /// Returns the finding of a run that the user has asked for, if any. Warns if the run has changed since its campaign.
     pub(super) fn wanted<'a>(&self, run: &'a Run) -> Option<&'a Finding> {
+        if let Some((before, change)) = &self.before_change
+            && !run.findings().any(|own| is_alike(own, before))
+        {
+            output::warning(&format!(
+                "{change}, and this seed no longer shows `{}`. Without a seed, `raftlab replay` searches for the first problem",
+                before.rule
+            ));
+        }
         let Symptom { result, finding, .. } = self.problem.as_ref()?;
         let alike = run.findings().filter(|own| own.rule == finding.rule);
         let wanted = alike.min_by_key(|own| own.place != finding.place);

@@ -45,7 +45,8 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     // No save repairs a wrong command line.
     let filter = args.filter.as_deref().map(crate::cli::resolve::pattern).transpose()?;
     Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
-    let (saves, mut leftovers) = (Saves::in_folder(solution.root(), &args.lab.labs, polls)?, Leftovers::of(&solution)?);
+    let saves = Saves::in_folder(solution.root(), &args.lab.labs, solution.may_read_files(), polls)?;
+    let mut leftovers = Leftovers::of(&solution)?;
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
     let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
     let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;

@@ -49,6 +49,9 @@ pub(crate) struct Wait {
 pub(crate) trait Probe {
     fn deadlock(&self) -> Option<Observation>;
 
+    /// Says that a server has lately spent most of its time on computation, if it has.
+    fn computing(&self) -> Option<Fact>;
+
     /// Returns nothing unless the run records acts.
     fn waits(&self) -> Vec<Wait>;
 }
@@ -106,6 +109,10 @@ impl Concurrency {
     /// Returns the deadlock of the first server that has one.
     pub(crate) fn deadlock(&self) -> Option<Observation> {
         self.probes.borrow().iter().find_map(|probe| probe.upgrade()?.deadlock())
+    }
+
+    pub(crate) fn computing(&self) -> Vec<Fact> {
+        self.probes.borrow().iter().filter_map(|probe| probe.upgrade()?.computing()).collect()
     }
 
     pub(crate) fn waits(&self) -> Vec<Wait> {

@@ -173,6 +173,7 @@ impl Cluster {
         }
         running.raft.call(|raft| raft.kill());
         running.life.end(&self.sim);
+        self.take_after_kill(running.life.incarnation, running.raft.raft().applied_after_kill());
     }
 
     /// Connects a server to all other connected servers.

@@ -11,6 +11,7 @@
 //! | `settings`, `tester_settings` | The settings that are fixed when a cluster is made |
 //! | `actions`, `recording` | What a scenario does, as data |
 //! | `lifecycle` | Construct, start, crash, connect, disconnect; the kind of network |
+//! | `after_kill` | What a killed server in Go still applies |
 //! | `faults` | Faults that the course's tester lacks: crashes at certain steps, pauses, held messages |
 //! | `slowdown` | Slow saves, services and clocks, and long stalls |
 //! | `omissions` | The faults that a shrunk test leaves out |
@@ -34,6 +35,7 @@
 //! This module does not use `oracle`. It only checks what the course checks.
 
 mod actions;
+mod after_kill;
 mod agreement;
 mod checking;
 mod checks;

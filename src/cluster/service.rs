@@ -142,4 +142,4 @@ impl Service {
 }
 
 /// Far above the indices of any test. Without this limit, an absurd index would fill the memory with its record.
-const MAX_INDEX: Index = 1 << 24;
+pub(super) const MAX_INDEX: Index = 1 << 24;

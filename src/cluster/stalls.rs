@@ -1,6 +1,7 @@
 //! Decides where goroutines lose the processor for a moment, so that something can happen between two of their statements.
 //!
-//! Each decision depends on the line and on how often the server has passed it. So a run that is shrunk keeps most stalls.
+//! Each decision depends on the line and on how often the server has passed it. So a run that is shrunk keeps most stalls. Lines
+//! count in the order in which the run first reaches them, so a comment or a moved function changes nothing.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -71,6 +72,8 @@ struct Plan {
     /// The bits that choose the rate, the length and the places of this run, and those that choose the stalls.
     profile: u64,
     salt: u64,
+    /// The bits that stand for each line.
+    lines: FxHashMap<String, u64>,
     /// By server and line, how often it was passed.
     passes: FxHashMap<(ServerId, u64), u64>,
     /// When each server will have earned the time of its stalls so far.
@@ -181,7 +184,11 @@ impl Plan {
         let [rate, length, places, aim, ..] = self.profile.to_le_bytes().map(usize::from);
         let rates = if self.is_dense { [2, 3, 3, 10].map(Some) } else { [None, Some(3), Some(10), Some(50)] };
         let one_in = rates[rate % 4].filter(|_| self.stalling != Stalling::None)?;
-        let line = Seed(self.profile).of_run(place, 0).0;
+        let line = self.lines.get(place).copied().unwrap_or_else(|| {
+            let bits = Seed(self.profile).of_run("line", self.lines.len() as u64).0;
+            self.lines.insert(place.to_owned(), bits);
+            bits
+        });
         // With fewer places, each gets more of the time.
         if !line.is_multiple_of([1, 1, 2, 4][places % 4]) {
             return None;

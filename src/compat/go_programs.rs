@@ -195,7 +195,7 @@ pub fn load(solution: &Solution, part: impl Into<Target>, cache: &Path) -> Resul
 /// # Errors
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
 pub fn compile_into(solution: &Solution, part: impl Into<Target>, out: &Path) -> Result<(), Trouble> {
-    compile_lab(solution, part.into().lab(), out).map(drop)
+    compile_lab(solution, part.into().lab(), out, None).map(drop)
 }
 
 /// Loads a part that [`compile_into`] has compiled into `out`. This does not need Go.

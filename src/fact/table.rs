@@ -909,4 +909,10 @@ facts! {
         => "{server} has the members {members}";
     CampaignedWithoutVote { server: ServerId, term: Term }
         => "{server} has begun an election in term {term}, although it knows that it is no voter";
+    MostlyComputed { server: Incarnation, time: Duration, of: Duration, function: Option<String> }
+        => "{server} was computing for {:.1} s of the last {of:?}{}", time.as_secs_f64(),
+            function.as_ref().map(|function| format!(", mostly in {function} and the functions that it calls")).unwrap_or_default();
+    AppliedAfterKill { server: Incarnation, index: Index, time: Duration, is_gap: bool }
+        => "{server} applied index {index} {:.1} ms after Kill{}", time.as_secs_f64() * 1e3,
+            if *is_gap { "; this edition's tester counts that for the restarted server, which has not applied the previous index" } else { "" };
 }

@@ -93,7 +93,7 @@ impl<'a> Loader<'a> {
 
     /// Reads the files of a part, so that it can be loaded later.
     pub(crate) fn read(&self, part: LabKind, tell: &mut dyn FnMut(String)) -> Result<Prepared, Trouble> {
-        let build = Build::read(self.solution, part, &self.go, self.cache, tell)?;
+        let build = Build::read(self.solution, part, &self.go, self.cache, None, tell)?;
         Ok(Prepared { build, cache: self.cache.to_owned(), runs: self.runs })
     }
 }
@@ -159,11 +159,17 @@ fn description(part: LabKind, out: &Path) -> PathBuf {
 }
 
 /// Compiles a part of a solution into the folder `out`, for [`load_lab`]. Returns remarks for the grader, one sentence each.
+/// For a hand-in, `not_own` has the files that come from the course.
 ///
 /// # Errors
 /// If Go cannot compile the solution, or if `raftlab.toml` is invalid.
-pub(crate) fn compile_lab(solution: &Solution, part: LabKind, out: &Path) -> Result<Vec<String>, Trouble> {
-    let mut build = Build::read(solution, part, &Toolchain::find(&solution.root)?, out, &mut drop)?;
+pub(crate) fn compile_lab(
+    solution: &Solution,
+    part: LabKind,
+    out: &Path,
+    not_own: Option<&BTreeSet<PathBuf>>,
+) -> Result<Vec<String>, Trouble> {
+    let mut build = Build::read(solution, part, &Toolchain::find(&solution.root)?, out, not_own, &mut drop)?;
     let compiled = build.compile(&mut drop)?;
     // Go's own output only speeds up another build in the same place. A class would keep one for each student.
     let _ = std::fs::remove_file(compiled.file.with_extension("go.wasm"));

@@ -59,6 +59,7 @@ pub(crate) use {
 pub(crate) use {
     build::{leftovers::Leftovers, reference::IN_GO, toolchain::advice},
     coverage::Coverage,
+    find::files,
     load::{Prepared, compile_lab, default_runs, load_lab},
 };
 #[cfg(feature = "go")]

@@ -51,7 +51,7 @@ pub(crate) use student::{Student, find as find_students};
 pub(crate) use {
     class::Setup,
     class_folder::{ClassFile, ClassFolder, folder_name},
-    compiling::go::{own_files, write_remarks},
+    compiling::go::{added_files, own_files, write_remarks},
     compiling::go_libraries::download_libraries,
     copying::{check_copy, copy_grade, have_other_adjustments},
     explaining::Artist,

@@ -419,7 +419,7 @@ impl Event<'_> {
             Event::Step { .. } | Event::Deployed(_) => digest.word(8),
             Event::RunFailed { finding, .. } => {
                 digest.word(9);
-                digest.bytes(finding.as_bytes());
+                digest.bytes(without_go_lines(finding).as_bytes());
             }
             Event::StateChanged { server, term, is_leader } => {
                 fold(digest, 10, &[life(server), term, u64::from(is_leader)]);
@@ -509,6 +509,15 @@ impl Event<'_> {
             | Event::Executed { .. } => {}
         }
     }
+}
+
+/// Removes the numbers from places such as `raft.go:88`, so that a comment in a solution in Go changes no digest.
+fn without_go_lines(finding: &str) -> String {
+    let mut parts = finding.split(".go:");
+    let first = parts.next().unwrap_or_default();
+    std::iter::once(first)
+        .chain(parts.map(|part| part.trim_start_matches(|sign: char| sign.is_ascii_digit())))
+        .collect()
 }
 
 fn fold(digest: &mut Digest, kind: u64, words: &[u64]) {

@@ -12,6 +12,7 @@ mod habits;
 mod library;
 mod lines;
 mod manual;
+mod prints;
 mod rare_bugs;
 mod reference_raft;
 mod search;

@@ -47,11 +47,12 @@ const HABITS: &str = r#"
 	case 1:
 		println(environment.Report(), "preempted:", environment.IsPreempted())
 	case 2:
-		if _, err := os.ReadFile("settings.json"); err != nil {
+		if _, err := os.ReadFile("/etc/settings.json"); err != nil {
 			panic(err)
 		}
 	case 4:
 		if _, _, err := os.Pipe(); err != nil {
+			println(err.Error())
 			os.Exit(1)
 		}
 	}

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use serde::{Deserialize, Serialize};
 
+use super::home::{Home, TEST_FLAGS};
 use super::other_systems::{JAVASCRIPT, LINUX, System};
 use super::overlay::{Overlay, hash, write_once};
 use super::paths::{GUEST, Paths};
@@ -49,6 +50,8 @@ pub(in crate::golang) struct Compiled {
     /// The names from `raftlab.toml`.
     #[serde(default)]
     pub(in crate::golang) names: BTreeMap<String, String>,
+    #[serde(default)]
+    pub(in crate::golang) home: Home,
 }
 
 /// A part of a solution that has been read, and can be compiled. Later edits of its files do not change it.
@@ -65,6 +68,7 @@ pub(in crate::golang) struct Build {
     workspace: Option<Workspace>,
     environment: Vec<String>,
     names: BTreeMap<String, String>,
+    home: Home,
     /// The libraries that count as the user's own code.
     own: Vec<String>,
     /// Their modules, each with its version or folder, once it is compiled.
@@ -82,6 +86,11 @@ fn guest_traits(solution: &Solution) -> Vec<&'static str> {
     of_year.into_iter().chain(own.into_iter().flatten()).collect()
 }
 
+/// Returns the folder in `guest/raftlab/cmd` that has the program of a part.
+fn program_name(solution: &Solution, part: LabKind) -> &'static str {
+    if part == LabKind::Raft { solution.interface.program } else { part.name() }
+}
+
 impl Solution {
     /// Returns the folder in `cache` to which its builds write.
     pub(crate) fn build_folder(&self, cache: &Path) -> PathBuf {
@@ -92,7 +101,8 @@ impl Solution {
 }
 
 impl Build {
-    /// Reads a part of a solution. All files are written below `cache`. `tell` receives notes for the user.
+    /// Reads a part of a solution. All files are written below `cache`. `tell` receives notes for the user. For a hand-in,
+    /// `not_own` has the files that come from the course.
     ///
     /// # Errors
     /// If `raftlab.toml` is invalid, or if `cache` cannot be written.
@@ -101,6 +111,7 @@ impl Build {
         part: LabKind,
         go: &Toolchain,
         cache: &Path,
+        not_own: Option<&BTreeSet<PathBuf>>,
         tell: &mut dyn FnMut(String),
     ) -> Result<Build, Trouble> {
         let Settings { mut names, library, .. } = Settings::of(solution)?;
@@ -117,7 +128,12 @@ impl Build {
         let workspace = Workspace::of(&paths.folder, go, &folder)?;
         let mut sources = Sources::of(&paths, part, go, tell)?;
         sources.provide_time_zones(&paths, !sources.libraries.is_empty() || workspace.is_some());
+        if sources.may_read_flags && !solution.has_processes() {
+            let main = paths.guest().join("cmd").join(program_name(solution, part));
+            sources.overlay.put(main.join("flags.go"), TEST_FLAGS.to_owned());
+        }
         Ok(Build {
+            home: Home::of(&paths, part, &sources, not_own),
             solution: solution.clone(),
             part,
             go: go.clone(),
@@ -146,7 +162,10 @@ impl Build {
         }
         let language = self.solution.module().map(|module| module.language);
         let settings = format!("{:?}", (&self.go.version, &self.module, language, &self.environment, &self.names));
-        Some(format!("{:016x}", self.sources.overlay.digest(&self.module_folder) ^ hash(settings.as_bytes())))
+        Some(format!(
+            "{:016x}",
+            self.sources.overlay.digest(&self.module_folder) ^ hash(settings.as_bytes()) ^ self.home.digest()
+        ))
     }
 
     /// Compiles the part.
@@ -185,7 +204,8 @@ impl Build {
             module: self.module.clone(),
             folder: self.module_folder.clone(),
             names: self.names.clone(),
-            digest: format!("{:016x}", hash(&bytes) ^ hash(settings.as_bytes())),
+            digest: format!("{:016x}", hash(&bytes) ^ hash(settings.as_bytes()) ^ self.home.digest()),
+            home: self.home.clone(),
             version: self.go.version.clone(),
             environment: self.environment.clone(),
             files: self.sources.files.clone(),
@@ -353,12 +373,8 @@ impl Build {
         Ok(())
     }
 
-    fn program_name(&self) -> &str {
-        if self.part == LabKind::Raft { self.solution.interface.program } else { self.part.name() }
-    }
-
     fn program(&self) -> String {
-        format!("./{GUEST}/cmd/{}", self.program_name())
+        format!("./{GUEST}/cmd/{}", program_name(&self.solution, self.part))
     }
 
     /// Runs `go build`, and returns its errors.
@@ -482,7 +498,7 @@ impl Build {
         let mut build = self.go.command(&self.folder, &self.folder);
         build.args(["build", "-o", "guest.wasm"]);
         // That module has no stand-in for TinyKV.
-        let program = if self.solution.has_adapter() { "library" } else { self.program_name() };
+        let program = if self.solution.has_adapter() { "library" } else { program_name(&self.solution, self.part) };
         errors_of(self.for_wasm(build, &mut overlay)?.arg(format!("./raftlab/cmd/{program}")))
     }
 }

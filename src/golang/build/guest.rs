@@ -6,12 +6,17 @@ macro_rules! embed {
 
 /// All files that are compiled to WebAssembly.
 const FILES: &[(&str, &str)] = embed![
+    "_goroot/fmt/raftlab.go",
     "_goroot/internal/race/norace.go",
+    "_goroot/log/raftlab.go",
     "_goroot/math/rand/raftlab.go",
     "_goroot/runtime/race0.go",
     "_goroot/runtime/raftlab.go",
     "_goroot/runtime/raftlab_collect.go",
+    "_goroot/runtime/raftlab_machine.go",
     "_goroot/runtime/raftlab_note.go",
+    "_goroot/runtime/raftlab_print.go",
+    "_goroot/runtime/raftlab_random.go",
     "_goroot/runtime/raftlab_stall.go",
     "_goroot/runtime/raftlab_watch.go",
     "_goroot/sync/atomic/raftlab.go",
@@ -127,6 +132,7 @@ pub(super) const REWRITER: &[(&str, &str)] = embed![
     "rewriter/hooks.go",
     "rewriter/package.go",
     "rewriter/persister.go",
+    "rewriter/prints.go",
     "rewriter/raft.go",
     "rewriter/rewriter.go",
     "rewriter/tester.go",

@@ -10,6 +10,7 @@
 //! | `sources` | all files of a build, from `guest` and from the solution |
 //! | `reference` | raftlab's Raft, to replace the student's |
 //! | `paths` | import paths |
+//! | `home` | the folder and the files that a program sees |
 //! | `workspace` | `go.work` |
 //! | `rewriter` | removes the course's tester, and adds calls to the student's code |
 //! | `replaced` | remarks on changes to the files that the course replaces |
@@ -26,6 +27,7 @@ mod adapter;
 pub(super) mod compile;
 pub(super) mod compiler;
 pub(super) mod guest;
+pub(super) mod home;
 pub(super) mod leftovers;
 pub(super) mod libraries;
 mod list;

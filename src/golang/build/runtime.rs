@@ -4,7 +4,7 @@
 //! which they become ready, and a goroutine that never waits blocks the others forever. With the patches, the next
 //! goroutine is random. A goroutine also pauses if it often unlocks, reads the clock or loops without waiting.
 //!
-//! There is no second thread for the garbage collector either. It runs when `guest/raftlab/host` calls it.
+//! There is no second thread for the garbage collector either. It runs between steps. Other patches keep prints from changing a run.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -31,6 +31,8 @@ pub(super) struct Sources {
     /// The functions of Raft that raftlab has to watch, but has not found.
     pub(super) unhooked: Vec<String>,
     pub(super) borrowed: Vec<Borrowed>,
+    /// Whether the student's code can ask for the flags of `go test`.
+    pub(super) may_read_flags: bool,
 }
 
 impl Sources {
@@ -83,6 +85,7 @@ impl Sources {
             return self.overlay.put(file, format!("//go:build go1.{OLDEST}\n\n{built}"));
         }
         let source = Source::new(shown);
+        self.may_read_flags |= source.imports.iter().any(|import| import == "flag" || import == "testing");
         let foreign = source.imports.into_iter().filter(|import| paths.target(import, folder).is_none());
         self.libraries.extend(foreign.filter(|import| paths.is_library(import)));
         if name != OWN_PERSISTER && !REPLACED.iter().any(|name| folder.ends_with(name)) {

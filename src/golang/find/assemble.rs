@@ -28,6 +28,9 @@ const SINCE_2025: [(&str, &str); 7] = [
     ("shardctrler", "shardkv1/shardctrler"),
 ];
 
+/// The files that belong beside the packages.
+const OF_MODULE: [&str; 3] = ["go.mod", "go.sum", "raftlab.toml"];
+
 fn source(bytes: &[u8]) -> Source {
     Source::new(String::from_utf8_lossy(bytes).into_owned())
 }
@@ -59,22 +62,28 @@ pub(crate) fn raft_in(files: &Files) -> Option<Raft> {
     ["raft", "raft1"].into_iter().filter_map(raft).max_by_key(|raft| raft.is_started)
 }
 
-/// Moves the Go files at the top into the folders of their packages.
+/// Moves the Go files at the top into the folders of their packages. If that is one folder, their data files follow.
 pub(crate) fn into_packages(files: Files, skeleton: &Files) -> Files {
     let is_new = |bytes: &Vec<u8>| source(bytes).imports.iter().any(|import| import.ends_with("/tester1"));
     let is_raft1 = skeleton.keys().any(|path| path.starts_with("raft1")) || files.values().any(is_new);
-    let placed = |(path, bytes): (PathBuf, Vec<u8>)| {
-        if !is_go(&path) || path.components().count() > 1 {
-            return (path, bytes);
-        }
-        let source = source(&bytes);
-        let folder = match source.package() {
+    let folder_of = |bytes: &[u8]| {
+        let source = source(bytes);
+        PathBuf::from(match source.package() {
             "raft" if is_raft1 => "raft1",
             package => {
                 SINCE_2025.iter().find(|(name, _)| is_raft1 && *name == package).map_or(package, |(_, folder)| folder)
             }
-        };
-        (Path::new(folder).join(path), bytes)
+        })
+    };
+    let is_at_top = |path: &Path| path.components().count() == 1;
+    let code = files.iter().filter(|(path, _)| is_go(path) && is_at_top(path));
+    let mut folders: BTreeSet<PathBuf> = code.map(|(_, bytes)| folder_of(bytes)).collect();
+    let of_data = folders.pop_first().filter(|_| folders.is_empty()).unwrap_or_default();
+    let placed = |(path, bytes): (PathBuf, Vec<u8>)| {
+        if !is_at_top(&path) || OF_MODULE.iter().any(|name| path.ends_with(name)) {
+            return (path, bytes);
+        }
+        (if is_go(&path) { folder_of(&bytes).join(path) } else { of_data.join(path) }, bytes)
     };
     files.into_iter().map(placed).collect()
 }
@@ -113,9 +122,10 @@ mod tests {
             ("raft1/server.go", "package raft\nfunc init() {}"),
         ]);
         let own = [("raft.go", "package raft\nfunc init() {}"), ("debug.go", "// x\npackage raft\nfunc DPrintf() {}")];
+        let own = [&own[..], &[("times.json", "{}"), ("go.mod", "module own")]].concat();
         let whole = on_skeleton(into_packages(files(&own), &skeleton), &skeleton);
         let paths: Vec<_> = whole.keys().map(|path| path.to_string_lossy().replace('\\', "/")).collect();
-        assert_eq!(paths, ["go.mod", "raft1/debug.go", "raft1/raft.go", "raft1/server.go"]);
+        assert_eq!(paths, ["go.mod", "raft1/debug.go", "raft1/raft.go", "raft1/server.go", "raft1/times.json"]);
         assert_eq!(whole[Path::new("raft1/raft.go")], own[0].1.as_bytes());
     }
 }

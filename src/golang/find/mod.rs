@@ -10,6 +10,7 @@
 //! | `interface`, `syllabus` | the signatures and the tests of other courses |
 //! | `deviations`, `fingerprint` | the tests that a repository has added or changed |
 //! | `assemble` | single files on top of a skeleton |
+//! | `files` | the files that its servers can read |
 //! | `module` | `go.mod` |
 //! | `tester` | the course's files among the student's |
 //! | `tester_settings` | the apply channel and the limits in these files |
@@ -21,6 +22,8 @@ pub(crate) mod assemble;
 pub(super) mod course;
 mod deviations;
 mod edition;
+#[cfg(feature = "go")]
+pub(crate) mod files;
 mod fingerprint;
 pub(super) mod interface;
 mod labs;

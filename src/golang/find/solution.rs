@@ -153,6 +153,12 @@ impl Solution {
         self.year().is_none_or(Year::has_snapshots)
     }
 
+    /// Returns whether each server is a program of its own outside of raftlab, too.
+    #[cfg(feature = "go")]
+    pub(in crate::golang) fn has_processes(&self) -> bool {
+        self.year().is_none_or(Year::has_processes)
+    }
+
     pub(crate) fn has_tester_package(&self) -> bool {
         self.year().is_some_and(Year::has_tester_package)
     }

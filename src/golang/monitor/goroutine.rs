@@ -23,12 +23,14 @@ pub(super) enum Operation {
     Sleep,
     /// It has waited for a mutex, and tries again.
     Woken,
+    /// It returns from `Start` to the service.
+    Started,
 }
 
 impl Operation {
     pub(super) fn of(number: u32) -> Operation {
         use Operation::*;
-        [Other, Lock, Cond, Call, Send, Receive, Select, Go, Sleep, Woken]
+        [Other, Lock, Cond, Call, Send, Receive, Select, Go, Sleep, Woken, Started]
             .get(number as usize)
             .copied()
             .unwrap_or(Other)

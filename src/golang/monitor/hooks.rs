@@ -28,6 +28,10 @@ pub(in crate::golang) trait Monitored: Sized + 'static {
     fn code(&self) -> &Code;
     /// Returns how long the calling goroutine stalls. Only the instance knows when a stall would disturb raftlab itself.
     fn stall(&self, stack: Stack<'_>) -> Option<Duration>;
+    /// Returns how long the instance has worked in this step since the last call.
+    fn lap(&self, fuel: u64) -> Duration;
+    /// Returns how long a goroutine that comes back from `Start` keeps its lock, so that other calls can queue there.
+    fn queueing_time(&self, goroutine: u32) -> Option<Duration>;
     /// Returns how long a goroutine that has waited for a mutex needs to get the processor.
     fn wake_up_time(&self, goroutine: u32) -> Option<Duration>;
 }
@@ -80,10 +84,10 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
     })?;
     tells(linker, "want", Monitor::want)?;
     tells(linker, "lock", Monitor::lock)?;
-    tells(linker, "unlock", Monitor::unlock)?;
-    tells(linker, "wait", Monitor::wait)?;
+    ends_work(linker, "unlock", Monitor::unlock)?;
+    ends_work(linker, "wait", Monitor::wait)?;
     asks(linker, "busy", 0, |guest, stack| guest.monitor().busy(stack).as_nanos() as u64)?;
-    tells(linker, "exit", Monitor::exit)?;
+    ends_work(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
     tells(linker, "mark", |monitor, stack| {
         if stack.argument(0) == TAKING {
@@ -113,6 +117,7 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         }
         let time = match Operation::of(stack.argument(0)) {
             Operation::Woken => guest.wake_up_time(stack.goroutine),
+            Operation::Started => guest.queueing_time(stack.goroutine),
             _ => guest.stall(stack),
         };
         time.unwrap_or_default().as_nanos() as u64
@@ -136,6 +141,21 @@ fn tells<G: Monitored>(
     linker.func_wrap(MODULE, name, function).map(drop)
 }
 
+/// Like [`tells`], for a function that also learns how long its caller has worked.
+fn ends_work<G: Monitored>(linker: &mut Linker<G>, name: &str, hook: fn(&mut Monitor, Stack<'_>)) -> Result<()> {
+    let function = move |mut call: Caller<'_, G>, pointer: u32| -> Result<()> {
+        let time = call.data().lap(call.get_fuel()?);
+        let (memory, guest) = G::enter(&mut call)?;
+        let monitor = &mut *guest.monitor();
+        let stack = Stack::at(memory, pointer, monitor.runtime);
+        monitor.has_worked(stack, time);
+        monitor.record_in_journal(|journal, _| journal.poll(memory));
+        hook(monitor, stack);
+        Ok(())
+    };
+    linker.func_wrap(MODULE, name, function).map(drop)
+}
+
 /// Defines a function whose result follows this many arguments on the stack.
 fn asks<G: Monitored>(
     linker: &mut Linker<G>,
@@ -144,9 +164,11 @@ fn asks<G: Monitored>(
     hook: fn(&G, Stack<'_>) -> u64,
 ) -> Result<()> {
     let function = move |mut call: Caller<'_, G>, pointer: u32| {
+        let time = call.data().lap(call.get_fuel()?);
         let (memory, guest) = G::enter(&mut call)?;
-        let runtime = guest.monitor().runtime;
-        let result = hook(guest, Stack::at(memory, pointer, runtime));
+        let stack = Stack::at(memory, pointer, guest.monitor().runtime);
+        guest.monitor().has_worked(stack, time);
+        let result = hook(guest, stack);
         write(memory, pointer.saturating_add(8 + 8 * arguments), &result.to_le_bytes())
     };
     linker.func_wrap(MODULE, name, function).map(drop)

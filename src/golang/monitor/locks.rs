@@ -108,7 +108,7 @@ impl Monitor {
         let Some(line) =
             stack.own_line(&self.symbols).filter(|_| self.locks.held.len() < HELD && !stack.contains(lock))
         else {
-            return;
+            return self.library_locks(stack, true);
         };
         if self.locks.of_raft.is_none() && self.locks.taken < FIRST_LOCKS {
             self.locks.taken += 1;
@@ -128,7 +128,9 @@ impl Monitor {
         self.library_edge(stack, if stack.argument(1) == READER { of_readers(lock) } else { lock }, RELEASES);
         // Any goroutine may unlock.
         let holders = self.locks.held.iter().enumerate().filter(|(_, held)| held.lock == lock);
-        let Some((place, _)) = holders.max_by_key(|(_, held)| held.goroutine == goroutine) else { return };
+        let Some((place, _)) = holders.max_by_key(|(_, held)| held.goroutine == goroutine) else {
+            return self.library_locks(stack, false);
+        };
         let held = self.locks.held.remove(place);
         if held.goroutine != goroutine {
             self.locks.signals.insert(held.line);

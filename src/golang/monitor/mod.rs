@@ -14,6 +14,7 @@
 //! | `locks` | who holds which lock, lock orders and deadlocks |
 //! | `stalls` | goroutines that lose the processor |
 //! | `waste` | busy waiting, and goroutines that do not end |
+//! | `computing` | the functions in which a busy server spends its time |
 //! | `misuse` | mistakes in the use of gob |
 //! | `journal` | which line writes, sends, saves and applies |
 //! | `path` | which statements a step runs |
@@ -21,6 +22,7 @@
 //! | `service` | which line changes which field of the service |
 
 mod clocks;
+mod computing;
 mod goroutine;
 pub(super) mod hooks;
 mod journal;
@@ -80,6 +82,7 @@ pub(super) struct Monitor {
     fields: names::Fields,
     pub(super) variables: PackageVariables,
     locks: locks::Locks,
+    computing: computing::Computing,
     pub(super) stalls: stalls::Stalls,
     /// None unless the run explains a failure.
     pub(super) journal: Option<Box<Journal>>,

@@ -23,6 +23,8 @@ pub(super) struct Detector {
     shadow: Shadow,
     /// The goroutine that starts all handlers, which must not learn of anything.
     pub(super) dispatcher: Id,
+    /// The goroutine that holds a lock of Go's logger. Those order nothing, but they do protect a student's `io.Writer`.
+    printer: Option<Id>,
     /// The races of this step. A constructor has to return before its fields have names.
     races: Vec<Race>,
 }
@@ -97,7 +99,9 @@ impl Monitor {
         if self.initialises_for_server(stack, kind) {
             return;
         }
-        let Some(detector) = &mut self.detector else { return };
+        let Some(detector) = self.detector.as_mut().filter(|detector| detector.printer != Some(stack.goroutine)) else {
+            return;
+        };
         detector.make_room();
         let (goroutine, mut races) = (stack.goroutine, Vec::new());
         let Some(known) = detector.clocks.knowledge(goroutine) else { return };
@@ -128,10 +132,25 @@ impl Monitor {
         }
     }
 
-    /// Records synchronisation in Go's library, unless the tester uses it.
+    /// Records synchronisation in Go's library, unless the tester or a print uses it.
     pub(super) fn library_edge(&mut self, stack: Stack<'_>, object: u32, kind: u32) {
-        if self.detector.is_some() && !stack.is_of_tester(&self.symbols) {
+        let counts = |caller| match caller {
+            Some(Owner::Student) => true,
+            Some(Owner::Printer | Owner::Tester) => false,
+            _ => !stack.is_of_tester(&self.symbols),
+        };
+        if self.detector.is_some() && counts(stack.caller(&self.symbols)) {
             self.edge(stack.goroutine, object, kind);
+        }
+    }
+
+    /// Notes that a library takes or releases a lock.
+    pub(super) fn library_locks(&mut self, stack: Stack<'_>, is_taken: bool) {
+        // `sync.Pool` has a lock, too.
+        if let Some(detector) = &mut self.detector
+            && matches!(stack.frames(&self.symbols).nth(1), Some((Owner::Printer, _)))
+        {
+            detector.printer = is_taken.then_some(stack.goroutine);
         }
     }
 
@@ -145,7 +164,7 @@ impl Monitor {
         let Some((owner, line, _)) = self.symbols.frame(stack.argument(0)).filter(|_| self.detector.is_some()) else {
             return;
         };
-        if owner == Owner::Primitive || stack.is_of_tester(&self.symbols) {
+        if matches!(owner, Owner::Primitive | Owner::Printer) || stack.is_of_tester(&self.symbols) {
             return;
         }
         // It also races with plain accesses. So it comes after what it acquires, and before what it releases.

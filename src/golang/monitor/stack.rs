@@ -121,8 +121,13 @@ impl<'a> Stack<'a> {
     /// Returns whether a library such as `reflect` works for the tester. The tester's data have no locks, so no other goroutine
     /// may run then.
     pub(super) fn is_in_library_for_tester(self, symbols: &Symbols) -> bool {
-        let caller = self.frames(symbols).find(|(owner, _)| !matches!(owner, Owner::Runtime | Owner::Primitive));
-        matches!(caller, Some((Owner::Library, _))) && self.is_of_tester(symbols)
+        matches!(self.caller(symbols), Some(Owner::Library | Owner::Printer)) && self.is_of_tester(symbols)
+    }
+
+    /// Returns who has called the runtime or the package `sync`.
+    #[inline]
+    pub(super) fn caller(self, symbols: &Symbols) -> Option<Owner> {
+        self.frames(symbols).map(|(owner, _)| owner).find(|owner| !matches!(owner, Owner::Runtime | Owner::Primitive))
     }
 
     /// Returns the student's innermost line.

@@ -1,12 +1,13 @@
 //! Takes the processor from goroutines, as the plan of the run says.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::Monitor;
 use super::goroutine::{Id, Operation};
 use super::stack::Stack;
-use crate::base::{Incarnation, Instant};
+use crate::base::{Incarnation, Instant, Random};
 use crate::cluster::{Drawn, StallPlan};
 use crate::fact::internal::Fact;
 
@@ -19,8 +20,16 @@ const IN_A_ROW: Duration = Duration::from_millis(1);
 /// How long Go lets a running goroutine take a mutex again before those that wait for it: `starvationThresholdNs`.
 const STARVATION: Duration = Duration::from_millis(1);
 
+/// How long a goroutine waits for its turn while the tester calls `Start` in a loop, in microseconds. Under `go test`, this varies so
+/// much that some goroutines of a burst only run after others have got their replies.
+const BEHIND_LOOP: RangeInclusive<u64> = 300..=3_000;
+
 /// How long a goroutine that has waited for a mutex needs to run again. The tester's next call of `Start` comes earlier.
 const WAKE_UP: Duration = Duration::from_micros(200);
+
+/// Number of waiting calls that are a burst, and the time in which one more of them reaches the queue.
+const BURST: usize = 16;
+const QUEUEING: Duration = Duration::from_micros(3);
 
 /// A stall that has begun.
 #[derive(Clone)]
@@ -45,6 +54,8 @@ pub(in crate::golang) struct Stalls {
     last_start: Option<(Instant, bool)>,
     /// The step in which a call of `Start` has last returned that had to wait.
     late_return: Option<Instant>,
+    /// Whether a burst of calls has queued at a lock of the service.
+    has_queue: bool,
     /// The stalls that the trace does not have yet.
     pub(in crate::golang) begun: Vec<Stall>,
     /// Number of stalls that have ended since the last report.
@@ -116,7 +127,12 @@ impl Stalls {
 
 impl Monitor {
     /// Returns how long a goroutine stalls before an operation. `is_locked` tells whether Raft's lock is held.
-    pub(in crate::golang) fn stall(&mut self, stack: Stack<'_>, is_locked: impl Fn() -> bool) -> Option<Duration> {
+    pub(in crate::golang) fn stall(
+        &mut self,
+        stack: Stack<'_>,
+        is_locked: impl Fn() -> bool,
+        delays: &mut Random,
+    ) -> Option<Duration> {
         let operation = Operation::of(stack.argument(0));
         let line =
             if operation == Operation::Call { stack.line(&self.symbols) } else { stack.own_line(&self.symbols) }?;
@@ -130,7 +146,7 @@ impl Monitor {
             && self.locks.addresses().next().is_none()
         {
             goroutine.is_interrupted = true;
-            return Some(STARVATION);
+            return Some(Duration::from_micros(delays.between(BEHIND_LOOP)));
         }
         let place = &self.symbols.line(line).place;
         let is_locked = || {
@@ -150,6 +166,21 @@ impl Monitor {
         self.stalls.begun.push(stall.clone());
         self.stalls.active.push(stall);
         Some(if drawn.awaits_message { POLL } else { drawn.time })
+    }
+
+    /// Returns how long a goroutine that comes back from `Start` keeps a lock of the service. `calls` is the number of the
+    /// tester's calls that have yet to begin.
+    ///
+    /// On a real machine, a burst of calls queues at that lock while the first one is in `Start`. Raft goes on meanwhile, and
+    /// whatever needs the lock later waits behind them.
+    pub(in crate::golang) fn queueing_time(&mut self, goroutine: Id, calls: usize) -> Option<Duration> {
+        let waiting = || self.goroutines.values().filter(|other| other.wants.is_some()).count();
+        self.stalls.has_queue = calls >= BURST || self.stalls.has_queue && calls + waiting() >= BURST;
+        if !self.stalls.has_queue || self.locks.lines_of(goroutine)[0] == 0 || self.is_raft_locked() {
+            return None;
+        }
+        self.goroutines.get_mut(&goroutine)?.is_interrupted = true;
+        Some(QUEUEING * (calls as u32 + 1))
     }
 
     /// Returns how long a goroutine stalls that has waited for a mutex, and has just been woken.

@@ -15,11 +15,10 @@ const RAFTLAB: &str = "raftlab";
 pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     linker.func_wrap(RAFTLAB, "next", next)?;
     linker.func_wrap(RAFTLAB, "take", take)?;
-    linker.func_wrap(RAFTLAB, "stop", |mut call: Call<'_>, stops: u32| -> Result<()> {
+    linker.func_wrap(RAFTLAB, "stop", |mut call: Call<'_>, reason: u32, stops: u32| -> Result<()> {
         let fuel = call.get_fuel()?;
-        let stopped = std::mem::replace(&mut call.data().open().clock.stopped, (stops != 0).then_some(fuel));
-        // The clock depends on the remaining fuel, so restore the fuel when the clock restarts.
-        stopped.map_or(Ok(()), |fuel| call.set_fuel(fuel))
+        let restored = call.data().open().clock.stop(reason, stops != 0, fuel);
+        restored.map_or(Ok(()), |fuel| call.set_fuel(fuel))
     })?;
     linker.func_wrap(RAFTLAB, "handles", |mut call: Call<'_>, name: u32, length: u32| {
         done(&mut call, |memory| Ok(Deed::Handles(text(memory, name, length)?)))

@@ -8,11 +8,11 @@ use wasmtime::{Instance, InstancePre, ResourceLimiter, Store, Val};
 use super::clock::FUEL;
 use super::guest::Guest;
 use super::native::{MEMORY, Native, Usage};
-use super::system::tree::ENVIRONMENT;
 use crate::api::SnapshotFormat;
 use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::build::compile::Compiled;
+use crate::golang::build::home::Home;
 use crate::golang::coverage::Measurement;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
@@ -41,6 +41,7 @@ pub(in crate::golang) struct Program {
     pub(super) native: Arc<Native>,
     pub(in crate::golang) measurement: Option<Arc<Measurement>>,
     environment: Arc<[String]>,
+    home: Arc<Home>,
     pub(super) code: Arc<Code>,
     /// Whether each server has its own package variables outside of raftlab, too.
     pub(super) has_processes: bool,
@@ -60,7 +61,7 @@ impl Program {
         usage: Usage,
         measured: Option<(Vec<u8>, Measurement)>,
     ) -> wasmtime::Result<Program> {
-        // The garbage collector runs when `guest/raftlab/host` calls it, and otherwise only if memory runs short within
+        // The garbage collector runs when `guest/_goroot/runtime` starts it, and otherwise only if memory runs short within
         // a step. It finishes its work at once, because there is no other thread for it. It must not change the size of
         // new stacks, which a patch sets.
         let collector = ["GOGC=off", &format!("GOMEMLIMIT={SCARCE}"), "GODEBUG=gcstoptheworld=1,adaptivestackstart=0"];
@@ -75,7 +76,7 @@ impl Program {
         Ok(Program {
             part,
             snapshot_format: solution.year().and_then(Year::snapshot_format),
-            has_processes: solution.year().is_none_or(Year::has_processes),
+            has_processes: solution.has_processes(),
             name: compiled.module.clone(),
             packages: solution.packages(part),
             glass: Arc::default(),
@@ -85,16 +86,19 @@ impl Program {
             measurement,
             environment: collector
                 .into_iter()
-                .chain(ENVIRONMENT)
                 .map(str::to_owned)
+                .chain(compiled.home.environment(&compiled.module))
                 .chain(compiled.environment.clone())
                 .collect(),
+            home: Arc::new(compiled.home.clone()),
         })
     }
 
     /// Creates a server that has not run yet.
     pub(in crate::golang) fn machine(&self, mut guest: Guest) -> Machine {
         (guest.environment, guest.code) = (self.environment.clone(), self.code.clone());
+        guest.arguments = Arc::new([self.home.program.clone()]);
+        guest.open().files.tree.home = self.home.clone();
         let code = self.native.code();
         let mut store = Store::new(code.module().engine(), guest);
         store.limiter(|guest| guest);

@@ -11,7 +11,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use wasmtime::{Caller, Error, Memory, Result};
 
-use super::clock::Clock;
+use super::clock::{CALLING, Clock, RECEIVING, SENDING};
 use super::frame::{self, Deed, Frame, Kind};
 use super::output::Output;
 use super::questions::Questions;
@@ -20,7 +20,7 @@ use super::system::files::Files;
 use super::system::refusals::Refusals;
 use super::thread_cell::ThreadCell;
 use crate::api::ServerState;
-use crate::base::{Index, Instant, Random};
+use crate::base::{Index, Instant, Random, Seed};
 use crate::golang::inspect::record::Recorder;
 use crate::golang::inspect::{Glass, Layout, State, Whereabouts};
 use crate::golang::monitor::hooks::Monitored;
@@ -85,6 +85,9 @@ pub(in crate::golang) struct Mailbox {
     /// The source of the server's random numbers.
     pub(super) entropy: Random,
     overshoot: Random,
+    /// Decides how long its goroutines wait for a processor, and how long it takes to read the clock.
+    delays: Random,
+    pub(super) readings: Random,
     /// The server's unfinished line, and the end of its output.
     pub(super) output: Output,
     pub(super) files: Files,
@@ -126,6 +129,8 @@ impl Mailbox {
             date,
             entropy: Random::new(seeds[0]),
             overshoot: Random::new(seeds[1]),
+            delays: Seed(seeds[1]).stream("processor delays"),
+            readings: Seed(seeds[1]).stream("clock readings"),
             output: Output::default(),
             files: Files::new(date),
             refusals: Refusals::default(),
@@ -160,7 +165,9 @@ impl Mailbox {
     pub(super) fn next(&mut self) -> Option<&Frame> {
         self.allowance = self.allowance.checked_sub(1)?;
         self.told = self.frames.pop_front();
-        self.told.as_ref()
+        let frame = self.told.as_ref()?;
+        self.clock.spend(if matches!(frame.kind, Kind::Request | Kind::Reply) { RECEIVING } else { CALLING });
+        Some(frame)
     }
 
     /// Records that all goroutines wait, and that the first timer ends after `timeout` nanoseconds. `listens` tells
@@ -227,6 +234,7 @@ impl Mailbox {
     /// Records an action.
     pub(super) fn does(&mut self, deed: Deed) {
         if let Deed::Called(frame::Call { args: bytes, .. }) | Deed::Answered { reply: bytes, .. } = &deed {
+            self.clock.spend(SENDING);
             self.clock.copies(bytes.len());
         }
         match &deed {
@@ -291,7 +299,8 @@ pub(in crate::golang) struct Guest {
     pub(in crate::golang) memory: Option<Memory>,
     /// Where the bytes of that memory are. None until they are needed, and after the memory has grown.
     pub(super) bytes: Option<Extent>,
-    /// Its environment variables.
+    /// Its command line and its environment variables.
+    pub(super) arguments: Arc<[String]>,
     pub(super) environment: Arc<[String]>,
     pub(in crate::golang) code: Arc<Code>,
 }
@@ -302,6 +311,7 @@ impl Guest {
             mailbox: Arc::new(ThreadCell::new(mailbox)),
             memory: None,
             bytes: None,
+            arguments: Arc::default(),
             environment: Arc::default(),
             code: Arc::default(),
         }
@@ -343,7 +353,19 @@ impl Monitored for Guest {
         let is_locked = move || {
             layout.is_some_and(|layout| layout.is_locked(stack.memory, at.root).unwrap_or_else(|| has_changed(layout)))
         };
-        mailbox.monitor.stall(stack, is_locked)
+        mailbox.monitor.stall(stack, is_locked, &mut mailbox.delays)
+    }
+
+    #[inline]
+    fn lap(&self, fuel: u64) -> Duration {
+        Duration::from_nanos(self.open().clock.lap(fuel))
+    }
+
+    fn queueing_time(&self, goroutine: u32) -> Option<Duration> {
+        let mailbox = &mut *self.open();
+        let calls = mailbox.frames.iter().take_while(|frame| frame.kind == Kind::Operate).count();
+        (!mailbox.hurries && mailbox.clock.stopped.is_none())
+            .then(|| mailbox.monitor.queueing_time(goroutine, calls))?
     }
 
     fn wake_up_time(&self, goroutine: u32) -> Option<Duration> {

@@ -1,7 +1,7 @@
 //! One instance of a program in virtual time: a server, or all clerks.
 //!
 //! An instance works in steps. A step begins when the instance gets a frame or one of its timers ends. It lasts until
-//! all goroutines wait again, and takes as much virtual time as its instructions need. All of its actions take effect
+//! all goroutines wait again, and takes as much virtual time as `clock` says. All of its actions take effect
 //! at the end of the step, as with a server in Rust.
 
 use std::cell::{Cell, RefCell};
@@ -179,16 +179,16 @@ impl Instance {
         self.environment.sleep_until(instant).await;
     }
 
-    /// Lets a killed server run for a while. Nothing reaches it or leaves it, so it needs none of the run's time. Only the
-    /// tester's `calls` can still return.
-    pub(super) fn run_out(&self, calls: &Calls) {
+    /// Lets a killed server run for a while. Nothing reaches it, so it needs none of the run's time. The tester's `calls` can
+    /// still return, and `hear` gets the actions of each step with their instant.
+    pub(super) fn run_out(&self, calls: &Calls, hear: impl Fn(&[Deed], Instant)) {
         let mut now = self.environment.now();
         let (time, steps) = if calls.are_open() { WITH_CALLS } else { AFTER_KILL };
         let end = now + time;
         for _ in 0..steps {
             let mut mailbox = self.guest.open();
             std::mem::take(&mut mailbox.frames).iter().for_each(|frame| calls.withdraw(frame));
-            calls.hear(&std::mem::take(&mut mailbox.deeds));
+            hear(&std::mem::take(&mut mailbox.deeds), now);
             let Some(Wait { until, .. }) = mailbox.wait else { break };
             now = until.unwrap_or(end).clamp(now, end);
             if now == end {
@@ -267,7 +267,9 @@ impl Instance {
                 std::panic::panic_any(OutOfMemory);
             }
             let mut mailbox = self.guest.open();
-            let instructions = std::mem::take(&mut mailbox.clock.instructions);
+            let clock = &mut mailbox.clock;
+            let instructions =
+                std::mem::take(&mut clock.instructions) + std::mem::take(&mut clock.instructions_of_prints);
             self.environment.count_instructions(instructions);
             self.instructions.update(|sum| sum + instructions);
             // An interruption lets virtual time pass. That must not happen while the instance's clock is stopped.
@@ -304,7 +306,7 @@ impl Instance {
                     end.err().map_or_else(|| "main has returned".to_owned(), |error| error.root_cause().to_string());
                 let last_words = self.program.code.with_own_paths(&mailbox.output.last_words());
                 let died = died(&last_words, mailbox.exit, &reason, &self.program.name);
-                let refused = mailbox.refusals.behind(&died.message, mailbox.clock.time, &mailbox.files.tree);
+                let refused = mailbox.refusals.behind(&died.message, &mailbox.files.tree);
                 if let Some(lacks) = missing_hook(&died).or(refused) {
                     drop(mailbox);
                     std::panic::panic_any(Unsupported { died, lacks });

@@ -6,6 +6,7 @@ use super::guest::Guest;
 use crate::api::Environment;
 use crate::base::Incarnation;
 use crate::cluster::{Concurrency, Observation, Probe, Wait};
+use crate::fact::internal::Fact;
 use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
 use crate::trace::internal::{Act, Event};
@@ -77,6 +78,10 @@ impl Probe for Reporter {
         let mailbox = self.guest.open();
         let is_at_rest = mailbox.wait.is_some() && !self.environment.is_paused();
         mailbox.monitor.deadlock(self.environment.now()).filter(|_| is_at_rest).map(|found| self.observation(found))
+    }
+
+    fn computing(&self) -> Option<Fact> {
+        self.guest.open().monitor.computing(self.server?, self.environment.now())
     }
 
     fn waits(&self) -> Vec<Wait> {

@@ -4,6 +4,7 @@
 //! [`Above`] receives what passes between the two.
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 use std::time::Duration;
@@ -70,6 +71,8 @@ pub(super) struct Server {
     snapshots: Cell<usize>,
     /// Whether the service has taken the last applied message.
     is_taken: Cell<bool>,
+    /// The commands that it has applied, and that the tester has not taken. Empty if they end with the server's process.
+    untaken: RefCell<VecDeque<(Instant, Index, Command)>>,
     /// Whether its service has started. Only a sharded service can take longer than one step.
     is_ready: Cell<bool>,
     /// Receives what passes between the student's service and Raft. Empty if there is no such service.
@@ -110,8 +113,7 @@ impl Living for Server {
     /// Lets all actions of the last step take effect. Its messages are sent with the state at the end of the step.
     fn perform(self: &Rc<Server>) {
         let deeds = std::mem::take(&mut self.instance.guest.open().deeds);
-        // The tester hears these even from a server that it has killed.
-        self.calls.hear(&deeds);
+        self.hear(&deeds, self.boot.ctx.now());
         if !self.outside.is_empty() && !self.has_raft() {
             // The service waits for an answer of another server before it starts its Raft, which has kept its term.
             self.state.set(ServerState { term: self.saved_term(), is_leader: false });
@@ -176,6 +178,7 @@ impl Server {
             methods: RefCell::default(),
             snapshots: Cell::new(0),
             is_taken: Cell::new(false),
+            untaken: RefCell::default(),
             is_ready: Cell::new(outside.is_empty()),
             above: OnceCell::new(),
             calls: Calls::of(boot.peers.len()),
@@ -288,10 +291,24 @@ impl Server {
         ask(self, Frame::new(Kind::Kill));
         // A server that is still starting has not heard of it.
         if !self.instance.program.has_processes && self.is_ready() {
-            self.instance.run_out(&self.calls);
+            self.instance.run_out(&self.calls, |deeds, at| self.hear(deeds, at));
         } else {
             self.calls.end_all();
         }
+    }
+
+    /// Passes on what the tester hears even from a server that it has killed.
+    fn hear(&self, deeds: &[Deed], at: Instant) {
+        self.calls.hear(deeds);
+        for deed in deeds.iter().filter(|_| !self.instance.program.has_processes && self.above.get().is_none()) {
+            if let Deed::Applied(ApplyMsg::Command { index, command }) = deed {
+                self.untaken.borrow_mut().push_back((at, *index, command.clone()));
+            }
+        }
+    }
+
+    pub(super) fn untaken(&self) -> Vec<(Instant, Index, Command)> {
+        self.untaken.take().into()
     }
 
     /// Returns the server if the rules can look into it.
@@ -562,7 +579,9 @@ impl Server {
         }
         let server = self.clone();
         self.boot.ctx.spawn(async move {
+            let is_command = matches!(message, ApplyMsg::Command { .. });
             server.boot.apply.send(message).await;
+            server.untaken.borrow_mut().pop_front_if(|_| is_command);
             server.is_taken.set(true);
             server.goes_on_applying();
         });

@@ -15,8 +15,6 @@ use crate::golang::memory::{long, slice, text, write};
 /// Maximum length of the name of something that a program lacks, in bytes.
 const FEATURE_MAX: u32 = 100;
 
-const ARGUMENTS: [&str; 1] = ["raft"];
-
 /// Lets programs call the functions in this file.
 pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     linker.func_wrap(WASI, "clock_time_get", clock_time_get)?;
@@ -24,9 +22,13 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     linker.func_wrap(WASI, "sched_yield", |_: Call<'_>| SUCCESS)?;
     linker.func_wrap(WASI, "proc_exit", proc_exit)?;
     linker.func_wrap(WASI, "args_sizes_get", |call: Call<'_>, count: u32, size: u32| {
-        sizes(call, &ARGUMENTS, count, size)
+        let arguments = call.data().arguments.clone();
+        sizes(call, &arguments, count, size)
     })?;
-    linker.func_wrap(WASI, "args_get", |call: Call<'_>, list: u32, text: u32| texts(call, &ARGUMENTS, list, text))?;
+    linker.func_wrap(WASI, "args_get", |call: Call<'_>, list: u32, text: u32| {
+        let arguments = call.data().arguments.clone();
+        texts(call, &arguments, list, text)
+    })?;
     linker.func_wrap(WASI, "environ_sizes_get", |call: Call<'_>, count: u32, size: u32| {
         let environment = call.data().environment.clone();
         sizes(call, &environment, count, size)
@@ -40,7 +42,8 @@ pub(super) fn define(linker: &mut Linker<Guest>) -> Result<()> {
     linker.func_wrap("raftlab", "process", |call: Call<'_>| 1_000 + (call.data().open().date % 1_000_000) as u32)?;
     linker.func_wrap("raftlab", "lacks", |mut call: Call<'_>, feature: u32, length: u32| {
         let feature = text(open(&mut call)?.0, feature, length.min(FEATURE_MAX))?;
-        lacks(&call, feature)
+        call.data().open().refusals.add(Refusal::Feature(feature));
+        Ok(())
     })?;
     linker.func_wrap_async(WASI, "poll_oneoff", |call, (subscriptions, events, count, happened)| {
         Box::new(poll_oneoff(call, Subscriptions { first: subscriptions, count }, events, happened))
@@ -55,23 +58,21 @@ pub(super) fn refuse(linker: &mut Linker<Guest>, module: &Module) -> Result<()> 
         let feature = format!("the system call {}", import.name());
         linker.func_new(WASI, import.name(), kind, move |call, _, results| {
             results.fill(Val::I32(Errno::NotImplemented as i32));
-            lacks(&call, feature.clone())
+            call.data().open().refusals.add(Refusal::Feature(feature.clone()));
+            Ok(())
         })?;
     }
-    Ok(())
-}
-
-fn lacks(call: &Call<'_>, feature: String) -> Result<()> {
-    let mailbox = &mut *call.data().open();
-    mailbox.refusals.add(Refusal::Feature(feature), mailbox.clock.now(call.get_fuel()?));
     Ok(())
 }
 
 fn clock_time_get(mut call: Call<'_>, clock: u32, _precision: u64, at: u32) -> Result<i32> {
     let fuel = call.get_fuel()?;
     let (memory, guest) = open(&mut call)?;
-    let mailbox = guest.open();
-    // Clock 0 shows the date. The other clock is monotonic, and must not show zero.
+    let mailbox = &mut *guest.open();
+    // Clock 0 shows the date, which only `time.Now` reads. The other clock is monotonic, and must not show zero.
+    if clock == 0 {
+        mailbox.clock.is_read(&mut mailbox.readings);
+    }
     let start = if clock == 0 { mailbox.date } else { 1 };
     let now = start + mailbox.clock.drift.read(mailbox.clock.now(fuel));
     write(memory, at, &now.to_le_bytes())?;
@@ -91,16 +92,16 @@ fn proc_exit(call: Call<'_>, code: i32) -> Result<()> {
     Err(Error::msg("the program has ended"))
 }
 
-fn sizes(mut call: Call<'_>, texts: &[impl AsRef<str>], count: u32, size: u32) -> Result<i32> {
+fn sizes(mut call: Call<'_>, texts: &[String], count: u32, size: u32) -> Result<i32> {
     let memory = open(&mut call)?.0;
     write(memory, count, &(texts.len() as u32).to_le_bytes())?;
-    write(memory, size, &(texts.iter().map(|text| text.as_ref().len() as u32 + 1).sum::<u32>()).to_le_bytes())?;
+    write(memory, size, &(texts.iter().map(|text| text.len() as u32 + 1).sum::<u32>()).to_le_bytes())?;
     Ok(SUCCESS)
 }
 
-fn texts(mut call: Call<'_>, texts: &[impl AsRef<str>], mut list: u32, mut at: u32) -> Result<i32> {
+fn texts(mut call: Call<'_>, texts: &[String], mut list: u32, mut at: u32) -> Result<i32> {
     let memory = open(&mut call)?.0;
-    for text in texts.iter().map(AsRef::as_ref) {
+    for text in texts {
         write(memory, list, &at.to_le_bytes())?;
         write(memory, at, text.as_bytes())?;
         write(memory, at + text.len() as u32, &[0])?;

@@ -61,11 +61,10 @@ fn serve(call: &mut Call<'_>, perform: impl FnOnce(&mut Request<'_>) -> Done) ->
     let fuel = call.get_fuel()?;
     let (memory, guest) = open(call)?;
     let mailbox = &mut *guest.open();
-    let now = mailbox.clock.now(fuel);
-    mailbox.files.tree.now = mailbox.date + mailbox.clock.drift.read(now);
-    let Err(errno) = perform(&mut Request { memory, mailbox, now }) else { return Ok(SUCCESS) };
-    if let Some(wish) = errno.beyond_limit() {
-        mailbox.refusals.add(Refusal::Feature(wish.to_owned()), now);
+    mailbox.files.tree.now = mailbox.date + mailbox.clock.drift.read(mailbox.clock.now(fuel));
+    let Err(errno) = perform(&mut Request { memory, mailbox }) else { return Ok(SUCCESS) };
+    if errno.beyond_limit().is_some() {
+        mailbox.refusals.add(Refusal::Limit(errno));
     }
     Ok(errno as i32)
 }
@@ -79,7 +78,8 @@ fn file_type(kind: Kind) -> u8 {
     }
 }
 
-fn path_at<'a>(memory: &'a [u8], mailbox: &Mailbox, [folder, at, length]: [u32; 3]) -> Result<Path<'a>, Errno> {
+fn path_at<'a>(memory: &'a [u8], mailbox: &mut Mailbox, [folder, at, length]: [u32; 3]) -> Result<Path<'a>, Errno> {
+    mailbox.files.tree.add_home();
     Ok(Path { from: mailbox.files.id(folder)?, text: slice(memory, at, length)? })
 }
 
@@ -87,7 +87,6 @@ fn path_at<'a>(memory: &'a [u8], mailbox: &Mailbox, [folder, at, length]: [u32; 
 struct Request<'a> {
     memory: &'a mut [u8],
     mailbox: &'a mut Mailbox,
-    now: u64,
 }
 
 #[expect(clippy::too_many_arguments, reason = "WASI says so")]
@@ -174,8 +173,9 @@ impl Request<'_> {
     }
 
     fn write(&mut self, file: u32, (from, length): (u32, u32), offset: Option<u64>, result: u32) -> Done {
-        let Mailbox { files, output, deeds, .. } = self.mailbox;
+        let Mailbox { files, output, deeds, clock, .. } = self.mailbox;
         let (id, bytes) = (files.id(file)?, slice(self.memory, from, length)?);
+        clock.prints(bytes.len());
         files.write(file, offset, bytes)?;
         if files.tree.node(id).kind != Kind::Null {
             deeds.extend(output.write(id, bytes).into_iter().map(Deed::Printed));
@@ -225,7 +225,7 @@ impl Request<'_> {
         files.close(file)
     }
 
-    /// Uses a path, and notes if it is missing. The student's machine may have it.
+    /// Uses a path, and notes if it is missing although the student's machine may have it.
     fn look_up<T>(
         &mut self,
         path: [u32; 3],
@@ -233,8 +233,8 @@ impl Request<'_> {
     ) -> Result<T, Errno> {
         let path = path_at(self.memory, self.mailbox, path)?;
         let found = with(self.mailbox, path);
-        if matches!(found, Err(Errno::Missing)) {
-            self.mailbox.refusals.add(Refusal::File(path.from, path.text.to_vec()), self.now);
+        if matches!(found, Err(Errno::Missing)) && !self.mailbox.files.tree.is_really_missing(path) {
+            self.mailbox.refusals.add(Refusal::File(path.from, path.text.to_vec()));
         }
         found
     }

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Dir, Mode, OFlags};
 
 use super::embedded::Embedded;
+use crate::golang::files::{self, may_read_files};
 use crate::grade::grade_folder::RESULTS;
 use crate::owned::OwnFiles;
 
@@ -83,6 +84,27 @@ pub(in crate::grade) struct Gathered {
     pub(in crate::grade) remarks: Vec<String>,
     /// Whether it has left out files that could be a part of a program in Go.
     pub(in crate::grade) lacks_code: bool,
+    /// The other files beside code in Go, each with its path in the result.
+    pub(in crate::grade) others: Vec<(PathBuf, PathBuf)>,
+}
+
+impl Gathered {
+    /// Adds the small files that its servers can read, if its code may do so. Files beyond the limits are left out.
+    pub(in crate::grade) fn with_data(mut self) -> Gathered {
+        if !self.files.values().any(|bytes| may_read_files(&String::from_utf8_lossy(bytes))) {
+            return self;
+        }
+        let (mut others, mut room) = (std::mem::take(&mut self.others), files::BYTES_MAX);
+        others.retain(|(_, path)| files::is_readable(path));
+        others.sort_by_key(|(_, path)| path.components().count());
+        for (file, path) in others.into_iter().take(files::ENTRIES_MAX) {
+            if let Ok(bytes) = read_bytes(&file, files::FILE_MAX.min(room)) {
+                room -= bytes.len() as u64;
+                self.files.insert(path, bytes);
+            }
+        }
+        self
+    }
 }
 
 /// Reads the files below a folder. The resulting paths start with `prefix`.
@@ -90,7 +112,7 @@ pub(in crate::grade) fn gather(folder: &Path, prefix: &Path, wanted: Wanted) -> 
     if folder.is_symlink() {
         return Err("src is a symbolic link, and raftlab does not follow links".to_owned());
     }
-    let mut gather = Gather { taken: Gathered::default(), bytes: 0, wanted, others: Vec::new() };
+    let mut gather = Gather { taken: Gathered::default(), bytes: 0, wanted };
     gather.folder(folder, prefix, 0)?;
     gather.embedded()?;
     Ok(gather.taken)
@@ -175,17 +197,17 @@ struct Gather {
     taken: Gathered,
     bytes: u64,
     wanted: Wanted,
-    /// The files that are not wanted, each with its path in the result.
-    others: Vec<(PathBuf, PathBuf)>,
 }
 
 impl Gather {
     /// Adds the files that code in Go embeds.
     fn embedded(&mut self) -> Result<(), Refusal> {
         let patterns = Embedded::by(&self.taken.files);
-        for (file, path) in std::mem::take(&mut self.others) {
+        for (file, path) in std::mem::take(&mut self.taken.others) {
             if patterns.contains(&path) {
                 self.file(&file, path)?;
+            } else {
+                self.taken.others.push((file, path));
             }
         }
         Ok(())
@@ -214,7 +236,7 @@ impl Gather {
                 if path.extension().is_some_and(|kind| FOREIGN.iter().any(|own| kind == *own)) {
                     self.taken.lacks_code = true;
                 } else if self.wanted == Wanted::Go {
-                    self.others.push((file, path));
+                    self.taken.others.push((file, path));
                 }
             } else {
                 self.taken.lacks_code = true;

@@ -79,15 +79,27 @@ pub(in crate::grade) struct GoSources {
     pub(in crate::grade) remarks: Vec<String>,
     /// The files in which an error of the compiler is the student's. There are none if raftlab has left out any code.
     own: Vec<PathBuf>,
+    /// The files of the skeleton. They can be secret, so its servers cannot read them.
+    added: BTreeSet<PathBuf>,
 }
 
-/// The file below a submission's folder that lists [`GoSources::own`].
+/// The files below a submission's folder that list [`GoSources::own`] and [`GoSources::added`].
 const OWN: &str = "build/own.json";
+const ADDED: &str = "build/added.json";
 
-/// Returns those files of the submission in `folder`, by their paths without links.
+/// Returns the student's own files of the submission in `folder`, by their paths without links.
 pub(crate) fn own_files(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
-    let own: Vec<PathBuf> = serde_json::from_slice(&fs::read(folder.join(OWN))?)?;
-    Ok(own.iter().filter_map(|path| folder.join("src").join(path).canonicalize().ok()).collect())
+    listed(folder, OWN)
+}
+
+/// Returns its files from the skeleton in the same way.
+pub(crate) fn added_files(folder: &Path) -> io::Result<BTreeSet<PathBuf>> {
+    listed(folder, ADDED)
+}
+
+fn listed(folder: &Path, list: &str) -> io::Result<BTreeSet<PathBuf>> {
+    let paths: Vec<PathBuf> = serde_json::from_slice(&fs::read(folder.join(list))?)?;
+    Ok(paths.iter().filter_map(|path| folder.join("src").join(path).canonicalize().ok()).collect())
 }
 
 /// The file in which the process that compiles a submission leaves its remarks.
@@ -110,15 +122,16 @@ impl GoSources {
         completeness: &Completeness,
     ) -> Result<GoSources, Failure> {
         let base = base(folder).ok_or_else(|| Failure::Obstacle("there is no solution in Go".to_owned()))?;
-        let Gathered { mut files, mut remarks, lacks_code } =
-            gather(&base, Path::new(""), Wanted::Go).map_err(Failure::Obstacle)?;
+        let Gathered { mut files, mut remarks, lacks_code, .. } =
+            gather(&base, Path::new(""), Wanted::Go).map_err(Failure::Obstacle)?.with_data();
         if !files.keys().any(|path| path.ends_with("go.mod")) {
             remarks.push(
                 "has no go.mod, so it is compiled with the version of the language that fits its edition".to_owned(),
             );
         }
+        let is_code = |path: &Path| path.extension().is_some_and(|kind| kind == "go");
         let (private, mut unsafe_files, mut left_out) = (private_names(), Vec::new(), Vec::new());
-        for (path, bytes) in files.iter().filter(|(path, _)| path.extension().is_some_and(|kind| kind == "go")) {
+        for (path, bytes) in files.iter().filter(|(path, _)| is_code(path)) {
             // Go ignores carriage returns in import paths between backquotes.
             let text = unescaped(&String::from_utf8_lossy(bytes).replace('\r', ""));
             let own = private.iter().map(|name| (name.as_str(), "imports a package of raftlab"));
@@ -151,7 +164,7 @@ impl GoSources {
                 named(&names)
             ));
         }
-        let uses_c = files.values().any(|bytes| USES_C.is_match(bytes));
+        let uses_c = files.iter().any(|(path, bytes)| is_code(path) && USES_C.is_match(bytes));
         let is_whole = !(lacks_code || uses_c || completeness.has_lost_files) && left_out.is_empty();
         let is_own = |path: &&PathBuf| {
             is_whole
@@ -160,7 +173,7 @@ impl GoSources {
                 && !path.iter().any(|folder| folder == "vendor")
         };
         let own = files.keys().filter(is_own).cloned().collect();
-        Ok(GoSources { files, remarks, own })
+        Ok(GoSources { files, remarks, own, added: completeness.added.clone() })
     }
 
     /// Returns a digest of everything that the program is built from.
@@ -203,6 +216,7 @@ pub(in crate::grade) fn compile_go(
     fs::create_dir_all(&go.cache)?;
     let mut workshop = Workshop::open(folder, terms)?;
     fs::write(folder.join(OWN), serde_json::to_vec(&sources.own)?)?;
+    fs::write(folder.join(ADDED), serde_json::to_vec(&sources.added)?)?;
     let reads = [terms.launcher.to_owned(), go.root.clone()].into_iter().chain(go.modules.clone()).collect();
     let needs = Needs { reads, writes: vec![go.cache.clone()], memory: Some(MEMORY) };
     let mut compiler = workshop.compiler(terms.launcher, needs)?;

@@ -9,6 +9,7 @@ use super::archive::{self, Budget, SKIPPED};
 use super::upload::{Files, Upload, file_name};
 use super::{Completeness, Content, HandIn, IntakeError};
 use crate::golang::assemble::{self, into_packages, is_of_lab, on_skeleton};
+use crate::golang::files::FILE_MAX;
 use crate::grade::compiling::gather::{BYTES_MAX, Gathered, Wanted, gather, open_file, read_bytes, write_all};
 use crate::grade::compiling::go::{has_go, is_base};
 use crate::grade::compiling::remarks::named;
@@ -181,9 +182,12 @@ impl Search<'_> {
         let read = |(name, path): (&String, &PathBuf)| {
             Ok((PathBuf::from(name), read_bytes(path, BYTES_MAX).map_err(|error| problem(name, error))?))
         };
-        let is_source =
-            |(name, _): &(&String, _)| [".go", ".rs", ".mod", ".sum", ".toml"].iter().any(|end| name.ends_with(end));
-        let files = files.filter(is_source).map(read).collect::<Result<assemble::Files, Problem>>()?;
+        let is_wanted = |(name, path): &(&String, &PathBuf)| {
+            let is_small = path.symlink_metadata().is_ok_and(|found| found.is_file() && found.len() <= FILE_MAX);
+            let is_data = is_small && archive::stem(name).is_none();
+            is_data || [".go", ".rs", ".mod", ".sum", ".toml"].iter().any(|end| name.ends_with(end))
+        };
+        let files = files.filter(is_wanted).map(read).collect::<Result<assemble::Files, Problem>>()?;
         self.write(&files)
     }
 
@@ -264,7 +268,7 @@ impl Search<'_> {
     }
 
     fn completed(&mut self, folder: &Path) -> Result<Found, Problem> {
-        let Gathered { files, remarks, lacks_code } = gather(folder, Path::new(""), Wanted::Go)?;
+        let Gathered { files, remarks, lacks_code, .. } = gather(folder, Path::new(""), Wanted::Go)?.with_data();
         self.remarks.extend(remarks);
         let none = assemble::Files::new();
         let skeleton = self.skeleton.unwrap_or(&none);

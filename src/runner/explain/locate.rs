@@ -14,6 +14,7 @@ use super::services::ServiceRecord;
 use super::unwritten::lacks_timer;
 use crate::base::Seed;
 use crate::fact::Terms;
+use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::{Subject, properties};
 use crate::runner::results::location::{Found, Location, MOST};
@@ -47,6 +48,11 @@ pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding
     earlier.find(|loss| !is_unrelated && loss.at <= own.at && loss.is_about(Subject::Gob))
 }
 
+/// A replay does not show the steps of a killed server, so it would find the line of another one.
+fn is_after_kill(finding: &Finding) -> bool {
+    finding.evidence.iter().any(|fact| matches!(fact, Fact::AppliedAfterKill { .. }))
+}
+
 impl LineFinder<'_> {
     /// Returns the locations of a run's failure, the wrong statement first.
     pub(crate) fn failure(&self, test: &Arc<Test>, seed: Seed, run: &Run) -> Vec<Location> {
@@ -71,6 +77,7 @@ impl LineFinder<'_> {
         let needs_steps = |finding: &Finding| {
             let has_value = Panic::of(finding, &[]).is_some() || is_race_in_encoder(finding);
             let is_open = (is_go && has_value) || without_replay(finding).locations.is_empty();
+            let is_open = is_open && !is_after_kill(finding);
             can_be_repeated && has_sources && finding.at.is_some() && is_open
         };
         let wanted: Vec<&Finding> = findings.iter().copied().filter(|finding| needs_steps(finding)).collect();
@@ -78,6 +85,7 @@ impl LineFinder<'_> {
             if wanted.is_empty() { Ok(Replayed::default()) } else { self.replay(test, seed, run, &wanted, gives_up) };
         let find = |finding: &&Finding| {
             let mut found = match (wanted.iter().position(|other| other == finding), &replayed) {
+                (None, _) if is_after_kill(finding) => Found::default(),
                 (None, _) if is_go && lacks_timer(finding, run) => self.unwritten(Piece::Elections, Found::default()),
                 (None, _) => without_replay(finding),
                 (Some(place), Ok(Replayed { histories, service })) => {

@@ -209,7 +209,8 @@ impl RunParts {
     }
 
     fn failed(&self, failure: &Failure) -> Finding {
-        let evidence = self.deployment.first().evidence_of(failure);
+        let mut evidence = self.deployment.first().evidence_of(failure);
+        evidence.extend(self.sim.shared::<Concurrency>().computing());
         Finding { at: Some(failure.at), servers: failure.servers.clone(), ..Finding::new(failure.check, evidence) }
     }
 

@@ -10,10 +10,12 @@
 //! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
 //! | `known` | The problems that `--until-new` goes past |
+//! | `again` | One of its problems, after the code has changed |
 //! | `locate` | The source lines of its findings |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate` | Its baseline |
 
+pub(crate) mod again;
 #[cfg(feature = "go")]
 pub(crate) mod builds;
 mod deviations;

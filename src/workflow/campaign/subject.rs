@@ -19,7 +19,7 @@ use crate::golang::Solution;
 #[cfg(feature = "go")]
 use crate::golang::{Loader, Programs, Trouble};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
-use crate::runner::{Builder, Location};
+use crate::runner::{Builder, Location, Manifest};
 use crate::sources::{Listing, Package};
 use crate::workflow::error::Failed;
 #[cfg(feature = "go")]
@@ -135,6 +135,14 @@ impl Subject {
             Some(solution) => Some(solution.place()),
             None => Package::of_this_program().filter(|_| self.program.is_none()).map(|package| package.folder),
         }
+    }
+
+    /// Returns whether the prepared programs of a solution in Go differ from those of an earlier campaign.
+    pub(crate) fn differs_from(&self, earlier: &Manifest) -> bool {
+        // Each program has a hash, and the campaign can have had more programs. The tester's settings follow the last one.
+        let (all, mark) = (self.program.as_deref().unwrap_or_default(), self.implementation.0.tester().mark());
+        let mut hashes = all.strip_suffix(&mark).unwrap_or(all).split(' ');
+        self.is_in_go() && hashes.any(|hash| !earlier.program.contains(hash))
     }
 
     /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.

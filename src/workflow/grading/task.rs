@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use crate::cluster::{Implementation, LabKind, TesterSettings};
 use crate::golang::{Programs, Solution, Tester, Trouble, compile_lab, is_compiled, is_confirmed, load_lab};
-use crate::grade::{Job, Language, MODULE, Supervised, Task, own_files, write_remarks};
+use crate::grade::{Job, Language, MODULE, Supervised, Task, added_files, own_files, write_remarks};
 use crate::sources::{Listing, Package};
 use crate::wasm;
 use crate::workflow::error::{Exit, Failed};
@@ -45,9 +45,10 @@ fn out() -> Result<PathBuf, Failed> {
 /// only if the errors are proven.
 fn compile() -> Result<ExitCode, Failed> {
     let (solution, out) = (solution().map_err(|failed| Failed::trouble(failed.message))?, out()?);
+    let added = added_files(Path::new(".")).map_err(Failed::trouble)?;
     let (mut errors, mut remarks, mut has_program) = (Vec::new(), Vec::new(), false);
     for part in solution.started().into_iter().filter(|part| Job::needs(*part)) {
-        let error = match compile_lab(&solution, part, &out) {
+        let error = match compile_lab(&solution, part, &out, Some(&added)) {
             Ok(own) => {
                 remarks.extend(own);
                 has_program = true;

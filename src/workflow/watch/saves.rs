@@ -7,6 +7,7 @@ use crossbeam::channel::{self, Receiver};
 use notify::event::{AccessKind, AccessMode, MetadataKind, ModifyKind};
 use notify::{Config, Event, EventKind, PollWatcher, RecursiveMode, Watcher};
 
+use crate::golang::files;
 use crate::workflow::error::Failed;
 
 /// How often files are looked at if the system does not report their changes.
@@ -19,15 +20,15 @@ pub(crate) struct Saves {
 }
 
 impl Saves {
-    /// Watches folders, not files, because many editors save by renaming a new file.
-    pub(crate) fn in_folder(root: &Path, labs: &[PathBuf], polls: bool) -> Result<Saves, Failed> {
+    /// Watches folders, not files, because many editors save by renaming a new file. If the solution `reads_files`, those count, too.
+    pub(crate) fn in_folder(root: &Path, labs: &[PathBuf], reads_files: bool, polls: bool) -> Result<Saves, Failed> {
         let labs: Vec<PathBuf> = labs.iter().filter_map(|lab| dunce::canonicalize(lab).ok()).collect();
         let root = dunce::canonicalize(root).unwrap_or_else(|_| root.to_owned());
         let cannot =
             |error: notify::Error| Failed::trouble(format!("cannot watch {}: {error}; try --poll", root.display()));
-        let ((sender, events), own) = (channel::bounded(1), labs.clone());
+        let ((sender, events), own, data) = (channel::bounded(1), labs.clone(), reads_files.then(|| root.clone()));
         let tell = move |event: notify::Result<Event>| {
-            if event.is_ok_and(|event| is_save(&event, &own)) {
+            if event.is_ok_and(|event| is_save(&event, &own, data.as_deref())) {
                 // One waiting event is as good as many.
                 let _ = sender.try_send(());
             }
@@ -58,7 +59,8 @@ fn is_remote(_: &Path) -> bool {
     false
 }
 
-fn is_save(event: &Event, labs: &[PathBuf]) -> bool {
+/// `data` is the folder whose other files the servers can read.
+fn is_save(event: &Event, labs: &[PathBuf], data: Option<&Path>) -> bool {
     let is_change = match event.kind {
         EventKind::Access(kind) => kind == AccessKind::Close(AccessMode::Write),
         // This is all that polling sees of a change.
@@ -70,7 +72,13 @@ fn is_save(event: &Event, labs: &[PathBuf]) -> bool {
         // Go ignores such names, which editors use for their own files.
         let is_code = name.ends_with(".go") && !name.starts_with(['.', '_']);
         let is_moved = matches!(event.kind, EventKind::Modify(ModifyKind::Name(_))) && path.is_dir();
-        is_code || is_moved || ["go.mod", "raftlab.toml"].contains(&&*name) || labs.contains(path)
+        let below = data.and_then(|root| path.strip_prefix(root).ok());
+        let is_data = below.is_some_and(files::is_readable) && !name.starts_with(['.', '#']) && !name.ends_with('~');
+        is_code
+            || is_moved
+            || is_data && !path.is_dir()
+            || ["go.mod", "raftlab.toml"].contains(&&*name)
+            || labs.contains(path)
     };
     event.need_rescan() || is_change && event.paths.iter().any(is_read)
 }
@@ -86,14 +94,14 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder can be made");
         let file = std::fs::File::create(folder.path().join("raft.go")).expect("it can be written");
         file.set_modified(std::time::UNIX_EPOCH).expect("it is ours");
-        let saves = Saves::in_folder(folder.path(), &[], true).expect("it can be watched");
+        let saves = Saves::in_folder(folder.path(), &[], false, true).expect("it can be watched");
         std::fs::write(folder.path().join("raft.go"), "package raft").expect("it can be written");
         assert_eq!(saves.events.recv_timeout(100 * INTERVAL), Ok(()));
     }
 
     #[test]
     fn only_changes_of_what_a_build_reads_are_saves() {
-        let is = |kind, path: &str| is_save(&Event::new(kind).add_path(path.into()), &["/mine.toml".into()]);
+        let is = |kind, path: &str| is_save(&Event::new(kind).add_path(path.into()), &["/mine.toml".into()], None);
         let (renamed, created) =
             (EventKind::Modify(ModifyKind::Name(RenameMode::To)), EventKind::Create(CreateKind::File));
         assert!(is(renamed, "/raft/raft.go") && is(created, "/go.mod") && is(created, "/mine.toml"));
@@ -101,5 +109,13 @@ mod tests {
             !is(created, "/raft/.#raft.go") && !is(renamed, "/raft/raft.go~") && !is(created, "/raftlab-runs/1.log")
         );
         assert!(!is(EventKind::Access(AccessKind::Open(AccessMode::Any)), "/raft/raft.go"));
+    }
+
+    #[test]
+    fn data_files_count_if_the_solution_reads_files() {
+        let event = |path: &str| Event::new(EventKind::Create(CreateKind::File)).add_path(path.into());
+        let paths = ["/src/raft/a.json", "/src/raft/a.json~", "/src/raft/a.log", "/src/raftlab-runs/campaign.json"];
+        assert_eq!(paths.map(|path| is_save(&event(path), &[], Some(Path::new("/src")))), [true, false, false, false]);
+        assert!(!is_save(&event(paths[0]), &[], None));
     }
 }

@@ -32,7 +32,8 @@ func (p *parsedPackage) hooks(file *parsedFile, importPath string, countsClerks 
 		return true
 	})
 	// Of two edits at one position, the first comes first. A loop must report before it returns.
-	edits = append(loops, edits...)
+	begins, ends := p.markPrints(file)
+	edits = slices.Concat(ends, loops, edits, begins)
 	if len(edits) > 0 {
 		edits = append(edits, insert(file.tree.Name.End(), fmt.Sprintf("; import %s %q", observe, importPath)))
 	}

@@ -3,6 +3,7 @@ package rewriter
 import (
 	"errors"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 )
@@ -36,6 +37,8 @@ type parsedPackage struct {
 	raft    types.Type
 	// hooked has "Make" and "Start" once they have got their calls.
 	hooked set
+	// bodies has what each function does that a print has called, by the position of its name.
+	bodies map[token.Pos]effects
 }
 
 // Import gives the type checker another package of the solution.

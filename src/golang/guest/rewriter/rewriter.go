@@ -7,6 +7,7 @@ package rewriter
 
 import (
 	"encoding/json"
+	"go/token"
 	"io"
 	"regexp"
 )
@@ -86,7 +87,7 @@ func rewrite(request Request) Response {
 	var packages []*parsedPackage
 	byPath := map[string]*parsedPackage{}
 	for _, input := range request.Packages {
-		pkg := &parsedPackage{Package: input, others: byPath, hooked: set{}}
+		pkg := &parsedPackage{Package: input, others: byPath, hooked: set{}, bodies: map[token.Pos]effects{}}
 		pkg.own, pkg.tester, pkg.added = parseAll(input.Own), parseAll(input.Tester), parseAll(input.Added)
 		packages, byPath[input.Path] = append(packages, pkg), pkg
 	}

@@ -166,3 +166,38 @@ func TestUsesOfReplacedFilesAreListed(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestOnlyStatementsThatJustPrintAreMarked(t *testing.T) {
+	const helpers = `
+type T struct{ mu sync.Mutex; term int; log []int; out func(string); sink interface{ Printf() } }
+var count int
+func say(f string) (n int) { if on { count++; f = fmt.Sprint(time.Now(), f); log.SetFlags(0); log.Printf(f) }; return }
+func (t *T) show() { t.mu.Lock(); defer t.mu.Unlock(); say(t.text()); t.show() }
+func (t *T) text() string { s := ""; for _, e := range t.log { s += fmt.Sprint(e) }; return s }
+func (t *T) lock() { say(""); t.mu.Lock() }
+func (t *T) DPrintf() { say(""); t.term++ }
+func (t *T) nap() { say(""); time.Sleep(1) }
+func f(t *T, c chan int) {`
+	head := regexp.MustCompile(`;forraftlabPrints:=.*?\{`)
+	for code, want := range map[string]string{
+		`say("")`:                                  `<say("")}`,
+		`t.show();t.text()`:                        `<t.show()};t.text()`,
+		`_,_=fmt.Println();n:=say("")`:             `<_,_=fmt.Println()};n:=say("")`,
+		`if on {d:=time.Since(s);logger.Infof(d)}`: `<ifon{d:=time.Since(s);logger.Infof(d)}}`,
+		`for i:=0;i<3;i++ {println(i)}`:            `<fori:=0;i<3;i++{println(i)}}`,
+		`for {say("")}`:                            `for{o.Loop();<say("")}}`,
+		`if on {say("");return}`:                   `ifon{<say("")};return}`,
+		`if on {say("");panic(1)}`:                 `ifon{<say("")};panic(1)}`,
+		`n:=0;if on {n++;say("")}`:                 `n:=0;ifon{n++<;say("")}}`,
+		`if on {t.log[0]=1;say("")}`:               `ifon{t.log[0]=1<;say("")}}`,
+		`if !e.Call() {say("")}`:                   `if!e.Call(){<say("")}}`,
+		`switch {case on:say("");break}`:           `switch{caseon:<say("")};break}`,
+		`t.lock();t.DPrintf();t.nap()`:             `t.lock();t.DPrintf();t.nap()`,
+		`t.out("");t.sink.Printf();log.Print(<-c)`: `t.out("");t.sink.Printf();log.Print(<-c)`,
+	} {
+		_, got, _ := strings.Cut(hooked(helpers+code+"}"), "funcf(t*T,cchanint){")
+		if got = head.ReplaceAllString(got, "<"); got != want+"}" {
+			t.Errorf("%q becomes %q", code, got)
+		}
+	}
+}

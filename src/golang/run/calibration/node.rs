@@ -54,12 +54,14 @@ impl Node {
             return (vec![], 0);
         }
         self.guest.open().begin(now);
-        let mut has_ended = false;
-        let waits = (0..SLICES).any(|_| {
+        let (mut has_ended, mut waits, mut slices) = (false, false, 0);
+        while !waits && slices < SLICES {
             has_ended = self.life.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready();
             let mailbox = self.guest.open();
-            has_ended || mailbox.wait.is_some() || mailbox.monitor.storm.is_some()
-        });
+            waits = has_ended || mailbox.wait.is_some() || mailbox.monitor.storm.is_some();
+            // Prints do not count.
+            slices += usize::from(mailbox.clock.stopped.is_none());
+        }
         let mut mailbox = self.guest.open();
         if has_ended {
             let died = died(&mailbox.output.last_words(), mailbox.exit, "it ends", module);

@@ -51,6 +51,10 @@ impl Raft for Door {
         self.0.kill();
     }
 
+    fn applied_after_kill(&self) -> Vec<(Instant, Index, Command)> {
+        self.0.untaken()
+    }
+
     fn inspect(&self) -> Option<&dyn Inspect> {
         self.0.inspect()
     }

@@ -20,12 +20,12 @@ pub(crate) enum Errno {
 }
 
 impl Errno {
-    /// Returns what the program has asked for, if only a limit of raftlab is in its way.
-    pub(crate) fn beyond_limit(self) -> Option<&'static str> {
+    /// Returns what the program has asked for, if only a limit of raftlab is in its way, and Go's text for the error.
+    pub(crate) fn beyond_limit(self) -> Option<(&'static str, &'static str)> {
         match self {
-            Errno::Lost => Some("the later part of a large file"),
-            Errno::TooManyOpen => Some("so many open files"),
-            Errno::TooManyFiles => Some("so many files"),
+            Errno::Lost => Some(("the later part of a large file", "I/O error")),
+            Errno::TooManyOpen => Some(("so many open files", "Too many open files")),
+            Errno::TooManyFiles => Some(("so many files", "No space left on device")),
             _ => None,
         }
     }

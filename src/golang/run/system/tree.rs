@@ -1,12 +1,11 @@
 //! Files and folders in memory. There are no links and no permissions.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use super::content::{Content, KEPT_OF_ALL};
 use super::errno::Errno;
-
-/// The variables that name the user and the folders of a new tree.
-pub(crate) const ENVIRONMENT: [&str; 3] = ["USER=student", "HOME=/home/student", "PWD=/home/student/src/lab"];
+use crate::golang::build::home::Home;
 
 /// Maximum number of files and folders.
 const NODES: usize = 10_000;
@@ -79,23 +78,47 @@ pub(crate) struct Tree {
     room: usize,
     /// The date that changes get.
     pub(crate) now: u64,
+    /// The solution's files, and whether the tree has got them.
+    pub(in crate::golang) home: Arc<Home>,
+    has_home: bool,
 }
 
 impl Tree {
     pub(super) fn new(now: u64) -> Tree {
         let nodes = BTreeMap::from([(ROOT, Node::new(Kind::Folder, None, now))]);
-        let mut tree = Tree { nodes, last: ROOT, room: KEPT_OF_ALL, now };
+        let mut tree = Tree { nodes, last: ROOT, room: KEPT_OF_ALL, now, home: Arc::default(), has_home: false };
         for (path, kind) in [
             ("dev/null", Kind::Null),
             ("dev/stdout", Kind::Console),
             ("dev/stderr", Kind::Console),
-            ("home/student/src/lab", Kind::Folder),
+            ("home/student", Kind::Folder),
             // A patch lets `os.Executable` return this path.
             ("tmp/lab.test", Kind::File),
         ] {
             tree.create(Path::absolute(path), kind).expect("the paths differ");
         }
         tree
+    }
+
+    /// Adds the working folder and the solution's files, once. Most servers never use a path, so this waits for the first one.
+    pub(crate) fn add_home(&mut self) {
+        if std::mem::replace(&mut self.has_home, true) {
+            return;
+        }
+        let home = self.home.clone();
+        // A path can be too long.
+        let _ = self.create(Path::absolute(&home.package), Kind::Folder);
+        for (path, bytes) in &home.files.contents {
+            if let Ok(id) = self.create(Path::absolute(&format!("{}/{path}", home.module)), Kind::File) {
+                self.room += bytes.len();
+                self.change(id, |content, room| content.write(0, bytes, room));
+            }
+        }
+    }
+
+    /// Returns whether the student's machine certainly has nothing at a path that this tree lacks.
+    pub(crate) fn is_really_missing(&self, path: Path<'_>) -> bool {
+        path.from == ROOT && self.home.is_really_missing(&format!("/{}", String::from_utf8_lossy(path.text)))
     }
 
     pub(crate) fn node(&self, id: Id) -> &Node {
@@ -107,7 +130,11 @@ impl Tree {
     }
 
     pub(crate) fn find(&self, path: Path<'_>) -> Result<Id, Errno> {
-        self.walk(path.from, &path.names()?)
+        let id = self.walk(path.from, &path.names()?)?;
+        if path.text.ends_with(b"/") && self.node(id).kind != Kind::Folder {
+            return Err(Errno::NotFolder);
+        }
+        Ok(id)
     }
 
     fn walk(&self, from: Id, names: &[&[u8]]) -> Result<Id, Errno> {

@@ -15,6 +15,10 @@ var (
 // raftlabCount lets a goroutine wait for a moment if it does something many times in one turn. Each pause makes the next
 // one come earlier and last longer, up to 0.8 ms. Otherwise, busy waiting would take most of the processor time.
 func raftlabCount(times *uint32) {
+	if raftlabPrinting != 0 {
+		raftlabCountInPrint()
+		return
+	}
 	// Timers that read the clock are no goroutines.
 	if *times++; *times >= 50_000>>min(raftlabForced, 9) && getg().m.locks == 0 && getg() == getg().m.curg && raftlabMayPause() != 0 {
 		*times = 0
@@ -51,6 +55,8 @@ func sync_raftlabLocked() { raftlabLocks++ }
 func sync_raftlabUnlocked() {
 	if raftlabLocks = max(raftlabLocks-1, 0); raftlabLocks == 0 {
 		raftlabCount(&raftlabCalls)
+	} else if raftlabPrinting != 0 {
+		raftlabCountInPrint()
 	} else if raftlabInnerUnlocks++; raftlabInnerUnlocks == 50_000 {
 		// The goroutine polls what the inner lock protects. Nobody else may need the outer one, so it can pause with that.
 		raftlabLocks = 0
@@ -66,16 +72,18 @@ func raftlabOverloaded() uint32
 // raftlabTurn is called before the scheduler looks for the next goroutine. If they never all wait, it ends the step
 // anyway, so that the server still sends and receives.
 func raftlabTurn() {
+	raftlabEndPrints()
 	raftlabCalls, raftlabInnerUnlocks, raftlabLocks = 0, 0, 0
 	if raftlabTurns++; raftlabTurns%16 == 0 && netpollinited() && raftlabOverloaded() != 0 {
 		list, delta := netpoll(1)
 		injectglist(&list)
 		netpollAdjustWaiters(delta)
+		raftlabTidy()
 	}
 }
 
 // raftlabPoll is called if no goroutine can run. It waits until the next timer, unless the garbage collector has work.
-func raftlabPoll(now, until int64) (list gList, delta int32, hasTimedOut bool) {
+func raftlabPoll(now, until int64) (list gList, delta int32, looksAgain bool) {
 	delay := int64(-1)
 	if gcBlackenEnabled != 0 {
 		delay = 0
@@ -85,6 +93,12 @@ func raftlabPoll(now, until int64) (list gList, delta int32, hasTimedOut bool) {
 		}
 		delay = max(until-now, 0)
 	}
+	if delay != 0 {
+		if raftlabTidy() {
+			return list, 0, true
+		}
+		raftlabTurns, raftlabRounds = 0, 0
+	}
 	list, delta = netpoll(delay)
 	return list, delta, list.empty() && delay != 0
 }
@@ -92,7 +106,7 @@ func raftlabPoll(now, until int64) (list gList, delta int32, hasTimedOut bool) {
 // raftlabShuffle swaps the last goroutine in the queue with a random one.
 func raftlabShuffle(pp *p, head, tail uint32) {
 	if size := uint32(len(pp.runq)); tail != head {
-		last, other := tail%size, (head+cheaprandn(tail-head+1))%size
+		last, other := tail%size, (head+raftlabOrder(tail-head+1))%size
 		pp.runq[last], pp.runq[other] = pp.runq[other], pp.runq[last]
 	}
 }
@@ -105,13 +119,8 @@ func rand_raftlabSalt() int64 {
 	if nanotime()-runtimeInitTime > 100e6 {
 		return 0
 	}
-	return int64(cheaprand())
+	return int64(raftlabMathRand() >> 32)
 }
-
-// raftlabHeap is the size of all objects that were alive at the last collection or have been made since, in bytes.
-//
-//go:linkname raftlabHeap
-func raftlabHeap() uint64 { return gcController.heapLive.Load() }
 
 // raftlabEntries is a cache of the functions with which the program's own goroutines have begun.
 var raftlabEntries [64]uintptr

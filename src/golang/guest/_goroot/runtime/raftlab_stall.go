@@ -30,6 +30,7 @@ const (
 	raftlabAtGo
 	raftlabAtSleep
 	raftlabAtWoken
+	raftlabAtStarted
 )
 
 // raftlabStall takes the processor from this goroutine for as long as raftlab says.

@@ -55,7 +55,7 @@ func next(header unsafe.Pointer) uint32
 func take(data unsafe.Pointer)
 
 //go:wasmimport raftlab stop
-func stop(stops uint32)
+func stop(reason, stops uint32)
 
 //go:wasmimport raftlab handles
 //go:noescape
@@ -169,30 +169,9 @@ func Serve(handle func(Frame)) {
 		for Next(&frame) {
 			handle(frame)
 		}
-		collect()
 		return false
 	})
 	panic(err)
-}
-
-//go:linkname heapSize runtime.raftlabHeap
-func heapSize() uint64
-
-// garbage is the minimum growth of the heap between two collections, in bytes.
-const garbage = 4 << 20
-
-// alive is the size of the heap after the last collection.
-var alive uint64
-
-// collect frees memory if the heap has grown enough. The clock stops, because real machines do this on other threads.
-func collect() {
-	if heap := heapSize(); heap < 2*alive || heap < alive+garbage {
-		return
-	}
-	stop(1)
-	runtime.GC()
-	stop(0)
-	alive = heapSize()
 }
 
 // LiveHeap returns the number of bytes that are still in use.

@@ -51,6 +51,9 @@ func stall(kind uintptr)
 // StallAtCall lets the student's goroutine stall before it sends a request.
 func StallAtCall() { stall(3) }
 
+// StallAfterStart lets it stall before it returns from Start to the service.
+func StallAfterStart() { stall(10) }
+
 // Name tells raftlab where the fields of a struct are.
 func Name(pointer reflect.Value) {
 	if pointer.Kind() != reflect.Pointer || pointer.Elem().Kind() != reflect.Struct {

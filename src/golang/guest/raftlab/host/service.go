@@ -67,7 +67,9 @@ func CountClerk() int { return int(countClerk()) }
 
 // Aside stops the clock while it calls report, because real servers report nothing.
 func Aside(report func()) {
-	stop(1)
+	// The reason, as in `run/clock.rs`.
+	const reporting = 1
+	stop(reporting, 1)
 	report()
-	stop(0)
+	stop(reporting, 0)
 }

@@ -14,6 +14,16 @@ import (
 //go:linkname Loop runtime.raftlabLoop
 func Loop()
 
+// Prints is called before a statement that only prints. It returns true.
+//
+//go:linkname Prints runtime.raftlabPrints
+func Prints() bool
+
+// HasPrinted is called after it, and returns false.
+//
+//go:linkname HasPrinted runtime.raftlabHasPrinted
+func HasPrinted() bool
+
 // The fields of this server's persister.
 var state, snapshot = new([]byte), new([]byte)
 

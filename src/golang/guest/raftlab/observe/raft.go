@@ -63,6 +63,7 @@ func Make(applied, result any) func() {
 func Started(started any, index, term *int, isLeader *bool) {
 	if *isLeader && *index >= 0 {
 		host.Aside(func() { host.Accepted(*index, max(*term, 0), entered(*index, started)) })
+		host.StallAfterStart()
 	}
 }
 
