@@ -30,6 +30,7 @@ fn only_a_confirmed_error_of_the_compiler_is_a_zero() {
     let school = School::for_go();
     let typo = ("src/raft/typo.go", "package raft\nfunc term(rf *Raft) int { return rf.currentTrem }\n");
     hand_in(&school, "typo", &[typo, UNIX_CALL]);
+    hand_in(&school, "import", &[("src/raft/typo.go", "package raft\nimport \"sort\"\nvar _ = sort.Intz\n")]);
     // Without the course's files, Go's own compiler finds errors in this one, too.
     hand_in(&school, "unix-call", &[UNIX_CALL]);
     hand_in(&school, "assembly", &[("src/raft/fast.go", "package raft\nfunc fast()\n"), ("src/raft/fast.s", "")]);
@@ -37,7 +38,7 @@ fn only_a_confirmed_error_of_the_compiler_is_a_zero() {
     hand_in(&school, "settings", &[("src/raftlab.toml", "[nanes]\n")]);
     school.shell("mkdir class/pdf && echo report >class/pdf/report.pdf").says(0, &[]);
     school.graded(&format!("class {HOW}")).says(3, &["rf.currentTrem undefined", "undefined: syscall.Flock"]);
-    assert_eq!(state(&school, "typo"), "not built 0");
+    assert_eq!([state(&school, "typo"), state(&school, "import")], ["not built 0"; 2]);
     for name in ["unix-call", "assembly", "linkname", "settings", "pdf"] {
         assert_eq!(state(&school, name), "not graded null", "{name}");
     }

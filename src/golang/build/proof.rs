@@ -7,9 +7,10 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use super::list::{self, Package};
-use super::toolchain::{Toolchain, with_language};
+use super::toolchain::{Toolchain, errors_of, with_language};
 use super::trouble::Trouble;
 use crate::cluster::LabKind;
 use crate::golang::Solution;
@@ -41,23 +42,32 @@ pub(crate) fn is_confirmed(
         return Ok(false);
     }
     let go = Toolchain::find(&solution.root)?;
-    let packages = packages(solution, part, &go, out)?;
-    let (imports, mut list) = (out.join("proof.imports"), String::new());
-    for Package { import_path, export, .. } in packages.iter().filter(|package| !package.export.is_empty()) {
-        let _ = writeln!(list, "packagefile {import_path}={export}");
-    }
-    std::fs::write(&imports, list).map_err(|error| Trouble::Cache(imports.clone(), error))?;
+    let relative = |package: PathBuf| Path::new(".").join(package.strip_prefix(&solution.root).unwrap_or(&package));
+    let roots = solution.packages(part).into_iter().map(relative);
+    let packages = list::packages(&mut unmodified("list", solution, &go, out)?, roots)?;
     let is_suspected = |package: &&Package| {
         package.dir.canonicalize().is_ok_and(|folder| suspected.iter().any(|(file, ..)| file.parent() == Some(&folder)))
     };
     for package in packages.iter().filter(is_suspected) {
+        let work = tempfile::tempdir_in(out).map_err(|error| Trouble::Cache(out.to_owned(), error))?;
+        let (imports, mut list) = (work.path().join("imports"), String::new());
+        let is_imported = |other: &&Package| package.imports.contains(&other.import_path) && !other.go_files.is_empty();
+        for (place, Package { import_path, .. }) in packages.iter().filter(is_imported).enumerate() {
+            // After Go 1.27, the compiler cannot read the files of `go list -export`.
+            let archive = work.path().join(format!("{place}.a"));
+            let mut build = unmodified("build", solution, &go, out)?;
+            if errors_of(build.arg("-o").arg(&archive).args(["--", import_path]))?.is_none() {
+                let _ = writeln!(list, "packagefile {import_path}={}", archive.display());
+            }
+        }
+        std::fs::write(&imports, list).map_err(|error| Trouble::Cache(imports.clone(), error))?;
         // Unlike `go build`, the compiler goes on if an import is missing, and ignores what depends on it.
         let mut compile = go.command(&package.dir, out);
         compile
             .args(["tool", "compile", "-e", "-p", "proof", "-importcfg"])
             .arg(&imports)
             .arg("-o")
-            .arg(out.join("proof.a"));
+            .arg(work.path().join("proof.a"));
         let minor = |language: String| language.split('.').take(2).collect::<Vec<_>>().join(".");
         compile.args(solution.module().map(|module| format!("-lang=go{}", minor(module.language))));
         let output = compile.arg("--").args(&package.go_files).output().map_err(Trouble::CannotStart)?;
@@ -77,10 +87,10 @@ fn parsed(errors: &str, folder: &Path) -> BTreeSet<Error> {
     .collect()
 }
 
-/// Returns the packages of a part and those that they import, as far as Go finds them.
-fn packages(solution: &Solution, part: LabKind, go: &Toolchain, out: &Path) -> Result<Vec<Package>, Trouble> {
-    let mut list = go.command(&solution.root, out);
-    list.args(["list", "-export"]).env("CGO_ENABLED", "0");
+/// Returns a command of Go for the files as they were handed in.
+fn unmodified(subcommand: &str, solution: &Solution, go: &Toolchain, out: &Path) -> Result<Command, Trouble> {
+    let mut command = go.command(&solution.root, out);
+    command.arg(subcommand).env("CGO_ENABLED", "0");
     if let Some(module) = solution.module() {
         // Go would change the student's `go.mod`.
         let copy = out.join("proof.mod");
@@ -91,10 +101,9 @@ fn packages(solution: &Solution, part: LabKind, go: &Toolchain, out: &Path) -> R
             .and_then(|()| std::fs::write(copy.with_extension("sum"), sums))
             .map_err(|error| Trouble::Cache(copy.clone(), error))?;
         let has_vendor = module.file.with_file_name("vendor").is_dir();
-        list.arg(if has_vendor { "-mod=vendor" } else { "-mod=mod" }).arg("-modfile").arg(copy);
+        command.arg(if has_vendor { "-mod=vendor" } else { "-mod=mod" }).arg("-modfile").arg(copy);
     } else {
-        list.env("GO111MODULE", "off").env("GOPATH", solution.root.parent().unwrap_or(out));
+        command.env("GO111MODULE", "off").env("GOPATH", solution.root.parent().unwrap_or(out));
     }
-    let relative = |package: PathBuf| Path::new(".").join(package.strip_prefix(&solution.root).unwrap_or(&package));
-    list::packages(&mut list, solution.packages(part).into_iter().map(relative))
+    Ok(command)
 }
