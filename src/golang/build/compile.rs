@@ -16,8 +16,9 @@ use super::settings::Settings;
 use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice, errors_of, output_of, with_language};
 use super::trouble::Trouble;
+use super::vet::Vet;
 use super::workspace::Workspace;
-use super::{compiler, guest, list, other_systems, runtime, vet};
+use super::{compiler, guest, list, other_systems, runtime};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::coverage::assembly::Assembly;
@@ -228,12 +229,13 @@ impl Build {
         let mut list = self.for_wasm(self.in_module("list"), &mut overlay)?;
         self.instrument(&mut list, "")?;
         let all = list::packages(list.arg("-export"), [self.program().into()])?;
+        let vet = Vet { all: &all, overlay: &overlay, go: &self.go, folder: &self.folder };
         let mut remarks = Vec::new();
         for package in all.iter().filter(|package| self.sources.packages.contains(&package.import_path)) {
             if !done.insert(package.import_path.clone()) {
                 continue;
             }
-            for (place, message) in vet::vet(package, &all, &overlay, &self.go, &self.folder)? {
+            for (place, message) in vet.remarks(package)? {
                 let path = format!("{}/{place}", package.import_path);
                 let place = path.strip_prefix(&format!("{}/", self.module)).unwrap_or(&path);
                 // The package can also contain files that raftlab has added.

@@ -19,7 +19,7 @@ pub(super) struct Package {
     pub(super) import_map: BTreeMap<String, String>,
     pub(super) standard: bool,
     pub(super) module: Option<Module>,
-    /// With `-export`, the compiled package, unless it or one of its imports has an error.
+    /// With `-export`, a file with its types, unless it or one of its imports has an error. Its name changes with its content.
     pub(super) export: String,
 }
 

@@ -1,16 +1,17 @@
 //! Asks `go vet` about two mistakes that a run shows only by their consequences: loop variables that a goroutine
 //! captures, and locks that are copied.
 //!
-//! `go vet` would compile and check Go's whole library first. So this starts its tool for the student's packages alone, with
-//! the types that the build has produced. `golang.org/x/tools/go/analysis/unitchecker` describes the tool's input.
+//! `go vet` would compile and check Go's whole library first. So this starts its tool itself, and lets it only check the
+//! student's packages. `golang.org/x/tools/go/analysis/unitchecker` describes the tool's input.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
 use super::list::Package;
-use super::overlay::Overlay;
+use super::overlay::{Overlay, hash};
+use super::sealed::{is_sound, seal};
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
@@ -21,46 +22,81 @@ struct Diagnostic {
     message: String,
 }
 
-/// Returns the place and the message of each remark about a package. A place is a file's name and a line.
-/// `all` contains those that it imports. The tool can write to `folder`.
-pub(super) fn vet(
-    package: &Package,
-    all: &[Package],
-    overlay: &Overlay,
-    go: &Toolchain,
-    folder: &Path,
-) -> Result<Vec<(String, String)>, Trouble> {
-    let unwritable = |error| Trouble::Cache(folder.to_owned(), error);
-    let copy = tempfile::tempdir_in(folder).map_err(unwritable)?;
-    let mut files = Vec::new();
-    for name in &package.go_files {
-        let file = copy.path().join(name);
-        overlay.read(&package.dir.join(name)).and_then(|text| std::fs::write(&file, text)).map_err(unwritable)?;
-        files.push(file.to_string_lossy().into_owned());
-    }
-    let mut imports: BTreeMap<&String, &String> = package.imports.iter().map(|path| (path, path)).collect();
-    imports.extend(&package.import_map);
-    let types: BTreeMap<&String, &String> = all.iter().map(|other| (&other.import_path, &other.export)).collect();
-    let language = package.module.as_ref().map(|module| format!("go{}", module.go_version));
-    let input = serde_json::json!({
-        "ID": package.import_path,
-        "ImportPath": package.import_path,
-        "Compiler": "gc",
-        "GoVersion": language.unwrap_or_default(),
-        "GoFiles": files,
-        "ImportMap": imports,
-        "PackageFile": types,
-        "VetxOutput": "facts",
-    });
-    std::fs::write(copy.path().join("vet.cfg"), input.to_string()).map_err(unwritable)?;
+/// Up to this minor version, the tool reads the types of imports from the compiler's files. Later, it only reads its own output.
+const LAST_WITH_COMPILED_TYPES: u32 = 27;
 
-    let mut command = go.command(copy.path(), folder);
-    command.args(["tool", "vet", "-json", "-copylocks", "-loopclosure", "vet.cfg"]);
-    let output = command.output().map_err(Trouble::CannotStart)?;
-    if !output.status.success() {
-        return Err(Trouble::GoFailed(format!("`go vet` fails:\n{}", String::from_utf8_lossy(&output.stderr).trim())));
+/// The tool, for the packages of one program.
+pub(super) struct Vet<'a> {
+    pub(super) all: &'a [Package],
+    pub(super) overlay: &'a Overlay,
+    pub(super) go: &'a Toolchain,
+    /// Where it can write.
+    pub(super) folder: &'a Path,
+}
+
+impl Vet<'_> {
+    /// Returns the place and the message of each remark about a package. A place is a file's name and a line.
+    pub(super) fn remarks(&self, package: &Package) -> Result<Vec<(String, String)>, Trouble> {
+        self.run(package, None).map(|output| diagnostics(&output))
     }
-    Ok(diagnostics(&String::from_utf8_lossy(&output.stdout)))
+
+    /// Returns the file in which the tool describes a package to those that import it. It is only written once.
+    fn description(&self, package: &Package) -> Result<PathBuf, Trouble> {
+        let key = format!("{} {} {}", self.go.version, package.import_path, package.export);
+        let file = self.folder.join(format!("{:016x}.vetx", hash(key.as_bytes())));
+        if !is_sound(&file) {
+            self.run(package, Some(&file))?;
+            seal(&file).map_err(|error| Trouble::Cache(file.clone(), error))?;
+        }
+        Ok(file)
+    }
+
+    /// Runs the tool, and returns its output. If it gets a file for the `description`, it only writes that.
+    fn run(&self, package: &Package, description: Option<&Path>) -> Result<String, Trouble> {
+        let mut descriptions = BTreeMap::new();
+        if self.go.minor > LAST_WITH_COMPILED_TYPES {
+            let is_imported = |other: &&Package| package.imports.contains(&other.import_path);
+            for other in self.all.iter().filter(is_imported).filter(|other| other.import_path != "unsafe") {
+                descriptions.insert(&other.import_path, self.description(other)?.to_string_lossy().into_owned());
+            }
+        }
+        let unwritable = |error| Trouble::Cache(self.folder.to_owned(), error);
+        let copy = tempfile::tempdir_in(self.folder).map_err(unwritable)?;
+        let mut files = Vec::new();
+        for name in &package.go_files {
+            let (file, text) = (copy.path().join(name), self.overlay.read(&package.dir.join(name)));
+            text.and_then(|text| std::fs::write(&file, text)).map_err(unwritable)?;
+            files.push(file.to_string_lossy().into_owned());
+        }
+        let mut imports: BTreeMap<&String, &String> = package.imports.iter().map(|path| (path, path)).collect();
+        imports.extend(&package.import_map);
+        let types: BTreeMap<&String, &String> =
+            self.all.iter().map(|other| (&other.import_path, &other.export)).collect();
+        // An old library does not name its language.
+        let language = package.module.iter().map(|module| &module.go_version).find(|language| !language.is_empty());
+        let input = serde_json::json!({
+            "ID": package.import_path,
+            "ImportPath": package.import_path,
+            "Compiler": "gc",
+            "GoVersion": language.map(|language| format!("go{language}")).unwrap_or_default(),
+            "GoFiles": files,
+            "ImportMap": imports,
+            "PackageFile": types,
+            "PackageVetx": descriptions,
+            "VetxOnly": description.is_some(),
+            "VetxOutput": description.unwrap_or(Path::new("facts")).to_string_lossy(),
+        });
+        std::fs::write(copy.path().join("vet.cfg"), input.to_string()).map_err(unwritable)?;
+
+        let mut command = self.go.command(copy.path(), self.folder);
+        command.args(["tool", "vet", "-json", "-copylocks", "-loopclosure", "vet.cfg"]);
+        let output = command.output().map_err(Trouble::CannotStart)?;
+        if !output.status.success() {
+            let (path, errors) = (&package.import_path, String::from_utf8_lossy(&output.stderr));
+            return Err(Trouble::GoFailed(format!("`go vet` fails in {path}:\n{}", errors.trim())));
+        }
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    }
 }
 
 /// Reads the output.
