@@ -13,7 +13,7 @@ use super::guest::REWRITER;
 use super::overlay::{Overlay, hash};
 use super::runtime::{apply, expand};
 use super::sealed::{is_sound, lock, seal};
-use super::toolchain::{Toolchain, errors_of};
+use super::toolchain::{Toolchain, advice, errors_of};
 use super::trouble::Trouble;
 use crate::golang::find::source::pattern;
 
@@ -70,14 +70,16 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
     for (name, text) in REWRITER {
         overlay.put(sources.join("internal").join(name), (*text).to_owned());
     }
-    // The rules for other processors would take half of the time.
-    for file in expand(&sources.join("internal/ssa/rewrite*")) {
-        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if let Some(found) = pattern!(r"^rewrite([A-Z0-9]{3}[[:alnum:]]*)\.go$").captures(&name) {
-            let empty = |of: &str| format!("func rewrite{of}{}(*{of}) bool {{ return false }}\n", &found[1]);
-            overlay.put(file, format!("package ssa\n{}{}", empty("Value"), empty("Block")));
-        }
+    let rules = rules_of_other_processors(&sources);
+    // They only cost time, which is no reason to refuse a new Go. But nobody must add one to raftlab without noticing.
+    if rules.is_empty() && !go.is_untested() {
+        let (folder, version) = (sources.display(), &go.version);
+        return Err(Trouble::GoFailed(format!(
+            "{folder} lacks the rules that raftlab expects of {version}: {}",
+            advice()
+        )));
     }
+    rules.into_iter().for_each(|(path, text)| overlay.put(path, text));
     let list = overlay.write(folder).map_err(|error| Trouble::Cache(folder.to_owned(), error))?;
     let (program, mut command) = (folder.join("compile.exe"), go.command(&sources, folder));
     command.env("CGO_ENABLED", "0");
@@ -92,6 +94,28 @@ fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
             Err(Trouble::GoFailed(format!("{} cannot build its compiler for the race detector:\n{errors}", go.version)))
         }
     }
+}
+
+/// Returns the files with the rewrite rules for other processors, each with an empty replacement. They would take half of the time.
+fn rules_of_other_processors(sources: &Path) -> Vec<(PathBuf, String)> {
+    let name = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let processor = |file: &Path| {
+        pattern!(r"^rewrite([A-Z0-9]{3}[[:alnum:]]*)\.go$").captures(&name(file)).map(|found| found[1].to_owned())
+    };
+    let mut rules = Vec::new();
+    for file in expand(&sources.join("internal/ssa/rewrite*")) {
+        let Some(processor) = processor(&file) else { continue };
+        let empty = |of: &str| format!("func rewrite{of}{processor}(*{of}) bool {{ return false }}\n");
+        rules.push((file, format!("package ssa\n{}{}", empty("Value"), empty("Block"))));
+    }
+    // After Go 1.27, each file has its own package.
+    for folder in fs::read_dir(sources.join("internal/ssarewrite")).into_iter().flatten().flatten() {
+        let empty = |of: &str| format!("func Rewrite{of}(*ssa.{of}) bool {{ return false }}\n");
+        let head = format!("package {}\nimport \"cmd/compile/internal/ssa\"\n", name(&folder.path()));
+        let files = expand(&folder.path().join("rewrite*")).into_iter().filter(|file| processor(file).is_some());
+        rules.extend(files.map(|file| (file, format!("{head}{}{}", empty("Value"), empty("Block")))));
+    }
+    rules
 }
 
 /// Provides the compiler for confined builds that use `cache` as `GOCACHE`. `folder` selects the version of Go.
@@ -112,4 +136,32 @@ pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl Fn
         return Ok(());
     }
     compiler(&confined, announce).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rules_of_other_processors_are_found_in_both_layouts() {
+        let sources = tempfile::tempdir().expect("it can be created");
+        let kept = [
+            "ssa/rewrite.go",
+            "ssa/rewriteWasm.go",
+            "ssa/rewritegeneric.go",
+            "ssarewrite/rewritearm64/arm64_helpers.go",
+            "ssarewrite/rewritedec64/rewritedec64.go",
+            "ssarewrite/rewritewasm/rewriteWasm.go",
+        ];
+        let replaced = ["ssa/rewrite386splitload.go", "ssarewrite/rewritearm64/rewriteARM64.go"];
+        let path = |name: &str| sources.path().join("internal").join(name);
+        for file in kept.into_iter().chain(replaced).map(path) {
+            fs::create_dir_all(file.parent().expect("it is in a folder")).expect("it can be created");
+            fs::write(file, "").expect("it can be written");
+        }
+        let (files, texts): (Vec<_>, Vec<_>) = rules_of_other_processors(sources.path()).into_iter().unzip();
+        assert_eq!(files, replaced.map(path));
+        assert!(texts[0].starts_with("package ssa\nfunc rewriteValue386splitload(*Value) bool"), "{texts:?}");
+        assert!(texts[1].starts_with("package rewritearm64\n") && texts[1].contains("RewriteBlock(*ssa.Block) bool"));
+    }
 }
