@@ -84,7 +84,9 @@ fn decide(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) 
         stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
     // The results of any other release must stay. `Store::check_continues` explains why it cannot continue them.
     if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
-        if stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {
+        // A grade names one version of Go, which must repeat all of its runs.
+        let has_other_go = stored.manifest.go_version().zip(manifest.go_version()).is_some_and(|(old, new)| old != new);
+        if has_other_go || stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {
             return Ok(Start::Replace);
         }
         manifest.raftlab.clone_from(&stored.manifest.raftlab);
