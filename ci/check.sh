@@ -40,6 +40,7 @@ slowest=(
     services::mistake_in_the_raft_of_a_group_has_its_line
     services::planted_bugs_are_caught
     solution_may_apply_while_it_holds_its_lock
+    toolchains::newer_go_fails_the_check_if_it_hides_races_or_maps
     fairness::repairing_a_mistake_never_lowers_the_score
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written

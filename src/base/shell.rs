@@ -26,17 +26,6 @@ impl Shell {
             Shell::Windows => format!("\"{}\"", argument.replace('"', "\"\"")),
         }
     }
-
-    /// Says how to set an environment variable for the next command.
-    #[cfg(any(test, feature = "go"))]
-    pub(crate) fn how_to_set(self, name: &str, value: &str) -> String {
-        match self {
-            Shell::Unix => format!("put `{name}={value}` before the command"),
-            Shell::Windows => {
-                format!("first run `$env:{name}=\"{value}\"` in PowerShell, or `set {name}={value}` in cmd")
-            }
-        }
-    }
 }
 
 #[cfg(test)]
@@ -49,7 +38,5 @@ mod tests {
         assert_eq!(both(r"C:\labs\a.toml"), [r"'C:\labs\a.toml'", r"C:\labs\a.toml"]);
         assert_eq!(both("my lab's"), [r"'my lab'\''s'", "\"my lab's\""]);
         assert_eq!(both("--rules=all,-x"), ["--rules=all,-x", "\"--rules=all,-x\""]);
-        assert_eq!(Unix.how_to_set("A", "b"), "put `A=b` before the command");
-        assert!(Windows.how_to_set("A", "b").contains("`$env:A=\"b\"`"));
     }
 }

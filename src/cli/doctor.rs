@@ -9,12 +9,13 @@ use comfy_table::{Table, presets};
 use super::args::DoctorArgs;
 use crate::base::Seed;
 use crate::cluster::LabKind;
-use crate::golang::{Loader, Mapping, Programs, Solution, go_root};
+use crate::golang::{Loader, Mapping, Programs, Solution};
 use crate::lab::{Edition, Lab};
 use crate::oracle::{Needs, RuleSet, rules};
 use crate::report::blindness::blind_rules;
 use crate::report::vet_text;
 use crate::runner::internal::{Rules, RunConfig, RunResult, Summary, play};
+use crate::workflow::campaign::go_version::choose;
 use crate::workflow::campaign::subject::located;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::cache::{self, Lease};
@@ -30,13 +31,9 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     print(&format!("solution   {}\nedition    {}\n", solution.place().display(), solution.origin()))?;
     let cache = cache::folder();
     let _lease = Lease::take(&solution.build_folder(&cache))?;
-    let loader = Loader::new(&solution, &cache, 1)?;
-    print(&format!(
-        "toolchain  {} in {}\ncache      {}\n",
-        loader.version(),
-        go_root(&solution.place())?.display(),
-        cache.display()
-    ))?;
+    let go = choose(solution.root(), args.go_version.as_deref())?;
+    print(&format!("toolchain  {} in {}\ncache      {}\n", go.version, go.root.display(), cache.display()))?;
+    let loader = Loader::with(&solution, go, &cache, 1);
     print(&parts(&solution))?;
     let mut targets = solution.started();
     targets.retain(|target| solution.is_started || !target.has_raft());

@@ -11,6 +11,7 @@ use super::args::{TestArgs, Traces, WatchArgs};
 use super::spelling;
 use crate::golang::Leftovers;
 use crate::report::watch::{Activity, Screen, Status};
+use crate::workflow::campaign::go_version::choose;
 use crate::workflow::campaign::solution::solution;
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::{Exit, Failed};
@@ -46,7 +47,7 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     let filter = args.filter.as_deref().map(crate::cli::resolve::pattern).transpose()?;
     Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
     let saves = Saves::in_folder(solution.root(), &args.lab.labs, solution.may_read_files(), polls)?;
-    let mut leftovers = Leftovers::of(&solution)?;
+    let mut leftovers = Leftovers::of(&choose(solution.root(), args.subject.go_version.as_deref())?);
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
     let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
     let folder = tempfile::Builder::new().prefix("raftlab-watch-").tempdir().map_err(cannot)?;

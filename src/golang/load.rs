@@ -5,8 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::build::compile::{Build, Compiled};
-use super::build::compiler::compiler;
-use super::build::runtime::precompile;
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
 use super::coverage::Measurement;
@@ -52,20 +50,16 @@ impl<'a> Loader<'a> {
     /// # Errors
     /// If Go is not installed, fails, or is not supported.
     pub fn new(solution: &'a Solution, cache: &'a Path, runs: usize) -> Result<Loader<'a>, Trouble> {
-        Ok(Loader { solution, go: Toolchain::find(&solution.root)?, cache, runs })
+        Ok(Loader::with(solution, Toolchain::find(&solution.root)?, cache, runs))
+    }
+
+    pub(crate) fn with(solution: &'a Solution, go: Toolchain, cache: &'a Path, runs: usize) -> Loader<'a> {
+        Loader { solution, go, cache, runs }
     }
 
     /// Returns the version of Go, such as `go1.22.12`. With another one, a seed plays another run.
     pub fn version(&self) -> &str {
         &self.go.version
-    }
-
-    /// If this Go is newer than the versions that raftlab is tested with, returns its root folder, and the file that notes a
-    /// successful check.
-    pub(crate) fn untested(&self) -> Option<(&Path, PathBuf)> {
-        let note =
-            || super::build::compiler::path(&self.go).with_file_name(concat!("checked-by-", env!("CARGO_PKG_VERSION")));
-        self.go.is_untested().then(|| (self.go.root.as_path(), note()))
     }
 
     /// Builds the compiler for the race detector, which takes a while once for each version of Go. In that case, it first
@@ -74,8 +68,7 @@ impl<'a> Loader<'a> {
     /// # Errors
     /// If Go cannot build it.
     pub fn prepare<T>(&self, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
-        // Most of the compiler is one package, which leaves the other cores to Go's library.
-        std::thread::scope(|scope| compiler(&self.go, || (announce(), scope.spawn(|| precompile(&self.go)))).map(drop))
+        self.go.prepare(announce)
     }
 
     /// Compiles and loads what these tests need. `tell` receives notes for the user.

@@ -57,7 +57,11 @@ pub(crate) use {
 };
 #[cfg(feature = "go")]
 pub(crate) use {
-    build::{leftovers::Leftovers, reference::IN_GO, toolchain::advice},
+    build::{
+        leftovers::Leftovers,
+        reference::IN_GO,
+        toolchain::{OWN_GO, Toolchain, advice, release_of},
+    },
     coverage::Coverage,
     find::files,
     load::{Prepared, compile_lab, default_runs, load_lab},

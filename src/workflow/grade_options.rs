@@ -47,6 +47,11 @@ pub(crate) struct GradeArgs {
     #[arg(long, conflicts_with_all = ["prepare", "write_lab"])]
     pub(crate) reference_raft: bool,
 
+    /// Compile hand-ins with this version of Go, which Go downloads if necessary. The default is the version of the grades in
+    /// --out, or else the installed one.
+    #[arg(long, value_name = "VERSION", conflicts_with = "write_lab")]
+    pub(crate) go_version: Option<String>,
+
     /// The students, as a CSV file with columns such as name, id, email and login. Canvas's exported gradebook works.
     #[arg(long, value_name = "FILE")]
     pub(super) roster: Option<PathBuf>,

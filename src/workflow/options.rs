@@ -63,7 +63,7 @@ pub(crate) struct SubjectArgs {
     #[arg(long, conflicts_with_all = ["reference", "wasm"])]
     pub(crate) reference_raft: bool,
 
-    /// Stop unless this version of Go compiles the solution. With another one, a seed gives another run.
+    /// Compile the solution with this version of Go, which Go downloads if necessary. With another one, a seed gives another run.
     #[arg(long, value_name = "VERSION", conflicts_with = "wasm")]
     pub(crate) go_version: Option<String>,
 }

@@ -8,12 +8,12 @@ const SHORT: [&str; 6] = ["test", "initial-election", "-n", "1", "--traces", "no
 
 /// Runs raftlab after a shell command that changes its surroundings.
 fn after(solution: &Solution, command: &str) -> Ended {
+    run_after(solution, command, &SHORT.join(" "))
+}
+
+fn run_after(solution: &Solution, command: &str, arguments: &str) -> Ended {
     let cache = common::go_cache();
-    solution.0.shell(&format!(
-        "export XDG_CACHE_HOME='{}'; {command} && \"$PROGRAM\" {}",
-        cache.display(),
-        SHORT.join(" ")
-    ))
+    solution.0.shell(&format!("export XDG_CACHE_HOME='{}'; {command} && \"$PROGRAM\" {arguments}", cache.display()))
 }
 
 /// Returns a command that installs a `go` which reports this version and root folder.
@@ -116,9 +116,25 @@ fn busy_waiting_and_files_work_with_every_toolchain() {
 #[test]
 fn problems_of_the_toolchain_are_not_the_students() {
     let solution = Solution::new();
-    after(&solution, &fake_go("go1.21.13", "/")).says(3, &["go1.21.13 is too old", "GOTOOLCHAIN=go1."]);
-    after(&solution, &fake_go("go2.0.0", "/")).says(3, &["go2.0.0 is unknown", "GOTOOLCHAIN=go1."]);
-    after(&solution, &fake_go("go1.99.0", "$PWD")).says(3, &["is not what raftlab expects of go1.99.0"]);
+    for (version, problem) in [
+        ("go1.19.8", "is too old"),
+        ("go2.0.0", "is unknown to this raftlab"),
+        ("go1.99.0", "does not work: raftlab cannot patch its sources"),
+    ] {
+        let (note, error) =
+            (format!("{version} {problem}. So raftlab selects go1."), format!("{version} does not switch to go1."));
+        after(&solution, &fake_go(version, "$PWD")).says(3, &[&note, &error, "put it first in your PATH"]);
+    }
+    run_after(&solution, &fake_go("go1.99.0", "$PWD"), "doctor --go-version 1.99").says(
+        3,
+        &["go1.99.0 does not work", "is not what raftlab expects of go1.99.0", "Select one with `--go-version go1."],
+    );
+    let uncached = format!("{} && sed -i 's/; echo [^;]*$/; echo off/' go", fake_go("go1.99.0", "$(go env GOROOT)"));
+    after(&solution, &uncached).says(3, &["go1.99.0 does not work: raftlab cannot build its race detector"]);
+    let without_rules = "mkdir -p root/src/cmd/compile/internal && ln -s \"$(go env GOROOT)\"/src/cmd/compile/internal/[bi]* \
+                         \"$(go env GOROOT)\"/src/cmd/compile/internal/ssagen root/src/cmd/compile/internal";
+    after(&solution, &format!("{without_rules} && {}", fake_go("go1.27.99", "$PWD/root")))
+        .says(3, &["lacks the rules that raftlab expects of go1.27.99"]);
     after(&solution, "touch file && export GOCACHE=$PWD/file/cache")
         .says(3, &["cannot write to Go's cache", "set GOCACHE"]);
     after(&solution, &fake_go("go1.22.0", "$PWD")).says(3, &["flag.go is not what raftlab expects of go1.22.0"]);
@@ -164,17 +180,77 @@ fn compiler_reads_a_response_file() {
     assert_eq!(solution.0.shell(&command).text(), "expanded\n");
 }
 
+/// Returns a command that installs a Go which has this version, unless `GOTOOLCHAIN` selects a release.
+fn newer_go(solution: &Solution, version: &str) -> String {
+    let choice =
+        format!("case $GOTOOLCHAIN in go1*) version=$GOTOOLCHAIN && unset GOROOT ;; *) version={version} ;; esac");
+    solution.0.write(
+        "go",
+        &format!("#!/bin/sh\n{choice}\nGOTOOLCHAIN=local \"$REAL\" \"$@\" | sed \"1s/^go1.*/$version/\"\n"),
+    );
+    "export REAL=$(command -v go) && chmod +x go && PATH=$PWD:$PATH".to_owned()
+}
+
+#[track_caller]
+fn assert_no_check(ended: &Ended) {
+    assert!(!ended.stderr.contains("checking"), "{}", ended.stderr);
+}
+
 #[test]
-fn newer_go_is_tried() {
+fn newer_go_is_checked_once() {
+    let solution = Solution::new().with("raft/raft.go", RESTART, &format!("func show(rf Raft) {{}}\n\n{RESTART}"));
+    let install = newer_go(&solution, "go1.99rc1");
+    let folders = "\"$(go env GOCACHE)\"/raftlab/go1.99rc1-*";
+    // `doctor` also starts the tool behind `go vet`, which needs other input in new versions.
+    let doctor = run_after(&solution, &format!("rm -f {folders}/*-by-* && {install}"), "doctor");
+    doctor.says(0, &["checking go1.99rc1", "is newer than this raftlab"]);
+    assert!(doctor.text().contains("show passes lock by value"), "{}", doctor.text());
+    let again = after(&solution, &install);
+    again.says(0, &["is newer than this raftlab", "go1.99rc1)", "1 run passed"]);
+    assert_no_check(&again);
+    if cfg!(feature = "grade") {
+        let without_rust = format!("{install} && ln -s \"$(command -v sed)\" . && PATH=$PWD");
+        run_after(&solution, &without_rust, "grade --prepare --no-self-check --cache own")
+            .says(0, &["go1.99rc1 is newer than this raftlab"]);
+    }
+
+    let name = concat!("-by-", env!("CARGO_PKG_VERSION"));
+    let reject =
+        format!("for at in {folders}; do rm -f \"$at\"/checked{name}; printf slow >\"$at\"/rejected{name}; done");
+    let replaced = after(&solution, &format!("{reject} && {install}"));
+    let note = "go1.99rc1 does not work: slow. So raftlab selects go1.";
+    replaced.says(0, &[note, "`--go-version go1.99rc1` tries it again", "1 run passed"]);
+    assert!(!replaced.stderr.contains("go1.99rc1)"), "{}", replaced.stderr);
+    assert_no_check(&replaced);
+}
+
+#[test]
+fn newer_go_fails_the_check_if_it_hides_races_or_maps() {
     let solution = Solution::new();
-    let wrapper = "#!/bin/sh\n\"$REAL\" \"$@\" | sed '1s/^go1.*/go1.99rc1/'\n";
-    let install = "export REAL=$(command -v go) && chmod +x go && PATH=$PWD:$PATH";
-    solution.0.write("go", wrapper);
-    let forget = "rm -f \"$(go env GOCACHE)\"/raftlab/go1.99rc1*/checked-*";
-    after(&solution, &format!("{forget} && {install}"))
-        .says(0, &["checking go1.99rc1", "is newer than this raftlab", "1 run passed"]);
-    let again = after(&solution, install);
-    assert!(again.stderr.contains("is newer") && !again.stderr.contains("checking"), "{}", again.stderr);
+    // The compiler of the real version serves, because another root folder would need a minute to build its own.
+    after(&solution, "mkdir -p other/bin && ln -s \"$(go env GOROOT)\"/[Vglps]* other").says(0, &[]);
+    let copy = "(cd \"$(go env GOCACHE)/raftlab\" && rm -rf go1.98rc1-* && real=$(go env GOVERSION) && \
+                for at in \"$real\"-*; do cp -R \"$at\" \"go1.98rc1${at#\"$real\"}\"; done)";
+    let other = format!("{} && export GOROOT=$PWD/other SED=$(command -v sed)", newer_go(&solution, "go1.98rc1"));
+    let named = "doctor --go-version go1.98rc1";
+    run_after(&solution, &format!("{copy} && {other}"), named).says(
+        3,
+        &["go1.98rc1 does not work: raftlab cannot run its own reference with it", "`go` is not in your PATH"],
+    );
+    let spoil = |code: &str| solution.0.write("other/bin/go", &format!("#!/bin/sh\n{code}\nexec \"$REAL\" \"$@\"\n"));
+
+    spoil(r#"for word; do shift; case $word in -gcflags=6.5840/*) ;; *) set -- "$@" "$word" ;; esac; done"#);
+    let note = "go1.98rc1 does not work: raftlab misses a planted data race with it. So raftlab selects go1.";
+    after(&solution, &format!("chmod +x other/bin/go && {other}"))
+        .says(0, &["checking go1.98rc1", note, "1 run passed"]);
+    let again = after(&solution, &other);
+    again.says(0, &[note]);
+    assert_no_check(&again);
+
+    // The overlay's files are beside the copy of `go.mod`.
+    let edit = r#""$SED" -i 's/form, slots := "g"/form, slots := "b"/' "${3%/*}"/*.go"#;
+    spoil(&format!(r#"[ "$1 $2" != "build -modfile" ] || {edit}"#));
+    run_after(&solution, &other, named).says(3, &["checking go1.98rc1", "raftlab cannot read the state"]);
 }
 
 /// Like logrus before 1.9.4, both packages have a file for each system that they know. The first line of a stack is all that
@@ -239,13 +315,24 @@ fn a_lost_module_gets_the_current_language() {
 }
 
 #[test]
-fn a_replay_insists_on_its_version() {
+fn a_replay_selects_its_version() {
     let solution = Solution::new();
     solution.0.write("mine.toml", "[[test]]\nname = \"own\"\nservers = 3\nsteps = \"start 1 on S0 at index 1\"\n");
     solution.run(&["test", "mine.toml", "-n", "1", "--out", "out"]).says(1, &["replay --go-version go1."]);
     assert!(solution.0.shell("cat out/campaign.json").text().contains("--go-version"));
-    let other = ["replay", "mine.toml", "--seed", "1", "--go-version", "go1.22.99"];
-    solution.run(&other).says(3, &["GOTOOLCHAIN=go1.22.99"]);
+    let replay = |command: &str, version: &str| {
+        let command = format!("export GOPROXY=off GOTOOLCHAIN=local GO111MODULE=off && {command}");
+        run_after(&solution, &command, &format!("replay mine.toml --seed 1 --go-version {version}"))
+    };
+    replay("true", "go1.22.99").says(
+        3,
+        &["Go cannot switch to go1.22.99", "toolchain not available", "Install go1.22.99 from", "To go on with go1."],
+    );
+    replay("true", "newest").says(2, &["--go-version newest: expected a version of Go, such as go1."]);
+    replay("true", "1.21.13").says(3, &["go1.21.13 is too old"]);
+    // The real Go starts this program, whose root folder is empty.
+    replay(&format!("{} && mv go go1.22.99", fake_go("go1.22.99", "$PWD")), "1.22.99")
+        .says(3, &["selecting go1.22.99 through GOTOOLCHAIN", "is not what raftlab expects of go1.22.99"]);
 }
 
 /// This includes the comparison with `encoding/gob`.

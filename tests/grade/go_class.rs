@@ -161,6 +161,25 @@ fn late_student_adds_a_row() {
 }
 
 #[test]
+fn class_keeps_its_version_of_go_unless_another_is_named() {
+    let school = School::for_go();
+    school.hand_in_go("jane", None);
+    let grade = |options: &str| {
+        let mut command = school.grade(&format!("jane --edition 2024 --test 3A/initial-election -n 1{options}"));
+        command.env("GOPROXY", "off");
+        common::run(command)
+    };
+    grade("").says(0, &[]);
+    let file = "raftlab-grades/jane/campaign.json";
+    let text = school.text(file);
+    let own = text.split('"').find(|word| word.starts_with("go1.")).expect("it names its Go");
+    school.bench.write(file, &text.replace(own, "go1.22.99"));
+    grade(" --resume").says(3, &["Go cannot switch to go1.22.99", &format!("use `--go-version {own}`")]);
+    grade(&format!(" --resume --go-version {own}")).says(0, &["jane  5 of 5"]);
+    assert!(school.text(file).contains(own), "the runs of the other version must not stay");
+}
+
+#[test]
 fn points_change_without_the_hand_ins() {
     let school = graded_school();
     school.graded("--write-lab points.toml --edition 2024 --test 3A -n 2").says(0, &["3A (Leader election)"]);

@@ -37,6 +37,10 @@ pub(in crate::cli) struct DoctorArgs {
     /// Examine the Go solution in this folder. The default is the solution in, below or around the current folder.
     #[arg(long, value_name = "DIR")]
     pub(in crate::cli) go: Option<PathBuf>,
+
+    /// Compile the solution with this version of Go, which Go downloads if necessary.
+    #[arg(long, value_name = "VERSION")]
+    pub(in crate::cli) go_version: Option<String>,
 }
 
 #[derive(clap::Args)]

@@ -42,9 +42,10 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut class = plan::class(args, &labs, &intake, &folder.path)?;
     earlier.join(&class, &labs, args)?;
     folder.class.is_auto = args.is_auto();
+    let earlier_go = earlier::go_version(&folder);
     let mut files = Files::of_class(args, folder, &labs, &intake, earlier)?;
     let _lease = place::lease(args)?;
-    tools::provide(args, &mut class, &mut intake)?;
+    tools::provide(args, &mut class, &mut intake, earlier_go.as_deref())?;
     files.begin(&intake)?;
     let (class, interrupted) = (Arc::new(class), stop_on_ctrl_c()?);
     let diagrams = diagrams::Diagrams::new(&files, Progress::wanted_by(args));

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use super::guest::REWRITER;
 use super::overlay::{Overlay, hash};
-use super::runtime::{apply, expand};
+use super::runtime::{apply, expand, for_wasm, precompile};
 use super::sealed::{is_sound, lock, seal};
 use super::toolchain::{Toolchain, advice, errors_of};
 use super::trouble::Trouble;
@@ -26,7 +26,7 @@ pub(super) fn revision() -> String {
     format!("{:016x}", hash(texts.as_bytes()))
 }
 
-pub(in crate::golang) fn path(go: &Toolchain) -> PathBuf {
+fn path(go: &Toolchain) -> PathBuf {
     // Machines of several kinds can share a home folder.
     go.cache.join(format!("raftlab/{}-{OS}-{ARCH}-{}/compile{EXE_SUFFIX}", go.version, revision()))
 }
@@ -38,7 +38,7 @@ fn install(built: &Path, program: &Path) -> std::io::Result<()> {
 
 /// Returns the compiler. The first call for a version of Go builds it in Go's cache, and keeps the result of
 /// `announce` meanwhile.
-pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Result<PathBuf, Trouble> {
+pub(super) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> T) -> Result<PathBuf, Trouble> {
     if !go.cache.is_absolute() {
         return Err(Trouble::GoFailed(
             "Go has no build cache; set GOCACHE to the absolute path of a folder".to_owned(),
@@ -61,6 +61,26 @@ pub(in crate::golang) fn compiler<T>(go: &Toolchain, announce: impl FnOnce() -> 
         }
     }
     Ok(program)
+}
+
+impl Toolchain {
+    /// Like [`compiler`], and also compiles Go's library the first time.
+    pub(crate) fn prepare<T>(&self, announce: impl FnOnce() -> T) -> Result<(), Trouble> {
+        // Most of the compiler is one package, which leaves the other cores to Go's library.
+        std::thread::scope(|scope| compiler(self, || (announce(), scope.spawn(|| precompile(self)))).map(drop))
+    }
+
+    /// Fails unless all patches for its library and its compiler apply. This compiles nothing.
+    pub(crate) fn try_patches(&self) -> Result<(), Trouble> {
+        let folder = tempfile::tempdir().map_err(|error| Trouble::Cache(std::env::temp_dir(), error))?;
+        for_wasm(self.command(folder.path(), folder.path()), self, &mut Overlay::default(), folder.path())?;
+        apply(self, PATCHES).map(drop)
+    }
+
+    /// Returns a file beside its compiler, for notes about this version.
+    pub(crate) fn note(&self, name: &str) -> PathBuf {
+        path(self).with_file_name(name)
+    }
 }
 
 fn build(go: &Toolchain, folder: &Path) -> Result<PathBuf, Trouble> {
@@ -118,10 +138,13 @@ fn rules_of_other_processors(sources: &Path) -> Vec<(PathBuf, String)> {
     rules
 }
 
-/// Provides the compiler for confined builds that use `cache` as `GOCACHE`. `folder` selects the version of Go.
+/// Provides the compiler for confined builds that use `cache` as `GOCACHE`. Returns the same Go with that cache.
 #[cfg(all(unix, feature = "grade"))]
-pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl Fn() -> T) -> Result<(), Trouble> {
-    let own = Toolchain::find(folder)?;
+pub(crate) fn prepare_compiler<T>(
+    own: &Toolchain,
+    cache: &Path,
+    announce: impl Fn() -> T,
+) -> Result<Toolchain, Trouble> {
     let cache = std::path::absolute(cache).map_err(|error| Trouble::Cache(cache.to_owned(), error))?;
     let confined = Toolchain { cache, ..own.clone() };
     let target = path(&confined);
@@ -132,10 +155,10 @@ pub(crate) fn prepare_compiler<T>(folder: &Path, cache: &Path, announce: impl Fn
         install(&unfinished.path().join("copy"), &target)
     };
     // `raftlab test` uses the one in the user's own cache, so it is built only once. That cache can be unusable.
-    if is_sound(&target) || compiler(&own, &announce).is_ok_and(|built| copy(built).is_ok()) {
-        return Ok(());
+    if is_sound(&target) || compiler(own, &announce).is_ok_and(|built| copy(built).is_ok()) {
+        return Ok(confined);
     }
-    compiler(&confined, announce).map(drop)
+    compiler(&confined, announce).map(|_| confined)
 }
 
 #[cfg(test)]

@@ -7,8 +7,6 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use super::toolchain::Toolchain;
-use super::trouble::Trouble;
-use crate::golang::Solution;
 
 /// Number of builds whose files stay. Undoing an edit is fast, and so is a package that is seldom edited.
 const KEPT: usize = 10;
@@ -20,8 +18,8 @@ pub(crate) struct Leftovers {
 }
 
 impl Leftovers {
-    pub(crate) fn of(solution: &Solution) -> Result<Leftovers, Trouble> {
-        Ok(Leftovers { folder: Toolchain::find(&solution.root)?.cache, builds: VecDeque::new() })
+    pub(crate) fn of(go: &Toolchain) -> Leftovers {
+        Leftovers { folder: go.cache.clone(), builds: VecDeque::new() }
     }
 
     /// Notes the files of a build that has begun at this time, and removes those of an old one.

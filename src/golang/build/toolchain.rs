@@ -1,10 +1,9 @@
-//! Finds the Go toolchain and checks its version.
+//! Finds or selects the Go toolchain, and checks its version.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::trouble::Trouble;
-use crate::base::Shell;
 use crate::golang::find::source::pattern;
 
 /// The minor versions of Go that raftlab is tested with. `ci/tools.sh` installs the first and the last. Later ones get the
@@ -12,11 +11,13 @@ use crate::golang::find::source::pattern;
 pub(super) const OLDEST: u32 = 22;
 pub(super) const NEWEST: u32 = 27;
 
+/// The version that replaces an installed one which does not work. `ci/digests.txt` pins its runs.
+pub(crate) const OWN_GO: &str = "go1.27.3";
+
 /// Says how to get a supported version.
 pub(crate) fn advice() -> String {
-    let select = Shell::OWN.how_to_set("GOTOOLCHAIN", &format!("go1.{NEWEST}.0"));
     format!(
-        "raftlab supports Go 1.{OLDEST} to 1.{NEWEST}. To select one, {select}, or install it from https://go.dev/dl"
+        "raftlab supports Go 1.{OLDEST} to 1.{NEWEST}. Select one with `--go-version {OWN_GO}`, or install it from https://go.dev/dl"
     )
 }
 
@@ -31,7 +32,7 @@ const OF_TARGETS: [&str; 9] =
 /// Returns the version of the Go installation in this root folder.
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) fn version_at(root: &Path) -> Option<String> {
-    std::fs::read_to_string(root.join("VERSION")).ok()?.split_whitespace().next().map(str::to_owned)
+    std::fs::read_to_string(root.join("VERSION")).ok()?.split([' ', '-', '\n']).next().map(str::to_owned)
 }
 
 /// Returns the root folder of the Go installation that the command `go` uses in `folder`.
@@ -44,14 +45,15 @@ pub fn go_root(folder: &Path) -> Result<PathBuf, Trouble> {
 
 /// An installed Go.
 #[derive(Clone, Debug)]
-pub(in crate::golang) struct Toolchain {
+pub(crate) struct Toolchain {
     /// Its version, such as `go1.27.3`.
-    pub(in crate::golang) version: String,
+    pub(crate) version: String,
+    /// 0 if the version has an unknown form.
     pub(super) minor: u32,
     /// Its root folder, `GOROOT`.
-    pub(in crate::golang) root: PathBuf,
+    pub(crate) root: PathBuf,
     /// Where it keeps what it has compiled, `GOCACHE`.
-    pub(super) cache: PathBuf,
+    pub(crate) cache: PathBuf,
     /// Where it keeps libraries, and where it gets them.
     pub(super) modules: PathBuf,
     pub(super) proxy: String,
@@ -68,7 +70,20 @@ impl Toolchain {
     /// # Errors
     /// If Go is not installed, fails, or is not supported.
     pub(in crate::golang) fn find(folder: &Path) -> Result<Toolchain, Trouble> {
+        Toolchain::ask(folder, None)?.supported()
+    }
+
+    /// Like [`Toolchain::find`], but accepts any version. Go 1.21 and later switch to the `selected` release. They look for a
+    /// program with its name in the `PATH`, or else download it.
+    ///
+    /// # Errors
+    /// If Go is not installed, or fails.
+    pub(crate) fn ask(folder: &Path, selected: Option<&str>) -> Result<Toolchain, Trouble> {
         let mut go = Command::new("go");
+        if let Some(release) = selected {
+            // Without modules, Go never switches.
+            go.env("GOTOOLCHAIN", release).env("GO111MODULE", "on");
+        }
         go.args(["env", "GOVERSION", "GOROOT", "GOMODCACHE", "GOPROXY", "GOCACHE"])
             .args(OF_DOWNLOADS)
             .arg("GOWORK")
@@ -89,24 +104,34 @@ impl Toolchain {
         };
         // Go 1.15 and earlier do not report their version. Some builds add their experiments to it.
         let version = version.split([' ', '-']).find(|word| !word.is_empty()).unwrap_or("go1.15 or earlier").to_owned();
-        match number(&version) {
-            Some((1, minor @ OLDEST..)) => Ok(Toolchain {
-                version,
-                minor,
-                root: root.into(),
-                cache: cache.into(),
-                modules: modules.into(),
-                proxy: proxy.to_owned(),
-                downloads: rest.iter().take(OF_DOWNLOADS.len()).map(|value| (*value).to_owned()).collect(),
-                workspace: rest.get(OF_DOWNLOADS.len()).map(PathBuf::from).filter(|file| file.is_absolute()),
-            }),
-            Some((1, ..OLDEST)) => Err(Trouble::OldGo(version)),
-            _ => Err(Trouble::GoFailed(format!("{version} is unknown to this raftlab: {}", advice()))),
+        Ok(Toolchain {
+            minor: number(&version).filter(|(major, _)| *major == 1).map_or(0, |(_, minor)| minor),
+            version,
+            root: root.into(),
+            cache: cache.into(),
+            modules: modules.into(),
+            proxy: proxy.to_owned(),
+            downloads: rest.iter().take(OF_DOWNLOADS.len()).map(|value| (*value).to_owned()).collect(),
+            workspace: rest.get(OF_DOWNLOADS.len()).map(PathBuf::from).filter(|file| file.is_absolute()),
+        })
+    }
+
+    /// Fails if raftlab has no patches for it.
+    pub(crate) fn supported(self) -> Result<Toolchain, Trouble> {
+        match self.minor {
+            0 => Err(Trouble::GoFailed(format!("{} is unknown to this raftlab: {}", self.version, advice()))),
+            1..OLDEST => Err(Trouble::OldGo(self.version)),
+            OLDEST.. => Ok(self),
         }
     }
 
+    /// Returns whether it has this version, or is one of its releases. `go` at the beginning is optional.
+    pub(crate) fn is(&self, version: &str) -> bool {
+        format!("{}.", self.version).starts_with(&format!("go{}.", version.trim_start_matches("go")))
+    }
+
     /// Returns whether it is newer than the versions that raftlab is tested with.
-    pub(in crate::golang) fn is_untested(&self) -> bool {
+    pub(crate) fn is_untested(&self) -> bool {
         self.minor > NEWEST
     }
 
@@ -149,6 +174,27 @@ impl Toolchain {
     }
 }
 
+/// Returns the name by which Go selects a version, such as `go1.22.0` for `1.22`. Returns none if the text is no version.
+///
+/// # Errors
+/// If the version is too old, so that nobody downloads it in vain.
+pub(crate) fn release_of(version: &str) -> Result<Option<String>, Trouble> {
+    let Some(found) = pattern!(r"^(?:go)?(1\.([0-9]+))((?:\.|rc|beta)[0-9]+)?$").captures(version) else {
+        return Ok(None);
+    };
+    let language = format!("go{}", &found[1]);
+    let release = match found.get(3) {
+        Some(rest) => language + rest.as_str(),
+        None if found[2].parse() == Ok(NEWEST) => OWN_GO.to_owned(),
+        None => language + ".0",
+    };
+    if found[2].parse().is_ok_and(|minor: u32| minor < OLDEST) {
+        Err(Trouble::OldGo(release))
+    } else {
+        Ok(Some(release))
+    }
+}
+
 /// Returns a `go.mod` with another version in its `go` line.
 pub(super) fn with_language(module: &[u8], language: &str) -> Vec<u8> {
     let text = String::from_utf8_lossy(&crate::lab::utf8(module)).into_owned();
@@ -183,7 +229,21 @@ fn number(version: &str) -> Option<(u32, u32)> {
 
 #[cfg(test)]
 mod tests {
-    use super::number;
+    use super::*;
+
+    #[test]
+    fn versions_get_the_names_of_releases() {
+        let release = |version: &str| release_of(version).expect("it is not too old");
+        for (version, name) in [("1.22", "go1.22.0"), ("go1.22.12", "go1.22.12"), ("1.99rc1", "go1.99rc1")] {
+            assert_eq!(release(version).as_deref(), Some(name));
+        }
+        assert_eq!(release(&format!("1.{NEWEST}")).as_deref(), Some(OWN_GO));
+        assert_eq!(number(OWN_GO), Some((1, NEWEST)));
+        for text in ["", "local", "1", "2.0", "1.22.", "go1.22.0+auto", "../go1.22.0", "1.22.0\n"] {
+            assert_eq!(release(text), None, "{text}");
+        }
+        assert!(matches!(release_of("1.21.13"), Err(Trouble::OldGo(version)) if version == "go1.21.13"));
+    }
 
     #[test]
     fn versions_are_compared_as_numbers() {

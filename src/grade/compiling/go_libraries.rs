@@ -5,7 +5,7 @@ use std::path::Path;
 
 use super::gather::{Wanted, gather, write_all};
 use super::go::base;
-use crate::golang::download;
+use crate::golang::{Toolchain, download};
 use crate::grade::shown::shown;
 use crate::owned::OwnFiles;
 
@@ -13,7 +13,7 @@ use crate::owned::OwnFiles;
 ///
 /// # Errors
 /// Says why some are missing.
-pub(crate) fn download_libraries(folder: &Path, work: &Path) -> Result<(), String> {
+pub(crate) fn download_libraries(folder: &Path, go: &Toolchain, work: &Path) -> Result<(), String> {
     let Some(base) = base(folder) else { return Ok(()) };
     let mut files = gather(&base, Path::new(""), Wanted::Go)?.files;
     files.retain(|path, _| path.ends_with("go.mod") || path.ends_with("go.sum"));
@@ -25,7 +25,7 @@ pub(crate) fn download_libraries(folder: &Path, work: &Path) -> Result<(), Strin
     let own = tempfile::tempdir_in(work).map_err(|error| format!("cannot write to {}: {error}", work.display()))?;
     write_all(&files, &OwnFiles::new(own.path(), |_| vec![]))
         .map_err(|error| format!("cannot write to {}: {error}", work.display()))?;
-    match download(&own.path().join("src").join(module), work) {
+    match download(&own.path().join("src").join(module), go, work) {
         Ok(None) => Ok(()),
         Ok(Some(errors)) => Err(shown(errors.trim_end())),
         Err(trouble) => Err(trouble.to_string()),

@@ -6,7 +6,8 @@
 //! | `steps` | Opens it, runs it, and locates its findings |
 //! | `results` | Stores and compares its results |
 //! | `subject`, `solution` | The implementation under test |
-//! | `builds`, `new_go` | Compiles the labs of a solution in Go when they are due; tries an unknown version of Go |
+//! | `builds` | Compiles the labs of a solution in Go when they are due |
+//! | `go_version`, `new_go` | Chooses the version of Go; checks one that is newer than raftlab |
 //! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
 //! | `known` | The problems that `--until-new` goes past |
@@ -22,9 +23,10 @@ mod deviations;
 pub(crate) mod estimate;
 pub(crate) mod experiment;
 pub(crate) mod gate;
+pub(crate) mod go_version;
 pub(crate) mod known;
 pub(crate) mod locate;
-pub(crate) mod new_go;
+mod new_go;
 pub(crate) mod plan;
 pub(crate) mod results;
 pub(crate) mod solution;

@@ -12,12 +12,14 @@ use regex::Regex;
 #[cfg(feature = "go")]
 use super::builds::{Builds, name_of, origin_of};
 use super::deviations;
+#[cfg(feature = "go")]
+use super::go_version::choose;
 use super::solution::solution;
 use crate::cluster::library::Offer;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
 #[cfg(feature = "go")]
-use crate::golang::{Loader, Programs, Trouble};
+use crate::golang::{Loader, Programs, Toolchain, Trouble};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
 use crate::runner::{Builder, Location, Manifest};
 use crate::sources::{Listing, Package};
@@ -46,6 +48,9 @@ pub(crate) struct Subject {
     solution: Option<Solution>,
     #[cfg(feature = "go")]
     programs: Option<Programs>,
+    /// The version of Go, once it is chosen.
+    #[cfg(feature = "go")]
+    go: Option<Toolchain>,
     /// What compiles them, once it is prepared.
     #[cfg(feature = "go")]
     builds: Option<Arc<Builds>>,
@@ -63,6 +68,8 @@ impl Subject {
             programs: None,
             program: None,
             solution: None,
+            #[cfg(feature = "go")]
+            go: None,
             #[cfg(feature = "go")]
             builds: None,
             #[cfg(feature = "go")]
@@ -93,10 +100,13 @@ impl Subject {
         }
     }
 
-    /// Returns the same solution on the reference Raft, unless it has that already or cannot have it.
+    /// Returns the same solution with the same Go on the reference Raft, unless it has that already or cannot have it.
     pub(super) fn on_reference_raft(&self) -> Option<Subject> {
         let solution = self.solution.clone().filter(|_| !self.has_reference_raft())?;
-        in_go(solution.on_reference_raft().ok()?).ok()
+        let subject = in_go(solution.on_reference_raft().ok()?).ok()?;
+        #[cfg(feature = "go")]
+        let subject = Subject { go: self.go.clone(), ..subject };
+        Some(subject)
     }
 
     pub(crate) fn has_reference_raft(&self) -> bool {
@@ -464,12 +474,11 @@ impl Subject {
         }
         let cache = cache::folder();
         self.lease = Some(Lease::take(&solution.build_folder(&cache))?);
+        let go = self.go.take().map_or_else(|| choose(solution.root(), args.go_version.as_deref()), Ok)?;
         // The explanation of a failure uses all cores.
-        let loader = Loader::new(solution, &cache, jobs.max(rayon::current_num_threads()))?;
-        let go = loader.version();
-        check_version(args.go_version.replace(go.to_owned()).as_deref(), go)?;
+        let loader = Loader::with(solution, self.go.insert(go).clone(), &cache, jobs.max(rayon::current_num_threads()));
+        let go = args.go_version.insert(loader.version().to_owned());
         loader.prepare(crate::workflow::output::setting_up_go)?;
-        super::new_go::check(&loader)?;
         let builds = Builds::read(&loader, programs, &parts);
         let names: Vec<String> = parts.iter().map(|part| name_of(solution, *part)).collect();
         self.name = format!("the Go {} ({}, {go})", names.join(", "), origin_of(solution));
@@ -516,19 +525,6 @@ impl Subject {
 pub(crate) fn located(programs: &Programs, remarks: &[(String, String)]) -> Vec<Location> {
     let listing = programs.listing();
     remarks.iter().filter_map(|(place, message)| Location::of(&listing, place, None, message)).collect()
-}
-
-/// Refuses another version of Go than the one that has played a run.
-#[cfg(feature = "go")]
-fn check_version(wanted: Option<&str>, found: &str) -> Result<(), Failed> {
-    match wanted.map(|wanted| format!("go{}", wanted.trim_start_matches("go"))) {
-        Some(wanted) if !format!("{found}.").starts_with(&format!("{wanted}.")) => Err(Failed::trouble(format!(
-            "these seeds belong to {wanted}, and play other runs with {found}. For Go to get that version, {}. To go on \
-             with this one, use `--go-version {found}`",
-            crate::base::Shell::OWN.how_to_set("GOTOOLCHAIN", &wanted)
-        ))),
-        _ => Ok(()),
-    }
 }
 
 #[cfg(feature = "go")]

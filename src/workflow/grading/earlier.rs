@@ -115,6 +115,14 @@ pub(super) fn check_raft(folder: &ClassFolder, args: &GradeArgs) -> Result<(), F
     Ok(())
 }
 
+/// Returns the version of Go with which this release has graded in the folder. With another one, late students would get other runs.
+pub(crate) fn go_version(folder: &ClassFolder) -> Option<String> {
+    let mut stored = folder.graded().into_iter().filter_map(|name| StoredCampaign::open(&folder.path.join(name)).ok());
+    stored.find_map(|StoredCampaign { manifest, .. }| {
+        manifest.go_version().filter(|_| manifest.raftlab == env!("CARGO_PKG_VERSION")).map(str::to_owned)
+    })
+}
+
 /// Returns the policy of a grade, unless that is the default. A grading that was killed early seems to have this one.
 fn policy_of(grade: &Grade) -> Option<Policy> {
     grade.policy().filter(|policy| **policy != Policy::default()).cloned()

@@ -1,5 +1,6 @@
-//! `raftlab grade --download-libraries`: the only step of grading that uses the network.
+//! `raftlab grade --download-libraries`: gets what the hand-ins need, so that grading needs no network.
 
+use super::super::campaign::go_version::choose;
 use super::super::error::{Exit, Failed};
 use super::super::grade_options::GradeArgs;
 use super::super::output;
@@ -12,13 +13,16 @@ pub(crate) fn download(args: &GradeArgs) -> Result<Exit, Failed> {
         tempfile::tempdir().map_err(|error| Failed::trouble(format!("cannot create a temporary folder: {error}")))?;
     let intake = Intake::read(args, &super::folder::open(work.path())?)?;
     let (mut complete, mut exit) = (0, Exit::Passed);
+    let mut chosen = None;
     for (upload, hand_in) in
         intake.hand_ins.iter().filter(|(_, hand_in)| hand_in.content.language() == Some(Language::Go))
     {
+        let go = chosen.take().map_or_else(|| choose(work.path(), args.go_version.as_deref()), Ok);
+        let go = chosen.insert(go.map_err(|failed| Failed::trouble(failed.message))?);
         if !args.quiet {
             output::say(&format!("getting the libraries of {}", upload.name));
         }
-        match download_libraries(&hand_in.path, work.path()) {
+        match download_libraries(&hand_in.path, go, work.path()) {
             Ok(()) => complete += 1,
             Err(reason) => {
                 output::error(&format!(

@@ -4,12 +4,13 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
+use super::super::campaign::go_version::choose_with;
 use super::super::error::{Exit, Failed};
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::intake::Intake;
 use super::{labs, place, plan, self_check};
-use crate::golang::{go_root, prepare_compiler};
+use crate::golang::{Toolchain, prepare_compiler};
 use crate::grade::{Class, Content, GoTools, Language, Library, library as compiled};
 use crate::lab::Conditions;
 
@@ -17,11 +18,20 @@ const LANGUAGES: [Language; 2] = [Language::Go, Language::Rust];
 
 /// Gives the class the tools for its languages, checks them, and starts the time budget. If they fail for one of two
 /// languages, its hand-ins become unusable, so that one student cannot keep the others from their grades.
-pub(crate) fn provide(args: &GradeArgs, class: &mut Class, intake: &mut Intake) -> Result<(), Failed> {
+/// `earlier_go` is the version of Go that the stored grades have.
+pub(crate) fn provide(
+    args: &GradeArgs,
+    class: &mut Class,
+    intake: &mut Intake,
+    earlier_go: Option<&str>,
+) -> Result<(), Failed> {
     let is_used =
         |language: &Language| intake.hand_ins.iter().any(|(_, hand_in)| hand_in.content.language() == Some(*language));
-    let mut states: Vec<(Language, Result<(), Failed>)> =
-        LANGUAGES.into_iter().filter(is_used).map(|language| (language, add(args, class, language))).collect();
+    let mut states: Vec<(Language, Result<(), Failed>)> = LANGUAGES
+        .into_iter()
+        .filter(is_used)
+        .map(|language| (language, add(args, class, language, earlier_go)))
+        .collect();
     // Tools are set up once for each machine, so that does not count.
     class.deadline = args.time_budget.and_then(|budget| Instant::now().checked_add(budget));
     for (language, state) in states.iter_mut().filter(|(_, state)| state.is_ok() && !args.no_self_check) {
@@ -49,12 +59,12 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
     };
     let _lease = place::lease(args)?;
     let mut class = plan::empty(args, &labs::select(args, &[], &Default::default())?, &place::cache(args)?)?;
-    let has_go = is_installed("go");
+    let has_go = is_installed("go") || args.go_version.is_some();
     if !has_go || is_installed("cargo") {
-        add(args, &mut class, Language::Rust)?;
+        add(args, &mut class, Language::Rust, None)?;
     }
     if has_go {
-        add(args, &mut class, Language::Go)?;
+        add(args, &mut class, Language::Go, None)?;
         if !args.no_self_check {
             self_check::run(args, &class, Language::Go)?;
         }
@@ -62,10 +72,10 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
     Ok(Exit::Passed)
 }
 
-fn add(args: &GradeArgs, class: &mut Class, language: Language) -> Result<(), Failed> {
+fn add(args: &GradeArgs, class: &mut Class, language: Language, earlier_go: Option<&str>) -> Result<(), Failed> {
     match language {
         Language::Rust => class.library = Some(library(args, &class.conditions)?),
-        Language::Go => class.go = Some(go(args).map_err(|failed| Failed::trouble(failed.message))?),
+        Language::Go => class.go = Some(go(args, earlier_go).map_err(|failed| Failed::trouble(failed.message))?),
     }
     Ok(())
 }
@@ -78,15 +88,16 @@ fn library(args: &GradeArgs, conditions: &Conditions) -> Result<Library, Failed>
     compiled(&raftlab, &conditions.dependencies, &cache).map_err(Failed::trouble)
 }
 
-/// Returns the Go installation that compiles the Go submissions.
-fn go(args: &GradeArgs) -> Result<GoTools, Failed> {
+/// Returns the Go installation that compiles the Go submissions. Any download happens here, because they get no network.
+fn go(args: &GradeArgs, earlier: Option<&str>) -> Result<GoTools, Failed> {
     let cache = place::cache(args)?;
     std::fs::create_dir_all(&cache).map_err(|error| Failed::trouble(format!("{}: {error}", cache.display())))?;
+    let set_up = |go: &Toolchain| prepare_compiler(go, &cache.join("go"), output::setting_up_go);
     // Not in a submission's folder, where a file could select another Go version.
-    let root = go_root(&cache)?;
-    prepare_compiler(&cache, &cache.join("go"), output::setting_up_go)?;
+    let go = choose_with(&cache, args.go_version.as_deref().or(earlier), &set_up)?;
+    let Toolchain { root, cache, .. } = set_up(&go)?;
     let named = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     let home = || Some(named("GOPATH").or_else(|| named("HOME").map(|home| home.join("go")))?.join("pkg/mod"));
     let modules = named("GOMODCACHE").or_else(home).filter(|folder| folder.is_dir());
-    Ok(GoTools { root, cache: cache.join("go"), modules })
+    Ok(GoTools { root, cache, modules })
 }
