@@ -1,24 +1,29 @@
 #!/usr/bin/env bash
 # Builds raftlab for other platforms on Debian for x86-64, and runs ci/smoke.sh there: natively, under qemu, or under Wine.
+# For macOS, it only checks that raftlab compiles. .github/workflows/ci.yml runs the smoke test on a Mac.
 #
-# Usage: ci/platforms.sh [musl] [arm] [windows]
-# Needs the packages musl-tools, qemu-user, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, wine, wine64 and gcc-mingw-w64-x86-64.
+# Usage: ci/platforms.sh [musl] [arm] [windows] [macos]
+# Needs the packages python3-pip, musl-tools, qemu-user, gcc-aarch64-linux-gnu, libc6-dev-arm64-cross, wine, wine64 and
+# gcc-mingw-w64-x86-64.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-[ $# -gt 0 ] || set -- musl arm windows
+[ $# -gt 0 ] || set -- musl arm windows macos
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
 version=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' ci/digests.txt)
 PATH=$(ci/go.sh "$version" "$tools")/bin:$PATH
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-target}/platforms CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
 
-build() {
+# Runs cargo for a target, with the arguments that follow it.
+cargo_for() {
     if timeout 300 rustup target add "$1" 2>/dev/null; then
-        cargo build --locked --features go --target "$1"
+        cargo "${@:2}" --locked --target "$1"
     else
-        RUSTC_BOOTSTRAP=1 RUSTC=$(ci/debian-rust.sh "$tools/rust") cargo build --locked --features go --target "$1" -Zbuild-std
+        RUSTC_BOOTSTRAP=1 RUSTC=$(ci/debian-rust.sh "$tools/rust") cargo "${@:2}" --locked --target "$1" -Zbuild-std
     fi
 }
+
+build() { cargo_for "$1" build --features go; }
 
 musl() {
     # Only rustup's target comes with the files for a static program.
@@ -66,11 +71,30 @@ C
     ci/smoke.sh wine "$CARGO_TARGET_DIR/x86_64-pc-windows-gnu/debug/raftlab.exe"
 }
 
+# Linking would need Apple's SDK. Zig has the headers that the libraries in C need.
+macos() {
+    zig=$tools/zig-0.17.1
+    [ -x "$zig/ziglang/zig" ] || python3 -m pip install --quiet --upgrade --target "$zig" "ziglang==${zig##*-}"
+    # Zig has its own names for targets, and the crate cc passes that of clang.
+    cat >"$zig/cc" <<'SH'
+#!/bin/sh
+for argument; do
+    shift
+    case $argument in --target=*) ;; *) set -- "$@" "$argument" ;; esac
+done
+exec "$(dirname "$0")/ziglang/zig" cc -target aarch64-macos "$@"
+SH
+    chmod +x "$zig/cc"
+    export CC_aarch64_apple_darwin=$zig/cc AR_aarch64_apple_darwin="$zig/ziglang/zig ar"
+    cargo_for aarch64-apple-darwin check --features grade
+}
+
 for platform; do
     case $platform in
         musl) musl ;;
         arm) arm ;;
         windows) windows ;;
-        *) echo "usage: $0 [musl] [arm] [windows]" >&2; exit 2 ;;
+        macos) macos ;;
+        *) echo "usage: $0 [musl] [arm] [windows] [macos]" >&2; exit 2 ;;
     esac
 done

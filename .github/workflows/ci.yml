@@ -46,3 +46,25 @@ jobs:
             target
           key: cargo-${{ matrix.name }}-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
       - run: ${{ matrix.command }}
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install stable --profile minimal
+      - id: pinned
+        run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-go@v7
+        with:
+          go-version: ${{ steps.pinned.outputs.go }}
+          cache: false
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cargo/git
+            target
+          key: cargo-smoke-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
+      - run: cargo build --locked --features grade
+      - run: ci/smoke.sh target/debug/raftlab

@@ -313,6 +313,21 @@ mod github_actions {
     use super::*;
 
     #[test]
+    fn each_push_plays_the_pinned_runs_on_a_mac() {
+        let job = &yaml("../.github/workflows/ci.yml")[0]["jobs"]["macos"];
+        assert_eq!(job["runs-on"].as_str(), Some("macos-latest"));
+        assert_eq!(command(job, "smoke.sh"), "ci/smoke.sh target/debug/raftlab");
+    }
+
+    #[test]
+    fn raftlab_falls_back_to_the_go_that_the_workflows_pin() {
+        let digests = fs::read_to_string(ci("digests.txt")).expect("it can be read");
+        let pinned = digests.split_whitespace().find(|word| word.starts_with("go1.")).expect("it names a Go");
+        let source = fs::read_to_string(ci("../src/golang/build/toolchain.rs")).expect("it can be read");
+        assert!(source.contains(&format!("OWN_GO: &str = \"{pinned}\"")), "set OWN_GO to {pinned}");
+    }
+
+    #[test]
     fn each_stage_of_the_night_has_a_scheduled_job() {
         let workflow = &yaml("../.github/workflows/night.yml")[0];
         assert!(workflow["on"]["schedule"][0]["cron"].as_str().is_some());
