@@ -3,6 +3,7 @@
 //! Each decision depends on the line and on how often the server has passed it. So a run that is shrunk keeps most stalls. Lines
 //! count in the order in which the run first reaches them, so a comment or a moved function changes nothing.
 
+use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -45,9 +46,9 @@ pub(crate) struct Drawn {
     pub(crate) time: Duration,
     /// Whether the next message ends it earlier.
     pub(crate) awaits_message: bool,
-    /// Its position among the random stalls, or none if a step has asked for it.
+    /// Its position among the random stalls, or none if a step has asked for it or it follows `Start`.
     number: Option<usize>,
-    /// Whether that step has named no line.
+    /// Whether no step has named its line.
     is_anywhere: bool,
 }
 
@@ -55,6 +56,12 @@ pub(crate) struct Drawn {
 /// often would seem slow.
 const SHARE: u32 = 10;
 const BURST: Duration = Duration::from_millis(12);
+
+/// On the normal machine, one of this many runs shares the processors with another program. There, one of this many calls of `Start`
+/// is followed by a stall of so many microseconds.
+const SHARED_MACHINE: u64 = 4;
+const PREEMPTED_START: u64 = 200;
+const PREEMPTION: RangeInclusive<u64> = 500..=3_000;
 
 /// Maximum number of chosen stalls that a report names.
 const NAMED: usize = 10;
@@ -68,6 +75,8 @@ struct Plan {
     stalling: Stalling,
     /// Whether the run is only played for its stalls, so that it needs many.
     is_dense: bool,
+    /// Whether it is on the normal machine, beside another program.
+    is_shared: bool,
     random: Option<Random>,
     /// The bits that choose the rate, the length and the places of this run, and those that choose the stalls.
     profile: u64,
@@ -94,6 +103,20 @@ impl StallPlan {
     pub(crate) fn begin(&self, stalling: Stalling, is_dense: bool, mut random: Random) {
         let (profile, salt) = (random.bits(), random.bits());
         *self.open() = Plan { stalling, is_dense, profile, salt, random: Some(random), ..Plan::default() };
+    }
+
+    /// Lets some runs of the normal machine share it.
+    pub(crate) fn may_share_machine(&self) {
+        let mut plan = self.open();
+        plan.is_shared = plan.profile.is_multiple_of(SHARED_MACHINE);
+    }
+
+    /// Decides whether a goroutine of a service stalls after `Start`. That wakes other threads, and one can take its processor.
+    pub(crate) fn draw_after_start(&self) -> Option<Drawn> {
+        let plan = &mut *self.open();
+        let random = plan.random.as_mut().filter(|_| plan.is_shared)?;
+        let time = random.chance(1, PREEMPTED_START).then(|| Duration::from_micros(random.between(PREEMPTION)))?;
+        Some(Drawn { time, awaits_message: false, number: None, is_anywhere: true })
     }
 
     pub(super) fn set(&self, stalling: Stalling) {
@@ -215,6 +238,20 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_some_runs_of_the_normal_machine_stall_after_start() {
+        let stalls = |seed: &u64, is_normal: bool| {
+            let plan = StallPlan::default();
+            plan.begin(Stalling::None, false, Random::new(*seed));
+            if is_normal {
+                plan.may_share_machine();
+            }
+            (0..2_000).any(|_| plan.draw_after_start().is_some())
+        };
+        let [normal, other] = [true, false].map(|is_normal| (0..100).filter(|seed| stalls(seed, is_normal)).count());
+        assert!((15..=35).contains(&normal) && other == 0, "{normal} {other}");
+    }
 
     #[test]
     fn stalls_of_the_course_are_short_and_vary() {

@@ -46,8 +46,9 @@ func note(results ...any) {
 	report.WriteString("\n")
 }
 
-// Report must run in an empty folder.
+// Report works in a new folder.
 func Report() string {
+	note(os.Mkdir("empty", 0o700), os.Chdir("empty"))
 	files()
 	folders()
 	machine()

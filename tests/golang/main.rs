@@ -9,6 +9,7 @@ mod courses;
 mod coverage;
 mod explained;
 mod habits;
+mod home;
 mod library;
 mod lines;
 mod manual;

@@ -88,7 +88,7 @@ fn with_prints(solution: Solution) -> Solution {
 fn runs(solution: &Solution) -> BTreeMap<String, String> {
     let tests = ["3A/many-elections", "3B/backup", "3C/unreliable-agree", "3D/snapshot-init", "3X/swarm-3"];
     let ended = solution.run(&[&["test", "-n", "3", "--message-format", "json"], &tests[..]].concat());
-    ended.says(1, &["index out of range"]);
+    ended.says(1, &["panicked"]);
     let runs = ended.json_of("run").into_iter();
     runs.map(|run| (format!("{} {}", run["test"], run["seed"]), format!("{} {}", run["outcome"], run["digest"])))
         .collect()
@@ -102,7 +102,7 @@ fn failure_is_replayed_with_prints_and_searched_after_other_edits() {
 
     let solution = with_prints(solution);
     let replay = solution.run(&["replay"]);
-    replay.says(1, &["index out of range"]);
+    replay.says(1, &["panicked"]);
     assert!(replay.text().contains("map[1:2 3:4]") && !replay.stderr.contains("has changed"), "{}", replay.stderr);
     assert_eq!(runs(&solution), before);
 
@@ -114,7 +114,7 @@ fn failure_is_replayed_with_prints_and_searched_after_other_edits() {
     let solution = solution.with("raft/replication.go", "make([]int, 30)", &format!("make([]int, 30+1000*is({date}))"));
     let changed = "the code has changed since the last results, and this seed no longer shows `panic`";
     solution.run(&named).says(0, &[changed, "Without a seed"]);
-    solution.run(&["replay"]).says(1, &[changed, "found it again", "index out of range"]);
+    solution.run(&["replay"]).says(1, &[changed, "found it again", "panicked"]);
 }
 
 #[test]

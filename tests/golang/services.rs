@@ -36,6 +36,16 @@ fn passes(solution: &Solution, tests: &[&str], says: &[&str]) {
     solution.run(&[&["test"], tests, &ONCE[..], &["--verdict-only"]].concat()).says(0, says);
 }
 
+#[test]
+fn raft_goes_on_while_a_burst_of_calls_queues_at_the_services_lock() {
+    let replay = of_2025().run(&["replay", "4A/rsm-restart-submit", "--seed", "1"]);
+    replay.says(0, &[]);
+    let (_, burst) = replay.text().split_once("calls Submit Null").expect("the test has a burst");
+    let (burst, _) = burst.split_once("TEST crash").expect("the test ends it");
+    // The service takes the first entry, and then waits behind all calls.
+    assert!(burst.contains(" applied index=") && !burst.contains("done Submit"), "{burst}");
+}
+
 /// Of the tests whose clients work without a pause for long, these have the most kinds of faults.
 #[test]
 fn reference_passes() {

@@ -30,7 +30,8 @@ fn lab_is_compiled_when_its_first_test_is_due() {
     assert!(!ended.stderr.contains("course tests passed in one pass"), "{}", ended.stderr);
 
     let solution = solution.with("raft/replication.go", WINS, FORGETS_VOTE);
-    let ended = solution.run(&["test", "3X/vote-after-restart", "4A/kv-one-key", "--until-failure", "-j", "1"]);
+    let ended =
+        solution.run(&["test", "3X/vote-after-restart", "4A/kv-one-key", "--until-failure", "--strict", "-j", "1"]);
     ended.says(1, &["--> raft/replication.go:"]);
     assert!(!ended.stderr.contains("Go key/value service"), "{}", ended.stderr);
 }

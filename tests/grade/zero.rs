@@ -44,6 +44,21 @@ fn only_a_confirmed_error_of_the_compiler_is_a_zero() {
     }
 }
 
+#[test]
+fn servers_only_read_the_files_of_their_own_hand_in() {
+    let school = School::for_go();
+    let code = "package raft\nimport \"os\"\nfunc init() {\n\
+                for name, is := range map[string]bool{\"times.json\": true, \"hidden.go\": false, \"key\": false, \"link\": false} {\n\
+                if _, err := os.ReadFile(name); (err == nil) != is { panic(name) } } }\n";
+    hand_in(&school, "own", &[("src/raft/files.go", code), ("src/raft/times.json", "{}")]);
+    school.hand_in_go("course", None);
+    school.bench.write("course/src/raft/hidden.go", "package raft\n");
+    school.bench.write("course/src/raft/key", "secret");
+    school.shell("cd class/own && mv src/raft/* . && rm -r src && ln -s ../../course/src/raft/key link").says(0, &[]);
+    school.graded(&format!("class {HOW} --skeleton course")).says(0, &[]);
+    assert_eq!(state(&school, "own"), "graded 5");
+}
+
 /// One hand-in has several habits, because each build takes seconds.
 #[test]
 fn unusual_modules_are_graded() {

@@ -117,7 +117,10 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         }
         let time = match Operation::of(stack.argument(0)) {
             Operation::Woken => guest.wake_up_time(stack.goroutine),
-            Operation::Started => guest.queueing_time(stack.goroutine),
+            Operation::Started => {
+                guest.monitor().has_started(stack.goroutine);
+                guest.queueing_time(stack.goroutine)
+            }
             _ => guest.stall(stack),
         };
         time.unwrap_or_default().as_nanos() as u64

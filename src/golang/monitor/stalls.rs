@@ -54,6 +54,8 @@ pub(in crate::golang) struct Stalls {
     last_start: Option<(Instant, bool)>,
     /// The step in which a call of `Start` has last returned that had to wait.
     late_return: Option<Instant>,
+    /// A goroutine that has come back from `Start`, and stalls before its next operation.
+    preempted: Option<(Id, Drawn)>,
     /// Whether a burst of calls has queued at a lock of the service.
     has_queue: bool,
     /// The stalls that the trace does not have yet.
@@ -157,7 +159,10 @@ impl Monitor {
             goroutine.is_interrupted = true;
             return Some(self.stalls.service_time);
         }
-        let drawn = plan.draw(server.server, place, self.now, is_locked)?;
+        let drawn = match self.stalls.preempted.take_if(|(preempted, _)| *preempted == stack.goroutine) {
+            Some((_, drawn)) if !is_locked() => drawn,
+            _ => plan.draw(server.server, place, self.now, is_locked)?,
+        };
         let after = (before != 0 && before != line).then(|| self.symbols.line(before).place.clone());
         let stall =
             Stall { goroutine: stack.goroutine, since: self.now, drawn, after, place: place.clone(), arrived: None };
@@ -168,6 +173,18 @@ impl Monitor {
         Some(if drawn.awaits_message { POLL } else { drawn.time })
     }
 
+    fn holds_lock(&self, goroutine: Id) -> bool {
+        self.locks.lines_of(goroutine)[0] != 0
+    }
+
+    /// Notes that a goroutine comes back from `Start`. Without a lock, its command can be applied before it goes on.
+    pub(super) fn has_started(&mut self, goroutine: Id) {
+        let plan = self.stalls.plan.as_ref().filter(|_| !self.holds_lock(goroutine));
+        if let Some(drawn) = plan.and_then(|(_, plan)| plan.draw_after_start()) {
+            self.stalls.preempted = Some((goroutine, drawn));
+        }
+    }
+
     /// Returns how long a goroutine that comes back from `Start` keeps a lock of the service. `calls` is the number of the
     /// tester's calls that have yet to begin.
     ///
@@ -176,7 +193,7 @@ impl Monitor {
     pub(in crate::golang) fn queueing_time(&mut self, goroutine: Id, calls: usize) -> Option<Duration> {
         let waiting = || self.goroutines.values().filter(|other| other.wants.is_some()).count();
         self.stalls.has_queue = calls >= BURST || self.stalls.has_queue && calls + waiting() >= BURST;
-        if !self.stalls.has_queue || self.locks.lines_of(goroutine)[0] == 0 || self.is_raft_locked() {
+        if !self.stalls.has_queue || !self.holds_lock(goroutine) || self.is_raft_locked() {
             return None;
         }
         self.goroutines.get_mut(&goroutine)?.is_interrupted = true;

@@ -141,6 +141,9 @@ fn perform(
     let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone());
     let sim = &parts.sim;
     goroutines::begin(&sim.shared(), stalling, config.rules, seed, streams.stream("stalls"));
+    if machine == Some(Machine::Normal) {
+        sim.shared::<Concurrency>().stalls.may_share_machine();
+    }
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
     let lacks = ended.as_ref().err().and_then(|panic| panic.lacks.clone());
