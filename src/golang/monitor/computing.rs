@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::Monitor;
 use super::stack::Stack;
-use super::symbols::{LineId, Owner};
+use super::symbols::LineId;
 use crate::base::{Incarnation, Instant};
 use crate::fact::internal::Fact;
 
@@ -28,15 +28,17 @@ impl Monitor {
         }
     }
 
-    /// The work was certainly inside of a function that was on the stack before it and after it.
+    /// The work was inside of the function that has taken the goroutine's last lock, if that is still on the stack. Otherwise, only
+    /// the goroutine's outermost function is certain.
     #[cold]
     fn note_work(&mut self, stack: Stack<'_>, time: Duration) {
         let Some(goroutine) = self.goroutines.get(&stack.goroutine) else { return };
+        let lines = stack.addresses(&self.symbols).flat_map(|address| self.symbols.lines_at(address));
         // Go wraps a goroutine's function in one that has the line of its `go` statement.
-        let is_own = |(owner, line): &(Owner, LineId)| *owner == Owner::Student && *line != goroutine.origin;
-        let lines: Vec<LineId> = stack.frames(&self.symbols).filter(is_own).map(|(_, line)| line).collect();
+        let lines: Vec<LineId> = lines.filter(|line| *line != goroutine.origin).collect();
         let name = |line: LineId| (&self.symbols.line(line).receiver, &self.symbols.line(line).function);
-        let common = lines.iter().find(|line| name(**line) == name(goroutine.line)).or(lines.last());
+        let [_, locked] = self.locks.lines_of(stack.goroutine);
+        let common = lines.iter().find(|line| locked != 0 && name(**line) == name(locked)).or(lines.last());
         let pieces = &mut self.computing.0;
         pieces.push_back((self.now, time, common.copied().unwrap_or(0)));
         while pieces.pop_front_if(|(began, time, _)| *began + *time + WINDOW < self.now).is_some() {}
