@@ -7,7 +7,7 @@ use super::failed::Options;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::count;
-use crate::runner::internal::{Finding, Manifest, StoredCampaign, Symptom};
+use crate::runner::internal::{Finding, Manifest, Rules, StoredCampaign, Symptom};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_of;
@@ -50,17 +50,19 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(S
     Ok((problem.lead().clone(), campaign.manifest.clone()))
 }
 
-/// Returns how a run has failed in the last campaign, and that campaign, if it has had another program than `subject`.
+/// Returns how a run has failed in the last campaign, and that campaign, if that has had another program than `subject`,
+/// but the same `go` and `rules`.
 pub(super) fn failure_before_change(
     subject: &Subject,
     test: &Test,
     seed: Seed,
     go: &str,
+    rules: Rules,
 ) -> Option<(Finding, Manifest)> {
     let campaign = last_campaign(subject).filter(|StoredCampaign { manifest, .. }| {
         let has_same_options =
             manifest.go_version() == Some(go) && manifest.has_reference_raft() == subject.has_reference_raft();
-        has_same_options && subject.differs_from(manifest)
+        has_same_options && manifest.rules == rules.to_string() && subject.differs_from(manifest)
     })?;
     let mut failure = None;
     let read = campaign.read_runs(|result| {

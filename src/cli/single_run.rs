@@ -42,12 +42,12 @@ pub(super) struct SingleRun {
     before_change: Option<(Finding, String)>,
 }
 
-/// Says why a seed of an earlier campaign can give another run now.
-fn change_since(earlier: &Manifest) -> String {
-    if earlier.raftlab == env!("CARGO_PKG_VERSION") {
+/// Says why a seed of a campaign of this `release` can give another run now.
+fn change_since(release: &str) -> String {
+    if release == env!("CARGO_PKG_VERSION") {
         return "the code has changed since the last results".to_owned();
     }
-    format!("the last results are from raftlab {}", shortened(&earlier.raftlab, 20))
+    format!("the last results are from raftlab {}", shortened(release, 20))
 }
 
 impl SingleRun {
@@ -77,7 +77,8 @@ impl SingleRun {
         let iteration = args.iteration.unwrap_or(0);
         let seed = args.seed.unwrap_or_else(|| test.info.seed_of_run(args.campaign_seed, iteration));
         let go = args.subject.go_version.as_deref().filter(|_| earlier.is_none());
-        let before_change = go.and_then(|go| last_problem::failure_before_change(&subject, &test, seed, go));
+        let before_change =
+            go.and_then(|go| last_problem::failure_before_change(&subject, &test, seed, go, args.rules.into()));
         let mut single = SingleRun {
             config: RunConfig::new(subject.implementation.clone(), args.rules.into()).in_year(subject.labs(&args.lab)),
             seed,
@@ -87,7 +88,7 @@ impl SingleRun {
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
             problem: None,
-            before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign))),
+            before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign.raftlab))),
         };
         single.problem = match earlier {
             Some((problem, campaign)) if subject.differs_from(&campaign) => single.find_again(problem, &campaign)?,
@@ -99,7 +100,7 @@ impl SingleRun {
     /// Returns a problem as the changed code has it. If its seed no longer shows it, this searches for one that does.
     fn find_again(&mut self, problem: Symptom, campaign: &Manifest) -> Result<Option<Symptom>, Failed> {
         let SingleRun { test, config, seed, patience, .. } = &*self;
-        let (change, path, rule) = (change_since(campaign), test.path(), &problem.finding.rule);
+        let (change, path, rule) = (change_since(&campaign.raftlab), test.path(), &problem.finding.rule);
         let stuck = format!("{change}, and this run no longer ends. To see why, name it: `{path} --seed {seed}`");
         let mut result = self.result(play_watched(test, config, *seed, None, *patience, move |_| {
             output::error(&stuck);
@@ -203,4 +204,14 @@ fn find_test(lab: &LabArgs, name: &str, subject: &Subject) -> Result<Arc<Test>, 
         return Err(without_snapshots(test));
     }
     Ok(test.clone())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn another_release_is_not_called_a_change_of_the_code() {
+        assert_eq!(change_since("0.1.3"), "the last results are from raftlab 0.1.3");
+    }
 }

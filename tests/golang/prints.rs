@@ -122,7 +122,10 @@ fn replay_says_when_a_problem_is_gone() {
     let mistake = "\trf.role = Leader\n\t_ = rf.peers[9]\n";
     let solution = Solution::new().with("raft/replication.go", "\trf.role = Leader\n", mistake);
     solution.run(&["test", "3A/initial-election", "-n", "1"]).says(1, &[]);
-    let solution = solution.with("raft/replication.go", mistake, "\trf.role = Leader\n");
+    let endless = "\trf.role = Leader\n\tfor rf.me >= 0 {\n\t}\n";
+    let solution = solution.with("raft/replication.go", mistake, endless);
+    solution.run(&["replay", "--stuck-after", "10ms"]).says(1, &["the code has changed", "this run no longer ends"]);
+    let solution = solution.with("raft/replication.go", endless, "\trf.role = Leader\n");
     solution
         .run(&["replay"])
         .says(0, &["the code has changed", "`panic` has not appeared in ", "passed 3A/initial-election"]);

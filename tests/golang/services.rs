@@ -46,6 +46,15 @@ fn raft_goes_on_while_a_burst_of_calls_queues_at_the_services_lock() {
     assert!(burst.contains(" applied index=") && !burst.contains("done Submit"), "{burst}");
 }
 
+#[test]
+fn tester_of_2025_counts_a_late_command_for_the_restarted_server() {
+    let late = "\t\trf.mu.Lock()\n\t}\n\ttime.Sleep(time.Millisecond)\n\trf.lastApplied = max(rf.lastApplied-1, 0)\n\
+                \trf.applyCh <- rf.nextToApply()\n}";
+    let solution = of_2025().with("raft1/raft.go", "\t\trf.mu.Lock()\n\t}\n}", late);
+    let ended = solution.run(&[&["test", "3C/persist1", "--verdict-only"], &ONCE[..]].concat());
+    ended.says(1, &["ms after Kill; this edition's tester counts that for the restarted server"]);
+}
+
 /// Of the tests whose clients work without a pause for long, these have the most kinds of faults.
 #[test]
 fn reference_passes() {
