@@ -26,7 +26,7 @@ fn readme_shows_the_last_screen() {
     let solution = Solution::new()
         .with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1")
         .beginning("raft/persist.go", "persist()", "return");
-    prints_sample(&solution, include_str!("../../README.md"), "check 3A 3C/persist1 -n 20", 1);
+    prints_sample(&solution, include_str!("../../README.md"), "check 3A 3C/persist1 -n 20 --seed 2", 1);
 }
 
 #[test]
