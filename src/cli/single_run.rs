@@ -110,7 +110,7 @@ impl SingleRun {
             |result: &RunResult| result.run.findings().find(|own| is_alike(own, &problem.finding)).cloned();
         if finding_in(&result).is_none() {
             output::note(&format!(
-                "{change}, and this seed no longer shows `{rule}`; searching up to {} runs of {path} for it, for {:?} at most",
+                "{change}, and this seed no longer shows that problem ({rule}); searching up to {} runs of {path} for it, for {:?} at most",
                 again::RUNS,
                 again::TIME
             ));
@@ -118,7 +118,7 @@ impl SingleRun {
             let (found, runs) = searched.map_err(Failed::trouble)?;
             let Some(found) = found else {
                 let runs = count(runs, "run");
-                output::warning(&format!("`{rule}` has not appeared in {runs}; `raftlab check` can confirm a fix"));
+                output::warning(&format!("that problem has not appeared in {runs}; `raftlab check` can confirm a fix"));
                 return Ok(None);
             };
             output::note(&format!("found it again: `{path} --seed {}`", found.seed));
@@ -148,7 +148,7 @@ impl SingleRun {
             && !run.findings().any(|own| is_alike(own, before))
         {
             output::warning(&format!(
-                "{change}, and this seed no longer shows `{}`. Without a seed, `raftlab replay` searches for the first problem",
+                "{change}, and this seed no longer shows its problem ({}). Without a seed, `raftlab replay` searches for the first problem",
                 before.rule
             ));
         }

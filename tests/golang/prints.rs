@@ -112,7 +112,7 @@ fn failure_is_replayed_with_prints_and_searched_after_other_edits() {
     let named: Vec<&str> = std::iter::once("replay").chain(named).collect();
     let date = replay.text().split_once(" date ").expect("a server prints it").1.lines().next().expect("it has a line");
     let solution = solution.with("raft/replication.go", "make([]int, 30)", &format!("make([]int, 30+1000*is({date}))"));
-    let changed = "the code has changed since the last results, and this seed no longer shows `panic`";
+    let changed = "the code has changed since the last results, and this seed no longer shows";
     solution.run(&named).says(0, &[changed, "Without a seed"]);
     solution.run(&["replay"]).says(1, &[changed, "found it again", "panicked"]);
 }
@@ -122,11 +122,13 @@ fn replay_says_when_a_problem_is_gone() {
     let mistake = "\trf.role = Leader\n\t_ = rf.peers[9]\n";
     let solution = Solution::new().with("raft/replication.go", "\trf.role = Leader\n", mistake);
     solution.run(&["test", "3A/initial-election", "-n", "1"]).says(1, &[]);
-    let endless = "\trf.role = Leader\n\tfor rf.me >= 0 {\n\t}\n";
-    let solution = solution.with("raft/replication.go", mistake, endless);
+    // A server starts in one step, however long that takes.
+    let endless = "\trf.mu.Lock()\n\tfor me >= 0 {\n\t}\n";
+    let solution = solution.with("raft/raft.go", "\trf.restore()", &format!("{endless}\trf.restore()"));
     solution.run(&["replay", "--stuck-after", "10ms"]).says(1, &["the code has changed", "this run no longer ends"]);
-    let solution = solution.with("raft/replication.go", endless, "\trf.role = Leader\n");
+    let solution =
+        solution.with("raft/raft.go", endless, "").with("raft/replication.go", mistake, "\trf.role = Leader\n");
     solution
         .run(&["replay"])
-        .says(0, &["the code has changed", "`panic` has not appeared in ", "passed 3A/initial-election"]);
+        .says(0, &["the code has changed", "that problem has not appeared in ", "passed 3A/initial-election"]);
 }

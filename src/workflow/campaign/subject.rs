@@ -149,9 +149,8 @@ impl Subject {
 
     /// Returns whether the prepared programs of a solution in Go differ from those of an earlier campaign.
     pub(crate) fn differs_from(&self, earlier: &Manifest) -> bool {
-        // Each program has a hash, and the campaign can have had more programs. The tester's settings follow the last one.
-        let (all, mark) = (self.program.as_deref().unwrap_or_default(), self.implementation.0.tester().mark());
-        let mut hashes = all.strip_suffix(&mark).unwrap_or(all).split(' ');
+        // Each program has a hash, and the campaign can have had more programs. The tester's settings follow a `+`.
+        let mut hashes = self.program.iter().filter_map(|all| all.split('+').next()).flat_map(|all| all.split(' '));
         self.is_in_go() && hashes.any(|hash| !earlier.program.contains(hash))
     }
 
