@@ -2,7 +2,7 @@
 
 use crate::school::School;
 
-/// The second test only passes if S0 wins the election, and the third one never does.
+/// The second test only passes if S1 wins the election, and the third one never does.
 const LAB: &str = r#"
 [[test]]
 name = "passes"
@@ -16,7 +16,7 @@ points = 5
 servers = 3
 steps = """
 let first = leader
-start "a" on S0 at index 1
+start "a" on S1 at index 1
 """
 
 [[test]]

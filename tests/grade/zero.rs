@@ -55,7 +55,7 @@ fn servers_only_read_the_files_of_their_own_hand_in() {
     school.bench.write("course/src/raft/hidden.go", "package raft\n");
     school.bench.write("course/src/raft/key", "secret");
     school.shell("cd class/own && mv src/raft/* . && rm -r src && ln -s ../../course/src/raft/key link").says(0, &[]);
-    school.graded(&format!("class {HOW} --skeleton course")).says(0, &[]);
+    school.graded(&format!("class/own {HOW} --skeleton course")).says(0, &[]);
     assert_eq!(state(&school, "own"), "graded 5");
 }
 
