@@ -60,8 +60,8 @@ const BURST: Duration = Duration::from_millis(12);
 /// On the normal machine, one of this many runs shares the processors with another program. There, one of this many calls of `Start`
 /// is followed by a stall of so many microseconds.
 const SHARED_MACHINE: u64 = 4;
-const PREEMPTED_START: u64 = 200;
-const PREEMPTION: RangeInclusive<u64> = 500..=3_000;
+const PREEMPTED_START: u64 = 100;
+const PREEMPTION: RangeInclusive<u64> = 500..=10_000;
 
 /// Maximum number of chosen stalls that a report names.
 const NAMED: usize = 10;
