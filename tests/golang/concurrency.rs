@@ -50,10 +50,10 @@ fn race_is_reported_once_and_changes_neither_the_run_nor_the_course_verdict() {
 fn shrinking_names_the_stall_that_matters() {
     let solution = with_bug("wake-up-lost");
     let runs = solution
-        .run(&["test", "concurrent-starts", "-n", "2000", "--max-fail", "2", "-j", "1", "--message-format", "json"])
+        .run(&["test", "concurrent-starts", "-n", "2000", "--max-fail", "1", "-j", "1", "--message-format", "json"])
         .json_of("run");
-    // Steps cannot repeat every run, and not the first one that fails here.
-    let failed = runs.iter().rfind(|run| run["failure"].is_object()).expect("one fails");
+    // Not every failure needs a stall, but the first one here does.
+    let failed = runs.iter().find(|run| run["failure"].is_object()).expect("one fails");
     assert_eq!(failed["checks_met"], true, "the normal machine gives the course's verdict");
     let seed = failed["seed"].as_str().expect("it has one");
     let trace = solution.run(&["replay", "concurrent-starts", "--seed", seed]);
