@@ -125,20 +125,24 @@ mod page {
         bench.run(&["view", "2C/persist1", "--seed", "1", "--out", "page.html"]).says(0, &[]);
         let page = fs::read_to_string(bench.path("page.html")).expect("the page was written");
         let frame = page.replace('&', "&amp;").replace('"', "&quot;");
-        let open = "const frame = document.querySelector('iframe');
+        // Sizes only change when the browser draws, which virtual time does not wait for. So this takes real time. The browser
+        // prints the page once it has loaded, and an open document in another frame delays that.
+        let open = "const [frame, other] = document.querySelectorAll('iframe');
             const pause = () => new Promise(resolve => setTimeout(resolve, 200));
-            onload = async () => {
-                for (let turn = 0; turn < 10; turn++) await pause();
+            other.contentDocument.open();
+            setTimeout(() => other.contentDocument.close(), 120000);
+            (async () => {
+                while (!frame.contentDocument.getElementById('test')?.textContent) await pause();
+                await pause();
                 frame.hidden = false;
                 while (!frame.contentWindow.raftlab.ready) await pause();
                 document.title = `${frame.contentDocument.querySelectorAll('.server').length} states`;
-            };";
-        bench.write(
-            "outer.html",
-            &format!("<iframe hidden width=1100 height=700 srcdoc=\"{frame}\"></iframe><script>{open}</script>"),
-        );
+                other.contentDocument.close();
+            })();";
+        let frames = format!("<iframe hidden width=1100 height=700 srcdoc=\"{frame}\"></iframe><iframe></iframe>");
+        bench.write("outer.html", &format!("{frames}<script>{open}</script>"));
         let Some(browser) = browser() else { return };
-        let (dom, console) = load(&browser, &bench.path("outer.html"), &["--virtual-time-budget=30000"]);
+        let (dom, console) = load(&browser, &bench.path("outer.html"), &[]);
         assert!(dom.contains("<title>3 states</title>") && console.is_empty(), "{console:?}");
     }
 
