@@ -75,6 +75,7 @@ fn play(single: SingleRun, target: Target) -> Result<Exit, Failed> {
 }
 
 fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> Result<Exit, Failed> {
+    single.warn_if_changed(&run);
     let focused = single.wanted(&run).map(|finding| run.focused_on(finding));
     let result = single.result(focused.unwrap_or(run));
     let explanation = single.explain(&result.run);

@@ -15,7 +15,7 @@ use crate::workflow::folders::runs::RUNS;
 use crate::workflow::output;
 
 /// Returns the example of the problem with this number, counted from 1, and its campaign. Adds the campaign's options to `args`.
-pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(Symptom, Manifest), Failed> {
+pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(Symptom, StoredCampaign), Failed> {
     let solution = Subject::find(&args.subject, own)?;
     let Some(campaign) = last_campaign(&solution) else {
         return Err(Failed::usage(
@@ -47,7 +47,7 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(S
         result.test.path(),
         result.seed
     ));
-    Ok((problem.lead().clone(), campaign.manifest.clone()))
+    Ok((problem.lead().clone(), campaign))
 }
 
 /// Returns how a run has failed in the last campaign, and that campaign, if that has had another program than `subject`,
@@ -59,10 +59,11 @@ pub(super) fn failure_before_change(
     go: &str,
     rules: Rules,
 ) -> Option<(Finding, Manifest)> {
-    let campaign = last_campaign(subject).filter(|StoredCampaign { manifest, .. }| {
+    let campaign = last_campaign(subject).filter(|campaign| {
+        let manifest = &campaign.manifest;
         let has_same_options =
             manifest.go_version() == Some(go) && manifest.has_reference_raft() == subject.has_reference_raft();
-        has_same_options && manifest.rules == rules.to_string() && subject.differs_from(manifest)
+        has_same_options && manifest.rules == rules.to_string() && subject.differs_from(campaign)
     })?;
     let mut failure = None;
     let read = campaign.read_runs(|result| {

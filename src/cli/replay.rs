@@ -77,6 +77,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         run = single.confirm(run);
     }
     let result = single.result(run);
+    single.warn_if_changed(&result.run);
     let wanted = single.wanted(&result.run);
     let explanation = if wanted.is_some() { None } else { single.explain(&result.run) };
     let inevitable = explanation.as_ref().and_then(|explanation| explanation.inevitable.as_ref());

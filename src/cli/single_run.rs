@@ -91,7 +91,9 @@ impl SingleRun {
             before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign.raftlab))),
         };
         single.problem = match earlier {
-            Some((problem, campaign)) if subject.differs_from(&campaign) => single.find_again(problem, &campaign)?,
+            Some((problem, campaign)) if subject.differs_from(&campaign) => {
+                single.find_again(problem, &campaign.manifest)?
+            }
             unchanged => unchanged.map(|(problem, _)| problem),
         };
         Ok(single)
@@ -142,8 +144,15 @@ impl SingleRun {
         confirm(&self.test, &self.config, self.seed, run, &Pulse::default(), &Suspects::default())
     }
 
-    /// Returns the finding of a run that the user has asked for, if any. Warns if the run has changed since its campaign.
+    /// Returns the finding of a run that the user has asked for, if any.
     pub(super) fn wanted<'a>(&self, run: &'a Run) -> Option<&'a Finding> {
+        let finding = &self.problem.as_ref()?.finding;
+        let alike = run.findings().filter(|own| own.rule == finding.rule);
+        alike.min_by_key(|own| own.place != finding.place)
+    }
+
+    /// Warns if a run has lost the problem that it had in its campaign.
+    pub(super) fn warn_if_changed(&self, run: &Run) {
         if let Some((before, change)) = &self.before_change
             && !run.findings().any(|own| is_alike(own, before))
         {
@@ -152,15 +161,12 @@ impl SingleRun {
                 before.rule
             ));
         }
-        let Symptom { result, finding, .. } = self.problem.as_ref()?;
-        let alike = run.findings().filter(|own| own.rule == finding.rule);
-        let wanted = alike.min_by_key(|own| own.place != finding.place);
-        if wanted.is_none() && run.digest != result.run.digest {
+        let has_changed = self.problem.as_ref().is_some_and(|problem| run.digest != problem.result.run.digest);
+        if has_changed && self.wanted(run).is_none() {
             output::warning(
                 "this run no longer has that problem. After an edit, a seed gives another run, so only `raftlab check` can confirm a fix",
             );
         }
-        wanted
     }
 
     /// Explains a failure.

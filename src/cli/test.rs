@@ -355,7 +355,8 @@ impl Listener for Reporter<'_> {
     fn run_finished(&mut self, result: &RunResult, summary: &Summary) {
         self.human.show_run(result, summary);
         self.show_pending();
-        self.store(|results| results.add(result));
+        let used = self.campaign.plan.subject.used_files();
+        self.store(|results| results.add(result, &used));
         if let Some(json) = &mut self.json {
             json.write_run(result);
         }

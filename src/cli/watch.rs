@@ -46,7 +46,7 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
     // No save repairs a wrong command line.
     let filter = args.filter.as_deref().map(crate::cli::resolve::pattern).transpose()?;
     Subject::find(&args.subject, own)?.select(&args.lab, &args.names, filter.as_ref())?;
-    let saves = Saves::in_folder(solution.root(), &args.lab.labs, solution.may_read_files(), polls)?;
+    let saves = Saves::in_folder(solution.root(), &args.lab.labs, polls)?;
     let mut leftovers = Leftovers::of(&choose(solution.root(), args.subject.go_version.as_deref())?);
     let (interrupted, mut screen) = (stop_on_ctrl_c()?, Screen::new(title.trim_end()));
     let cannot = |error| Failed::trouble(format!("cannot start a build in the temporary folder: {error}"));
@@ -62,7 +62,10 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
                 recv(saves.events) -> _ => break,
                 recv(process.messages) -> message => {
                     match message {
-                        Ok(Message::News(news)) => (status, task.failures) = *news,
+                        Ok(Message::News(news)) => {
+                            saves.add_data(&news.2);
+                            (status, task.failures, _) = *news;
+                        }
                         Ok(Message::Note(note)) => notes.extend((notes.len() < NOTES).then_some(note)),
                         Err(_) => {
                             if let Some(note) = process.ended() {

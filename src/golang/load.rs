@@ -9,6 +9,7 @@ use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
 use super::coverage::Measurement;
 use super::coverage::probes::Probes;
+use super::find::files::SolutionFiles;
 use super::inspect::infer;
 use super::run::calibration::calibrate;
 use super::run::engine::Program;
@@ -102,6 +103,11 @@ impl Prepared {
     /// Returns a hash that changes with the program, or none if only its compiled code can tell.
     pub(crate) fn digest(&self) -> Option<String> {
         self.build.digest()
+    }
+
+    /// Returns the files that its servers can read.
+    pub(crate) fn files(&self) -> Arc<SolutionFiles> {
+        self.build.home.files.clone()
     }
 
     /// Compiles it, and adds it to the programs of its solution.

@@ -14,6 +14,7 @@
 //! | `containers` | Finds names that refer to certain container types |
 //! | `tests_only` | Recognises code that is only compiled for tests |
 //! | `search` | The search |
+//! | `used_files` | The other files of a solution that its servers have used |
 //!
 //! The search parses the sources, so it ignores comments and strings. It also ignores code that is only compiled for
 //! tests. It does not infer types, so it does not recognise a map that a function returns.
@@ -29,6 +30,8 @@ mod signs;
 #[cfg(test)]
 mod tests;
 mod tests_only;
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go use files"))]
+mod used_files;
 
 pub use line::Line;
 pub use listing::Listing;
@@ -37,3 +40,6 @@ pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manife
 pub use package::{Package, Source};
 pub use search::{Sighting, search};
 pub use signs::{ACCESS, Form, NONDETERMINISM, Sign};
+#[cfg(feature = "go")]
+pub(crate) use used_files::FileUse;
+pub(crate) use used_files::UsedFiles;

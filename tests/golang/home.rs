@@ -62,8 +62,23 @@ fn server_has_the_files_and_flags_of_go_test() {
     let campaign = ["test", "3A/initial-election", "-n", "1", "--out", "src/results"];
     let resume = || solution.run(&[&campaign[..], &["--resume"]].concat());
     solution.run(&campaign).says(0, &[]);
-    solution.0.write("src/raft/run.log", "a log changes nothing");
+    let slice = |part: &str, out: &str| {
+        solution
+            .run(&["test", "3A/initial-election", "-n", "3", "--partition", &format!("slice:{part}"), "--out", out])
+            .says(0, &[]);
+    };
+    slice("1/3", "first");
+
+    solution.0.write("src/raft/out.txt", "no server looks at this file");
     resume().says(0, &[]);
+    slice("2/3", "second");
+
     solution.0.write("src/raft/data/times.json", "[150]");
-    resume().says(2, &["program"]);
+    resume().says(2, &["the file \"raft/data/times.json\", which is not the same"]);
+    slice("3/3", "third");
+    solution.run(&["merge", "first", "second", "third", "--out", "all"]).says(2, &["third", "raft/data/times.json"]);
+
+    // The merged campaign knows the files, too.
+    solution.run(&["merge", "first", "second", "--out", "both"]).says(3, &["no folder contains"]);
+    solution.run(&["merge", "both", "third", "--out", "all"]).says(2, &["raft/data/times.json"]);
 }

@@ -8,7 +8,16 @@ const TRACE: &str = "initial-election/000001-0xac5077fa745c3938.log";
 
 /// The names in the folder of a campaign, and two that only look like raftlab's.
 fn in_campaign(folder: &str) -> Vec<String> {
-    let own = ["campaign.json", "results.jsonl", "results.new", "locations.json", ".lock", ".solution", ".raftlab"];
+    let own = [
+        "campaign.json",
+        "results.jsonl",
+        "results.new",
+        "locations.json",
+        "used-files.json",
+        ".lock",
+        ".solution",
+        ".raftlab",
+    ];
     let hidden =
         [".raftlab-files", ".raftlab-name", ".raftlab-backup", "initial-election", "initial-election/notes.log"];
     own.into_iter().chain(hidden).map(|name| format!("{folder}/{name}")).collect()

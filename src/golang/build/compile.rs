@@ -69,7 +69,7 @@ pub(in crate::golang) struct Build {
     workspace: Option<Workspace>,
     environment: Vec<String>,
     names: BTreeMap<String, String>,
-    home: Home,
+    pub(in crate::golang) home: Home,
     /// The libraries that count as the user's own code.
     own: Vec<String>,
     /// Their modules, each with its version or folder, once it is compiled.
@@ -155,7 +155,8 @@ impl Build {
         super::replaced::remarks(&self.solution, &self.sources.borrowed)
     }
 
-    /// Returns a hash of everything that decides the program. Returns none if Go will read further files.
+    /// Returns a hash of everything that decides the program, apart from the files that it reads while it runs.
+    /// Returns none if Go will read further files.
     pub(in crate::golang) fn digest(&self) -> Option<String> {
         let embeds = self.sources.files.values().any(|text| text.contains("//go:embed"));
         if embeds || self.workspace.is_some() || !self.sources.libraries.is_empty() {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +27,7 @@ pub(in crate::golang) struct Home {
     pub(in crate::golang) package: String,
     /// The first word of its command line.
     pub(in crate::golang) program: String,
-    pub(in crate::golang) files: SolutionFiles,
+    pub(in crate::golang) files: Arc<SolutionFiles>,
 }
 
 impl Home {
@@ -37,11 +38,11 @@ impl Home {
         let module = format!("{REPOSITORY}{}", if paths.folder == solution.root { "/src" } else { "" });
         let package = paths.import(&tested).replacen(&paths.module, &module, 1);
         let name = package.rsplit('/').next().unwrap_or_default();
-        // Most solutions read nothing. A change to any of their other files then changes no program.
+        // Most solutions read nothing, and a server that writes a log would get its copy in vain.
         let reads = !solution.has_adapter() && sources.files.values().any(|text| may_read_files(text));
         Home {
             program: format!("/tmp/{name}{}", if solution.has_processes() { "d" } else { ".test" }),
-            files: if reads { SolutionFiles::read(&paths.folder, &tested, not_own) } else { SolutionFiles::default() },
+            files: if reads { Arc::new(SolutionFiles::read(&paths.folder, &tested, not_own)) } else { Arc::default() },
             module,
             package,
         }
@@ -58,9 +59,9 @@ impl Home {
         ]
     }
 
+    /// The files are no part of it. A campaign stores those that its servers have used.
     pub(super) fn digest(&self) -> u64 {
-        let files: Vec<(&String, u64)> = self.files.contents.iter().map(|(path, bytes)| (path, hash(bytes))).collect();
-        hash(format!("{:?}", (&self.package, files)).as_bytes())
+        hash(self.package.as_bytes())
     }
 
     /// Returns whether the student's machine certainly has nothing at an absolute path that the program has not found.

@@ -1,21 +1,26 @@
 //! The files of a solution that its servers can read.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use serde::{Deserialize, Serialize};
 
-use super::source::{is_test, pattern, sources};
-use super::tester;
-use crate::golang::Solution;
+use super::source::pattern;
+use crate::sources::FileUse;
+use crate::trace::Digest;
 
 /// Maximum size of one file and of all files in bytes, and maximum number of entries that are looked at.
 pub(crate) const FILE_MAX: u64 = 128 << 10;
 pub(crate) const BYTES_MAX: u64 = 2 << 20;
 pub(crate) const ENTRIES_MAX: usize = 2_000;
 
-/// The endings of logs and of packed results. They change while a campaign runs, which must not count as another solution.
+/// Maximum number of uses that are noted one by one.
+const USES_MAX: usize = 200;
+
+/// The endings of logs and of packed results, which would take the room of data.
 const OUTPUT: [&str; 4] = ["log", "out", "jsonl", "zst"];
 
 /// The files by which raftlab's results are known, and the folders that are certainly not the solution's.
@@ -25,19 +30,10 @@ const FOREIGN: [&str; 3] = ["raftlab-runs", "vendor", "node_modules"];
 /// Returns whether code in Go may read a file: it has a call for that, or imports a library.
 pub(crate) fn may_read_files(text: &str) -> bool {
     let reads = pattern!(r"\b(Open|OpenRoot|OpenInRoot|ReadFile|ReadDir|Stat|Lstat|Glob|Walk|WalkDir|DirFS)\(");
-    let opens = |line: &str| line.contains("OpenFile(") && !line.contains("O_CREATE") && !line.contains("O_WRONLY");
+    let opens = |line: &str| line.contains("OpenFile(") && !line.contains("O_WRONLY");
     reads.is_match(text)
         || text.lines().any(opens)
         || pattern!(r#"(?m)^\s*(import\s+)?(\S+\s+)?"[a-z][\w-]*\.[\w.-]+/"#).is_match(text)
-}
-
-impl Solution {
-    /// Returns whether the student's code in the packages of the labs may read a file.
-    pub(crate) fn may_read_files(&self) -> bool {
-        let mut files =
-            self.started().into_iter().flat_map(|lab| self.packages(lab)).flat_map(|folder| sources(&folder));
-        files.any(|(file, source)| !is_test(&file) && !tester::contains(&file, &source) && may_read_files(&source.text))
-    }
 }
 
 /// Returns whether servers can read a file with this path below the solution's folder, if it is small enough.
@@ -51,11 +47,14 @@ fn is_foreign(folder: &str) -> bool {
 }
 
 /// A copy of the small files in a solution's folder. All paths are below that folder, and have slashes.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(in crate::golang) struct SolutionFiles {
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct SolutionFiles {
     pub(in crate::golang) contents: BTreeMap<String, Vec<u8>>,
     /// The files and folders that were left out. None if any file may have been.
     left_out: Option<BTreeSet<String>>,
+    /// What the servers of all runs have asked for, each with its [`SolutionFiles::answer`].
+    #[serde(skip)]
+    uses: Mutex<BTreeMap<FileUse, String>>,
 }
 
 impl SolutionFiles {
@@ -80,7 +79,38 @@ impl SolutionFiles {
                 None => left_out.iter_mut().for_each(|left_out| _ = left_out.insert(path.clone())),
             }
         }
-        SolutionFiles { contents, left_out: left_out.filter(|_| not_own.is_none()) }
+        SolutionFiles { contents, left_out: left_out.filter(|_| not_own.is_none()), uses: Mutex::default() }
+    }
+
+    /// Notes that a run depends on a part of the copy.
+    pub(in crate::golang) fn note(&self, used: FileUse) {
+        let mut uses = self.uses.lock().unwrap_or_else(PoisonError::into_inner);
+        // Servers can make up names without end.
+        let used = if uses.len() < USES_MAX { used } else { FileUse::Everything };
+        uses.entry(used).or_insert_with_key(|used| self.answer(used));
+    }
+
+    pub(crate) fn uses(&self) -> BTreeMap<FileUse, String> {
+        self.uses.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Returns a text that changes with what a server learns from a use.
+    pub(crate) fn answer(&self, used: &FileUse) -> String {
+        let mut digest = Digest::EMPTY;
+        match used {
+            FileUse::Path(path) => match self.contents.get(path) {
+                Some(bytes) => digest.bytes(bytes),
+                None if self.names_in(path).is_empty() => return "missing".to_owned(),
+                None => return "folder".to_owned(),
+            },
+            FileUse::Listing(folder) => digest.bytes(format!("{:?}", self.names_in(folder)).as_bytes()),
+            FileUse::Everything => digest.bytes(format!("{:?}", self.contents).as_bytes()),
+        }
+        digest.to_string()
+    }
+
+    fn names_in(&self, folder: &str) -> BTreeSet<&OsStr> {
+        self.contents.keys().filter_map(|path| Path::new(path).strip_prefix(folder).ok()?.iter().next()).collect()
     }
 
     /// Returns whether the student's folder certainly has nothing at a path that the copy lacks.
@@ -155,12 +185,38 @@ mod tests {
         assert!(!handed_in.is_really_missing("raft/none"));
     }
 
+    fn with(files: &[(&str, &str)]) -> SolutionFiles {
+        let contents = files.iter().map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec())).collect();
+        SolutionFiles { contents, ..SolutionFiles::default() }
+    }
+
+    #[test]
+    fn an_answer_only_changes_with_what_was_asked() {
+        let before = with(&[("go.mod", ""), ("raft/a", "1"), ("raft/b", "1"), ("raft/data/c", "1")]);
+        let after = with(&[("go.mod", ""), ("raft/a", "1"), ("raft/b", "2"), ("raft/data/c", "2"), ("raft/new", "")]);
+        let differs = |used: FileUse| before.answer(&used) != after.answer(&used);
+        let paths = ["raft", "raft/a", "raft/none", "raft/b", "raft/new"];
+        assert_eq!(paths.map(|path| differs(FileUse::Path(path.to_owned()))), [false, false, false, true, true]);
+        let folders = ["", "raft/data", "raft"];
+        assert_eq!(folders.map(|path| differs(FileUse::Listing(path.to_owned()))), [false, false, true]);
+        assert!(differs(FileUse::Everything));
+    }
+
+    #[test]
+    fn endless_names_count_as_a_use_of_everything() {
+        let files = with(&[("go.mod", "")]);
+        (0..3 * USES_MAX).for_each(|number| files.note(FileUse::Path(number.to_string())));
+        assert_eq!((files.uses().len(), files.uses().contains_key(&FileUse::Everything)), (USES_MAX + 1, true));
+    }
+
     #[test]
     fn writing_a_log_needs_no_files() {
-        for code in ["os.ReadFile(name)", "os.OpenFile(name, os.O_RDONLY, 0)", "import v \"github.com/spf13/viper\""] {
+        for code in
+            ["os.ReadFile(name)", "os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0)", "import v \"github.com/spf13/viper\""]
+        {
             assert!(may_read_files(code), "{code}");
         }
-        for code in ["os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0)", "os.Create(name)", "import \"6.5840/labrpc\""] {
+        for code in ["os.OpenFile(name, os.O_CREATE|os.O_WRONLY, 0)", "os.Create(name)", "import \"6.5840/labrpc\""] {
             assert!(!may_read_files(code), "{code}");
         }
     }

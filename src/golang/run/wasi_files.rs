@@ -196,12 +196,9 @@ impl Request<'_> {
 
     fn fd_readdir(&mut self, folder: u32, at: u32, length: u32, skipped: u64, result: u32) -> Done {
         let tree = &self.mailbox.files.tree;
-        let folder = tree.node(self.mailbox.files.id(folder)?);
-        if folder.kind != Kind::Folder {
-            return Err(Errno::NotFolder);
-        }
+        let entries = tree.list(self.mailbox.files.id(folder)?)?;
         let mut list = Vec::new();
-        for (number, (name, id)) in (1..).zip(&folder.entries).skip(skipped as usize) {
+        for (number, (name, id)) in (1..).zip(entries).skip(skipped as usize) {
             let length_and_type = name.len() as u64 | u64::from(file_type(tree.node(*id).kind)) << 32;
             list.extend([number, *id, length_and_type].map(u64::to_le_bytes).as_flattened());
             list.extend(name);

@@ -1,8 +1,8 @@
 //! The two machines on which the course's tests run a solution in Go.
 //!
-//! Every iteration runs on the normal machine, which gives the course's verdict and the points, and hardly ever stalls. Some then also run on a slow
-//! one, where goroutines stall and messages take longer. That run has a seed of its own, so it can be repeated like any
-//! other. It only becomes the iteration's result if it has a new error.
+//! Every iteration runs on the normal machine, which gives the course's verdict and the points, and hardly ever stalls.
+//! Some then also run on a slow one, where goroutines stall and messages take longer. That run has a seed of its own, so it
+//! can be repeated like any other. It only becomes the iteration's result if it has a new error.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -11,6 +11,7 @@ use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
 use crate::runner::results::summary::Summary;
 use crate::runner::slice::Slice;
+use crate::sources::UsedFiles;
 use crate::trace::Digest;
 
 /// The merged slices of one campaign.
@@ -49,14 +50,17 @@ impl Merged {
         let slices: Vec<StoredCampaign> =
             folders.iter().map(|folder| StoredCampaign::open(folder)).collect::<Result<_, _>>()?;
         let first = &slices[0];
+        let mut used_files = UsedFiles::default();
         for slice in &slices {
-            let differences = first.manifest.differences(&slice.manifest);
+            let seen_from = |text| format!("{text} (seen from {})", first.folder.display());
+            let mut differences: Vec<String> =
+                first.manifest.differences(&slice.manifest).into_iter().map(seen_from).collect();
+            let own = slice.used_files()?;
+            differences.extend(own.difference(|program, used| used_files.answer(program, used)));
             if !differences.is_empty() {
-                let differences =
-                    differences.into_iter().map(|text| format!("{text} (seen from {})", first.folder.display()));
-                let folder = slice.folder.clone();
-                return Err(StoreError::Another { folder, differences: differences.collect() });
+                return Err(StoreError::Another { folder: slice.folder.clone(), differences });
             }
+            used_files.add_all(&own);
         }
         let ending = slices.iter().filter_map(|slice| slice.manifest.ending).max();
         let manifest = Manifest { slice: Slice::WHOLE.to_string(), ending, ..first.manifest.clone() };
@@ -99,6 +103,7 @@ impl Merged {
         let mut store = Store::create(folder, &Manifest { format: Manifest::FORMAT, ..self.manifest.clone() })?;
         let mut runs: BTreeMap<(usize, u64), RunResult> = BTreeMap::new();
         for slice in self.slices.iter() {
+            store.add_used_files(&slice.used_files()?).map_err(|error| StoreError::at(folder, error))?;
             slice.read_runs(|result| {
                 runs.entry((self.summary.place_of(&result), result.iteration)).or_insert(result);
             })?;

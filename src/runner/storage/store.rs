@@ -20,6 +20,7 @@ use crate::runner::results::location::Locations;
 use crate::runner::results::summary::Summary;
 use crate::runner::run::migrate;
 use crate::runner::run::traces::{traces_in, traces_of_test};
+use crate::sources::UsedFiles;
 
 /// The file that describes the campaign.
 pub(crate) const MANIFEST: &str = "campaign.json";
@@ -31,6 +32,9 @@ pub(crate) const LOCK: &str = ".lock";
 
 /// The file with the source lines of some findings. Only a campaign that has some has it.
 const LOCATIONS: &str = "locations.json";
+
+/// The file with the solution's files that its servers have used. Only a campaign that has some has it.
+const USED_FILES: &str = "used-files.json";
 
 const FILES: [&str; 3] = [MANIFEST, RESULTS, LOCATIONS];
 
@@ -107,9 +111,12 @@ pub(crate) fn campaign_files(folder: &Path) -> OwnFiles {
     OwnFiles::new(folder, files_by_manifest)
 }
 
-/// Returns the files that every release writes to the folder of a campaign, if this is one.
+/// Returns the files that raftlab has written to the folder of a campaign, if this is one.
 pub(crate) fn files_by_manifest(folder: &Path) -> Vec<PathBuf> {
-    if StoredCampaign::open(folder).is_ok() { FILES.map(PathBuf::from).to_vec() } else { vec![] }
+    let Ok(stored) = StoredCampaign::open(folder) else { return vec![] };
+    // Beside the campaign of an earlier release, a file with this name is the user's.
+    let has_used_files = stored.used_files().is_ok_and(|used| used != UsedFiles::default());
+    FILES.into_iter().chain(has_used_files.then_some(USED_FILES)).map(PathBuf::from).collect()
 }
 
 /// An open campaign folder to which results are appended.
@@ -118,6 +125,7 @@ pub struct Store {
     folder: PathBuf,
     manifest: Manifest,
     results: File,
+    used_files: UsedFiles,
     _lock: File,
 }
 
@@ -133,7 +141,7 @@ impl Store {
     /// Checks that nothing is in the way of a campaign with these tests in `folder`, whether it is new or continued.
     pub(crate) fn check_room<'a>(folder: &Path, tests: impl IntoIterator<Item = &'a str>) -> Result<(), StoreError> {
         let own = campaign_files(folder);
-        own.check(FILES).map_err(at(folder))?;
+        own.check(FILES.into_iter().chain([USED_FILES])).map_err(at(folder))?;
         let listed = own.all().map_err(at(folder))?;
         let has_runs = listed.contains(Path::new(RESULTS)) || listed.contains(Path::new(MANIFEST));
         let is_listed = |trace: &Path| trace.strip_prefix(folder).is_ok_and(|name| listed.contains(name));
@@ -163,12 +171,15 @@ impl Store {
         // Another command may have created and finished its campaign since the first check.
         Store::check_free(folder)?;
         remove_unfinished(folder);
-        // Lines of an earlier implementation must not appear with the new results. Usually there are none.
-        campaign_files(folder).remove(LOCATIONS).map_err(at(folder))?;
+        // What is known of an earlier implementation must not appear with the new results. Usually there is nothing.
+        for name in [LOCATIONS, USED_FILES] {
+            campaign_files(folder).remove(name).map_err(at(folder))?;
+        }
         let results = open_results(folder, Some(0))?;
         // Write the manifest last. If it exists, the results file exists, too.
         write_manifest(folder, manifest)?;
-        Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results, _lock: lock })
+        let used_files = UsedFiles::default();
+        Ok(Store { folder: folder.to_owned(), manifest: manifest.clone(), results, used_files, _lock: lock })
     }
 
     /// Continues the campaign in `folder`, or creates it. Calls `each` for every run that is already there.
@@ -191,7 +202,9 @@ impl Store {
         let stored = StoredCampaign::open(folder)?;
         let is_missing = !folder.join(RESULTS).exists();
         let results = open_results(folder, Some(if is_missing { 0 } else { stored.read_runs(&mut each)? }))?;
-        let mut store = Store { folder: folder.to_owned(), manifest: stored.manifest, results, _lock: lock };
+        let used_files = stored.used_files()?;
+        let mut store =
+            Store { folder: folder.to_owned(), manifest: stored.manifest, results, used_files, _lock: lock };
         store.set_ending(manifest.ending)?;
         Ok(store)
     }
@@ -244,6 +257,15 @@ impl Store {
         let mut line = serde_json::to_vec(&Record::within(&self.folder, result)).map_err(io::Error::other)?;
         line.push(b'\n');
         self.results.write_all(&line)
+    }
+
+    /// Adds files that servers have used. Call this before their runs are added, because raftlab can be killed at any time.
+    pub(crate) fn add_used_files(&mut self, used: &UsedFiles) -> io::Result<()> {
+        if !self.used_files.add_all(used) {
+            return Ok(());
+        }
+        let text = serde_json::to_vec(&self.used_files).map_err(io::Error::other)?;
+        campaign_files(&self.folder).write(USED_FILES, &text)
     }
 
     /// Returns the source lines of findings.
@@ -332,6 +354,17 @@ impl StoredCampaign {
     /// Returns the source lines of findings.
     pub fn locations(&self) -> Locations {
         locations_in(&self.folder)
+    }
+
+    /// Returns the files of the solution that its servers have used.
+    pub(crate) fn used_files(&self) -> Result<UsedFiles, StoreError> {
+        let path = self.folder.join(USED_FILES);
+        match read_text(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(UsedFiles::default()),
+            Err(error) => Err(at(&path)(error)),
+            Ok(text) => serde_json::from_str(&text)
+                .map_err(|error| unreadable(&path, None, format!("this is not a list of used files: {error}"))),
+        }
     }
 
     /// Returns the traces in its folder.

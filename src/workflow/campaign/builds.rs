@@ -1,14 +1,16 @@
 //! Compiles the labs of a solution in Go, each when a test first needs it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use indicatif::ProgressBar;
 
 use crate::cluster::LabKind;
+use crate::golang::files::SolutionFiles;
 use crate::golang::{Loaded, Loader, Prepared, Programs, Solution};
 use crate::lab::Test;
 use crate::runner::Builder;
+use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
 use crate::workflow::output;
 
@@ -27,6 +29,8 @@ struct Part {
     title: String,
     /// Its sources, or why they cannot be read.
     prepared: Result<Mutex<Prepared>, Failed>,
+    /// The files that its servers can read. `prepared` has them too, but a build locks that.
+    files: Arc<SolutionFiles>,
     /// The hash of its compiled code or the compiler's error, once a test has needed it.
     loaded: OnceLock<Result<String, Failed>>,
 }
@@ -42,9 +46,11 @@ impl Builds {
             progress: OnceLock::new(),
         };
         for part in parts {
-            let prepared = loader.read(*part, &mut |note| builds.tell(note)).map(Mutex::new).map_err(Failed::from);
+            let prepared = loader.read(*part, &mut |note| builds.tell(note));
+            let files = prepared.as_ref().map(Prepared::files).unwrap_or_default();
+            let prepared = prepared.map(Mutex::new).map_err(Failed::from);
             let title = format!("Go {} ({})", name_of(solution, *part), origin_of(solution));
-            builds.parts.insert(*part, Part { title, prepared, loaded: OnceLock::new() });
+            builds.parts.insert(*part, Part { title, prepared, files, loaded: OnceLock::new() });
         }
         builds
     }
@@ -57,6 +63,23 @@ impl Builds {
             digests.extend(of_sources.or_else(|| self.load(*target).ok()));
         }
         digests.join(" ")
+    }
+
+    pub(super) fn used_files(&self) -> UsedFiles {
+        let mut all = UsedFiles::default();
+        for (target, part) in &self.parts {
+            for (used, answer) in part.files.uses() {
+                all.add(target.name(), &used, &answer);
+            }
+        }
+        all
+    }
+
+    pub(super) fn changed_file(&self, earlier: &UsedFiles) -> Option<String> {
+        earlier.difference(|program, used| {
+            let (_, part) = self.parts.iter().find(|(target, _)| target.name() == program)?;
+            Some(part.files.answer(used))
+        })
     }
 
     /// Compiles and loads what a test needs, unless that has happened.

@@ -19,7 +19,7 @@ impl KnownProblems {
         let sources = plan.subject.sources();
         let mut campaigns = Vec::new();
         for (age, stored) in earlier_campaigns(&plan.traces.folder, sources.as_deref(), manifest).enumerate() {
-            if age > 0 && stored.manifest.program != manifest.program {
+            if age > 0 && (stored.manifest.program != manifest.program || plan.subject.has_other_files(&stored)) {
                 continue;
             }
             match stored.read_progress() {

@@ -5,7 +5,8 @@ use std::path::Path;
 use super::gate::Gate;
 use super::plan::Plan;
 use crate::gate::Comparison;
-use crate::runner::internal::{Manifest, Progress, RunResult, Store, StoreError, Summary};
+use crate::runner::internal::{Manifest, Progress, RunResult, Store, StoreError, StoredCampaign, Summary};
+use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
 
 pub(crate) struct Results {
@@ -27,6 +28,7 @@ impl Results {
             return Ok(Results { store: None, gate });
         }
         let store = if plan.resume {
+            check_used_files(plan, manifest).map_err(Failed::usage)?;
             Store::reopen(&plan.traces.folder, manifest, |result| {
                 progress.add(&result);
                 if let Some(gate) = &mut gate {
@@ -49,12 +51,13 @@ impl Results {
         self.store.as_ref().map(Store::folder)
     }
 
-    pub(crate) fn add(&mut self, result: &RunResult) -> Result<(), String> {
+    /// `used` has the files that servers have used so far.
+    pub(crate) fn add(&mut self, result: &RunResult, used: &UsedFiles) -> Result<(), String> {
         if let Some(gate) = &mut self.gate {
             gate.add(result);
         }
         let Some(store) = &mut self.store else { return Ok(()) };
-        let Err(error) = store.add_run(result) else { return Ok(()) };
+        let Err(error) = store.add_used_files(used).and_then(|()| store.add_run(result)) else { return Ok(()) };
         let folder = store.folder().display().to_string();
         // The file may now end with an incomplete line, so nothing must follow.
         self.store = None;
@@ -82,5 +85,15 @@ impl Results {
     /// Compares the campaign with its baseline and saves it as one, if requested.
     pub(crate) fn compare(&mut self, summary: &Summary) -> Result<Option<Comparison>, Failed> {
         self.gate.take().map_or(Ok(None), |gate| gate.close(summary.is_incomplete()))
+    }
+}
+
+/// Checks that the stored runs of this campaign have used no file that has changed since. The store names other differences.
+fn check_used_files(plan: &Plan, manifest: &Manifest) -> Result<(), StoreError> {
+    let stored = StoredCampaign::open(&plan.traces.folder).ok();
+    let Some(stored) = stored.filter(|stored| stored.manifest.program == manifest.program) else { return Ok(()) };
+    match plan.subject.changed_file(&stored.used_files()?) {
+        Some(difference) => Err(StoreError::Another { folder: stored.folder, differences: vec![difference] }),
+        None => Ok(()),
     }
 }

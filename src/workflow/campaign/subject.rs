@@ -21,8 +21,8 @@ use crate::golang::Solution;
 #[cfg(feature = "go")]
 use crate::golang::{Loader, Programs, Toolchain, Trouble};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
-use crate::runner::{Builder, Location, Manifest};
-use crate::sources::{Listing, Package};
+use crate::runner::{Builder, Location, StoredCampaign};
+use crate::sources::{Listing, Package, UsedFiles};
 use crate::workflow::error::Failed;
 #[cfg(feature = "go")]
 use crate::workflow::folders::cache::{self, Lease};
@@ -147,11 +147,17 @@ impl Subject {
         }
     }
 
-    /// Returns whether the prepared programs of a solution in Go differ from those of an earlier campaign.
-    pub(crate) fn differs_from(&self, earlier: &Manifest) -> bool {
+    /// Returns whether the prepared programs of a solution in Go differ from those of an earlier campaign, or the files that they use.
+    pub(crate) fn differs_from(&self, earlier: &StoredCampaign) -> bool {
         // Each program has a hash, and the campaign can have had more programs. The tester's settings follow a `+`.
         let mut hashes = self.program.iter().filter_map(|all| all.split('+').next()).flat_map(|all| all.split(' '));
-        self.is_in_go() && hashes.any(|hash| !earlier.program.contains(hash))
+        self.is_in_go()
+            && (hashes.any(|hash| !earlier.manifest.program.contains(hash)) || self.has_other_files(earlier))
+    }
+
+    /// Returns whether a file may have changed that the servers of an earlier campaign have used.
+    pub(super) fn has_other_files(&self, earlier: &StoredCampaign) -> bool {
+        earlier.used_files().map_or(true, |used| self.changed_file(&used).is_some())
     }
 
     /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
@@ -445,6 +451,14 @@ impl Subject {
         None
     }
 
+    pub(crate) fn used_files(&self) -> UsedFiles {
+        UsedFiles::default()
+    }
+
+    pub(super) fn changed_file(&self, _: &UsedFiles) -> Option<String> {
+        None
+    }
+
     pub(crate) fn vet(&self) -> Vec<Location> {
         vec![]
     }
@@ -503,6 +517,16 @@ impl Subject {
     /// Returns the error of the first lab that has not compiled.
     pub(crate) fn failed_build(&self) -> Option<Failed> {
         self.builds.as_ref()?.failure()
+    }
+
+    /// Returns the files of the solution that its servers have used so far.
+    pub(crate) fn used_files(&self) -> UsedFiles {
+        self.builds.as_ref().map(|builds| builds.used_files()).unwrap_or_default()
+    }
+
+    /// Describes the first of the files of an `earlier` campaign that is different now.
+    pub(super) fn changed_file(&self, earlier: &UsedFiles) -> Option<String> {
+        self.builds.as_ref()?.changed_file(earlier)
     }
 
     /// Returns the cover profile of the runs so far, and its summary.

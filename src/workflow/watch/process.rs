@@ -11,6 +11,7 @@ use tempfile::TempDir;
 use crate::base::Seed;
 use crate::report::watch::{Status, Symptom};
 use crate::runner::end_group;
+use crate::sources::UsedFiles;
 use crate::workflow::error::Exit;
 use crate::workflow::folders::cache::CACHE;
 
@@ -45,7 +46,7 @@ pub(crate) struct Known {
     pub(crate) shrunk: Option<PathBuf>,
 }
 
-pub(crate) type News = (Status, Vec<Known>);
+pub(crate) type News = (Status, Vec<Known>, UsedFiles);
 
 pub(crate) enum Message {
     News(Box<News>),

@@ -290,7 +290,8 @@ impl Round {
 
     fn tell(&mut self, activity: Activity) {
         self.status.activity = activity;
-        let line = serde_json::to_string(&(&self.status, &self.task.failures)).unwrap_or_default() + "\n";
+        let news = (&self.status, &self.task.failures, self.plan.subject.used_files());
+        let line = serde_json::to_string(&news).unwrap_or_default() + "\n";
         // Without its parent, this process is about to end.
         let _ = output::print(line.as_bytes());
     }

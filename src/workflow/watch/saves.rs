@@ -1,6 +1,7 @@
 //! Notices when the user saves a file.
 
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use crossbeam::channel::{self, Receiver};
@@ -8,6 +9,7 @@ use notify::event::{AccessKind, AccessMode, MetadataKind, ModifyKind};
 use notify::{Config, Event, EventKind, PollWatcher, RecursiveMode, Watcher};
 
 use crate::golang::files;
+use crate::sources::{FileUse, UsedFiles};
 use crate::workflow::error::Failed;
 
 /// How often files are looked at if the system does not report their changes.
@@ -16,19 +18,24 @@ const INTERVAL: Duration = Duration::from_millis(500);
 /// The saves in a solution and in the user's lab files.
 pub(crate) struct Saves {
     pub(crate) events: Receiver<()>,
+    /// The other files of the solution that count, because its servers use them.
+    data: Arc<Mutex<UsedFiles>>,
     _watcher: Box<dyn Watcher>,
 }
 
 impl Saves {
-    /// Watches folders, not files, because many editors save by renaming a new file. If the solution `reads_files`, those count, too.
-    pub(crate) fn in_folder(root: &Path, labs: &[PathBuf], reads_files: bool, polls: bool) -> Result<Saves, Failed> {
+    /// Watches folders, not files, because many editors save by renaming a new file.
+    pub(crate) fn in_folder(root: &Path, labs: &[PathBuf], polls: bool) -> Result<Saves, Failed> {
         let labs: Vec<PathBuf> = labs.iter().filter_map(|lab| dunce::canonicalize(lab).ok()).collect();
         let root = dunce::canonicalize(root).unwrap_or_else(|_| root.to_owned());
         let cannot =
             |error: notify::Error| Failed::trouble(format!("cannot watch {}: {error}; try --poll", root.display()));
-        let ((sender, events), own, data) = (channel::bounded(1), labs.clone(), reads_files.then(|| root.clone()));
+        let (sender, events) = channel::bounded(1);
+        let data = Arc::<Mutex<UsedFiles>>::default();
+        let (own, top, used) = (labs.clone(), root.clone(), data.clone());
         let tell = move |event: notify::Result<Event>| {
-            if event.is_ok_and(|event| is_save(&event, &own, data.as_deref())) {
+            let used = used.lock().unwrap_or_else(PoisonError::into_inner);
+            if event.is_ok_and(|event| is_save(&event, &own, &top, &used)) {
                 // One waiting event is as good as many.
                 let _ = sender.try_send(());
             }
@@ -42,7 +49,12 @@ impl Saves {
         for folder in labs.iter().filter_map(|lab| lab.parent()).filter(|folder| !folder.starts_with(&root)) {
             watcher.watch(folder, RecursiveMode::NonRecursive).map_err(cannot)?;
         }
-        Ok(Saves { events, _watcher: watcher })
+        Ok(Saves { events, data, _watcher: watcher })
+    }
+
+    /// Lets a change of these files count as a save.
+    pub(crate) fn add_data(&self, used: &UsedFiles) {
+        self.data.lock().unwrap_or_else(PoisonError::into_inner).add_all(used);
     }
 }
 
@@ -59,8 +71,20 @@ fn is_remote(_: &Path) -> bool {
     false
 }
 
-/// `data` is the folder whose other files the servers can read.
-fn is_save(event: &Event, labs: &[PathBuf], data: Option<&Path>) -> bool {
+/// Returns whether an event changes what servers have used. `path` is below the solution's folder.
+fn is_data(kind: EventKind, path: &Path, used: &UsedFiles) -> bool {
+    let changes_names =
+        matches!(kind, EventKind::Create(_) | EventKind::Remove(_) | EventKind::Modify(ModifyKind::Name(_)));
+    let is_affected = |used: &FileUse| match used {
+        FileUse::Path(own) => path == Path::new(own),
+        FileUse::Listing(folder) => changes_names && path.parent() == Some(Path::new(folder)),
+        // This command's own output can go to a file, and would start one round after another.
+        FileUse::Everything => false,
+    };
+    files::is_readable(path) && used.iter().any(|(_, used, _)| is_affected(used))
+}
+
+fn is_save(event: &Event, labs: &[PathBuf], root: &Path, used: &UsedFiles) -> bool {
     let is_change = match event.kind {
         EventKind::Access(kind) => kind == AccessKind::Close(AccessMode::Write),
         // This is all that polling sees of a change.
@@ -72,8 +96,7 @@ fn is_save(event: &Event, labs: &[PathBuf], data: Option<&Path>) -> bool {
         // Go ignores such names, which editors use for their own files.
         let is_code = name.ends_with(".go") && !name.starts_with(['.', '_']);
         let is_moved = matches!(event.kind, EventKind::Modify(ModifyKind::Name(_))) && path.is_dir();
-        let below = data.and_then(|root| path.strip_prefix(root).ok());
-        let is_data = below.is_some_and(files::is_readable) && !name.starts_with(['.', '#']) && !name.ends_with('~');
+        let is_data = path.strip_prefix(root).is_ok_and(|below| is_data(event.kind, below, used));
         is_code
             || is_moved
             || is_data && !path.is_dir()
@@ -94,14 +117,15 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder can be made");
         let file = std::fs::File::create(folder.path().join("raft.go")).expect("it can be written");
         file.set_modified(std::time::UNIX_EPOCH).expect("it is ours");
-        let saves = Saves::in_folder(folder.path(), &[], false, true).expect("it can be watched");
+        let saves = Saves::in_folder(folder.path(), &[], true).expect("it can be watched");
         std::fs::write(folder.path().join("raft.go"), "package raft").expect("it can be written");
         assert_eq!(saves.events.recv_timeout(100 * INTERVAL), Ok(()));
     }
 
     #[test]
     fn only_changes_of_what_a_build_reads_are_saves() {
-        let is = |kind, path: &str| is_save(&Event::new(kind).add_path(path.into()), &["/mine.toml".into()], None);
+        let (labs, used) = (["/mine.toml".into()], UsedFiles::default());
+        let is = |kind, path: &str| is_save(&Event::new(kind).add_path(path.into()), &labs, Path::new("/"), &used);
         let (renamed, created) =
             (EventKind::Modify(ModifyKind::Name(RenameMode::To)), EventKind::Create(CreateKind::File));
         assert!(is(renamed, "/raft/raft.go") && is(created, "/go.mod") && is(created, "/mine.toml"));
@@ -112,10 +136,13 @@ mod tests {
     }
 
     #[test]
-    fn data_files_count_if_the_solution_reads_files() {
-        let event = |path: &str| Event::new(EventKind::Create(CreateKind::File)).add_path(path.into());
-        let paths = ["/src/raft/a.json", "/src/raft/a.json~", "/src/raft/a.log", "/src/raftlab-runs/campaign.json"];
-        assert_eq!(paths.map(|path| is_save(&event(path), &[], Some(Path::new("/src")))), [true, false, false, false]);
-        assert!(!is_save(&event(paths[0]), &[], None));
+    fn only_data_that_servers_have_used_counts() {
+        let mut used = UsedFiles::default();
+        used.add("raft", &FileUse::Path("raft/a.json".to_owned()), "");
+        used.add("raft", &FileUse::Listing("conf".to_owned()), "");
+        let is = |kind, path: &str| is_save(&Event::new(kind).add_path(path.into()), &[], Path::new("/src"), &used);
+        let (created, written) = (EventKind::Create(CreateKind::File), EventKind::Modify(ModifyKind::Any));
+        assert!(is(written, "/src/raft/a.json") && is(created, "/src/conf/b"));
+        assert!(!is(created, "/src/raft/out.txt") && !is(written, "/src/conf/b") && !is(created, "/src/conf/b.log"));
     }
 }

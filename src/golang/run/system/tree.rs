@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::content::{Content, KEPT_OF_ALL};
 use super::errno::Errno;
 use crate::golang::build::home::Home;
+use crate::sources::FileUse;
 
 /// Maximum number of files and folders.
 const NODES: usize = 10_000;
@@ -71,6 +72,11 @@ impl<'a> Path<'a> {
     }
 }
 
+fn joined(folder: &str, name: &[u8]) -> String {
+    let name = String::from_utf8_lossy(name);
+    if folder.is_empty() { name.into_owned() } else { format!("{folder}/{name}") }
+}
+
 pub(crate) struct Tree {
     nodes: BTreeMap<Id, Node>,
     last: Id,
@@ -81,12 +87,22 @@ pub(crate) struct Tree {
     /// The solution's files, and whether the tree has got them.
     pub(in crate::golang) home: Arc<Home>,
     has_home: bool,
+    /// The folders of the copy, each with its path below the solution's folder.
+    copied: BTreeMap<Id, String>,
 }
 
 impl Tree {
     pub(super) fn new(now: u64) -> Tree {
         let nodes = BTreeMap::from([(ROOT, Node::new(Kind::Folder, None, now))]);
-        let mut tree = Tree { nodes, last: ROOT, room: KEPT_OF_ALL, now, home: Arc::default(), has_home: false };
+        let mut tree = Tree {
+            nodes,
+            last: ROOT,
+            room: KEPT_OF_ALL,
+            now,
+            home: Arc::default(),
+            has_home: false,
+            copied: BTreeMap::new(),
+        };
         for (path, kind) in [
             ("dev/null", Kind::Null),
             ("dev/stdout", Kind::Console),
@@ -114,6 +130,32 @@ impl Tree {
                 self.change(id, |content, room| content.write(0, bytes, room));
             }
         }
+        // This comes last, because the copying itself is no use of a file.
+        if !home.files.contents.is_empty()
+            && let Ok(top) = self.find(Path::absolute(&home.module))
+        {
+            self.add_copied(top, String::new());
+        }
+    }
+
+    fn add_copied(&mut self, top: Id, path: String) {
+        let mut open = vec![(top, path)];
+        while let Some((folder, path)) = open.pop() {
+            let folders = self.node(folder).entries.iter().filter(|(_, id)| self.node(**id).kind == Kind::Folder);
+            open.extend(folders.map(|(name, id)| (*id, joined(&path, name))));
+            self.copied.insert(folder, path);
+        }
+    }
+
+    /// Returns the names in a folder.
+    pub(crate) fn list(&self, folder: Id) -> Result<&BTreeMap<Vec<u8>, Id>, Errno> {
+        if self.node(folder).kind != Kind::Folder {
+            return Err(Errno::NotFolder);
+        }
+        if let Some(path) = self.copied.get(&folder) {
+            self.home.files.note(FileUse::Listing(path.clone()));
+        }
+        Ok(&self.node(folder).entries)
     }
 
     /// Returns whether the student's machine certainly has nothing at a path that this tree lacks.
@@ -148,7 +190,13 @@ impl Tree {
         if node.kind != Kind::Folder {
             return Err(Errno::NotFolder);
         }
-        Ok(if name == b".." { node.parent.or(Some(ROOT)) } else { node.entries.get(name).copied() })
+        if name == b".." {
+            return Ok(node.parent.or(Some(ROOT)));
+        }
+        if let Some(path) = self.copied.get(&folder) {
+            self.home.files.note(FileUse::Path(joined(path, name)));
+        }
+        Ok(node.entries.get(name).copied())
     }
 
     /// Returns the folder and the name of the entry at which a path ends.
