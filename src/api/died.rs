@@ -23,10 +23,14 @@ pub struct Blocked {
 #[derive(Clone, Copy, Debug)]
 pub struct OutOfMemory;
 
-/// The panic payload of such a server whose death can be raftlab's fault.
-#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go have an operating system"))]
-pub(crate) struct Unsupported {
+/// The panic payload of a server in Go.
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "no other server has it"))]
+pub(crate) struct Crash {
     pub(crate) died: Died,
-    /// What the server has needed, such as "a pipe".
-    pub(crate) lacks: String,
+    /// The places of the calls that have led there, the innermost first.
+    pub(crate) callers: Vec<String>,
+    /// The function with the statement that has failed. A logger or an accessor stands for its caller.
+    pub(crate) function: Option<String>,
+    /// What the server has needed, such as "a pipe", if its death can be raftlab's fault.
+    pub(crate) lacks: Option<String>,
 }

@@ -138,7 +138,7 @@ pub use boot::Boot;
 pub use controller::{ControllerClerk, MakeControllerClerk};
 pub use ctx::Ctx;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use died::Unsupported;
+pub(crate) use died::Crash;
 pub use died::{Blocked, Died, OutOfMemory};
 pub use draw::Draw;
 #[cfg(feature = "go")]

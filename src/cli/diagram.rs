@@ -78,7 +78,8 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
     single.warn_if_changed(&run);
     let focused = single.wanted(&run).map(|finding| run.focused_on(finding));
     let result = single.result(focused.unwrap_or(run));
-    let explanation = single.explain(&result.run);
+    let diagnosis = single.locate(&result.run);
+    let explanation = single.explain(&result.run, &diagnosis);
     output::say(&if result.run.outcome.passed() {
         format!("passed {}, seed {}", result.test.path(), result.seed)
     } else {
@@ -90,7 +91,7 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
         &single.replay,
         recording,
         &single.listing,
-        &single.locate(&result.run),
+        &diagnosis.locations,
     ))
 }
 

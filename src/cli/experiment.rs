@@ -1,7 +1,8 @@
 //! A step of `raftlab check`: is it the Raft or the service?
 
+use crate::diagnosis::Problem;
 use crate::report::{ReplayCommand, count, experiment_line, experiment_text};
-use crate::runner::internal::{Manifest, Problem, Summary};
+use crate::runner::internal::{Manifest, Summary};
 use crate::workflow::campaign::experiment::Experiment;
 use crate::workflow::campaign::steps::Campaign;
 use crate::workflow::error::Failed;
@@ -33,7 +34,8 @@ pub(super) fn run(campaign: &Campaign, summary: &Summary) -> Vec<String> {
 fn show(campaign: &Campaign, mut experiment: Experiment<'_>, counts: &mut Vec<String>) -> Result<(), Failed> {
     let plan = &campaign.plan;
     experiment.build(plan)?;
-    let replay = ReplayCommand::of_this_program(&[&plan.options[..], &[Manifest::REFERENCE_RAFT.to_owned()]].concat());
+    let replay =
+        ReplayCommand::of_this_program(&[&plan.selection.options[..], &[Manifest::REFERENCE_RAFT.to_owned()]].concat());
     for test @ (_, own) in &experiment.tests {
         let reference = experiment.run(campaign, test).map_err(Failed::trouble)?;
         if reference.played > 0 {

@@ -79,13 +79,13 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     let result = single.result(run);
     single.warn_if_changed(&result.run);
     let wanted = single.wanted(&result.run);
-    let explanation = if wanted.is_some() { None } else { single.explain(&result.run) };
+    let summary = single.diagnose(&result);
+    let explanation = if wanted.is_some() { None } else { single.explain(&result.run, summary.diagnosis_of(&result)) };
     let inevitable = explanation.as_ref().and_then(|explanation| explanation.inevitable.as_ref());
     if let (Some(inevitable), Some(trace)) = (inevitable, whole_trace) {
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
-    let summary = single.diagnose(&result);
     let problems = summary.problems();
     match problems.iter().position(|problem| problem.all_symptoms().any(|symptom| Some(&symptom.finding) == wanted)) {
         Some(place) => {

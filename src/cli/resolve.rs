@@ -15,7 +15,9 @@ use crate::lab::Test;
 use crate::report::{Outline, ReplayCommand, count};
 use crate::runner::StoreError;
 use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
-use crate::workflow::campaign::plan::{Plan, SEED, cores, fresh_seed};
+use crate::workflow::campaign::plan::{
+    Budget, Output, Plan, SEED, Schedule, Screen, Selection, Storage, cores, fresh_seed,
+};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::outputs;
@@ -37,7 +39,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     }
     let mut subject = Subject::find(&args.subject, own)?;
     let added = added_tests(&args, &subject)?;
-    let (tests, outline) = select(&args, &added, &subject)?;
+    let (tests, screen) = select(&args, &added, &subject)?;
     check_outputs(&args, &tests)?;
     let slice = match args.partition {
         None => Slice::WHOLE,
@@ -58,7 +60,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     // More workers than runs would only waste threads.
     let runs = slice.count(iterations).unwrap_or(u64::MAX).saturating_mul(tests.len() as u64).max(1);
     let jobs = args.jobs.map_or_else(cores, usize::from).min(usize::try_from(runs).unwrap_or(usize::MAX));
-    let selection = selection(&args, !added.is_empty());
+    let arguments = selection(&args, !added.is_empty());
     let solution_options = SubjectArgs { go_version: None, reference_raft: false, ..args.subject.clone() }.options();
     if let Some(file) = &args.coverage {
         subject.measure_coverage()?;
@@ -99,22 +101,13 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         suspected = last.suspected(&tests);
         note = (!suspected.is_empty()).then(|| "what has failed in the last campaign comes first".to_owned());
     }
-    Ok(Plan {
-        labs: subject.labs(&args.lab),
-        subject,
-        title,
+    let skips_later_parts = args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty();
+    let schedule = Schedule {
+        seed,
+        budget: if args.is_check { Budget::EqualWork { skips_later_parts } } else { Budget::Iterations },
         first,
         suspected,
-        note,
-        seed,
-        is_check: args.is_check,
-        skips_later_parts: args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty(),
-        added,
         until_new: args.until_new,
-        outline,
-        solution_options,
-        prints: args.output.prints,
-        selection,
         slice,
         jobs,
         check_determinism: args.check_determinism,
@@ -122,26 +115,34 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         max_failures: args.max_fail.or((args.fail_fast || args.until_failure).then_some(1)),
         time_budget: args.time_budget,
         patience: args.stuck_after,
-        rules,
+    };
+    let storage = Storage {
         traces: TraceOptions { keep, folder, budget: args.trace_budget },
+        plain_traces: args.plain_traces,
         // `--traces none` without `--out` writes nothing to disk.
         keeps_results: keep != Keep::Nothing || args.out.is_some(),
         has_default_folder: args.out.is_none(),
-        plain_traces: args.plain_traces,
         resume: args.resume,
+    };
+    let output = Output {
+        title,
+        note,
+        screen,
+        prints: args.output.prints,
         shrinks: args.shrink,
         coverage: args.coverage.clone(),
-        reports: args.reports.clone(),
         gate: args.gate,
         json: args.output.message_format == MessageFormat::Json,
         quiet: args.output.quiet,
         verbose: args.output.verbose,
         progress: !args.output.no_progress && std::io::stderr().is_terminal(),
         progress_lines: !args.output.no_progress && !std::io::stderr().is_terminal(),
+        reports: args.reports.clone(),
         replay: ReplayCommand::of_this_program(&options),
-        options,
-        tests,
-    })
+    };
+    let labs = subject.labs(&args.lab);
+    let selection = Selection { labs, rules, tests, added, arguments, solution_options, options };
+    Ok(Plan { subject, selection, schedule, storage, output })
 }
 
 /// Refuses whatever is in the way of the campaign's files. A solution in Go takes seconds to compile, so this comes before.
@@ -192,7 +193,7 @@ fn added_tests(args: &TestArgs, subject: &Subject) -> Result<Vec<String>, Failed
     Ok(tests.iter().filter(|test| args.with_x_tests || test.prospect().suits_check()).map(|test| test.path()).collect())
 }
 
-fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<(Vec<Arc<Test>>, Outline), Failed> {
+fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<(Vec<Arc<Test>>, Screen), Failed> {
     let filter = args.filter.as_deref().map(pattern).transpose()?;
     let mut tests = subject.select(&args.lab, &[&args.names, added].concat(), filter.as_ref())?;
     let all = tests.clone();
@@ -213,14 +214,14 @@ fn select(args: &TestArgs, added: &[String], subject: &Subject) -> Result<(Vec<A
         let filter = args.filter.as_deref().unwrap_or_default();
         return Err(Failed::nothing(format!("no test matches `{filter}`; `raftlab list` shows all tests")));
     }
-    let mut outline = Outline::default();
-    if args.is_check {
-        outline.titles = subject.part_titles(&args.lab)?;
-        for test in all.iter().filter(|test| test.info.is_of_course() && subject.has_not_started(test)) {
-            *outline.not_started.entry(test.info.part.clone()).or_default() += 1;
-        }
+    if !args.is_check {
+        return Ok((tests, Screen::Summary));
     }
-    Ok((tests, outline))
+    let mut outline = Outline { titles: subject.part_titles(&args.lab)?, ..Outline::default() };
+    for test in all.iter().filter(|test| test.info.is_of_course() && subject.has_not_started(test)) {
+        *outline.not_started.entry(test.info.part.clone()).or_default() += 1;
+    }
+    Ok((tests, Screen::Answer(outline)))
 }
 
 /// Names the parts that are left out because the student has not started them. Lab 2 and part 4C have two packages.

@@ -9,11 +9,12 @@ use super::args::RunArgs;
 use super::last_problem;
 use super::resolve::without_snapshots;
 use crate::base::{Seed, shortened};
+use crate::diagnosis::Diagnoser;
 use crate::lab::Test;
 use crate::report::{ReplayCommand, count};
 use crate::runner::internal::{
-    Explanation, Finding, LineFinder, Location, Manifest, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom,
-    confirm, explain, play_watched,
+    Diagnosis, Explanation, Finding, Manifest, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom, confirm,
+    explain, play_watched,
 };
 use crate::sources::Listing;
 use crate::trace::internal::Sink;
@@ -170,19 +171,19 @@ impl SingleRun {
     }
 
     /// Explains a failure.
-    pub(super) fn explain(&self, run: &Run) -> Option<Explanation> {
-        explain(&self.test, &self.config, self.seed, run, self.patience)
+    pub(super) fn explain(&self, run: &Run, diagnosis: &Diagnosis) -> Option<Explanation> {
+        explain(&self.test, &self.config, self.seed, run, diagnosis.wrong_at(), self.patience)
     }
 
-    /// Returns the source lines of a failure.
-    pub(super) fn locate(&self, run: &Run) -> Vec<Location> {
-        LineFinder { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None }
+    /// Searches the cause of a failure.
+    pub(super) fn locate(&self, run: &Run) -> Diagnosis {
+        Diagnoser { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None }
             .failure(&self.test, self.seed, run)
     }
 
     /// Returns the summary of this one run, with the source lines of all its mistakes.
     pub(super) fn diagnose(&self, result: &RunResult) -> Summary {
-        let locator = LineFinder { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None };
+        let locator = Diagnoser { config: &self.config, listing: &self.listing, patience: self.patience, pulse: None };
         let mut summary = summary_of(result);
         summary.locations =
             lines_of(locator, std::slice::from_ref(&self.test), &best_examples(&summary, usize::MAX), &|| false);

@@ -13,10 +13,12 @@ use crate::report::internal::{
     Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, terminal_width,
     vet_text, wrap,
 };
-use crate::runner::internal::{Effort, Explanation, Listener, RunResult, Summary, Symptom, explain, play, write_whole};
+use crate::runner::internal::{
+    Diagnosis, Effort, Explanation, Listener, Locations, RunResult, Summary, Symptom, explain, play, write_whole,
+};
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::locate::{EarlyLines, diagnose};
-use crate::workflow::campaign::plan::Plan;
+use crate::workflow::campaign::plan::{Plan, Screen};
 use crate::workflow::campaign::results::Results;
 use crate::workflow::campaign::steps::{Campaign, Finished};
 use crate::workflow::error::{Exit, Failed};
@@ -49,7 +51,7 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     if reporter.shows_details && campaign.known.is_none() {
         reporter.show_fixes(&finished.summary);
     }
-    if campaign.plan.shrinks {
+    if campaign.plan.output.shrinks {
         shrink_groups(&campaign, &finished.summary);
     }
     if let Some(known) = &campaign.known {
@@ -58,8 +60,10 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     let comparison = reporter.compare(&finished.summary);
     reporter.conclude(&finished, comparison.as_ref());
     // A quiet report has to end with its summary.
-    if campaign.plan.is_check && !campaign.plan.quiet {
-        super::answer::show(&campaign, &finished);
+    if let Screen::Answer(outline) = &campaign.plan.output.screen
+        && !campaign.plan.output.quiet
+    {
+        super::answer::show(&campaign, outline, &finished);
     }
     match finished.failed_build {
         Some(failed) => Err(failed),
@@ -70,17 +74,18 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
 /// Returns the run that shows a symptom, unless its outcome is another finding.
 fn failed_run(plan: &Plan, symptom: &Symptom) -> Option<FailedRun> {
     let RunResult { test, seed, run, .. } = &symptom.result;
-    let planned = plan.tests.iter().find(|planned| planned.test.info == *test)?;
+    let planned = plan.selection.tests.iter().find(|planned| planned.test.info == *test)?;
     let config = plan.config();
     let is_outcome = run.outcome.finding() == Some(&symptom.finding);
     is_outcome.then(|| FailedRun { test: planned.test.clone(), config, seed: *seed })
 }
 
 /// Returns the explanation of the run that shows a symptom. Notes in its trace when the failure became inevitable.
-fn explain_symptom(plan: &Plan, symptom: &Symptom) -> Option<Explanation> {
+fn explain_symptom(plan: &Plan, symptom: &Symptom, known: &Locations) -> Option<Explanation> {
     let FailedRun { test, config, seed } = failed_run(plan, symptom)?;
     let RunResult { run, trace, .. } = &symptom.result;
-    let explanation = explain(&test, config, seed, run, plan.patience)?;
+    let wrong_at = known.diagnosis(seed, &symptom.finding).and_then(Diagnosis::wrong_at);
+    let explanation = explain(&test, config, seed, run, wrong_at, plan.schedule.patience)?;
     if let (Some(inevitable), Some(trace)) = (&explanation.inevitable, trace) {
         // The note is an addition. A trace that is no longer there does not matter.
         let _ = inevitable.note_in(trace);
@@ -90,9 +95,9 @@ fn explain_symptom(plan: &Plan, symptom: &Symptom) -> Option<Explanation> {
 
 /// Repeats the run that shows a symptom, and returns the last lines that the solution has printed before it.
 fn prints_before(plan: &Plan, Symptom { result, finding, .. }: &Symptom, most: usize) -> String {
-    let planned = plan.tests.iter().find(|planned| planned.test.info == result.test);
+    let planned = plan.selection.tests.iter().find(|planned| planned.test.info == result.test);
     let Some(planned) = planned.filter(|_| result.run.events > 0) else {
-        return format!("This run does not end. Its trace has your prints: {}", plan.replay.of_run(result));
+        return format!("This run does not end. Its trace has your prints: {}", plan.output.replay.of_run(result));
     };
     let prints = Rc::new(RefCell::new(Prints::new(finding.at, most)));
     play(&planned.test, plan.config(), result.seed, Some(prints.clone()), None);
@@ -102,8 +107,8 @@ fn prints_before(plan: &Plan, Symptom { result, finding, .. }: &Symptom, most: u
 /// Writes the smallest test for each cause, until the user interrupts the search.
 fn shrink_groups(campaign: &Campaign, summary: &Summary) {
     let Campaign { plan, interrupted, .. } = campaign;
-    let folder = if plan.keeps_results { &plan.traces.folder } else { Path::new("") };
-    let effort = Effort { jobs: plan.jobs, time_budget: SHRINK_TIME, interrupted: interrupted.clone() };
+    let folder = if plan.storage.keeps_results { &plan.storage.traces.folder } else { Path::new("") };
+    let effort = Effort { jobs: plan.schedule.jobs, time_budget: SHRINK_TIME, interrupted: interrupted.clone() };
     let causes = summary.problems().into_iter().filter_map(|problem| failed_run(plan, problem.lead())).take(SHRUNK);
     for failed in causes.take_while(|_| !campaign.is_interrupted()) {
         let (test, seed) = (failed.test.path(), failed.seed);
@@ -143,26 +148,31 @@ impl<'a> Reporter<'a> {
     fn new(campaign: &'a Campaign, results: Results, before: u64) -> Reporter<'a> {
         let plan = &campaign.plan;
         let runs = plan.runs().map(|runs| runs - before);
-        let mut human = Human::new(runs, plan.progress, plan.quiet, plan.verbose, plan.replay.clone())
-            .testing(&plan.subject.name)
-            .checking(plan.rules.watching);
-        if plan.progress_lines {
+        let mut human =
+            Human::new(runs, plan.output.progress, plan.output.quiet, plan.output.verbose, plan.output.replay.clone())
+                .testing(&plan.subject.name)
+                .checking(plan.selection.rules.watching);
+        if plan.output.progress_lines {
             human = human.with_progress_lines();
         }
-        if plan.is_check {
+        let has_answer = plan.output.has_answer();
+        if has_answer {
             human = human.with_checklist();
         }
-        let json = plan.json.then(|| Json::new(io::stdout(), plan.replay.clone()));
-        let explains_early =
-            plan.is_followed() && !plan.until_new && !plan.quiet && !plan.verbose && !plan.verdict_only;
-        let explains_failed_test = explains_early && plan.is_check;
-        let shows_details = !plan.is_check || plan.verbose || plan.quiet;
+        let json = plan.output.json.then(|| Json::new(io::stdout(), plan.output.replay.clone()));
+        let explains_early = plan.is_followed()
+            && !plan.schedule.until_new
+            && !plan.output.quiet
+            && !plan.output.verbose
+            && !plan.schedule.verdict_only;
+        let explains_failed_test = explains_early && has_answer;
+        let shows_details = !has_answer || plan.output.verbose || plan.output.quiet;
         Reporter {
             campaign,
             results,
             before,
             shows_details,
-            early: (plan.is_followed() && !plan.verdict_only).then(EarlyLines::default),
+            early: (plan.is_followed() && !plan.schedule.verdict_only).then(EarlyLines::default),
             explains_early,
             explains_failed_test,
             pending: None,
@@ -175,8 +185,12 @@ impl<'a> Reporter<'a> {
 
     fn show_plan(&self) {
         let plan = &self.campaign.plan;
-        self.human.begin(&if self.shows_details { plan.title.clone() } else { wrap(&plan.title, terminal_width(), 2) });
-        if let Some(note) = &plan.note {
+        self.human.begin(&if self.shows_details {
+            plan.output.title.clone()
+        } else {
+            wrap(&plan.output.title, terminal_width(), 2)
+        });
+        if let Some(note) = &plan.output.note {
             self.human.begin(note);
         }
         if let Some(known) = &self.campaign.known {
@@ -194,31 +208,31 @@ impl<'a> Reporter<'a> {
     fn show_findings(&mut self, Finished { summary, elapsed, coverage, .. }: &mut Finished) {
         let Campaign { plan, traces, .. } = self.campaign;
         self.human.bar().finish_and_clear();
-        if let (Some(most), Some(first)) = (plan.prints, summary.problems().first()) {
+        if let (Some(most), Some(first)) = (plan.output.prints, summary.problems().first()) {
             self.human.line(&prints_before(plan, first.lead(), most));
         }
         if self.shows_details {
             self.human.problems(summary, |symptom| {
-                (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom))?
+                (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom, &summary.locations))?
             });
         }
         // The report does not wait for `go vet`. But a quiet one has to end with its summary.
-        if self.shows_details && !plan.quiet {
+        if self.shows_details && !plan.output.quiet {
             self.human.show_summary(summary, self.before, *elapsed, traces);
         }
-        if let (Some(file), Some((profile, text))) = (&plan.coverage, coverage) {
+        if let (Some(file), Some((profile, text))) = (&plan.output.coverage, coverage) {
             self.add_coverage(file, profile, text);
         }
-        if !plan.verdict_only && summary.failed() > 0 && !self.campaign.is_interrupted() {
+        if !plan.schedule.verdict_only && summary.failed() > 0 && !self.campaign.is_interrupted() {
             self.add_vet(summary);
         }
-        if plan.quiet {
+        if plan.output.quiet {
             self.human.show_summary(summary, self.before, *elapsed, traces);
         }
         if let Some(json) = &mut self.json {
             json.write_summary(summary);
         }
-        if let Some(folder) = self.results.folder().filter(|_| traces.path().is_none() && !plan.quiet) {
+        if let Some(folder) = self.results.folder().filter(|_| traces.path().is_none() && !plan.output.quiet) {
             self.human.line(&format!("results in {}", folder.display()));
         }
     }
@@ -226,11 +240,11 @@ impl<'a> Reporter<'a> {
     /// Writes the requested reports, and the last lines.
     fn conclude(&mut self, Finished { manifest, summary, .. }: &Finished, comparison: Option<&Comparison>) {
         let plan = &self.campaign.plan;
-        let account = Account { manifest, summary, replay: &plan.replay, comparison };
-        self.lost_something |= !report::write(&plan.reports, &account);
+        let account = Account { manifest, summary, replay: &plan.output.replay, comparison };
+        self.lost_something |= !report::write(&plan.output.reports, &account);
         if let Some(comparison) = comparison {
             self.show_comparison(comparison);
-        } else if self.shows_details && (!plan.quiet || plan.shrinks) {
+        } else if self.shows_details && (!plan.output.quiet || plan.output.shrinks) {
             self.human.line(&format!("tested {}", plan.subject.full_name()));
         }
     }
@@ -241,13 +255,16 @@ impl<'a> Reporter<'a> {
         if let Some(error) = json_error {
             output::warning(&format!("cannot write JSON to stdout: {error}; the summary above is complete"));
         }
-        let are_failures_known =
-            self.campaign.plan.gate.allow_known && comparison.is_some_and(|comparison| !comparison.has_more_problems());
+        let are_failures_known = self.campaign.plan.output.gate.allow_known
+            && comparison.is_some_and(|comparison| !comparison.has_more_problems());
+        // The last screen of a check calls this an error.
+        let has_later_error =
+            self.campaign.plan.output.has_answer() && summary.problems().iter().any(|problem| problem.is_error_later);
         if self.campaign.is_interrupted() {
             Exit::Interrupted
         } else if summary.is_only_unsupported() {
             Exit::Trouble
-        } else if summary.failed() > 0 && !are_failures_known {
+        } else if summary.failed() > 0 && !are_failures_known || has_later_error {
             Exit::Failed
         } else if comparison.is_some_and(|comparison| comparison.verdict() == Verdict::Worse) {
             Exit::Worse
@@ -265,14 +282,14 @@ impl<'a> Reporter<'a> {
         }
         self.human.begin("");
         if !comparison.failures.shared.is_empty() && !comparison.has_more_problems() {
-            self.human.begin(if plan.gate.allow_known {
+            self.human.begin(if plan.output.gate.allow_known {
                 "the baseline has these problems, too, so --allow-known lets them pass"
             } else {
                 "the baseline has failures, too; with --allow-known, only new or more frequent problems fail"
             });
         }
         // Scripts read the verdict of the comparison from the last line.
-        let text = comparison_text(comparison, plan.verbose, plan.quiet, &plan.replay);
+        let text = comparison_text(comparison, plan.output.verbose, plan.output.quiet, &plan.output.replay);
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.full_name()));
     }
 
@@ -280,7 +297,7 @@ impl<'a> Reporter<'a> {
     fn show_fixes(&self, summary: &Summary) {
         let Some(previous) = &self.campaign.previous else { return };
         let Ok(before) = previous.read_progress() else { return };
-        let text = fixes_text(&previous.folder, &before.summary, summary, self.campaign.plan.rules.watching);
+        let text = fixes_text(&previous.folder, &before.summary, summary, self.campaign.plan.selection.rules.watching);
         text.lines().for_each(|line| self.human.line(line));
     }
 
@@ -289,11 +306,11 @@ impl<'a> Reporter<'a> {
         let plan = &self.campaign.plan;
         let known = self.early.as_ref().map(|early| early.found.clone()).unwrap_or_default();
         let summary = diagnose(plan, result, known, &self.campaign.interrupted);
-        if plan.is_check {
+        if plan.output.has_answer() {
             let page = Page::new(terminal_width(), &plan.subject.listing());
-            self.pending = Some(format!("\n{}", page.first_problem(&summary, &plan.replay)));
+            self.pending = Some(format!("\n{}", page.first_problem(&summary, &plan.output.replay)));
         } else {
-            self.human.line(&first_text(&summary, &plan.replay));
+            self.human.line(&first_text(&summary, &plan.output.replay));
         }
     }
 
@@ -307,9 +324,9 @@ impl<'a> Reporter<'a> {
     fn goes_on(&self, summary: &Summary) -> bool {
         let left = self.campaign.plan.runs().map(|runs| runs.saturating_sub(summary.played()) as f64);
         let cpu: f64 = summary.tests.iter().map(|test| test.cpu.as_secs_f64()).sum();
-        let is_long =
-            left.is_none_or(|left| left * cpu / summary.played() as f64 > SOON * self.campaign.plan.jobs as f64);
-        is_long && self.campaign.plan.max_failures != Some(1)
+        let is_long = left
+            .is_none_or(|left| left * cpu / summary.played() as f64 > SOON * self.campaign.plan.schedule.jobs as f64);
+        is_long && self.campaign.plan.schedule.max_failures != Some(1)
     }
 
     /// Changes the stored results, and reports if that fails.

@@ -29,5 +29,5 @@ pub(super) fn result(known: &KnownProblems, plan: &Plan, summary: &Summary) -> S
     let (problems, runs) = (summary.problems(), count(summary.played(), "run"));
     let Some(place) = known.first_new(&problems) else { return format!("\nNo new problem in {runs}.") };
     let text = Page::new(terminal_width(), &plan.subject.listing()).problem(&problems, place, summary, ROWS);
-    format!("\nA new problem after {runs}:\n{text}{}", plan.replay.of_run(&problems[place].lead().result))
+    format!("\nA new problem after {runs}:\n{text}{}", plan.output.replay.of_run(&problems[place].lead().result))
 }

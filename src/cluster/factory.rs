@@ -9,6 +9,7 @@ use std::time::Duration;
 use super::deployment::Deployment;
 use super::lab_kind::LabKind;
 use super::library::{Env, Node, Offer};
+use super::message_field::MessageField;
 use super::tester_settings::TesterSettings;
 use crate::api::{
     Boot, Clerk, ClerkBoot, ControllerClerk, KvBoot, KvServer, Raft, ShardBoot, ShardClerkBoot, Submission,
@@ -56,6 +57,11 @@ pub(crate) trait Factory: Send + Sync {
     /// Returns its language and its names. A solution in Go only knows these names once it is loaded.
     fn terms(&self) -> Terms {
         Terms::Rust
+    }
+
+    /// Returns the fields of an encoded request or reply, if its encoding describes them.
+    fn fields_of(&self, _message: &[u8]) -> Option<Vec<MessageField>> {
+        None
     }
 
     /// Returns what measures the descriptions of types in its messages, if its encoding sends any.

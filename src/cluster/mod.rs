@@ -27,6 +27,8 @@
 //! | `gob_snapshots` | The snapshots that solutions in Go get |
 //! | `concurrency`, `stalls` | What a run shares with servers that have goroutines; where these stall |
 //! | `checks`, `checking`, `failure` | The table of all checks; how one fails |
+//! | `run_limit` | The table of the limits at which a run ends |
+//! | `message_field` | The decoded fields of a service's messages |
 //! | `circumstances` | The situation in which a run failed |
 //! | `deadlock` | Servers whose tasks wait for each other |
 //! | `kv` | What the tester remembers about the implementation's own service |
@@ -56,11 +58,13 @@ mod lab_kind;
 mod leaders;
 pub mod library;
 mod lifecycle;
+mod message_field;
 mod omissions;
 mod record;
 mod recording;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only solutions in Go have instances"))]
 mod remote;
+mod run_limit;
 mod sampler;
 mod service;
 mod services;
@@ -87,8 +91,10 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
+pub(crate) use message_field::{FieldValue, MessageField};
 pub(crate) use omissions::{FaultKind, Omissions};
 pub(crate) use recording::Recorded;
+pub(crate) use run_limit::RunLimit;
 pub use services::client::Client;
 pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;

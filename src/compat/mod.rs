@@ -21,6 +21,7 @@ mod grading;
 mod lab;
 mod labs;
 pub(crate) mod linearizability;
+mod listing;
 pub(crate) mod mishaps;
 pub(crate) mod net;
 pub(crate) mod oracle;

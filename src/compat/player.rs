@@ -8,10 +8,11 @@ use super::runner::ListenerAdapter;
 use super::view::View;
 use crate::api::{MakeRaft, Submission};
 use crate::base::Seed;
+use crate::diagnosis::Diagnoser;
 use crate::lab::Test;
 use crate::runner::{
-    CampaignSpec, Controls, Finding, LineFinder, Listener, Location, Manifest, Options, Planned, Played, PreparedRun,
-    Progress, Pulse, Recording, Rules, Run, RunConfig, Slice, Summary, Suspects, internal as own, run_with,
+    CampaignSpec, Controls, Finding, Listener, Location, Manifest, Options, Planned, Played, PreparedRun, Progress,
+    Pulse, Recording, Rules, Run, RunConfig, Slice, Summary, Suspects, internal as own, run_with,
 };
 use crate::sources::Listing;
 
@@ -160,7 +161,7 @@ impl Locator<'_> {
     /// Returns the locations of any finding of a run, the wrong statement first.
     pub fn finding(&self, test: &Arc<Test>, seed: Seed, run: &Run, finding: &Finding) -> Vec<Location> {
         let Locator { player, listing, patience, pulse } = *self;
-        let finder = LineFinder { config: &player.into(), listing, patience, pulse };
+        let finder = Diagnoser { config: &player.into(), listing, patience, pulse };
         finder.findings(test, seed, &run.own(), &[&finding.own()], &|| false).remove(0).locations
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::fact::internal::Fact;
-use crate::runner::internal::{Finding, Run};
+use crate::runner::internal::{Finding, ProblemId, Run};
 
 /// The details of one test's runs, by iteration. It leaves out the runs that have the default.
 pub(super) type Details = BTreeMap<u64, Detail>;
@@ -22,6 +22,9 @@ pub(crate) struct Detail {
     /// The names of all its findings, including warnings.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) problems: BTreeSet<String>,
+    /// The same with the functions of panics and races, which release 0.1.3 did not store.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) identities: BTreeSet<String>,
     /// Whether it failed although it passed its test's own checks. Its figures are then those of a whole run.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) only_breaks_rules: bool,
@@ -35,6 +38,7 @@ impl Detail {
         type_bytes: None,
         time_to_apply_us: None,
         problems: BTreeSet::new(),
+        identities: BTreeSet::new(),
         only_breaks_rules: false,
         is_slow: false,
     };
@@ -45,13 +49,14 @@ impl Detail {
             type_bytes: run.measured.type_bytes,
             time_to_apply_us: run.measured.time_to_apply_us,
             problems: run.findings().map(problem).collect(),
+            identities: run.findings().flat_map(|finding| ProblemId::of(finding).names()).collect(),
             only_breaks_rules: !run.outcome.passed() && run.checks_met == Some(true) && !is_slow,
             is_slow,
         }
     }
 }
 
-/// Returns what identifies a finding in later versions of the code. Lines move, so they are no part of it.
+/// Returns the name by which a baseline of release 0.1.3 knows a finding.
 fn problem(finding: &Finding) -> String {
     match finding.evidence.first() {
         Some(Fact::DataRace { variable }) => format!("{} on {variable}", finding.rule),

@@ -1,4 +1,4 @@
-//! Layer 9: compares a campaign with an earlier one, the baseline.
+//! Layer 10: compares a campaign with an earlier one, the baseline.
 //!
 //! | file | what it is |
 //! |---|---|

@@ -62,9 +62,12 @@ fn problems_by_run(side: &Detailed, sides: [&Detailed; 2]) -> Vec<ByIteration> {
     let have_details = sides.iter().all(|side| side.details.is_some());
     // A run that has ended at its first error has fewer findings.
     let end_alike = sides[0].baseline.manifest.rules == sides[1].baseline.manifest.rules;
+    let mut details = sides.iter().flat_map(|side| &side.details).flatten().flat_map(BTreeMap::values);
+    let have_identities = details.all(|detail| detail.problems.is_empty() || !detail.identities.is_empty());
     let problems = |test: usize, run: &Played| {
         if have_details {
-            return side.detail(test, run.iteration).problems.clone();
+            let detail = side.detail(test, run.iteration);
+            return if have_identities { detail.identities.clone() } else { detail.problems.clone() };
         }
         let counted = if end_alike { run.warnings.min(FURTHER_MAX) } else { 0 };
         let further = (1..=counted).map(|count| format!("{count} or more further findings"));

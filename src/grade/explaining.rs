@@ -12,7 +12,8 @@ use super::grade_folder::{UNEXPLAINED, grade_files};
 use super::processes::crew::{Crew, Part, Turn};
 use super::processes::protocol::Attachment;
 use super::scores::score::{Grade, State, diagram_of};
-use crate::runner::internal::{Problem, RunResult, Symptom};
+use crate::diagnosis::Problem;
+use crate::runner::internal::{RunResult, Symptom};
 
 /// Maximum numbers of symptoms whose lines are searched, and of mistakes that are drawn.
 const LOCATED: usize = 8;
@@ -41,7 +42,7 @@ fn examples(grade: &Grade, problems: &[Problem<'_>], most: usize) -> Vec<Symptom
 
 fn unlocated(grade: &Grade) -> Vec<Symptom> {
     let mut all = examples(grade, &grade.summary.origins(), LOCATED);
-    all.retain(|symptom| grade.summary.locations.found(symptom.result.seed, &symptom.finding).is_none());
+    all.retain(|symptom| grade.summary.locations.diagnosis(symptom.result.seed, &symptom.finding).is_none());
     all
 }
 
@@ -82,7 +83,7 @@ pub(super) fn explain(crew: &Crew, part: &Part, grade: &mut Grade, artist: Optio
     };
     for symptom in unlocated(grade) {
         if let Some((found, _)) = ask(grade, &symptom, Attachment::Nothing) {
-            grade.summary.locations.insert_found(symptom.result.seed, &symptom.finding, found);
+            grade.summary.locations.add_diagnosis(symptom.result.seed, &symptom.finding, found);
         }
     }
     let Some(artist) = artist else { return };

@@ -1,4 +1,4 @@
-//! Layer 9: builds and grades submissions, and protects itself from them.
+//! Layer 10: builds and grades submissions, and protects itself from them.
 //!
 //! | File | Contents |
 //! |---|---|

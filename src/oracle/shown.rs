@@ -97,9 +97,18 @@ impl Shown {
         }
     }
 
+    pub(crate) fn has_saves(self) -> bool {
+        self.saves
+    }
+
     /// Whether it is known that servers have run without ever saving anything.
     pub(crate) fn lacks_saves(self) -> bool {
         self.replies && !self.saves
+    }
+
+    /// Whether there was a Raft whose variables the rules could not read.
+    pub(crate) fn lacks_state(self) -> bool {
+        self.watched && !self.lacks_raft && !self.inspection
     }
 
     /// Whether any rule was checked at all.

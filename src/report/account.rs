@@ -8,11 +8,12 @@ use super::plain::{clipped, line, plain};
 use super::problems::{self, describe};
 use super::side_by_side::SideBySide;
 use super::verdict::course_failures;
+use crate::diagnosis::Problem;
 use crate::gate::Comparison;
 #[cfg(feature = "grade")]
 use crate::lab::Mistake;
 use crate::oracle::{Rank, RuleSet};
-use crate::runner::internal::{Manifest, Problem, RunResult, Summary, TestSummary};
+use crate::runner::internal::{Manifest, RunResult, Summary, TestSummary};
 
 /// Maximum number of characters per failure in a report. A panic's message can have any length.
 pub(super) const BLOCK_MAX: usize = 4_000;
@@ -92,13 +93,13 @@ impl Account<'_> {
 
     /// Describes a failed run and how to repeat it, as several lines of plain text.
     pub(super) fn block(&self, result: &RunResult) -> String {
-        clipped(&plain(&block(result, self.replay, self.summary.locations_of(result), &[])), BLOCK_MAX)
+        clipped(&plain(&block(result, self.replay, self.summary.diagnosis_of(result), &[])), BLOCK_MAX)
     }
 
     /// Like `block`, but also names these mistakes as likely causes.
     #[cfg(feature = "grade")]
     pub(super) fn block_with_mistakes(&self, result: &RunResult, mistakes: &[&Mistake]) -> String {
-        clipped(&plain(&block(result, self.replay, self.summary.locations_of(result), mistakes)), BLOCK_MAX)
+        clipped(&plain(&block(result, self.replay, self.summary.diagnosis_of(result), mistakes)), BLOCK_MAX)
     }
 
     /// Returns the seed, slice, digest and version that are needed to reproduce the campaign.

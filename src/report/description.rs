@@ -5,17 +5,15 @@ use colored::Colorize as _;
 use super::ReplayCommand;
 use super::explanation::explanation_text;
 use super::finding::{beside, rule_line};
-use super::likely::supported;
 use super::lines::{Lines, Need};
 use super::snippet::{other_location, position, snippet};
 use super::units::{count, percent};
 use crate::cluster::Circumstances;
+use crate::diagnosis::hint;
 use crate::fact::internal::Fact;
 use crate::lab::{Mistake, Wording};
 use crate::oracle::rule_named;
-use crate::runner::internal::{
-    Explanation, Finding, Found, Location, Piece, RunResult, Search, failure_rate_upper_95, loss_behind,
-};
+use crate::runner::internal::{Diagnosis, Explanation, Finding, RunResult, Search, failure_rate_upper_95};
 
 /// Maximum number of likely mistakes that are named.
 const MISTAKES: usize = 3;
@@ -40,9 +38,7 @@ pub(crate) struct Frequency {
 pub(crate) struct Description<'a> {
     pub(crate) result: &'a RunResult,
     pub(crate) finding: &'a Finding,
-    pub(crate) locations: &'a [Location],
-    /// The result of the search for its lines, if there was one.
-    pub(crate) found: Option<&'a Found>,
+    pub(crate) diagnosis: &'a Diagnosis,
     /// Its place in the order of fixing, and the reason.
     pub(crate) priority: Option<String>,
     pub(crate) frequency: Option<Frequency>,
@@ -64,12 +60,11 @@ pub(crate) struct Description<'a> {
 
 impl<'a> Description<'a> {
     /// Describes one finding of one run.
-    pub(crate) fn of(result: &'a RunResult, finding: &'a Finding, locations: &'a [Location]) -> Description<'a> {
+    pub(crate) fn of(result: &'a RunResult, finding: &'a Finding, diagnosis: &'a Diagnosis) -> Description<'a> {
         Description {
             result,
             finding,
-            locations,
-            found: None,
+            diagnosis,
             priority: None,
             frequency: None,
             fails: None,
@@ -113,7 +108,7 @@ impl<'a> Description<'a> {
         let frequency = self.frequency().map(|frequency| format!("    {}", frequency.dimmed()));
         lines.add(Need::Always, &format!("  {}{}", rule_line(self.finding), frequency.unwrap_or_default()));
         self.add_locations(lines);
-        if let Some(piece) = self.unwritten() {
+        if let Some(piece) = self.diagnosis.unwritten {
             lines.labelled(
                 Need::Always,
                 "why",
@@ -121,15 +116,31 @@ impl<'a> Description<'a> {
             );
             lines.labelled(Need::Always, "next", Some(piece.task().to_owned()));
         }
-        for (place, note) in self.found.iter().flat_map(|found| &found.notes).enumerate() {
+        for (place, note) in self.diagnosis.why().into_iter().enumerate() {
             let (need, label) = if place == 0 { (Need::Always, "why") } else { (Need::First, "") };
-            lines.labelled(need, label, Some(note.clone()));
+            lines.labelled(need, label, Some(note));
         }
         self.add_evidence(lines, detail);
+        if !self.diagnosis.locations.is_empty() {
+            lines.labelled(Need::First, "note", self.unknown_cause());
+        }
     }
 
-    fn unwritten(&self) -> Option<Piece> {
-        self.found?.unwritten
+    /// Says so if raftlab only knows what has happened, and not why.
+    pub(super) fn unknown_cause(&self) -> Option<String> {
+        let Diagnosis { step, unwritten, locations, hint, .. } = self.diagnosis;
+        // The evidence of a panic, a race or a deadlock says what its lines have done wrong.
+        let names_lines = self.finding.place.is_some();
+        if step.is_some()
+            || unwritten.is_some()
+            || hint.is_some()
+            || names_lines
+            || locations.iter().any(|line| line.is_wrong)
+        {
+            return None;
+        }
+        let lines = if locations.is_empty() { "" } else { "; the code above took part, but may be correct" };
+        Some(format!("the cause is unknown{lines}"))
     }
 
     /// Returns the outcome that the run has because of the finding, or would have without the others.
@@ -167,10 +178,14 @@ impl<'a> Description<'a> {
         lines.labelled(Need::First, "note", self.not_demanded_yet());
         self.others.iter().for_each(|other| lines.add(Need::OnlyFull, &beside(other, &result.wording.terms)));
         if let Some(explanation) = self.explanation {
-            lines.add(Need::OnlyFull, &explanation_text(explanation, finding, self.locations, &result.wording.terms));
+            lines.add(
+                Need::OnlyFull,
+                &explanation_text(explanation, finding, &self.diagnosis.locations, &result.wording.terms),
+            );
         }
         lines.labelled(Need::Second, "hint", self.hint(detail));
-        if self.can_have_usual_mistakes() {
+        // The usual mistakes are those of students with the course's interface, in code that they have written.
+        if result.run.profile.has_course_interface && self.diagnosis.unwritten.is_none() {
             lines.add(Need::OnlyFull, &usual_mistakes(&self.mistakes, &result.wording));
         }
         lines.labelled(
@@ -184,22 +199,22 @@ impl<'a> Description<'a> {
     }
 
     fn add_locations(&self, lines: &mut Lines) {
-        if let Some((first, others)) = self.locations.split_first() {
+        if let Some((first, others)) = self.diagnosis.locations.split_first() {
             lines.add(Need::Always, &snippet(first).concat());
             for (other, need) in others.iter().zip([Need::First, Need::Second, Need::OnlyFull]) {
                 lines.add(need, &other_location(other, first));
             }
             return;
         }
-        let Some(found) = self.found else { return };
-        let reason = match found.search {
+        let Diagnosis { search, last_steps, .. } = self.diagnosis;
+        let reason = match search {
             Search::GivenUp => "not found, because the search was given up; the command below searches again",
             Search::OtherRun => "not found, because the run was different when it was played again",
-            Search::Complete if found.last_steps.is_empty() => return,
+            Search::Complete if last_steps.is_empty() => return,
             Search::Complete => "no statement is known to be wrong; these were the last steps",
         };
         lines.labelled(Need::Always, "line", Some(reason.to_owned()));
-        for (step, need) in found.last_steps.iter().zip([Need::Always, Need::Second, Need::Third]) {
+        for (step, need) in last_steps.iter().zip([Need::Always, Need::Second, Need::Third]) {
             lines.labelled(need, "last", Some(format!("{}: {}", position(step), step.says)));
         }
     }
@@ -208,7 +223,7 @@ impl<'a> Description<'a> {
     pub(super) fn add_evidence(&self, lines: &mut Lines, detail: Detail) {
         let terms = &self.result.wording.terms;
         let is_said = |fact: &&Fact| {
-            self.locations.iter().take(2).any(|shown| match fact {
+            self.diagnosis.locations.iter().take(2).any(|shown| match fact {
                 Fact::DataRace { .. } => true,
                 Fact::Accessed { place, encodes: false, .. } => shown.place() == *place,
                 _ => shown.says == fact.text(terms),
@@ -251,22 +266,9 @@ impl<'a> Description<'a> {
         is_early.then(|| format!("this is an error from part {} on", rule.properties().first_part.letter()))
     }
 
-    /// The usual mistakes are those of students with the course's interface, in code that they have written.
-    fn can_have_usual_mistakes(&self) -> bool {
-        self.result.run.profile.has_course_interface && self.unwritten().is_none()
-    }
-
     pub(super) fn hint(&self, detail: Detail) -> Option<String> {
         let terms = &self.result.wording.terms;
-        let is_error = self.finding.severity_in(&self.result.test).is_error();
-        let behind = loss_behind(&self.result.run, self.finding).filter(|_| is_error).unwrap_or(self.finding);
-        // A wrong step says more than any guess, and a line more than a guess among several mistakes.
-        let is_needed = self.can_have_usual_mistakes()
-            && self.found.is_none_or(|found| found.duty.is_none())
-            && (self.locations.is_empty()
-                || super::internal::likely(behind, &self.result.test, terms, self.result.run.shown).len() == 1);
-        let Mistake { title, id, look, .. } =
-            supported(behind, &self.result.test, terms, self.result.run.shown).filter(|_| is_needed)?;
+        let Mistake { title, id, look, .. } = hint(self.result, self.finding, self.diagnosis)?;
         let is_listed = detail == Detail::Full && self.mistakes.first().is_some_and(|first| first.id == *id);
         (!is_listed).then(|| format!("{} ({id}); look {}", terms.fill(title), terms.fill(look)))
     }

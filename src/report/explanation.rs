@@ -127,6 +127,7 @@ mod tests {
 
     fn finding() -> Finding {
         Finding {
+            function: None,
             rule: "rule".to_owned(),
             at: None,
             servers: vec![],

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::ReplayCommand;
 use super::description::{Description, Detail, Frequency};
 use super::finding::rule_line;
-use super::likely::likely;
+use crate::diagnosis::likely;
 use crate::lab::Mistake;
-use crate::runner::internal::{Explanation, Location, RunResult, Summary};
+use crate::runner::internal::{Diagnosis, Explanation, Location, RunResult, Summary};
 
 /// Maximum number of tests that are named if several failed for the same cause.
 const NAMED: usize = 3;
@@ -15,7 +15,7 @@ const NAMED: usize = 3;
 /// Describes a failed run: rule or check, time, servers, evidence, and the command that repeats the run. Returns
 /// several lines, or an empty text if the run passed.
 pub(crate) fn failure_block(result: &RunResult, replay: &ReplayCommand) -> String {
-    block(result, replay, &[], &[])
+    block(result, replay, &Diagnosis::UNKNOWN, &[])
 }
 
 /// Like [`failure_block`], but with source lines, an explanation and likely mistakes.
@@ -25,7 +25,8 @@ pub(crate) fn located_block(
     locations: &[Location],
     replay: &ReplayCommand,
 ) -> String {
-    let Some(run) = of_run(result, locations) else { return String::new() };
+    let diagnosis = Diagnosis::at(locations);
+    let Some(run) = of_run(result, &diagnosis) else { return String::new() };
     Description {
         explanation,
         mistakes: likely(run.finding, &result.test, &result.wording.terms, result.run.shown),
@@ -36,23 +37,24 @@ pub(crate) fn located_block(
 
 /// Describes a failed run in one line.
 pub(crate) fn failure_line(result: &RunResult) -> String {
-    of_run(result, &[]).map_or_else(String::new, |run| format!("{}: {}", run.head(), rule_line(run.finding)))
+    of_run(result, &Diagnosis::UNKNOWN)
+        .map_or_else(String::new, |run| format!("{}: {}", run.head(), rule_line(run.finding)))
 }
 
 /// Describes a failed run, and names these mistakes as likely causes.
 pub(super) fn block(
     result: &RunResult,
     replay: &ReplayCommand,
-    locations: &[Location],
+    diagnosis: &Diagnosis,
     mistakes: &[&Mistake],
 ) -> String {
-    let Some(run) = of_run(result, locations) else { return String::new() };
+    let Some(run) = of_run(result, diagnosis) else { return String::new() };
     Description { mistakes: mistakes.to_vec(), ..run }.text(Detail::Full, replay)
 }
 
 /// Returns the description of a run's outcome with its other findings, or none if it passed.
-pub(crate) fn of_run<'a>(result: &'a RunResult, locations: &'a [Location]) -> Option<Description<'a>> {
-    let own = Description::of(result, result.run.outcome.finding()?, locations);
+pub(crate) fn of_run<'a>(result: &'a RunResult, diagnosis: &'a Diagnosis) -> Option<Description<'a>> {
+    let own = Description::of(result, result.run.outcome.finding()?, diagnosis);
     Some(Description { others: result.run.also.iter().collect(), ..own })
 }
 

@@ -7,8 +7,9 @@ use colored::Colorize as _;
 use super::failure::some_of;
 use super::problems::name;
 use super::units::count;
+use crate::diagnosis::{Change, changes};
 use crate::oracle::RuleSet;
-use crate::runner::internal::{Change, Summary, changes};
+use crate::runner::internal::Summary;
 
 /// Maximum number of mistakes that a line names.
 const NAMED: usize = 6;
@@ -29,6 +30,7 @@ pub(crate) fn fixes_text(folder: &Path, before: &Summary, now: &Summary, rules: 
             Change::Unconfirmed { runs, needed } => {
                 (1, format!("{name} ({runs} of the {needed} runs that confirm a fix)"))
             }
+            Change::NotReached => (2, format!("{name} (no run got that far)")),
             Change::Unchecked => (2, name),
             Change::StillThere => (3, name),
             Change::New => (4, name),

@@ -2,85 +2,87 @@
 //! and never guess why.
 
 use super::plain::rule_name;
-use crate::cluster::Check;
+use crate::cluster::{Check, RunLimit};
+use crate::diagnosis::Problem;
 use crate::fact::internal::Fact;
-use crate::runner::internal::{Found, Problem, Summary, Symptom};
+use crate::runner::internal::{Diagnosis, ProblemId, Symptom};
 
-/// What has happened if a rule is broken.
-const RULES: &[(&str, &str)] = &[
-    ("election safety", "two leaders in one term"),
-    ("term monotonicity", "a term that goes back"),
-    ("state machine safety", "different commands at one index"),
-    ("apply order", "commands applied out of order"),
-    ("snapshot", "a snapshot with the wrong content"),
-    ("idle traffic", "too many RPCs in an idle cluster"),
-    ("re-election", "no leader for five seconds"),
-    ("stable leader", "a leader that is replaced without a fault"),
-    ("catch-up", "a server that does not catch up"),
-    ("first heartbeat", "a late first heartbeat"),
-    ("leader silence", "a leader that stops sending to a server"),
-    ("log compaction", "a log that stays long after snapshots"),
-    ("open call", "a handler that keeps waiting after its term has ended"),
-    ("unconfirmed result", "a clerk that returns without a server's reply"),
-    ("exactly once", "a write that is lost or repeated"),
-    ("stale read", "a read of an old value"),
-    ("version order", "a version that does not fit the writes"),
-    ("linearizability", "results that fit no order of the operations"),
-    ("size limit", "a snapshot that is late or not wanted"),
-    ("configuration agreement", "different configurations with one number"),
-    ("shard balance", "shards that are not balanced"),
-    ("minimal moves", "shards that move without need"),
-    ("configuration order", "a Join, Leave or Move that is lost, repeated or late"),
-    ("lock owner", "two owners of one lock"),
-    ("own reply", "a reply to another request"),
-    ("append result", "an Append that returns the wrong value"),
-    ("change effect", "a change of the configuration without effect"),
-    ("unfinished transfer", "a moved shard that is never deleted"),
-    ("transfer order", "a shard that moves in the wrong order"),
-    ("replica state", "replicas with different state"),
-    ("shard owner", "two groups that serve one shard"),
-    ("shard progress", "a shard that no group serves"),
-    ("shard deletion", "a moved shard that is not deleted"),
-    ("vote uniqueness", "a second vote in one term"),
-    ("quorum certificate", "a leader without a majority of votes"),
-    ("message roles", "a request that does not fit its sender's role"),
-    ("term rule", "a message whose term is ignored"),
-    ("heartbeat rate", "too many heartbeats"),
-    ("repeated request", "a request that is repeated without a pause"),
-    ("snapshot traffic", "a snapshot that is sent too often"),
-    ("campaign pace", "elections without a timeout between them"),
-    ("snapshot progress", "a leader that does not go on after a snapshot"),
-    ("inherited entries", "entries of earlier terms that stay uncommitted"),
-    ("state truth", "a wrong report of the term or the role"),
-    ("request truth", "a request that does not match its sender's log"),
-    ("grant rule", "a vote that is wrongly given or not remembered"),
-    ("vote reset", "a vote that is kept in a new term"),
-    ("role transitions", "a change of role that Figure 4 lacks"),
-    ("leader append-only", "a leader that changes its own entries"),
-    ("log matching", "logs that differ before a common entry"),
-    ("reply truth", "a reply that does not match the follower's log"),
-    ("reply term", "a reply with the wrong term"),
-    ("needless refusal", "a follower that refuses matching entries"),
-    ("durable acknowledgements", "an acknowledged entry that is lost"),
-    ("leader completeness", "a leader without a committed entry"),
-    ("match truth", "a matchIndex beyond what the follower has"),
-    ("commit certificate", "a leader that commits too early"),
-    ("commit rule", "an entry that counts as committed too early"),
-    ("commit duty", "a leader that does not commit"),
-    ("falling commit index", "a commit index that goes back"),
-    ("timer rule", "an election timer that is wrongly reset, or not reset"),
-    ("durable before visible", "state that is not saved before a message"),
-    ("snapshot pair", "a saved log that does not fit its snapshot"),
-    ("data race", "a data race"),
-    ("changed command", "a command that changes in the log"),
-    ("lock order", "locks that are taken in different orders"),
-    ("busy waiting", "a loop that waits without sleeping"),
-    ("blocked kill", "a Kill that does not return"),
-    ("loop after kill", "a loop that goes on after Kill"),
-    ("goroutine leak", "goroutines that never end"),
-    ("lower-case field", "a lower-case field that gob leaves out"),
-    ("unregistered type", "a type that is not registered with gob"),
-    ("reused reply", "a reply variable that is used again"),
+/// What has happened if a rule is broken: in a few words for lists, and in a sentence.
+#[rustfmt::skip]
+const RULES: &[(&str, &str, &str)] = &[
+    ("election safety", "two leaders in one term", "two servers led the same term"),
+    ("term monotonicity", "a term that goes back", "a server went back to an earlier term"),
+    ("state machine safety", "different commands at one index", "servers applied different commands at one index"),
+    ("apply order", "commands applied out of order", "a server applied commands out of order"),
+    ("snapshot", "a snapshot with the wrong content", "a server delivered a wrong snapshot"),
+    ("idle traffic", "too many RPCs in an idle cluster", "the servers sent too many RPCs while they were idle"),
+    ("re-election", "no leader for five seconds", "the servers elected no leader for five seconds"),
+    ("stable leader", "a leader that is replaced without a fault", "the servers replaced a working leader"),
+    ("catch-up", "a server that does not catch up", "a connected server stayed behind the others"),
+    ("first heartbeat", "a late first heartbeat", "a new leader sent its first heartbeat late"),
+    ("leader silence", "a leader that stops sending to a server", "a leader sent a server nothing for too long"),
+    ("log compaction", "a log that stays long after snapshots", "a server kept a long log after its snapshots"),
+    ("open call", "a handler that keeps waiting after its term has ended", "a handler kept waiting after its term"),
+    ("unconfirmed result", "a clerk that returns without a server's reply", "a clerk returned without a reply"),
+    ("exactly once", "a write that is lost or repeated", "the service lost a write, or executed it twice"),
+    ("stale read", "a read of an old value", "the service returned an old value"),
+    ("version order", "a version that does not fit the writes", "the service gave a key a wrong version"),
+    ("linearizability", "results that fit no order of the operations", "the service returned impossible results"),
+    ("size limit", "a snapshot that is late or not wanted", "a server took a snapshot at a wrong time"),
+    ("configuration agreement", "different configurations with one number", "servers disagreed on a configuration"),
+    ("shard balance", "shards that are not balanced", "the controller spread the shards unevenly"),
+    ("minimal moves", "shards that move without need", "the controller moved more shards than necessary"),
+    ("configuration order", "a Join, Leave or Move that is lost, repeated or late", "the controller applied a change wrongly"),
+    ("lock owner", "two owners of one lock", "two clients held one lock at the same time"),
+    ("own reply", "a reply to another request", "a client got the reply to another request"),
+    ("append result", "an Append that returns the wrong value", "an Append returned the wrong value"),
+    ("change effect", "a change of the configuration without effect", "a change did not take effect"),
+    ("unfinished transfer", "a moved shard that is never deleted", "a group never deleted a moved shard"),
+    ("transfer order", "a shard that moves in the wrong order", "a shard moved in the wrong order"),
+    ("replica state", "replicas with different state", "replicas reached different states with the same commands"),
+    ("shard owner", "two groups that serve one shard", "two groups served one shard"),
+    ("shard progress", "a shard that no group serves", "no group served a shard for too long"),
+    ("shard deletion", "a moved shard that is not deleted", "a group kept a shard after it had moved"),
+    ("vote uniqueness", "a second vote in one term", "a server voted twice in one term"),
+    ("quorum certificate", "a leader without a majority of votes", "a server led without a majority of votes"),
+    ("message roles", "a request that does not fit its sender's role", "a server sent a request in the wrong role"),
+    ("term rule", "a message whose term is ignored", "a server ignored the term of a message"),
+    ("heartbeat rate", "too many heartbeats", "a leader sent too many heartbeats"),
+    ("repeated request", "a request that is repeated without a pause", "a server repeated a request without a pause"),
+    ("snapshot traffic", "a snapshot that is sent too often", "a leader sent a snapshot too often"),
+    ("campaign pace", "elections without a timeout between them", "a server started elections too fast"),
+    ("snapshot progress", "a leader that does not go on after a snapshot", "a leader got stuck after a snapshot"),
+    ("inherited entries", "entries of earlier terms that stay uncommitted", "a leader left old entries uncommitted"),
+    ("state truth", "a wrong report of the term or the role", "a server reported a wrong term or role"),
+    ("request truth", "a request that does not match its sender's log", "a server sent a request that its log contradicts"),
+    ("grant rule", "a vote that is wrongly given or not remembered", "a server gave a vote wrongly, or forgot it"),
+    ("vote reset", "a vote that is kept in a new term", "a server kept its vote in a new term"),
+    ("role transitions", "a change of role that Figure 4 lacks", "a server changed its role in a forbidden way"),
+    ("leader append-only", "a leader that changes its own entries", "a leader changed its own entries"),
+    ("log matching", "logs that differ before a common entry", "two logs differed before a common entry"),
+    ("reply truth", "a reply that does not match the follower's log", "a follower sent a reply that its log contradicts"),
+    ("reply term", "a reply with the wrong term", "a server replied with the wrong term"),
+    ("needless refusal", "a follower that refuses matching entries", "a follower refused entries that match its log"),
+    ("durable acknowledgements", "an acknowledged entry that is lost", "a server lost an acknowledged entry"),
+    ("leader completeness", "a leader without a committed entry", "a server led without a committed entry"),
+    ("match truth", "a matchIndex beyond what the follower has", "a leader set matchIndex too high"),
+    ("commit certificate", "a leader that commits too early", "a leader committed an entry too early"),
+    ("commit rule", "an entry that counts as committed too early", "a server counted an entry as committed too early"),
+    ("commit duty", "a leader that does not commit", "a leader did not commit a replicated entry"),
+    ("falling commit index", "a commit index that goes back", "a server lowered its commit index"),
+    ("timer rule", "an election timer that is wrongly reset, or not reset", "a server mishandled its election timer"),
+    ("durable before visible", "state that is not saved before a message", "a server sent before it had saved"),
+    ("snapshot pair", "a saved log that does not fit its snapshot", "a server saved a log and a snapshot that do not fit"),
+    ("data race", "a data race", "two goroutines used the same memory without synchronisation"),
+    ("changed command", "a command that changes in the log", "the code changed a command that is in the log"),
+    ("lock order", "locks that are taken in different orders", "goroutines took locks in different orders"),
+    ("busy waiting", "a loop that waits without sleeping", "a loop waited without sleeping"),
+    ("blocked kill", "a Kill that does not return", "a call of Kill did not return"),
+    ("loop after kill", "a loop that goes on after Kill", "a goroutine went on working after Kill"),
+    ("goroutine leak", "goroutines that never end", "the code started goroutines that never end"),
+    ("lower-case field", "a lower-case field that gob leaves out", "gob left out a lower-case field"),
+    ("unregistered type", "a type that is not registered with gob", "gob met a type that is not registered"),
+    ("reused reply", "a reply variable that is used again", "the code decoded into a reply that it had used before"),
 ];
 
 /// What has happened if neither a check nor a rule ends a run.
@@ -91,30 +93,22 @@ const ENDINGS: &[(&str, &str)] = &[
     ("not started", "The submission lacks what a test needs"),
     ("not written yet", "The code is not written yet"),
     ("state not shown", "The servers do not show their state"),
-    ("limit messages", "A server sends requests without a pause"),
-    ("limit tasks", "Goroutines or tasks start faster than they end"),
     ("determinism", "The same seed played two different runs"),
 ];
 
 /// Returns a title for the findings with this name, which is that of no rule.
 pub(super) fn title_of_failure(name: &str) -> String {
-    if let Some(title) = Check::named(name).map(Check::title).or_else(|| look_up(ENDINGS, name)) {
-        return title.to_owned();
-    }
-    match name.strip_prefix("limit ") {
-        Some(limit) => format!("A run reached a limit: {}", rule_name(limit).replace('_', " ")),
+    let ending = ENDINGS.iter().find(|(known, _)| *known == name).map(|(_, title)| *title);
+    match ending.or(Check::named(name).map(Check::title)).or(RunLimit::named(name).map(RunLimit::title)) {
+        Some(title) => title.to_owned(),
         None => format!("A run ended with \u{201c}{}\u{201d}", rule_name(name)),
     }
 }
 
-fn look_up(table: &[(&str, &'static str)], name: &str) -> Option<&'static str> {
-    table.iter().find(|(known, _)| *known == name).map(|(_, title)| *title)
-}
-
 /// Names the findings of a rule or a check in a few words.
 pub(super) fn title(name: &str) -> String {
-    if let Some(title) = look_up(RULES, name) {
-        return title.to_owned();
+    if let Some((_, title, _)) = RULES.iter().find(|(known, ..)| *known == name) {
+        return (*title).to_owned();
     }
     let mut title = title_of_failure(name);
     title[..1].make_ascii_lowercase();
@@ -123,7 +117,14 @@ pub(super) fn title(name: &str) -> String {
 
 /// Names a problem in a few words.
 pub(super) fn short_name(problem: &Problem<'_>) -> String {
-    let Symptom { result, finding, .. } = problem.lead();
+    name_of_symptom(problem.lead(), problem.diagnosis())
+}
+
+pub(super) fn name_of_symptom(symptom: &Symptom, diagnosis: &Diagnosis) -> String {
+    let Symptom { result, finding, .. } = symptom;
+    if let Some(piece) = diagnosis.unwritten {
+        return format!("missing code for {}", piece.name());
+    }
     let title = match finding.evidence.first() {
         // These checks fail for several reasons, such as a wrong index from `Start`.
         Some(fact) if matches!(Check::named(&finding.rule), Some(Check::RpcCount | Check::Start)) => {
@@ -131,26 +132,24 @@ pub(super) fn short_name(problem: &Problem<'_>) -> String {
         }
         _ => title(&finding.rule),
     };
-    match (problem.unwritten, problem.lead().variable()) {
-        (Some(piece), _) => format!("missing code for {}", piece.name()),
-        (None, Some(variable)) => format!("{title} on {variable}"),
-        (None, None) => title,
-    }
+    let variable = symptom.variable().map(|variable| format!(" on {variable}"));
+    let function = ProblemId::with(finding, diagnosis).functions().next().map(|function| format!(" in {function}"));
+    title + &variable.unwrap_or_default() + &function.unwrap_or_default()
 }
 
 /// Describes a problem in one sentence: its first wrong step if that is known, or else what was seen.
-pub(super) fn headline(problem: &Problem<'_>, summary: &Summary) -> String {
-    let lead = problem.lead();
+pub(super) fn headline(problem: &Problem<'_>) -> String {
+    let Symptom { result, finding, .. } = problem.lead();
     if let Some(piece) = problem.unwritten {
         return format!("{}; {}", piece.name(), piece.evidence());
     }
-    if let Some(Found { duty: Some(_), notes, .. }) = summary.locations.found(lead.result.seed, &lead.finding)
-        && let Some(step) = notes.first()
-    {
-        return step.clone();
+    if let Some(step) = &problem.diagnosis().step {
+        return step.sentence.clone();
     }
-    match lead.finding.evidence.first() {
-        Some(fact @ (Fact::NotWritten { .. } | Fact::EnvironmentLacks { .. })) => fact.text(&lead.result.wording.terms),
+    match (finding.evidence.first(), RULES.iter().find(|(known, ..)| *known == finding.rule)) {
+        (Some(fact @ (Fact::NotWritten { .. } | Fact::EnvironmentLacks { .. })), _) => fact.text(&result.wording.terms),
+        (Some(Fact::DataRace { variable }), _) => format!("two goroutines used {variable} without synchronisation"),
+        (_, Some((.., sentence))) => (*sentence).to_owned(),
         _ => short_name(problem),
     }
 }
@@ -161,7 +160,7 @@ mod tests {
 
     #[test]
     fn every_rule_has_a_title() {
-        let titled: BTreeSet<&str> = super::RULES.iter().map(|(name, _)| *name).collect();
+        let titled: BTreeSet<&str> = super::RULES.iter().map(|(name, ..)| *name).collect();
         assert_eq!(titled, crate::oracle::rules().map(|rule| rule.name).collect());
     }
 }

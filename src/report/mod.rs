@@ -1,4 +1,4 @@
-//! Layer 10: all text and files for people and for other programs.
+//! Layer 11: all text and files for people and for other programs.
 //!
 //! People read stderr, programs read stdout. Lower layers do not print.
 //!
@@ -24,7 +24,6 @@
 //! | `snippet` | lines of a submission |
 //! | `fields` | the fields of a service during a run |
 //! | `pairs`, `coverage` | the aimed faults and the code that a campaign has reached |
-//! | `likely` | the mistakes that usually cause a finding |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
 //! | `verdict`, `row`, `units` | results and numbers as text |
 //! | `plain` | texts of implementations without colours and control characters |
@@ -54,7 +53,6 @@ mod grades;
 mod headline;
 mod html;
 mod human;
-mod likely;
 mod limits;
 mod lines;
 mod pairs;
@@ -113,7 +111,6 @@ pub(crate) mod internal {
     #[cfg(feature = "grade")]
     pub(crate) use super::grades::{classroom, feedback_markdown, grade_junit, grade_markdown, gradescope};
     pub(crate) use super::html::{html, shown_problems};
-    pub(crate) use super::likely::{likely, supported};
     pub(crate) use super::scenario::{Origin, fewer_faults_file, scenario_file, scenario_name};
     pub(crate) use super::*;
 }

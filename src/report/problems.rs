@@ -7,11 +7,12 @@ use colored::Colorize as _;
 use super::ReplayCommand;
 use super::description::{Description, Detail};
 use super::failure::{frequency, some_of};
-use super::likely::likely;
 use super::snippet::{other_location, snippet};
 use super::units::count;
+use crate::diagnosis::Problem;
+use crate::diagnosis::possible_mistakes;
 use crate::oracle::{Rank, properties};
-use crate::runner::internal::{Explanation, Location, Problem, Summary, Symptom};
+use crate::runner::internal::{Explanation, Location, Summary, Symptom};
 
 /// Maximum numbers of mistakes that are described, and of those that get one line.
 const DESCRIBED: usize = 5;
@@ -53,7 +54,7 @@ pub(super) fn full_text(
     for (place, problem) in problems.iter().enumerate() {
         let lead = problem.lead();
         let explanation = if place < DESCRIBED { explain(lead) } else { None };
-        let mistakes = likely(&lead.finding, &lead.result.test, &lead.result.wording.terms, lead.result.run.shown);
+        let mistakes = possible_mistakes(&lead.result, &lead.finding, problem.diagnosis());
         // A missing lock is often missing in more places.
         let races = problem.symptoms.iter().skip(1).filter(|(symptom, _)| symptom.variable().is_some());
         let others = races.map(|(race, _)| &race.finding).collect();
@@ -85,7 +86,7 @@ pub(crate) fn run_text(summary: &Summary, explanation: Option<&Explanation>, rep
         if problem.all_symptoms().any(|symptom| result.run.outcome.finding() == Some(&symptom.finding)) {
             description.others = problem.all_symptoms().skip(1).map(|symptom| &symptom.finding).collect();
             description.explanation = explanation;
-            description.mistakes = likely(finding, &result.test, &result.wording.terms, result.run.shown);
+            description.mistakes = possible_mistakes(result, finding, problem.diagnosis());
             detail = Detail::Full;
         }
         blocks.push(description.text(detail, replay));
@@ -101,7 +102,6 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
         problem.failed_tests().iter().map(|test| summary.tests[*test].test.course_name.clone()).collect();
     let consequences = rules_of(problem.consequences.iter().copied(), problem);
     Description {
-        found: summary.locations.found(result.seed, finding),
         priority: (problems.len() > 1).then(|| format!("{} of {}: {}", place + 1, problems.len(), reason(problem))),
         frequency: Some(frequency(runs.values().sum(), &tests, summary)),
         fails: (!failed.is_empty()).then(|| some_of(failed, NAMED)),
@@ -111,7 +111,7 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
             .telling_options()
             .map(|(runs, options)| format!("all {runs} runs with this finding have {}", options.join(", "))),
         leads_to: (!consequences.is_empty()).then(|| some_of(consequences, NAMED)),
-        ..Description::of(result, finding, problem.locations())
+        ..Description::of(result, finding, problem.diagnosis())
     }
 }
 
@@ -134,12 +134,12 @@ fn also(problem: &Problem<'_>) -> Option<String> {
     let lead = problem.lead();
     let mut items = rules_of(problem.symptoms.iter().map(|(symptom, _)| *symptom), problem);
     let mut places: Vec<String> = problem.locations().iter().take(1).map(Location::place).collect();
-    for (symptom, locations) in problem.symptoms.iter().filter(|(symptom, _)| symptom.finding.rule == lead.finding.rule)
+    for (symptom, diagnosis) in problem.symptoms.iter().filter(|(symptom, _)| symptom.finding.rule == lead.finding.rule)
     {
         // The lines of a standstill are only the last steps of one run.
         let is_exact =
             symptom.finding.place.is_some() || properties(&lead.finding.rule).is_some_and(|rule| rule.is_at_once);
-        if let Some(first) = locations.first().filter(|first| is_exact && !places.contains(&first.place())) {
+        if let Some(first) = diagnosis.locations.first().filter(|first| is_exact && !places.contains(&first.place())) {
             places.push(first.place());
             let variable = symptom.variable().map(|variable| format!("{variable} ")).unwrap_or_default();
             items.push(format!("{variable}at {} in {}", first.place(), first.function));
@@ -164,8 +164,8 @@ fn rules_of<'a>(symptoms: impl Iterator<Item = &'a Symptom>, problem: &Problem<'
 /// Names a mistake without its line, which can move: the rule, the variable of a race, and the function.
 pub(super) fn name(problem: &Problem<'_>) -> String {
     let variable = problem.lead().variable().map(|variable| format!(" on {variable}"));
-    let function = problem.locations().first().filter(|first| !first.function.is_empty());
-    let function = function.map(|first| format!(" in {}", first.function));
+    let first = problem.locations().first().map(|first| &*first.function).filter(|function| !function.is_empty());
+    let function = problem.id().functions().next().or(first).map(|function| format!(" in {function}"));
     problem.lead().finding.rule.clone() + &variable.unwrap_or_default() + &function.unwrap_or_default()
 }
 

@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use super::likely::likely;
 use super::units::count;
 use crate::base::Seed;
 use crate::cluster::{FaultKind, Omissions};
+use crate::diagnosis::{likely, needs_signs};
 use crate::fact::internal::Fact;
 use crate::lab::{Test, TestInfo, Wording};
 use crate::oracle::rules;
@@ -124,7 +124,7 @@ fn explained(finding: &Finding, origin: &Origin<'_>) -> String {
     for sentence in origin.wording.terms.sentences(&facts) {
         comment(&mut text, &sentence, "  ");
     }
-    let mistakes = if origin.run.profile.has_course_interface {
+    let mistakes = if origin.run.profile.has_course_interface && needs_signs(&origin.wording.terms, origin.run.shown) {
         likely(finding, origin.test, &origin.wording.terms, origin.run.shown)
     } else {
         vec![]

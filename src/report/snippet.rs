@@ -21,14 +21,14 @@ pub(super) fn narrow_snippet(location: &Location, width: usize) -> String {
     let indent = location.line.to_string().len() + "   = ".len();
     if !location.is_wrong {
         let code = code_line(location, width.saturating_sub(indent + "    …".chars().count()));
-        return head + &code + &wrap(&remark(location, &visible(location)), width, indent);
+        return head + &code + &wrap(&remark(location), width, indent);
     }
     let whole = underlined(location, WIDTH + location.says.len());
     if whole.lines().all(|row| textwrap::core::display_width(row) <= width) {
         return head + &whole;
     }
     let bare = underlined(&Location { says: String::new(), ..location.clone() }, width - "  ".len());
-    head + &bare + &wrap(&remark(location, &location.says), width, indent)
+    head + &bare + &wrap(&remark(location), width, indent)
 }
 
 /// Formats a location after the `first` one in one line.
@@ -46,7 +46,7 @@ pub(super) fn position(location: &Location) -> String {
 }
 
 fn plain(location: &Location) -> String {
-    code_line(location, WIDTH) + &remark(location, &visible(location))
+    code_line(location, WIDTH) + &remark(location)
 }
 
 fn code_line(Location { line, text, .. }: &Location, longest: usize) -> String {
@@ -55,15 +55,10 @@ fn code_line(Location { line, text, .. }: &Location, longest: usize) -> String {
     format!("  {}     {code}{cut}\n", format!("{line} |").blue().bold())
 }
 
-/// Returns a row below the code.
-fn remark(location: &Location, text: &str) -> String {
-    let margin = " ".repeat(location.line.to_string().len());
-    format!("  {} {text}\n", format!("{margin} =").blue().bold())
-}
-
-fn visible(Location { says, .. }: &Location) -> String {
-    let colon = if says.is_empty() { "" } else { ": " };
-    format!("this is where it became visible{colon}{says}")
+/// Returns a row below the code, which says what it has done.
+fn remark(Location { line, says, .. }: &Location) -> String {
+    let margin = " ".repeat(line.to_string().len());
+    format!("  {} {says}\n", format!("{margin} =").blue().bold())
 }
 
 fn underlined(Location { line, text, says, around, .. }: &Location, width: usize) -> String {

@@ -6,10 +6,10 @@
 //! | `scheduling/` | Hands out runs to all cores, and ends those that are stuck |
 //! | `storage/` | The folder of a campaign |
 //! | `replicas/` | Compares the fields of a service's replicas |
-//! | `results/` | Sums up runs, and finds the mistakes behind their failures |
+//! | `results/` | Sums up runs, and keeps what is known about their findings |
 //! | `campaign` | what a campaign plays, and the results of its runs |
 //! | `ending` | why a campaign ended |
-//! | `explain` | plays a failed run again, to find its lines and to explain it |
+//! | `explain` | plays a failed run again, to show what surrounds its failure |
 //! | `shrink` | finds the smallest scenario that fails like a run |
 //! | `slice` | splits a campaign between several machines |
 //!
@@ -30,13 +30,13 @@ pub(crate) use campaign::CampaignSpec;
 pub use campaign::Planned;
 pub use ending::Ending;
 pub use explain::{Inevitable, LastLines};
-pub(crate) use explain::{LineFinder, loss_behind};
 pub use results::cause::Cause;
-pub(crate) use results::diagnosis::Problem;
-pub(crate) use results::fixes::{Change, changes};
+pub use results::diagnosis::Locations;
+pub(crate) use results::diagnosis::{Certainty, Diagnosis, MissedDuty, Search, Values};
+pub(crate) use results::duty::Duty;
 pub use results::histogram::Histogram;
-pub(crate) use results::location::{Found, Search};
-pub use results::location::{Location, Locations};
+pub(crate) use results::identity::ProblemId;
+pub use results::location::Location;
 pub(crate) use results::piece::Piece;
 pub use results::rate::{failure_rate_upper_95, runs_to_confirm};
 pub(crate) use results::summary::Skip;
@@ -80,14 +80,17 @@ pub use crate::compat::runner::*;
 pub(crate) mod internal {
     pub(crate) use super::campaign::RunResult;
     pub(crate) use super::explain::{Explanation, Later, explain};
+    pub(crate) use super::replicas::difference::Difference;
+    pub(crate) use super::replicas::state::{Change, States};
     pub(crate) use super::results::groups::BrokenRule;
     pub(crate) use super::results::summary::{Summary, TestSummary};
-    pub(crate) use super::results::symptoms::Group;
+    pub(crate) use super::results::symptoms::{Group, Kind};
     pub(crate) use super::run::attempt::Played;
+    pub(crate) use super::run::data::Datum;
     pub(crate) use super::run::determinism::confirm;
     pub(crate) use super::run::finding_line::failure_in;
     pub(crate) use super::run::outcome::{Finding, Outcome};
-    pub(crate) use super::run::play::play;
+    pub(crate) use super::run::play::{FinalState, play, play_until};
     pub(crate) use super::run::run_result::Run;
     pub(crate) use super::scheduling::engine::{Event, Workers};
     pub(crate) use super::scheduling::session::Listener;

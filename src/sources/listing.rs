@@ -4,14 +4,14 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
-use regex::Regex;
+use super::line::Line;
+use super::syntax::{Declaration, LineSyntax, Syntax};
+use super::{Source, rust_syntax};
 
-use super::Source;
-use super::line::{Line, pattern};
-
-static HEAD: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*func\s+(?:\([^)]*\)\s*)?(\w+)\s*[(\[]|\bfn\s+(\w+)"));
+/// What is known of a line outside of all functions.
+static NOTHING: LazyLock<(LineSyntax, Declaration)> = LazyLock::new(Default::default);
 
 fn in_repository(folder: &Path) -> PathBuf {
     let folder = Path::new(".").join(folder).canonicalize().unwrap_or_default();
@@ -34,23 +34,39 @@ struct File {
     text: String,
     /// The same lines without comments and strings.
     code: String,
+    /// That of a file in Rust is read when it is first needed.
+    syntax: OnceLock<Syntax>,
+}
+
+impl File {
+    fn syntax(&self) -> &Syntax {
+        self.syntax.get_or_init(|| rust_syntax::syntax_of(&self.text))
+    }
+
+    fn line<'a>(&'a self, file: &'a str, number: u32, text: &'a str) -> Line<'a> {
+        let Syntax { declarations, lines } = self.syntax();
+        let owner =
+            declarations.iter().rfind(|owner| (owner.first..=owner.last).contains(&number)).unwrap_or(&NOTHING.1);
+        Line { file, number, text, function: &owner.name, syntax: lines.get(&number).unwrap_or(&NOTHING.0), owner }
+    }
 }
 
 impl Listing {
-    /// Creates the listing of Go files below `folder`. Each has a name, a text, and this text without comments and strings.
-    pub fn of_go(folder: &Path, files: impl Iterator<Item = (String, String, String)>) -> Listing {
-        Listing {
-            folder: in_repository(folder),
-            root: folder.to_owned(),
-            files: files.map(|(name, text, code)| (name, Arc::new(File { text, code }))).collect(),
-        }
+    /// Creates the listing of Go files below `folder`. Each has a name, a text, this text without comments and strings, and
+    /// its syntax.
+    pub(crate) fn of_described(
+        folder: &Path,
+        files: impl Iterator<Item = (String, String, String, Syntax)>,
+    ) -> Listing {
+        let file = |(name, text, code, syntax)| (name, Arc::new(File { text, code, syntax: OnceLock::from(syntax) }));
+        Listing { folder: in_repository(folder), root: folder.to_owned(), files: files.map(file).collect() }
     }
 
     /// Creates the listing of a Rust package in `folder`.
     pub fn of_rust(folder: &Path, sources: Vec<Source>) -> Listing {
         let file = |Source { path, text }| {
             let code = text.lines().flat_map(|line| [line.split("//").next().unwrap_or(line), "\n"]).collect();
-            (path.to_string_lossy().replace('\\', "/"), Arc::new(File { text, code }))
+            (path.to_string_lossy().replace('\\', "/"), Arc::new(File { text, code, syntax: OnceLock::new() }))
         };
         Listing {
             folder: in_repository(folder),
@@ -104,30 +120,31 @@ impl Listing {
         let number: u32 = rest.split(':').nth(1)?.parse().ok()?;
         // Cargo names the files of a workspace's member from the workspace's folder.
         let is_end = |known: &String| name.ends_with(".rs") && name.ends_with(&format!("/{known}"));
-        let (file, File { text, code }) = (self.files.get_key_value(name))
-            .or_else(|| self.files.iter().find(|(known, _)| is_end(known)))
-            .map(|(name, file)| (name, &**file))?;
-        let at = (number as usize).checked_sub(1)?;
-        let (text, lines) = (text.lines().nth(at)?, code.lines().collect::<Vec<_>>());
-        let is_head = |line: &&str| HEAD.is_match(line) || line.starts_with("type ");
-        let first = lines.get(..=at)?.iter().rposition(is_head).unwrap_or(at);
-        let last = lines[at + 1..].iter().position(is_head).map_or(lines.len(), |after| at + 1 + after);
-        let function = match HEAD.captures(lines[first]) {
-            Some(head) => head.get(1).or(head.get(2)).map(|name| name.as_str()),
-            None => lines[first].strip_prefix("type ").and_then(|rest| rest.split_whitespace().next()),
-        };
-        let (body, function) = (lines[first..last].to_vec(), function.unwrap_or_default());
-        Some(Line { file, number, text, function, body, position: at - first })
+        let (name, file) =
+            self.files.get_key_value(name).or_else(|| self.files.iter().find(|(known, _)| is_end(known)))?;
+        let text = file.text.lines().nth((number as usize).checked_sub(1)?)?;
+        Some(file.line(name, number, text))
+    }
+
+    /// Returns the lines of all files.
+    pub(crate) fn lines(&self) -> impl Iterator<Item = Line<'_>> {
+        self.files
+            .iter()
+            .flat_map(|(name, file)| (1..).zip(file.text.lines()).map(|(number, text)| file.line(name, number, text)))
+    }
+
+    /// Returns all functions, each with the name of its file.
+    pub(crate) fn functions(&self) -> impl Iterator<Item = (&str, &Declaration)> {
+        let all =
+            self.files.iter().flat_map(|(name, file)| file.syntax().declarations.iter().map(move |one| (&**name, one)));
+        all.filter(|(_, declaration)| declaration.is_function)
     }
 
     /// Returns the place of the first function with this name, in a file whose name contains `folder`.
     pub fn declaration(&self, folder: &str, function: &str) -> Option<String> {
-        let is_it = |line: &str| {
-            HEAD.captures(line).is_some_and(|head| head.iter().flatten().any(|name| name.as_str() == function))
-        };
         let is_within = |name: &str| name.starts_with(folder) || name.split('/').any(|part| part.starts_with(folder));
-        let mut files = self.files.iter().filter(|(name, _)| is_within(name));
-        files.find_map(|(name, file)| Some(format!("{name}:{}", file.code.lines().position(is_it)? + 1)))
+        let (file, found) = self.functions().find(|(file, own)| own.name == function && is_within(file))?;
+        Some(format!("{file}:{}", found.first))
     }
 }
 
@@ -135,36 +152,26 @@ impl Listing {
 mod tests {
     use super::*;
 
-    const TEXT: &str = "package raft\ntype Log struct {\n\tbase int\n}\nfunc (rf *Raft) set(role int) {\n\trf.role = role\n}\n\
-        func (rf *Raft) vote(ok bool) {\n\trf.a = 1\n\tif ok &&\n\t\trf.b {\n\t\trf.c = 1\n\t}\n\trf.d = 1\n\
-        \tif !ok {\n\t\treturn\n\t}\n\trf.e = 1\n}\n";
+    const TEXT: &str = "impl Raft {\nfn set(&mut self) {\nself.role = 1;\n}\nfn vote(&mut self, ok: bool) {\nself.a = 1;\n\
+        if ok &&\nself.b {\nself.c = 1;\n}\nself.d = 1;\nlet Some(e) = self.e else {\nreturn;\n};\nself.f = e;\n}\n}\n";
 
     fn listing() -> Listing {
-        Listing::of_go(Path::new("/"), [("raft/a.go".to_owned(), TEXT.to_owned(), TEXT.to_owned())].into_iter())
+        Listing::of_rust(Path::new("/"), vec![Source { path: "src/a.rs".into(), text: TEXT.to_owned() }])
     }
 
     #[test]
     fn lines_know_their_function_and_whether_it_has_decided() {
         let listing = listing();
-        let line = |number: u32| listing.line(&format!("raft/a.go:{number}")).expect("there is such a line");
-        assert_eq!([3, 6, 9].map(|number| line(number).function), ["Log", "set", "vote"]);
-        assert_eq!([6, 9, 12, 14, 18].map(|number| line(number).is_guarded()), [false, false, true, false, true]);
-        assert_eq!([6, 9].map(|number| line(number).is_in_helper()), [true, false]);
-        assert_eq!([6, 9].map(|number| line(number).is_in_setter()), [true, false]);
-        assert_eq!(listing.declaration("raft", "vote").as_deref(), Some("raft/a.go:8"));
-    }
-
-    #[test]
-    fn first_line_of_a_block_stands_for_its_bare_end() {
-        let listing = listing();
-        let telling = |number: u32| listing.line(&format!("raft/a.go:{number}")).expect("it exists").telling_place();
-        assert_eq!([16, 18, 19].map(telling), ["raft/a.go:15", "raft/a.go:18", "raft/a.go:8"]);
+        let line = |number: u32| listing.line(&format!("src/a.rs:{number}:1")).expect("there is such a line");
+        assert_eq!([1, 3, 6].map(|number| line(number).function), ["", "set", "vote"]);
+        assert_eq!([3, 6, 9, 11, 15].map(|number| line(number).is_guarded()), [false, false, true, false, true]);
+        assert_eq!([3, 6].map(|number| line(number).is_in_helper()), [true, false]);
+        assert_eq!(listing.declaration("src", "vote").as_deref(), Some("src/a.rs:5"));
     }
 
     #[test]
     fn invented_places_have_no_line() {
-        for place in ["raft/a.go:0", "raft/a.go:20", "raft/a.go", "raft/a.go:x", "../raft/a.go:1", "/etc/passwd:1", ""]
-        {
+        for place in ["src/a.rs:0", "src/a.rs:18", "src/a.rs", "src/a.rs:x", "src/b.rs:1", "/etc/passwd:1", ""] {
             assert!(listing().line(place).is_none(), "{place}");
         }
     }

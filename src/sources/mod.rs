@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `package` | The package of the running program, and its files |
 //! | `listing` | The lines of a submission in Go or Rust, with their functions |
+//! | `line`, `syntax`, `rust_syntax` | What such a line and its function do |
 //! | `manifest` | Generates the manifest of a crate that contains an implementation |
 //! | `signs` | What to look for, as a table |
 //! | `imports` | Resolves the names in a file |
@@ -21,12 +22,14 @@
 
 mod containers;
 mod imports;
-pub(crate) mod line;
+mod line;
 mod listing;
 mod manifest;
 mod package;
+mod rust_syntax;
 mod search;
 mod signs;
+mod syntax;
 #[cfg(test)]
 mod tests;
 mod tests_only;
@@ -40,6 +43,7 @@ pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manife
 pub use package::{Package, Source};
 pub use search::{Sighting, search};
 pub use signs::{ACCESS, Form, NONDETERMINISM, Sign};
+pub(crate) use syntax::{Declaration, Syntax};
 #[cfg(feature = "go")]
 pub(crate) use used_files::FileUse;
 pub(crate) use used_files::UsedFiles;

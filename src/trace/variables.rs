@@ -26,6 +26,8 @@ pub enum Variable {
     Next(ServerId),
     /// `matchIndex` for this follower.
     Match(ServerId),
+    /// The deadline of the election timer, or its last restart.
+    Timer,
 }
 
 /// A set of those variables that a server can leave unknown.

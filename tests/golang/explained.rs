@@ -75,10 +75,10 @@ fn wrong_result_leads_to_the_first_missing_link() {
         .with(server, "// state is", "func (kv *KVServer) Forget(*int64, *Reply) {}\n\n// state is")
         .with(server, r#""Append" {"#, r#""Append" && op.Key != "replaced" {"#);
     let cases = [
-        ("same", "it has the same IDs as", "in execute"),
+        ("same", "only its key and its value tell it from", "in execute"),
         ("refused", "although no server had executed it", "in execute"),
-        ("renumbered", "sent the same operation with different IDs", "in execute"),
-        ("dropped", "got the right value, and the clerk returned another one", "in execute"),
+        ("renumbered", "sent the same operation with different fields", "in execute"),
+        ("dropped", "got the right value here, and returned another one", "in execute"),
         ("early", "although Raft had not accepted this request", "in Execute"),
         ("skipped", "but did not store it", "in Apply"),
         ("replaced", "replaced the value \"a\"", "in Apply"),

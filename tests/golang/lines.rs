@@ -154,14 +154,16 @@ fn leader_is_known_before_get_state_answers() {
 }
 
 #[test]
-fn voter_that_never_campaigns_is_shown_where_it_takes_a_term() {
+fn voter_that_never_campaigns_is_shown_where_it_restarts_its_timer() {
     let restarts = "rf.currentTerm, rf.votedFor, rf.role = term, -1, Follower\n\trf.restartTimer()";
     let solution = Solution::new()
         .with("raft/raft.go", "rf.currentTerm, rf.votedFor, rf.role = term, -1, Follower", restarts)
         .beginning("raft/raft.go", "restartTimer()", "if rf.me == 0 && rf.currentTerm > 0 {\ndefer func() { rf.electionDeadline = rf.electionDeadline.Add(time.Second) }()\n}");
     let steps = "disconnect S1\none on 2 servers\ncrash S0, S2\nrestart S0\nconnect S0, S1\nexpect a leader";
     solution.0.write("mine.toml", &format!("[[test]]\nname = 'own'\nservers = 3\nsteps = '''\n{steps}\n'''\n"));
-    solution.test("mine.toml").says(1, &[", in seeTerm, at ", "terms in a row, and never campaigned"]);
+    solution
+        .test("mine.toml")
+        .says(1, &[", in seeTerm, at ", "terms in a row, and did not campaign", "restarted its election timer"]);
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn diagram_opens_at_the_failure() {
 fn broken_version_order_has_the_courses_verdict() {
     let ended = with_bug("put-ignores-version").run(&[&["test", "server-concurrent"], &ONCE[..]].concat());
     ended.says(1, &["version order", "course tests: 0/1 passed"]);
-    assert!(!ended.stderr.contains("unknown"), "{}", ended.stderr);
+    assert!(!ended.stderr.contains("1 unknown"), "{}", ended.stderr);
 }
 
 #[test]

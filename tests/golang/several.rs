@@ -60,6 +60,19 @@ fn three_bugs_are_reported_once_each_and_followed_through_a_fix() {
     ended.says(1, &["since raftlab-runs", gone, kept, "new: data race on "]);
 }
 
+#[test]
+fn problem_behind_an_earlier_panic_is_not_fixed() {
+    let check = ["check", "3A/initial-election", "-n", "10", "-j", "1"];
+    let solution = Solution::new().with("raft/raft.go", "heartbeatInterval = 100", "heartbeatInterval = 40");
+    solution.run(&check).says(1, &["too many heartbeats"]);
+
+    let panics = "\trf.role, rf.matchIndex[rf.me] = Follower, 0\n";
+    let solution = solution.with("raft/replication.go", "\trf.role = Follower\n", panics);
+    let ended = solution.run(&check);
+    ended.says(1, &["Not checked, because no run got that far: too many heartbeats", "New since the last check"]);
+    assert!(!ended.stderr.contains("Fixed"), "{}", ended.stderr);
+}
+
 /// `Submit` waits on a mutex that another goroutine unlocks.
 const SIGNAL: &str = "	var value interface{}
 	var ok bool

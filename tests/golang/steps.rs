@@ -63,7 +63,7 @@ fn report_names_the_first_wrong_step_or_the_missing_link() {
         assert!(problem.to_string().contains(words), "{problem:#}");
     }
     for (command, function, words) in
-        [("refuse", "mayVote", "and had no newer log"), ("lose", "persist", "nothing gave it to the persister")]
+        [("refuse", "mayVote", "and had no newer log"), ("lose", "persist", "did not give it to the persister")]
     {
         let problem = problem(&solution, 3, &format!("one \"{command}\" on 3 servers\nrestart all\none"));
         assert_eq!(problem["locations"][0]["function"], function, "{problem:#}");

@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use sources::{Kind, Mention, Sources, module_of};
 
 /// The layer of every module. Modules in the same layer do not import from each other.
-const LAYERS: [(&str, u32); 24] = [
+const LAYERS: [(&str, u32); 25] = [
     ("base", 0),
     ("owned", 0),
     ("trace", 1),
@@ -32,12 +32,13 @@ const LAYERS: [(&str, u32); 24] = [
     ("golang", 8),
     ("runner", 8),
     ("wasm", 8),
-    ("gate", 9),
-    ("grade", 9),
-    ("report", 10),
-    ("workflow", 11),
-    ("cli", 12),
-    ("compat", 13),
+    ("diagnosis", 9),
+    ("gate", 10),
+    ("grade", 10),
+    ("report", 11),
+    ("workflow", 12),
+    ("cli", 13),
+    ("compat", 14),
 ];
 
 /// The files and folders in `src` among whose files there is no circle. Add those that you write or redesign.

@@ -28,6 +28,7 @@ pub(crate) fn gob(bytes: &[u8]) -> bool {
     assert!(!text.contains(char::is_control), "{text:?}");
     let command = gob::commands::CommandTypes::default().describe(bytes, bytes).unwrap_or_default();
     assert!(!command.contains(char::is_control), "{command:?}");
+    assert!(gob::fields::fields_of(bytes).is_none_or(|fields| fields.len() <= bytes.len()));
     gob::Values::decode(bytes, "Term").is_some()
 }
 

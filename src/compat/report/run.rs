@@ -5,11 +5,14 @@ use colored::Colorize as _;
 use crate::base::Seed;
 use crate::compat::view::View;
 use crate::compat::wording::{terms, wording};
+use crate::diagnosis;
 use crate::lab::{Mistake, TestInfo};
 use crate::report::description::{Description, Detail, Frequency, circumstances};
 use crate::report::failure::{frequency, of_run};
 use crate::report::{Diagram, Recording, ReplayCommand, count, internal as own};
-use crate::runner::{BrokenRule, Explanation, FailedSteps, Finding, Group, Location, Run, RunResult, Story, Summary};
+use crate::runner::{
+    BrokenRule, Diagnosis, Explanation, FailedSteps, Finding, Group, Location, Run, RunResult, Story, Summary,
+};
 use crate::sources::Listing;
 
 /// Describes a failed run: rule or check, time, servers, evidence, and the command that repeats the run. Returns
@@ -41,9 +44,10 @@ pub fn group_block(
     replay: &ReplayCommand,
 ) -> String {
     let shortest = group.shortest.own();
-    let Some(run) = of_run(&shortest, summary.locations_of(&group.shortest)) else { return String::new() };
+    let lines = Diagnosis::at(summary.locations_of(&group.shortest));
+    let Some(run) = of_run(&shortest, &lines) else { return String::new() };
     let frequency = Some(frequency(group.count, &group.tests, &summary.own()));
-    let mistakes = own::likely(run.finding, &shortest.test, &shortest.wording.terms, shortest.run.shown);
+    let mistakes = diagnosis::likely(run.finding, &shortest.test, &shortest.wording.terms, shortest.run.shown);
     let explanation = explanation.map(Explanation::own);
     Description { frequency, explanation: explanation.as_ref(), mistakes, ..run }.text(Detail::Full, replay)
 }
@@ -53,9 +57,10 @@ pub fn warning_block(broken: &BrokenRule, summary: &Summary, replay: &ReplayComm
     let summary = summary.own();
     let first = broken.first.own();
     let finding = broken.finding.own();
-    let rule = Description::of(&first, &finding, summary.locations_for(&first, &finding));
+    let lines = Diagnosis::at(summary.locations_for(&first, &finding));
+    let rule = Description::of(&first, &finding, &lines);
     let frequency = Some(frequency(broken.runs, &broken.tests, &summary));
-    Description { frequency, mistakes: own::likely(&finding, &first.test, &terms(), Default::default()), ..rule }
+    Description { frequency, mistakes: diagnosis::likely(&finding, &first.test, &terms(), Default::default()), ..rule }
         .text(Detail::Full, replay)
 }
 
@@ -81,13 +86,13 @@ pub fn beside(finding: &Finding) -> String {
 /// Returns the mistakes that usually cause this finding in this test. The most likely one comes first. Equally likely
 /// ones are in the order of `labs/mistakes.toml`.
 pub fn likely(finding: &Finding, test: &TestInfo) -> Vec<&'static Mistake> {
-    own::likely(&finding.own(), test, &terms(), Default::default())
+    diagnosis::likely(&finding.own(), test, &terms(), Default::default())
 }
 
 /// Returns the most likely mistake if it is the only one that causes this finding, or if the facts of the evidence
 /// indicate it clearly more than any other.
 pub fn supported(finding: &Finding, test: &TestInfo) -> Option<&'static Mistake> {
-    own::supported(&finding.own(), test, &terms(), Default::default())
+    diagnosis::supported(&finding.own(), test, &terms(), Default::default())
 }
 
 /// The run from which a search began.

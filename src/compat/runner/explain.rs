@@ -6,8 +6,9 @@ use std::time::Duration;
 use super::outcome::{Finding, Run};
 use crate::base::{Seed, ServerId};
 use crate::compat::view::{View, view};
+use crate::diagnosis::loss_behind;
 use crate::lab::Test;
-use crate::runner::{Effort, Inevitable, LastLines, Obstacle, RunConfig, Story, internal as own, loss_behind};
+use crate::runner::{Effort, Inevitable, LastLines, Obstacle, RunConfig, Story, internal as own};
 use crate::scenario::Steps;
 use crate::trace::Scene;
 
@@ -67,7 +68,7 @@ pub fn explain(
     run: &Run,
     patience: Duration,
 ) -> Option<Explanation> {
-    View::of(&own::explain(test, config, seed, &run.own(), patience))
+    View::of(&own::explain(test, config, seed, &run.own(), None, patience))
 }
 
 /// Returns the finding that leads to the line of a run's failure. A value that gob loses comes before any rule about Raft.

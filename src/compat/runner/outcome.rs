@@ -36,6 +36,7 @@ view! {
     Finding
     same: rule, at, servers, place, circumstances;
     viewed: evidence;
+    others: function = None;
 }
 
 impl Finding {

@@ -10,7 +10,7 @@ use crate::base::Seed;
 use crate::compat::view::View;
 use crate::gate::Collector;
 use crate::runner::{
-    Contradiction, Found, Location, Locations, Manifest, Store, StoreError, StoredCampaign, internal as own,
+    Contradiction, Diagnosis, Location, Locations, Manifest, Store, StoreError, StoredCampaign, internal as own,
 };
 
 /// The progress of a campaign, which can be played in several sessions.
@@ -156,7 +156,7 @@ impl Locations {
     /// Keeps the locations of a finding of the run with this seed.
     pub fn insert(&mut self, seed: Seed, finding: &Finding, locations: Vec<Location>) {
         if !locations.is_empty() {
-            self.insert_found(seed, &finding.own(), Found { locations, ..Found::default() });
+            self.add_diagnosis(seed, &finding.own(), Diagnosis::at(&locations));
         }
     }
 }

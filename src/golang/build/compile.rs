@@ -18,7 +18,7 @@ use super::toolchain::{OLDEST, Toolchain, advice, errors_of, output_of, with_lan
 use super::trouble::Trouble;
 use super::vet::Vet;
 use super::workspace::Workspace;
-use super::{compiler, guest, list, other_systems, runtime};
+use super::{compiler, guest, list, other_systems, rewriter, runtime};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::coverage::assembly::Assembly;
@@ -27,6 +27,7 @@ use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::{pattern, sources};
 use crate::golang::find::tester;
 use crate::lab::Year;
+use crate::sources::Syntax;
 
 /// A compiled solution.
 #[derive(Serialize, Deserialize)]
@@ -45,6 +46,9 @@ pub(in crate::golang) struct Compiled {
     /// The student's code, by the paths in the module.
     #[serde(default)]
     pub(in crate::golang) files: BTreeMap<String, String>,
+    /// What the lines of these files do.
+    #[serde(default)]
+    pub(in crate::golang) syntax: BTreeMap<String, Syntax>,
     /// The folder of the module.
     #[serde(default)]
     pub(in crate::golang) folder: PathBuf,
@@ -211,6 +215,7 @@ impl Build {
             version: self.go.version.clone(),
             environment: self.environment.clone(),
             files: self.sources.files.clone(),
+            syntax: rewriter::describe(&self.module, &self.sources.files, &self.go)?,
         })
     }
 

@@ -135,6 +135,7 @@ pub(super) const REWRITER: &[(&str, &str)] = embed![
     "rewriter/prints.go",
     "rewriter/raft.go",
     "rewriter/rewriter.go",
+    "rewriter/syntax.go",
     "rewriter/tester.go",
 ];
 

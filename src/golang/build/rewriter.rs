@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::compiler::compiler;
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
+use crate::sources::Syntax;
 
 #[derive(Serialize)]
 #[serde(rename_all = "PascalCase")]
@@ -80,6 +82,27 @@ pub(super) struct Rewritten {
 }
 
 pub(super) fn rewrite(request: &Request, go: &Toolchain) -> Result<Response, Trouble> {
+    ask(request, go)
+}
+
+/// Returns the syntax of the files of a module. Both have their paths in the module as keys.
+pub(super) fn describe(
+    module: &str,
+    files: &BTreeMap<String, String>,
+    go: &Toolchain,
+) -> Result<BTreeMap<String, Syntax>, Trouble> {
+    let mut packages: BTreeMap<&str, Package> = BTreeMap::new();
+    for (name, text) in files {
+        let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
+        let package = packages.entry(folder).or_default();
+        package.path = format!("{module}/{folder}");
+        package.own.push(File { name: name.clone(), text: text.clone(), imports: BTreeMap::new() });
+    }
+    let packages: Vec<Package> = packages.into_values().collect();
+    ask(&serde_json::json!({ "Describes": true, "Packages": packages }), go)
+}
+
+fn ask<T: DeserializeOwned>(request: &impl Serialize, go: &Toolchain) -> Result<T, Trouble> {
     let mut command = Command::new(compiler(go, || ())?);
     command.arg("-rewrite").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().map_err(Trouble::CannotStart)?;

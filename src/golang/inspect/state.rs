@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::fields::Field;
+use super::fields::{Field, Kind};
 use super::log::{Log, LogBase, Number, natural};
 use super::timer::Timer;
 use super::value::{Memory, Values};
@@ -264,6 +264,12 @@ impl Layout {
         let role = self.role.as_ref().map(|(role, _)| role);
         for field in role.into_iter().chain(self.leader.as_ref().filter(|leader| Some(*leader) != role)) {
             add(Variable::Role, field, memory.number(field).map(i64::cast_unsigned));
+        }
+        // Go's library changes a `time.Timer` without a hook, so its writer would be a guess.
+        if let Some(Timer { field, .. }) = &self.timer
+            && !matches!(field.kind, Kind::Timer { .. })
+        {
+            add(Variable::Timer, field, memory.number(field).map(i64::cast_unsigned));
         }
         let mut dropped = 0;
         if let Some(log) = &self.log {

@@ -263,9 +263,9 @@ impl Journal {
         // A getter's caller can be the one that compares. A print or a save checks nothing.
         let lines = self.addresses.iter().flat_map(|address| symbols.lines_at(*address));
         let statements: Vec<&Line> = lines.take(2).map(|line| symbols.line(line)).collect();
-        let is_getter = statements.first().is_some_and(|line| line.code.starts_with("return "));
-        let compares = statements.iter().take(1 + usize::from(is_getter)).any(|line| line.compares());
-        let prints = statements.iter().any(|line| line.prints());
+        let is_getter = statements.first().is_some_and(|line| line.returns);
+        let compares = statements.iter().take(1 + usize::from(is_getter)).any(|line| line.compares);
+        let prints = statements.iter().any(|line| line.prints);
         let history = &mut self.goroutines.entry(stack.goroutine).or_default().history;
         match variable {
             Variable::Term | Variable::Role if compares && !prints => history.read_turn = places,

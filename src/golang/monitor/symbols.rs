@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::pattern;
 use crate::golang::memory::word;
-use crate::sources::{Listing, line};
+use crate::sources::Listing;
 
 /// The position of a line in [`Symbols`]. 0 is an unknown line.
 pub(super) type LineId = u32;
@@ -50,24 +50,17 @@ struct Function {
 }
 
 /// A line of the student.
+#[derive(Default)]
 pub(super) struct Line {
     /// Such as `raft/raft.go:88`.
     pub(super) place: Arc<str>,
     pub(super) receiver: String,
     pub(super) function: String,
     pub(super) code: String,
-}
-
-impl Line {
-    /// Returns whether the line compares something, or decides by it.
-    pub(super) fn compares(&self) -> bool {
-        line::compares(&self.code)
-    }
-
-    /// Returns whether the line is a call that prints or logs.
-    pub(super) fn prints(&self) -> bool {
-        line::prints(&self.code)
-    }
+    /// Whether it compares something or decides by it, whether it only prints, and whether it returns.
+    pub(super) compares: bool,
+    pub(super) prints: bool,
+    pub(super) returns: bool,
 }
 
 /// The functions of a program.
@@ -82,11 +75,7 @@ pub(in crate::golang) struct Symbols {
 impl Default for Symbols {
     fn default() -> Symbols {
         let (place, function) = ("an unknown place".into(), "a goroutine".to_owned());
-        Symbols {
-            functions: vec![],
-            module: String::new(),
-            lines: vec![Line { place, function, receiver: String::new(), code: String::new() }],
-        }
+        Symbols { functions: vec![], module: String::new(), lines: vec![Line { place, function, ..Line::default() }] }
     }
 }
 
@@ -232,7 +221,10 @@ impl Code {
             return None;
         }
         let code = before.last()?.trim().chars().take(300).collect();
-        Some(Line { place: format!("{name}:{number}").into(), receiver, function, code })
+        let place = format!("{name}:{number}");
+        let syntax = self.listing.line(&place)?.syntax;
+        let (compares, prints, returns) = (syntax.compares, syntax.prints, syntax.returns);
+        Some(Line { place: place.into(), receiver, function, code, compares, prints, returns })
     }
 }
 
@@ -263,29 +255,5 @@ mod tests {
     fn table_can_begin_with_its_initial_value() {
         assert_eq!(decode(&[0, 2, 2, 1, 1, 1, 0, 9]), [-1, -1, 0, -1]);
         assert_eq!(decode(&[4, 2, 0, 9]), [1, 1]);
-    }
-
-    #[test]
-    fn print_is_no_check() {
-        let line = |code: &str| Line {
-            place: "".into(),
-            receiver: String::new(),
-            function: String::new(),
-            code: code.to_owned(),
-        };
-        for code in [
-            "DPrintf(, rf.me, rf.term == 1)",
-            "log.Printf(, rf.term)",
-            "rf.debug(dVote, rf.term)",
-            "Debug(dLog, rf.term)",
-        ] {
-            assert!(line(code).prints(), "{code}");
-        }
-        for code in
-            ["if rf.term != args.Term {", "return rf.role == Leader", "switch rf.role {", "ok := rf.term < term"]
-        {
-            assert!(line(code).compares() && !line(code).prints(), "{code}");
-        }
-        assert!(!line("e.Encode(rf.term)").compares() && !line("done <- rf.term").compares());
     }
 }

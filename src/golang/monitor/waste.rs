@@ -8,6 +8,7 @@ use super::stack::Stack;
 use super::symbols::{LineId, Owner};
 use super::{Found, Monitor};
 use crate::base::Instant;
+use crate::cluster::RunLimit;
 use crate::fact::internal::Fact;
 use crate::oracle::goroutines::{BLOCKED_KILL, BUSY_WAITING, GOROUTINE_LEAK, LOOP_AFTER_KILL};
 
@@ -74,7 +75,7 @@ impl Monitor {
         let (place, _) = self.symbols.describe(outermost.map_or(origin, |(_, line)| line));
         let (started, _) = self.symbols.describe(origin);
         let evidence = vec![Fact::GoroutineStorm { count, place: place.clone(), started }, Fact::StormEndedRun {}];
-        self.storm = Some(Box::new(Found { rule: "limit tasks", place, evidence }));
+        self.storm = Some(Box::new(Found { rule: RunLimit::Tasks.name(), place, evidence }));
     }
 
     /// Looks for leaked goroutines once per second.

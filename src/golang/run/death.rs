@@ -1,9 +1,9 @@
 //! Explains how a server ended, with Go's own message and the place in the student's code.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use crate::api::{Blocked, Died};
-use crate::golang::find::source::go_files;
+use crate::api::{Blocked, Crash, Died};
+use crate::sources::{Declaration, Listing};
 
 /// Maximum number of stack frames in a report.
 const FRAMES: usize = 6;
@@ -28,7 +28,7 @@ pub(super) fn missing_hook(died: &Died) -> Option<String> {
 
 /// Describes the end of a server whose output ended with `last_words`. `exit` is its exit code, or none if the
 /// WebAssembly engine stopped it for `reason`. `module` is the import path of the student's packages.
-pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str) -> Died {
+pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str, listing: &Listing) -> Crash {
     let (printed, exiting) = last_words.rsplit_once(EXIT).unwrap_or((last_words, ""));
     let last = printed.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("it printed nothing");
     let (message, stack) = match (go_reason(printed), exit) {
@@ -43,8 +43,17 @@ pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &s
         .iter()
         .take(FRAMES)
         .skip(usize::from(declared.is_none()))
-        .map(|Frame { function, place }| format!("\n{place} {function}"));
-    Died { message: message + &called.collect::<String>(), place }
+        .map(|Frame { function, place, .. }| format!("\n{place} {function}"));
+    let callers = frames.iter().skip(usize::from(declared.is_none())).filter(|frame| !frame.is_creator);
+    let callers = callers.map(|frame| frame.place.to_owned()).collect();
+    crash(Died { message: message + &called.collect::<String>(), place }, callers, listing)
+}
+
+fn crash(died: Died, callers: Vec<String>, listing: &Listing) -> Crash {
+    let lines: Vec<_> = std::iter::once(&died.place).chain(&callers).filter_map(|place| listing.line(place)).collect();
+    let statement = lines.iter().find(|line| !line.panics_for_caller()).or(lines.last());
+    let function = statement.map(|line| line.function.to_owned());
+    Crash { died, callers, function, lacks: None }
 }
 
 /// Returns the place of the declaration that has caused the last panic, if the guest has named one.
@@ -54,55 +63,32 @@ fn declaration<'a>(printed: &'a str, module: &str) -> Option<&'a str> {
 }
 
 /// Describes a server in an endless loop. `functions` is its call stack, the innermost function first, with the names
-/// that Go uses in WebAssembly. They have no line numbers, so each function is searched in the student's `packages`.
-pub(super) fn endless<'a>(functions: impl IntoIterator<Item = &'a str>, packages: &[PathBuf]) -> Died {
+/// that Go uses in WebAssembly. They have no line numbers, so each function is searched in the `listing`.
+pub(super) fn endless<'a>(functions: impl IntoIterator<Item = &'a str>, listing: &Listing) -> Crash {
     let message = "an endless loop: this function works for seconds, and no goroutine waits".to_owned();
-    let place = functions.into_iter().find_map(|function| {
-        packages.iter().find_map(|package| {
-            let folder = package.file_name().unwrap_or_default().to_string_lossy();
-            place_of(function.split_once(&format!("{folder}."))?.1, package)
-        })
-    });
-    Died { message, place: place.unwrap_or_else(|| "an unknown place".to_owned()) }
+    let place = functions.into_iter().find_map(|function| place_of(function, listing));
+    crash(Died { message, place: place.unwrap_or_else(|| "an unknown place".to_owned()) }, vec![], listing)
 }
 
-/// Returns the place of a function in the student's code. `__Raft_.ticker.func1`, for example, is in `(*Raft).ticker`.
-fn place_of(name: &str, package: &Path) -> Option<String> {
-    let mut parts = name.split('.').filter(|part| !part.starts_with('_'));
-    let function = Definition::find(parts.next()?, package)?;
-    // `Make.gowrap2` is a wrapper for the second `go` statement in `Make`. The compiler may have inlined the called
-    // function.
-    let statement = parts.find_map(|part| part.strip_prefix("gowrap")?.parse::<usize>().ok());
-    let called = statement.and_then(|number| Definition::find(&function.started(number)?, package));
-    Some(called.unwrap_or(function).place)
-}
-
-/// A function in the student's package.
-struct Definition {
-    place: String,
-    /// The text from its first line to the end of the file.
-    text: String,
-}
-
-impl Definition {
-    fn find(name: &str, package: &Path) -> Option<Definition> {
-        go_files(package).into_iter().find_map(|file| {
-            let text = std::fs::read_to_string(&file).ok()?;
-            let begins = |line: &str| line.starts_with("func ") && line.contains(&format!(" {name}("));
-            let before = text.lines().position(begins)?;
-            let file = file.strip_prefix(package.parent()?).ok()?;
-            let place = format!("{}:{}", file.display(), before + 1);
-            Some(Definition { place, text: text.lines().skip(before).collect::<Vec<_>>().join("\n") })
-        })
-    }
-
-    /// Returns the name of the function that the `number`-th `go` statement calls, counted from 1.
-    fn started(&self, number: usize) -> Option<String> {
-        let body = self.text.lines().take_while(|line| !line.starts_with('}'));
-        let called = body.filter_map(|line| line.trim_start().strip_prefix("go ")?.split_once('('));
-        let mut named = called.map(|(function, _)| function).filter(|function| *function != "func");
-        named.nth(number.checked_sub(1)?)?.rsplit('.').next().map(str::to_owned)
-    }
+/// Returns the place of a function in the student's code. `lab_raft.__Raft_.ticker.func1`, for example, is in `(*Raft).ticker`.
+fn place_of(name: &str, listing: &Listing) -> Option<String> {
+    listing.functions().find_map(|(file, function)| {
+        let package = Path::new(file).parent()?;
+        let (_, below) = name.split_once(&format!("{}.", package.file_name()?.to_str()?))?;
+        let mut parts = below.split('.').filter(|part| !part.starts_with('_'));
+        if parts.next()? != function.name {
+            return None;
+        }
+        // `Make.gowrap2` is a wrapper for the second `go` statement in `Make`. The compiler may have inlined the called
+        // function.
+        let statement = parts.find_map(|part| part.strip_prefix("gowrap")?.parse::<usize>().ok());
+        let started = statement.and_then(|number| function.starts.get(number.checked_sub(1)?));
+        let is_started = |(file, other): &(&str, &Declaration)| {
+            Some(&other.name) == started && Path::new(file).parent() == Some(package)
+        };
+        let (file, function) = listing.functions().find(is_started).unwrap_or((file, function));
+        Some(format!("{file}:{}", function.first))
+    })
 }
 
 /// Returns the goroutines that wait in the student's code, with Go's word for what each one waits for. `stacks` is
@@ -112,7 +98,7 @@ pub(super) fn blocked(stacks: &str, module: &str) -> Vec<Blocked> {
         let (head, stack) = stack.split_once('\n')?;
         let state = head.split_once('[')?.1.split([',', ']']).next()?;
         let frames = students(stack, module);
-        let Frame { function, place } = frames.first()?;
+        let Frame { function, place, .. } = frames.first()?;
         Some(Blocked { what: format!("{function} waits ({state})"), place: (*place).to_owned() })
     });
     let mut blocked: Vec<Blocked> = goroutines.collect();
@@ -138,6 +124,8 @@ fn go_reason(text: &str) -> Option<(&str, &str)> {
 struct Frame<'a> {
     function: String,
     place: &'a str,
+    /// Whether it is the `go` statement that has started the goroutine, and so no caller.
+    is_creator: bool,
 }
 
 /// Returns the stack frames in the student's code. Go prints two lines for each frame, the second with its place.
@@ -149,7 +137,11 @@ fn students<'a>(stack: &'a str, module: &str) -> Vec<Frame<'a>> {
         let is_ours = ["raftlab/", "labrpc/", "labgob/", "tester1/"].iter().any(|folder| place.contains(folder));
         let function = pair[0].rsplit('/').next()?.split("(0x").next()?.trim_end_matches("(...)");
         let is_ours = is_ours || place.contains("/raftlab_");
-        (!is_ours).then(|| Frame { function: function.to_owned(), place })
+        (!is_ours).then(|| Frame {
+            function: function.to_owned(),
+            place,
+            is_creator: pair[0].starts_with("created by "),
+        })
     });
     frames.collect()
 }
@@ -157,6 +149,7 @@ fn students<'a>(stack: &'a str, module: &str) -> Vec<Frame<'a>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sources::Syntax;
 
     const PANIC: &str = "\
 S1 votes
@@ -176,6 +169,33 @@ goroutine 1 [IO wait]:
 6.5840/raft1.other()
 \t6.5840/raft1/raft.go:1 +0x1
 ";
+
+    fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &str) -> Died {
+        super::died(last_words, exit, reason, module, &Listing::default()).died
+    }
+
+    /// Returns the listing of one file with these functions.
+    fn listing(file: &str, declarations: Vec<Declaration>) -> Listing {
+        let declarations = declarations.into_iter().map(|one| Declaration { is_function: true, ..one }).collect();
+        let syntax = Syntax { declarations, ..Syntax::default() };
+        Listing::of_described(Path::new("/"), [(file.to_owned(), "\n".repeat(400), String::new(), syntax)].into_iter())
+    }
+
+    fn function(name: &str, first: u32, last: u32) -> Declaration {
+        Declaration { name: name.to_owned(), first, last, ..Declaration::default() }
+    }
+
+    #[test]
+    fn panic_in_an_accessor_belongs_to_its_caller() {
+        let accessor = Declaration { has_parameters: true, returns_value: true, ..function("entry", 11, 13) };
+        let files =
+            listing("raft1/log.go", vec![accessor]).and(&listing("raft1/raft.go", vec![function("handle", 300, 350)]));
+        let stack =
+            PANIC.replace("reflect.Value.Call({0x1, 0x2})\n\treflect/value.go", "created by f\n\t6.5840/raft1/raft.go");
+        let crash = super::died(&stack, Some(2), "", "6.5840", &files);
+        assert_eq!(crash.function.as_deref(), Some("handle"));
+        assert_eq!(crash.callers, ["raft1/raft.go:345"]);
+    }
 
     #[test]
     fn panic_is_located_in_the_students_code() {
@@ -211,18 +231,13 @@ created by 6.5840/raft1.Make in goroutine 1
 
     #[test]
     fn endless_loop_is_located_by_its_function_name() {
-        let folder = tempfile::tempdir().expect("there is space");
-        let package = folder.path().join("raft");
-        std::fs::create_dir(&package).expect("it is new");
-        let text =
-            "package raft\n\nfunc (rf *Raft) ticker() {\n}\n\nfunc Make() {\n\tgo rf.apply()\n\tgo rf.ticker()\n}\n";
-        std::fs::write(package.join("a.go"), text).expect("it can be written");
-        let packages = [package];
-        let functions = ["memeqbody", "6.5840_raft.__Raft_.ticker.func1", "runtime.main"];
-        assert_eq!(endless(functions, &packages).place, "raft/a.go:3");
-        assert_eq!(endless(["6.5840_raft.Make.gowrap2"], &packages).place, "raft/a.go:3");
-        assert_eq!(endless(["6.5840_raft.Make.gowrap1"], &packages).place, "raft/a.go:6");
-        assert_eq!(endless(["runtime.main"], &packages).place, "an unknown place");
+        let make = Declaration { starts: vec!["apply".to_owned(), "ticker".to_owned()], ..function("Make", 6, 9) };
+        let listing = listing("raft/a.go", vec![function("ticker", 3, 4), make]);
+        let place = |functions: &[&str]| endless(functions.iter().copied(), &listing).died.place;
+        assert_eq!(place(&["memeqbody", "6.5840_raft.__Raft_.ticker.func1", "runtime.main"]), "raft/a.go:3");
+        assert_eq!(place(&["6.5840_raft.Make.gowrap2"]), "raft/a.go:3");
+        assert_eq!(place(&["6.5840_raft.Make.gowrap1"]), "raft/a.go:6");
+        assert_eq!(place(&["runtime.main"]), "an unknown place");
     }
 
     #[test]
@@ -241,6 +256,6 @@ created by 6.5840/raft1.Make in goroutine 1
 
     #[test]
     fn trap_explains_an_end_without_output() {
-        assert_eq!(super::died("", None, "wasm trap: out of memory", "x").message, "wasm trap: out of memory");
+        assert_eq!(died("", None, "wasm trap: out of memory", "x").message, "wasm trap: out of memory");
     }
 }

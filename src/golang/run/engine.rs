@@ -1,6 +1,6 @@
 //! A loaded program, and the limits of its instances.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use wasmtime::{Instance, InstancePre, ResourceLimiter, Store, Val};
@@ -32,9 +32,8 @@ const SLICE: u64 = 10_000_000;
 pub(in crate::golang) struct Program {
     pub(in crate::golang) part: LabKind,
     pub(super) snapshot_format: Option<SnapshotFormat>,
-    /// The import path of the solution's packages, and their folders.
+    /// The import path of the solution's packages.
     pub(super) name: String,
-    pub(super) packages: Vec<PathBuf>,
     /// How to read the state of its servers.
     pub(in crate::golang) glass: Arc<Glass>,
     pub(in crate::golang) listing: Arc<Listing>,
@@ -65,8 +64,11 @@ impl Program {
         // a step. It finishes its work at once, because there is no other thread for it. It must not change the size of
         // new stacks, which a patch sets.
         let collector = ["GOGC=off", &format!("GOMEMLIMIT={SCARCE}"), "GODEBUG=gcstoptheworld=1,adaptivestackstart=0"];
-        let file = |(name, text): (&String, &String)| (name.clone(), text.clone(), Source::new(text.clone()).code);
-        let listing = Arc::new(Listing::of_go(&compiled.folder, compiled.files.iter().map(file)));
+        let file = |(name, text): (&String, &String)| {
+            let syntax = compiled.syntax.get(name).cloned().unwrap_or_default();
+            (name.clone(), text.clone(), Source::new(text.clone()).code, syntax)
+        };
+        let listing = Arc::new(Listing::of_described(&compiled.folder, compiled.files.iter().map(file)));
         // Competing controllers leave many groups running.
         let usage = Usage { runs: usage.runs * if part == LabKind::MovingShards { 3 } else { 1 }, ..usage };
         let (module, measurement) = match measured {
@@ -78,7 +80,6 @@ impl Program {
             snapshot_format: solution.year().and_then(Year::snapshot_format),
             has_processes: solution.has_processes(),
             name: compiled.module.clone(),
-            packages: solution.packages(part),
             glass: Arc::default(),
             listing: listing.clone(),
             code: Arc::new(Code { module: compiled.module.clone(), listing, ..Code::default() }),

@@ -22,7 +22,7 @@ use super::output::topic;
 use super::remote::Calls;
 use super::reporter::Reporter;
 use super::shared::Shared;
-use crate::api::{Environment, OutOfMemory, Unsupported};
+use crate::api::{Crash, Environment, OutOfMemory};
 use crate::base::Instant;
 use crate::cluster::Concurrency;
 use crate::golang::inspect::Whereabouts;
@@ -295,27 +295,23 @@ impl Instance {
             drop(mailbox);
             std::panic::panic_any(OutOfMemory);
         }
-        let died = match end {
+        let crash = match end {
             Err(error) if error.downcast_ref() == Some(&Trap::OutOfFuel) => {
                 self.environment.count_instructions(mailbox.clock.executed(0));
                 let functions = error.downcast_ref::<WasmBacktrace>().map(WasmBacktrace::frames).unwrap_or_default();
-                endless(functions.iter().filter_map(FrameInfo::func_name), &self.program.packages)
+                endless(functions.iter().filter_map(FrameInfo::func_name), &self.program.listing)
             }
             end => {
                 let reason =
                     end.err().map_or_else(|| "main has returned".to_owned(), |error| error.root_cause().to_string());
                 let last_words = self.program.code.with_own_paths(&mailbox.output.last_words());
-                let died = died(&last_words, mailbox.exit, &reason, &self.program.name);
-                let refused = mailbox.refusals.behind(&died.message, &mailbox.files.tree);
-                if let Some(lacks) = missing_hook(&died).or(refused) {
-                    drop(mailbox);
-                    std::panic::panic_any(Unsupported { died, lacks });
-                }
-                died
+                let crash = died(&last_words, mailbox.exit, &reason, &self.program.name, &self.program.listing);
+                let refused = mailbox.refusals.behind(&crash.died.message, &mailbox.files.tree);
+                Crash { lacks: missing_hook(&crash.died).or(refused), ..crash }
             }
         };
         drop(mailbox);
-        std::panic::panic_any(died);
+        std::panic::panic_any(crash);
     }
 }
 

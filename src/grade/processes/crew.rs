@@ -25,7 +25,7 @@ use crate::grade::scores::score::NOT_STARTED;
 use crate::grade::shown::shown;
 use crate::lab::{Policy, Seeds, Test, Wording};
 use crate::runner::internal::{
-    Finding, Found, Next, Order, Outcome, Record, Run, RunResult, Schedule, Stop, Todo, Worker,
+    Diagnosis, Finding, Next, Order, Outcome, Record, Run, RunResult, Schedule, Stop, Todo, Worker,
 };
 use crate::sandbox::Gap;
 
@@ -155,7 +155,7 @@ impl Crew {
                 && part.add_failure(test, iteration)
                 && let Some((found, trace)) = turn.explain(&mut playing.1, &judged, Attachment::Trace)
             {
-                attached.locations.insert_found(judged.seed, finding, found);
+                attached.locations.add_diagnosis(judged.seed, finding, found);
                 attached.trace = trace;
             }
             part.cut(test).add(&result);
@@ -256,7 +256,7 @@ impl Turn<'_> {
         process: &mut Option<Process>,
         result: &RunResult,
         attachment: Attachment,
-    ) -> Option<(Found, Option<Vec<u8>>)> {
+    ) -> Option<(Diagnosis, Option<Vec<u8>>)> {
         // A run that was aborted would be aborted again.
         if result.run.events == 0 || self.part.quota_to_explain.is_spent() {
             return None;

@@ -17,11 +17,12 @@ use super::frames::Frames;
 use super::protocol::{Answer, Attachment, Confined, FRAME_MAX, Hello, Request, Serving, Wish};
 use crate::api::install_logger;
 use crate::cluster::{Implementation, LabKind, TesterSettings};
+use crate::diagnosis::Diagnoser;
 use crate::golang::Tester;
 use crate::lab::{Lab, Test};
 use crate::runner::internal::{
-    Found, LineFinder, Patience, Played, PreparedRun, Pulse, Record, Recording, Rules, Run, RunConfig, RunResult,
-    Suspects, Watch,
+    Diagnosis, Patience, Played, PreparedRun, Pulse, Record, Recording, Rules, Run, RunConfig, RunResult, Suspects,
+    Watch,
 };
 use crate::sources::Listing;
 
@@ -187,9 +188,9 @@ fn work(
 }
 
 /// Searches the source lines behind the outcome of a run.
-fn lines(attempt: &PreparedRun<'_>, test: &Arc<Test>, run: &Run, listing: &Listing) -> Option<Found> {
+fn lines(attempt: &PreparedRun<'_>, test: &Arc<Test>, run: &Run, listing: &Listing) -> Option<Diagnosis> {
     // The main thread watches the steps, so this needs no patience of its own.
-    let locator = LineFinder { config: attempt.config, listing, patience: Duration::MAX, pulse: Some(&attempt.pulse) };
+    let locator = Diagnoser { config: attempt.config, listing, patience: Duration::MAX, pulse: Some(&attempt.pulse) };
     locator.findings(test, attempt.seed, run, &[run.outcome.finding()?], &|| false).pop()
 }
 

@@ -21,7 +21,7 @@ use super::processor::time_used;
 use super::protocol::{Answer, Confined, Hello, Request, Serving};
 use super::task::{Language, Task};
 use super::watch::Watch;
-use crate::runner::internal::{Found, Record, Stop, end_group};
+use crate::runner::internal::{Diagnosis, Record, Stop, end_group};
 use crate::sandbox::{Confinement, Gap};
 
 /// Paths of shared libraries, and of the file that lists them.
@@ -96,7 +96,7 @@ pub(in crate::grade) enum NotStarted {
 /// The answer to a request.
 pub(in crate::grade) struct Answered {
     pub(super) record: Record,
-    pub(in crate::grade) found: Option<Found>,
+    pub(in crate::grade) found: Option<Diagnosis>,
     pub(in crate::grade) attachment: Option<Vec<u8>>,
     /// Whether the process cannot play any more runs.
     pub(super) is_last: bool,

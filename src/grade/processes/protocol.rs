@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::lab::LabTexts;
-use crate::runner::internal::{Found, Record};
+use crate::runner::internal::{Diagnosis, Record};
 use crate::sandbox::{Confinement, Gap};
 
 /// Maximum size of a frame in bytes.
@@ -86,7 +86,7 @@ pub(in crate::grade) enum Attachment {
 pub(super) struct Answer {
     pub(super) record: Record,
     /// The source lines, if they were requested and the search has ended.
-    pub(in crate::grade) found: Option<Found>,
+    pub(in crate::grade) found: Option<Diagnosis>,
     /// Whether another frame with the attachment follows.
     pub(super) is_followed: bool,
     /// Whether the process cannot play any more runs.

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use super::death::Death;
 use super::processor::{memory_used, time_used};
+use crate::cluster::RunLimit;
 use crate::fact::internal::Fact;
 use crate::runner::Stopwatch;
 
@@ -52,7 +53,7 @@ impl Watch {
             (self.used, self.active) = (used.unwrap_or_default(), passed);
         }
         if memory_used(child.id()).is_some_and(|used| used > self.memory) {
-            return Some(Death::over("limit memory", Fact::MemoryUsed { mebibytes: self.memory >> 20 }));
+            return Some(Death::over(RunLimit::Memory.name(), Fact::MemoryUsed { mebibytes: self.memory >> 20 }));
         }
         let given_up = |time: Duration, is_processor_time| Fact::GivenUp {
             seconds: time.as_secs(),
@@ -61,11 +62,11 @@ impl Watch {
         };
         let [run, idle, real] = [RUN, IDLE, REAL].map(|times| self.step * times);
         if used.is_some_and(|used| used.saturating_sub(self.before) > run) {
-            return Some(Death::over("limit processor_time", given_up(run, true)));
+            return Some(Death::over(RunLimit::ProcessorTime.name(), given_up(run, true)));
         }
         if used.is_some() && passed - self.active > idle {
             return Some(Death::idle(Fact::ProcessIdle { seconds: idle.as_secs(), during_run }));
         }
-        (passed > real).then(|| Death::over("limit real_time", given_up(real, false)))
+        (passed > real).then(|| Death::over(RunLimit::RealTime.name(), given_up(real, false)))
     }
 }

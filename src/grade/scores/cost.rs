@@ -1,9 +1,10 @@
 //! What each mistake of a submission costs.
 
 use super::score::Grade;
+use crate::diagnosis::Problem;
 use crate::lab::{Offence, Percent};
 use crate::oracle::Rank;
-use crate::runner::{Problem, Symptom};
+use crate::runner::Symptom;
 
 /// Failed runs come first, then deductions, then what is free.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,10 +4,12 @@
 use std::collections::BTreeSet;
 
 use super::score::NOT_STARTED;
+use crate::cluster::RunLimit;
 use crate::runner::internal::RunResult;
 
 /// The rules for runs that only ended at a limit. A test takes too long if many of its runs do.
-const COSTLY: [&str; 4] = ["never yields", "limit memory", "limit processor_time", "limit real_time"];
+const COSTLY: [&str; 4] =
+    ["never yields", RunLimit::Memory.name(), RunLimit::ProcessorTime.name(), RunLimit::RealTime.name()];
 
 /// Number of runs of a test that may end only at a limit. After that, the test is not played any further.
 const COSTLY_MAX: usize = 3;

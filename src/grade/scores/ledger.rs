@@ -290,8 +290,8 @@ impl Ledger {
         // The lines of tests that are left out are needed if these count again.
         let mut locations = if grade.left_out.is_empty() { Locations::default() } else { self.store.locations() };
         for (result, finding) in failures.chain(examples) {
-            if let Some(found) = grade.summary.locations.found(result.seed, finding) {
-                locations.insert_found(result.seed, finding, found.clone());
+            if let Some(found) = grade.summary.locations.diagnosis(result.seed, finding) {
+                locations.add_diagnosis(result.seed, finding, found.clone());
             }
         }
         grade.summary.locations = locations;

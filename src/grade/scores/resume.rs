@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::auto::MOST_RUNS;
+use crate::cluster::RunLimit;
 use crate::grade::{earlier_grades, grade_folder};
 use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCampaign, TestPlan};
 
@@ -12,7 +13,7 @@ use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCamp
 const SAME_RUNS: [(&str, &str); 3] = [("0.1.1", "0.1.4"), ("0.1.2", "0.1.4"), ("0.1.3", "0.1.4")];
 
 /// Release 0.1.1 stored a failure of this rule instead of a run, once the submission had used up its quota.
-const QUOTA_SPENT: &str = "limit submission_time";
+const QUOTA_SPENT: &str = RunLimit::SubmissionTime.name();
 
 /// What to do with the folder of a submission.
 enum Start {

@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use colored::{Color, Colorize as _};
 
+use crate::diagnosis::Problem;
 use crate::lab::TestInfo;
 use crate::oracle::Stage;
 use crate::report::plain::line;
 use crate::report::units::count;
 use crate::report::wrap::wrap;
-use crate::runner::internal::{Problem, Skip, Summary, TestSummary};
+use crate::runner::internal::{Skip, Summary, TestSummary};
 
 /// With more parts than this, neighbours in the same state share a row.
 const FEW_ROWS: usize = 5;
@@ -102,12 +103,18 @@ impl Outline {
         }
         let not_started = self.not_started.get(part).copied().unwrap_or(0);
         let failing: Vec<&TestSummary> = played.iter().copied().filter(|test| test.checks_met < test.played).collect();
+        let lacks_code =
+            problems.iter().any(|problem| problem.is_unwritten() && problem.lead().result.test.part == part);
+        let has_errors = played.iter().any(|test| test.failed() > 0);
+        if failing.is_empty() && !lacks_code && !has_errors && played.len() == places.len() && not_started == 0 {
+            return State::Passed(places.len());
+        }
         let mut texts = vec![passing(played.len() - failing.len(), places.len() + not_started)];
-        texts.extend(failing.first().map(|test| failure(test)));
-        let lacks_code = |problem: &Problem<'_>| problem.is_unwritten() && problem.lead().result.test.part == part;
-        if failing.is_empty() && problems.iter().any(lacks_code) {
+        if let Some(test) = failing.first() {
+            texts.push(failure(test));
+        } else if lacks_code {
             texts.push("some code is not written yet".to_owned());
-        } else if failing.is_empty() && played.iter().any(|test| test.failed() > 0) {
+        } else if has_errors {
             texts.push("some runs have errors".to_owned());
         }
         if played.len() < places.len() {
@@ -116,11 +123,7 @@ impl Outline {
         if not_started > 0 {
             texts.push(format!("the code for {not_started} is not written yet"));
         }
-        match texts.len() {
-            1 => State::Passed(places.len()),
-            _ if failing.is_empty() => State::Open(texts.join("; ")),
-            _ => State::Failed(texts.join("; ")),
-        }
+        if failing.is_empty() { State::Open(texts.join("; ")) } else { State::Failed(texts.join("; ")) }
     }
 }
 

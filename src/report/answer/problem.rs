@@ -3,16 +3,18 @@
 use colored::Colorize as _;
 
 use super::parts::name_of;
+use crate::diagnosis::Problem;
 use crate::oracle::{Rank, rule_named};
 use crate::report::ReplayCommand;
 use crate::report::description::{Description, Detail};
-use crate::report::headline::{headline, short_name};
+use crate::report::headline::{headline, name_of_symptom, short_name};
 use crate::report::lines::{LABEL_WIDTH, Lines, Need};
 use crate::report::plain::{clipped, line};
 use crate::report::problems::{MOST_LINES, describe};
 use crate::report::snippet::{narrow_snippet, other_location};
+use crate::report::units::count;
 use crate::report::wrap::wrap;
-use crate::runner::internal::{Location, Problem, Summary, Symptom};
+use crate::runner::internal::{Location, Summary, Symptom};
 use crate::sources::Listing;
 
 /// Maximum number of characters in a headline, which can quote the solution.
@@ -41,10 +43,10 @@ impl Page {
         let (problem, description) = (&problems[place], describe(problems, place, summary));
         let kind = match problem.rank {
             _ if problem.is_unwritten() => "not written yet:".yellow(),
-            Rank::Warning => "warning:".yellow(),
+            Rank::Warning if !problem.is_error_later => "warning:".yellow(),
             _ => "error:".red(),
         };
-        let headline = line(&clipped(&headline(problem, summary), LONGEST_HEADLINE));
+        let headline = line(&clipped(&headline(problem), LONGEST_HEADLINE));
         let mut lines = Lines::default();
         lines.add(Need::Always, &wrap(&format!("{} {}", kind.bold(), headline.bold()), self.width, 2));
         let locations: Vec<Location> =
@@ -73,17 +75,15 @@ impl Page {
 
 fn evidence(description: &Description<'_>, locations: &[Location]) -> Lines {
     let mut lines = Lines::default();
-    if let Some(found) = description.found {
-        // The first note on a wrong step is the headline.
-        for (place, note) in found.notes.iter().skip(usize::from(found.duty.is_some())).enumerate() {
-            lines.labelled(Need::First, if place == 0 { "why" } else { "" }, Some(note.trim_start().to_owned()));
-        }
+    for (place, detail) in description.diagnosis.details().enumerate() {
+        lines.labelled(Need::First, if place == 0 { "why" } else { "" }, Some(detail.trim_start().to_owned()));
     }
     for (other, need) in locations.iter().skip(1).zip([Need::First, Need::Second, Need::Third]) {
         lines.add(need, &other_location(other, &locations[0]));
     }
     description.add_evidence(&mut lines, Detail::Lines(MOST_LINES));
-    lines.labelled(Need::First, "note", description.not_demanded_yet());
+    lines.labelled(Need::Always, "note", description.unknown_cause());
+    lines.labelled(Need::Always, "note", description.not_demanded_yet());
     lines.labelled(Need::Second, "hint", description.hint(Detail::Lines(MOST_LINES)));
     lines
 }
@@ -91,17 +91,22 @@ fn evidence(description: &Description<'_>, locations: &[Location]) -> Lines {
 /// Says what a problem does to the tests, and which rule it breaks.
 fn meaning(problem: &Problem<'_>, summary: &Summary) -> Lines {
     let Symptom { result, finding, .. } = problem.lead();
-    let (own, failed) = (summary.place_of(result), problem.failed_tests());
-    let mut effect = match failed.get(&own).or(failed.first()) {
-        Some(test) => format!("This fails {}", name_of(&summary.tests[*test].test)),
-        None => format!("Seen in {}", name_of(&result.test)),
+    // One mistake can have several symptoms. Only one that a failing run had may be named beside its test.
+    let failing = problem.symptoms.iter().find_map(|&(symptom, diagnosis)| {
+        let own = symptom.failed_tests.get(&summary.place_of(&symptom.result));
+        Some((own.or(symptom.failed_tests.first())?, name_of_symptom(symptom, diagnosis)))
+    });
+    let (mut effect, name, tests) = match failing {
+        Some((test, name)) => {
+            (format!("This fails {}", name_of(&summary.tests[*test].test)), name, problem.failed_tests().len())
+        }
+        None => (format!("Seen in {}", name_of(&result.test)), short_name(problem), problem.runs().len()),
     };
-    if short_name(problem) != headline(problem, summary) {
-        effect += &format!(": {}", short_name(problem));
-    }
-    let tests = if failed.is_empty() { problem.runs().len() } else { failed.len() };
     if tests > 1 {
-        effect += &format!(". {tests} tests have this symptom");
+        effect += &format!(" and {}", count(tests as u64 - 1, "other test"));
+    }
+    if name != headline(problem) {
+        effect += &format!(": {name}");
     }
     let mut lines = Lines::default();
     lines.add(Need::Always, &(effect + "."));

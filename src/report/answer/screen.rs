@@ -4,6 +4,7 @@ use colored::Colorize as _;
 
 use super::parts::Outline;
 use super::problem::Page;
+use crate::diagnosis::{Change, Problem, changes};
 use crate::oracle::{Rank, RuleSet, rules};
 use crate::report::ReplayCommand;
 use crate::report::blindness::partly_blind_rules;
@@ -11,7 +12,7 @@ use crate::report::headline::short_name;
 use crate::report::replay::{program, quoted};
 use crate::report::units::count;
 use crate::report::wrap::wrap;
-use crate::runner::internal::{Change, Problem, Summary, changes};
+use crate::runner::internal::Summary;
 
 /// The rows of a small terminal, less one for the prompt.
 const ROWS: usize = 23;
@@ -60,7 +61,11 @@ impl Answer<'_> {
         if let [_, others @ ..] = problems
             && !others.is_empty()
         {
-            let kind = if others[0].rank == Rank::Warning { "more warning" } else { "more problem" };
+            let kind = if others[0].rank == Rank::Warning && !others[0].is_error_later {
+                "more warning"
+            } else {
+                "more problem"
+            };
             notes.push(format!("{}: {}", count(others.len() as u64, kind), problem_names(others.iter())));
         }
         notes.extend(self.fixes());
@@ -79,7 +84,7 @@ impl Answer<'_> {
 
     fn has_passed(&self, problems: &[Problem<'_>]) -> bool {
         self.summary.failed() == 0
-            && !problems.iter().any(Problem::is_unwritten)
+            && !problems.iter().any(|problem| problem.is_unwritten() || problem.is_error_later)
             && self.summary.tests.iter().all(|test| test.played > 0)
     }
 
@@ -98,6 +103,7 @@ impl Answer<'_> {
         let lines = [
             line("Fixed since the last check:", |change| matches!(change, Change::Gone { .. })),
             line("Not seen this time, which can be luck:", |change| matches!(change, Change::Unconfirmed { .. })),
+            line("Not checked, because no run got that far:", |change| *change == Change::NotReached),
             line("New since the last check:", |change| *change == Change::New),
         ];
         lines.into_iter().flatten().collect()

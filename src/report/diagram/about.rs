@@ -6,12 +6,13 @@ use serde::Serialize;
 
 use crate::base::{Seed, ServerId};
 use crate::cluster::Check;
+use crate::diagnosis::Problem;
 use crate::fact::internal::{Fact, References, Terms};
 use crate::report::explanation::inevitable_text;
 use crate::report::internal::{ReplayCommand, located_block};
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
-use crate::runner::internal::{Explanation, Finding, Inevitable, Location, Problem, RunResult, Symptom, failure_in};
+use crate::runner::internal::{Explanation, Finding, Inevitable, Location, RunResult, Symptom, failure_in};
 use crate::trace::parse::{Record, tester_records};
 
 /// What the page needs to know about a run, apart from its events.

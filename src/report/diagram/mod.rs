@@ -32,7 +32,8 @@ use self::sources::Sources;
 use self::states::States;
 use super::ReplayCommand;
 use crate::base::{Instant, in_order};
-use crate::runner::internal::{Explanation, Location, Problem, RunResult, is_finding_line};
+use crate::diagnosis::Problem;
+use crate::runner::internal::{Explanation, Location, RunResult, is_finding_line};
 use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink, TextSink};
 

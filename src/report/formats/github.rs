@@ -1,11 +1,12 @@
 //! Annotations for GitHub. These are workflow commands on stdout, which GitHub's runner interprets.
 
+use crate::diagnosis::Problem;
 use crate::gate::Verdict;
 use crate::report::internal::Account;
 use crate::report::plain::clipped;
 use crate::report::units::count;
 use crate::report::verdict::{failed_runs, verdict};
-use crate::runner::internal::{Location, Problem, TestSummary};
+use crate::runner::internal::{Location, TestSummary};
 
 /// GitHub shows at most this many errors per step. The summary has more.
 const SHOWN: usize = 10;

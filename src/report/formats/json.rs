@@ -5,11 +5,12 @@ use std::io::{self, Write};
 
 use serde_json::{Value, json};
 
+use crate::diagnosis::Problem;
 use crate::gate::{Comparison, FailedRun, Row, TestComparison, Verdict};
 use crate::oracle::{Severity, severity};
 use crate::report::ReplayCommand;
 use crate::runner::internal::{
-    BrokenRule, Ending, Group, Problem, Record, RunResult, Summary, TestSummary, failure_rate_upper_95,
+    BrokenRule, Ending, Group, Record, RunResult, Summary, TestSummary, failure_rate_upper_95,
 };
 
 /// Writes JSON lines for another program. After an error, writes nothing more. The campaign still continues, because
@@ -135,6 +136,8 @@ impl<W: Write> Json<W> {
     fn problem_object(&self, problem: &Problem<'_>, summary: &Summary) -> Value {
         let path = |test: &usize| summary.tests[*test].test.path();
         let (lead, runs) = (problem.lead(), problem.runs());
+        let diagnosis = problem.diagnosis();
+        let step = diagnosis.step.as_ref();
         let also: BTreeSet<&str> = problem.symptoms.iter().map(|(symptom, _)| &*symptom.finding.rule).collect();
         json!({
             "rule": lead.finding.rule,
@@ -145,7 +148,11 @@ impl<W: Write> Json<W> {
             "also": also.into_iter().filter(|rule| *rule != lead.finding.rule).collect::<Vec<_>>(),
             "causes": problem.consequences.iter().map(|symptom| &symptom.finding.rule).collect::<BTreeSet<_>>(),
             "locations": problem.locations(),
-            "notes": summary.locations.found(lead.result.seed, &lead.finding).map_or(&[][..], |found| &found.notes),
+            "notes": diagnosis.why(),
+            "duty": step.map(|step| step.duty.name()),
+            "certainty": step.map(|step| step.certainty),
+            "values": step.map_or(&[][..], |step| &step.values),
+            "hint": diagnosis.hint,
             "replay": self.replay.of_run(&lead.result),
         })
     }

@@ -19,6 +19,7 @@ use crate::report::account::BLOCK_MAX;
 use crate::report::description::{Description, usual_mistakes};
 use crate::report::plain::{clipped, plain, rule_name};
 use crate::report::units::count;
+use crate::runner::Diagnosis;
 use crate::runner::internal::{Cause, RunResult, Summary, TestSummary};
 
 /// Maximum number of causes per test, and of other errors.
@@ -91,16 +92,16 @@ impl<'a> Feedback<'a> {
     fn block(&mut self, result: &RunResult, mark: &Mark) -> String {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
         self.described.extend(key(result).map(|key| (key, result.test.path())));
-        let description = Description::of(result, finding, self.summary.locations_of(result));
+        let description = Description::of(result, finding, self.summary.diagnosis_of(result));
         let mut told = clipped(&plain(&description.body()), BLOCK_MAX);
-        told.push_str(&usual_mistakes(&self.mistakes.new_ones(result), &result.wording));
+        told.push_str(&usual_mistakes(&self.mistakes.new_ones(result, self.summary), &result.wording));
         self.framed(result, mark, &told)
     }
 
     /// Adds the title and the command. If the run is secret, they do not reveal its seed.
     fn framed(&self, result: &RunResult, mark: &Mark, told: &str) -> String {
         let Some(finding) = result.run.outcome.finding() else { return String::new() };
-        let description = Description::of(result, finding, &[]);
+        let description = Description::of(result, finding, const { &Diagnosis::UNKNOWN });
         plain(&match mark.grading.seeds {
             Seeds::Public => format!("{}\n{told}  repeat  {}\n", description.head(), self.replay.of_run(result)),
             Seeds::Secret => format!("{}\n{told}", description.title()),

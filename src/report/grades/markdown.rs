@@ -43,7 +43,7 @@ pub(crate) fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     let mut mistakes = Mistakes::default();
     let shown = account.first_failures(SHOWN).into_iter();
     let blocks: Vec<String> =
-        shown.map(|result| account.block_with_mistakes(result, &mistakes.new_ones(result))).collect();
+        shown.map(|result| account.block_with_mistakes(result, &mistakes.new_ones(result, account.summary))).collect();
     page.push_str(&failures(&blocks, grade.summary.failed()));
     page.push_str(&other_errors(grade, replay));
     let _ = writeln!(page, "\n{}", escaped(&account.origin()));

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use crate::diagnosis::possible_mistakes;
 use crate::lab::Mistake;
-use crate::report::internal::likely;
-use crate::runner::internal::RunResult;
+use crate::runner::internal::{RunResult, Summary};
 
 /// The combinations of mistakes that were already returned. Most failures of a test have the same cause, and the same
 /// advice is only useful once.
@@ -13,9 +13,9 @@ pub(super) struct Mistakes(BTreeSet<Vec<&'static str>>);
 
 impl Mistakes {
     /// Returns the likely mistakes behind a failure. Returns none if the same combination was returned before.
-    pub(super) fn new_ones(&mut self, result: &RunResult) -> Vec<&'static Mistake> {
+    pub(super) fn new_ones(&mut self, result: &RunResult, summary: &Summary) -> Vec<&'static Mistake> {
         let Some(finding) = result.run.outcome.finding() else { return vec![] };
-        let found = likely(finding, &result.test, &result.wording.terms, result.run.shown);
+        let found = possible_mistakes(result, finding, summary.diagnosis_of(result));
         let is_new = self.0.insert(found.iter().map(|mistake| &*mistake.id).collect());
         if is_new { found } else { vec![] }
     }

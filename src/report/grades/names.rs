@@ -1,9 +1,9 @@
 //! Says what a failed check or a broken rule means, for readers who do not know raftlab's names.
 
+use crate::diagnosis::Problem;
 use crate::oracle::rule_named;
 use crate::report::headline::title_of_failure;
 use crate::report::plain::rule_name;
-use crate::runner::Problem;
 
 /// Returns a title for the findings with this name.
 pub(super) fn title(name: &str) -> String {

@@ -1,11 +1,12 @@
 //! One mistake on the page about a campaign.
 
+use crate::diagnosis::Problem;
 use crate::oracle::Rank;
 use crate::report::headline::short_name;
 use crate::report::internal::Account;
 use crate::report::plain::{clipped, line};
 use crate::report::units::count;
-use crate::runner::internal::{Location, Problem, Symptom};
+use crate::runner::internal::{Location, Symptom};
 
 /// Maximum number of facts above the full description, and of characters in a sentence.
 const FACTS: usize = 4;
@@ -35,7 +36,7 @@ impl Mistake {
     pub(super) fn of(account: &Account<'_>, problem: &Problem<'_>, block: String, diagram: Option<String>) -> Mistake {
         let (summary, Symptom { result, finding, .. }, runs) = (account.summary, problem.lead(), problem.runs());
         let played = summary.played_of(&runs.keys().copied().collect());
-        let why = summary.locations.found(result.seed, finding).and_then(|found| found.notes.first().cloned());
+        let why = problem.diagnosis().why().into_iter().next();
         let why = problem.unwritten.map(|piece| format!("{}. Next: {}", piece.evidence(), piece.task())).or(why);
         // A note says how far to trust the finding, so it is never left out.
         let (notes, facts): (Vec<_>, Vec<_>) = finding.evidence.iter().partition(|fact| fact.is_note());

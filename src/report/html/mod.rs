@@ -26,8 +26,8 @@ use super::row::Row;
 use super::side_by_side::SideBySide;
 use super::verdict::{note, rates, verdict, verdicts};
 use crate::base::in_order;
+use crate::diagnosis::Problem;
 use crate::gate::Verdict;
-use crate::runner::internal::Problem;
 
 /// The content of the page.
 #[derive(Template)]

@@ -62,7 +62,7 @@ pub struct LastLines {
     pub heartbeats: u64,
 }
 
-/// Plays a failed run again to explain it.
+/// Plays a failed run again to explain it. `wrong_at` is the instant of its first wrong step, if that is known.
 ///
 /// Returns none in these cases:
 /// - A run does not end within `patience` of real time.
@@ -75,6 +75,7 @@ pub(crate) fn explain(
     config: impl Into<RunConfig>,
     seed: Seed,
     run: &Run,
+    wrong_at: Option<Instant>,
     patience: Duration,
 ) -> Option<Explanation> {
     let finding = run.outcome.finding().filter(|finding| finding.rule != NOT_WRITTEN)?;
@@ -96,7 +97,7 @@ pub(crate) fn explain(
         let config = &config.with_rules(config.rules.focused_on(first));
         let focused = play(test, config, seed, None, None);
         alive();
-        fails_alike(first, &focused).then(|| inevitable(test, config, seed, &focused, alive))?
+        fails_alike(first, &focused).then(|| inevitable(test, config, seed, &focused, wrong_at, alive))?
     });
     let inevitable = inevitable.flatten();
     // A run that continues after a broken rule can take very long. The rest of the explanation is useful without it.

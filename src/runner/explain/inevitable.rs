@@ -5,7 +5,7 @@
 //! Bisection finds the last such event. The decisions that followed it let the run fail.
 //!
 //! Chance often settles a run before any server errs, and some mistakes let every run fail. The result of the bisection
-//! is then too early to be of use. So the first wrong step that the evidence names, the [`Symptom`], can replace it.
+//! is then too early to be of use. So the first wrong step replaces it, if one is known.
 
 use std::cell::RefCell;
 use std::fs;
@@ -17,10 +17,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use rayon::prelude::*;
 
-use super::symptom::{Kind, Symptom};
-use crate::base::{Instant, Seed, Turn};
+use crate::base::{Instant, Seed, ServerId, Turn};
 use crate::lab::Test;
+use crate::oracle::properties;
 use crate::runner::run::config::RunConfig;
+use crate::runner::run::outcome::Outcome;
 use crate::runner::run::play::{play, play_measured};
 use crate::runner::run::run_result::Run;
 use crate::runner::storage::files::write_whole;
@@ -94,10 +95,23 @@ pub(super) fn inevitable(
     config: &RunConfig,
     seed: Seed,
     first: &Run,
+    wrong_at: Option<Instant>,
     alive: &(dyn Fn() + Sync),
 ) -> Option<Inevitable> {
-    let (until, symptom) = (first.outcome.finding()?.at?, Symptom::of(&first.outcome));
-    let count = Rc::new(RefCell::new(Count { until, symptom, events: 0, setup: 0, wrong: None }));
+    let finding = first.outcome.finding()?;
+    let until = finding.at?;
+    let is_at_once = matches!(first.outcome, Outcome::Panicked(_))
+        || matches!(first.outcome, Outcome::Violated(_))
+            && properties(&finding.rule).is_some_and(|rule| rule.is_at_once);
+    // A broken rule has at least a step that shows it. A failed check has none.
+    let step = match wrong_at {
+        Some(at) if !is_at_once => Some((at, vec![])),
+        _ if matches!(first.outcome, Outcome::Panicked(_) | Outcome::Violated(_)) => {
+            Some((until, finding.servers.clone()))
+        }
+        _ => None,
+    };
+    let count = Rc::new(RefCell::new(Count { until, step, events: 0, setup: 0, wrong: None }));
     let (again, instructions) = play_measured(test, config, seed, None, count.clone());
     let Count { events, setup, wrong, .. } = *count.borrow();
     if again.digest != first.digest || events == 0 {
@@ -105,7 +119,10 @@ pub(super) fn inevitable(
     }
     let (effort, spent) = (effort(&again, instructions), AtomicU64::new(0));
     let continuations = Continuations { test, config, seed, events, effort, spent, alive };
-    let event = responsible(wrong, setup, || continuations.last_chance())?;
+    let event = match wrong {
+        Some(wrong) if is_at_once => wrong,
+        _ => responsible(wrong, setup, continuations.last_chance())?,
+    };
     if event == 0 {
         return Some(Inevitable::FromTheStart);
     }
@@ -117,13 +134,8 @@ pub(super) fn inevitable(
 
 /// Chooses between the event of the first wrong step and the result of the bisection. The run has to fail after
 /// the chosen event. 0 means the start. The first `setup` events only start the servers, which explains nothing.
-fn responsible(wrong: Option<(Kind, u64)>, setup: u64, last_chance: impl FnOnce() -> Option<u64>) -> Option<u64> {
-    match wrong {
-        None => last_chance(),
-        Some((Kind::Mistake, wrong)) => Some(wrong),
-        Some((Kind::Beginning, wrong)) => last_chance().map(|last| last.max(wrong)),
-        Some((Kind::Consequence, wrong)) => Some(last_chance().filter(|last| *last > setup).unwrap_or(wrong)),
-    }
+fn responsible(wrong: Option<u64>, setup: u64, last_chance: Option<u64>) -> Option<u64> {
+    last_chance.filter(|last| *last > setup).or(wrong).or(last_chance)
 }
 
 /// Returns how long it takes to play a run, as a number of events.
@@ -201,12 +213,13 @@ fn is_verdict(event: &Event<'_>) -> bool {
 /// Counts the events up to an instant.
 struct Count {
     until: Instant,
-    symptom: Option<Symptom>,
+    /// The wrong step is the last event of these servers up to this instant. Without servers, any event counts.
+    step: Option<(Instant, Vec<ServerId>)>,
     events: u64,
     /// Number of events at the first instant.
     setup: u64,
-    /// The kind of the symptom, and the number of its last event.
-    wrong: Option<(Kind, u64)>,
+    /// The number of that event.
+    wrong: Option<u64>,
 }
 
 impl Sink for Count {
@@ -216,8 +229,11 @@ impl Sink for Count {
         }
         self.events += 1;
         self.setup += u64::from(at == Instant::START);
-        if let Some(symptom) = self.symptom.as_ref().filter(|symptom| symptom.can_be(at, event)) {
-            self.wrong = Some((symptom.kind, self.events));
+        if let Some((end, servers)) = &self.step
+            && at <= *end
+            && (servers.is_empty() || servers.iter().any(|server| event.subject() == Subject::Server(*server)))
+        {
+            self.wrong = Some(self.events);
         }
     }
 }
@@ -285,15 +301,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bisection_and_symptom_complement_each_other() {
-        let chosen = |kind, last_chance| responsible(Some((kind, 50)), 10, || last_chance);
-        assert_eq!(responsible(Some((Kind::Mistake, 50)), 10, || panic!("there is no search")), Some(50));
-        assert_eq!(chosen(Kind::Consequence, Some(30)), Some(30), "the mistake is older");
-        assert_eq!(chosen(Kind::Consequence, Some(7)), Some(50));
-        assert_eq!(chosen(Kind::Consequence, None), Some(50));
-        assert_eq!(chosen(Kind::Beginning, Some(30)), Some(50));
-        assert_eq!(chosen(Kind::Beginning, Some(70)), Some(70), "the behaviour could still have ended in time");
-        assert_eq!(chosen(Kind::Beginning, None), None);
+    fn wrong_step_replaces_a_bisection_that_has_found_nothing() {
+        assert_eq!(
+            [Some(30), Some(70), Some(7), None].map(|last| responsible(Some(50), 10, last)),
+            [30, 70, 50, 50].map(Some)
+        );
+        assert_eq!([Some(0), None].map(|last| responsible(None, 10, last)), [Some(0), None]);
     }
 
     #[test]

@@ -15,14 +15,14 @@ use crate::trace::Stack;
 use crate::trace::Writer;
 
 /// A field that differs between two servers after the same index.
-pub(in crate::runner) struct Difference<'a> {
-    pub(in crate::runner) path: &'a str,
+pub(crate) struct Difference<'a> {
+    pub(crate) path: &'a str,
     /// The servers, each with its last change of the field. The first one has reached the index first.
-    pub(in crate::runner) sides: [(&'a Settled, Option<&'a Change>); 2],
+    pub(crate) sides: [(&'a Settled, Option<&'a Change>); 2],
 }
 
 impl Difference<'_> {
-    pub(in crate::runner) fn fact(&self) -> Fact {
+    pub(crate) fn fact(&self) -> Fact {
         let [(first, _), (later, _)] = self.sides;
         let [value, other_value] = self.sides.map(|(_, change)| change?.field.value.clone());
         Fact::ReplicasDiffer {
@@ -43,7 +43,7 @@ impl Difference<'_> {
     }
 
     /// Returns the same for the later server that has such a snapshot.
-    pub(in crate::runner) fn after_snapshot(&self) -> Option<(&Settled, Index, &Stack)> {
+    pub(crate) fn after_snapshot(&self) -> Option<(&Settled, Index, &Stack)> {
         self.sides.iter().rev().find_map(|(settled, _)| {
             let (through, decoder) = self.snapshot_of(settled)?;
             Some((*settled, *through, decoder))
@@ -51,7 +51,7 @@ impl Difference<'_> {
     }
 
     /// Returns the statements that have led to the difference, each with its instant and its effect. The likeliest comes first.
-    pub(in crate::runner) fn statements(&self) -> Vec<(&Stack, Instant, Fact)> {
+    pub(crate) fn statements(&self) -> Vec<(&Stack, Instant, Fact)> {
         let mut changes: Vec<&Change> = self.sides.iter().filter_map(|(_, change)| *change).collect();
         changes.sort_by_key(|change| std::cmp::Reverse(change.index));
         let mut statements = Vec::new();
@@ -83,7 +83,7 @@ struct Use {
 
 impl States {
     /// Returns the first difference up to an instant.
-    pub(in crate::runner) fn first_difference(&self, until: Instant) -> Option<Difference<'_>> {
+    pub(crate) fn first_difference(&self, until: Instant) -> Option<Difference<'_>> {
         let compared = self.replicated_patterns();
         let is_compared = |change: &&Change| compared.contains(change.field.pattern.as_str());
         // A sum of hashes does not depend on the order of the fields.

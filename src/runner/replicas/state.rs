@@ -12,31 +12,31 @@ use crate::trace::internal::{Act, Effect, Event, FieldChange, Sink, Stack};
 /// Maximum number of changes. Later ones are not recorded, and neither are the states that would need them.
 const CHANGES: usize = 500_000;
 
-pub(in crate::runner) struct Change {
-    pub(in crate::runner) at: Instant,
-    pub(in crate::runner) server: Incarnation,
+pub(crate) struct Change {
+    pub(crate) at: Instant,
+    pub(crate) server: Incarnation,
     /// The index that the server has taken last.
-    pub(in crate::runner) index: Index,
-    pub(in crate::runner) field: Arc<FieldChange>,
-    pub(in crate::runner) statement: Stack,
+    pub(crate) index: Index,
+    pub(crate) field: Arc<FieldChange>,
+    pub(crate) statement: Stack,
 }
 
 /// A moment at which a server has processed exactly the entries through an index.
-pub(in crate::runner) struct Settled {
-    pub(in crate::runner) at: Instant,
-    pub(in crate::runner) server: Incarnation,
-    pub(in crate::runner) index: Index,
+pub(crate) struct Settled {
+    pub(crate) at: Instant,
+    pub(crate) server: Incarnation,
+    pub(crate) index: Index,
     /// Number of changes until then, of all servers.
-    pub(in crate::runner) changes: usize,
+    pub(crate) changes: usize,
     /// The last index of the last snapshot that the server has restored, and the statement that has decoded it.
-    pub(in crate::runner) restored: Option<(Index, Stack)>,
+    pub(crate) restored: Option<(Index, Stack)>,
 }
 
 /// A command that one server has applied as a leader accepted it, and another one in a form that no leader accepted.
-pub(in crate::runner) struct Altered {
-    pub(in crate::runner) at: Instant,
-    pub(in crate::runner) group: usize,
-    pub(in crate::runner) index: Index,
+pub(crate) struct Altered {
+    pub(crate) at: Instant,
+    pub(crate) group: usize,
+    pub(crate) index: Index,
 }
 
 #[derive(Default)]
@@ -47,20 +47,20 @@ struct Progress {
     restored: Option<Index>,
 }
 
-pub(in crate::runner) struct States {
+pub(crate) struct States {
     /// Number of servers in a group.
     servers: usize,
     progress: BTreeMap<Incarnation, Progress>,
     accepted: FxHashSet<Command>,
     /// The types of the commands that each group has applied unchanged at each index. In Go, a command begins with its type.
     types: FxHashSet<(usize, Index, Vec<u8>)>,
-    pub(in crate::runner) altered: Option<Altered>,
-    pub(in crate::runner) changes: Vec<Change>,
-    pub(in crate::runner) settled: Vec<Settled>,
+    pub(crate) altered: Option<Altered>,
+    pub(crate) changes: Vec<Change>,
+    pub(crate) settled: Vec<Settled>,
 }
 
 impl States {
-    pub(in crate::runner) fn new(servers: usize) -> States {
+    pub(crate) fn new(servers: usize) -> States {
         States {
             servers: servers.max(1),
             progress: BTreeMap::new(),
@@ -72,12 +72,12 @@ impl States {
         }
     }
 
-    pub(in crate::runner) fn group(&self, server: Incarnation) -> usize {
+    pub(crate) fn group(&self, server: Incarnation) -> usize {
         server.server.number() / self.servers
     }
 
     /// Returns for each server and index the changes of all servers from its first to its last one there.
-    pub(in crate::runner) fn changes_by_entry(&self) -> BTreeMap<(Incarnation, Index), &[Change]> {
+    pub(crate) fn changes_by_entry(&self) -> BTreeMap<(Incarnation, Index), &[Change]> {
         let mut ranges = BTreeMap::new();
         for (position, change) in self.changes.iter().enumerate() {
             ranges.entry((change.server, change.index)).or_insert(position..position).end = position + 1;
@@ -145,17 +145,17 @@ impl Sink for States {
 
 impl Change {
     /// Returns whether it sets or removes a text under this key of a map.
-    pub(in crate::runner) fn is_of_key(&self, key: &str) -> bool {
+    pub(crate) fn is_of_key(&self, key: &str) -> bool {
         let is_text = self.field.value.as_ref().is_none_or(|value| value.starts_with(['"', '(']));
         is_text && self.field.path.contains(&format!("[{key:?}]"))
     }
 
     /// Returns the name of the innermost map or slice, such as `data` for `KVServer.shards[].data[].Value`.
-    pub(in crate::runner) fn collection(&self) -> Option<&str> {
+    pub(crate) fn collection(&self) -> Option<&str> {
         self.field.pattern.rsplit('.').find_map(|name| Some(name.split_once('[')?.0))
     }
 
-    pub(in crate::runner) fn fact(&self) -> Fact {
+    pub(crate) fn fact(&self) -> Fact {
         let FieldChange { path, value, .. } = FieldChange::clone(&self.field);
         let index = (self.index > 0).then_some(self.index);
         Fact::FieldWritten { server: self.server, path, value, index, at: self.at }

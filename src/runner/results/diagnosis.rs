@@ -1,214 +1,319 @@
-//! Finds the mistakes behind the symptoms of a campaign, and the order in which to fix them.
-//!
-//! A symptom that only ever follows others is their consequence. The remaining ones are the same mistake if they break the
-//! same rule, begin at the same line, or miss the same duty in one function. Races are the same mistake if they have the same
-//! variable, or lack the lock in the same function.
+//! What raftlab knows about the cause of a finding. The module `diagnosis` finds that out, campaigns keep it, and reports show it.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::fmt;
 
-use super::location::{Found, Location};
+use serde::{Deserialize, Serialize};
+
+use super::duty::Duty;
+use super::location::{Location, cleaned};
 use super::piece::Piece;
-use super::summary::Summary;
-use super::symptoms::{Kind, Symptom};
-use crate::fact::internal::Fact;
-use crate::oracle::{Rank, properties};
-use crate::runner::run::outcome::NOT_WRITTEN;
+use crate::base::{Instant, Seed};
+use crate::runner::run::outcome::Finding;
 
-/// One mistake, as far as raftlab can tell.
-pub(crate) struct Problem<'a> {
-    pub(crate) rank: Rank,
-    /// Its symptoms with their source lines, the one that shows it best first.
-    pub(crate) symptoms: Vec<(&'a Symptom, &'a [Location])>,
-    /// What has only ever followed them.
-    pub(crate) consequences: Vec<&'a Symptom>,
-    /// What the student has not written yet, if that is all that is wrong.
+/// Maximum numbers of locations, of values and of notes.
+const LOCATIONS: usize = 4;
+const VALUES: usize = 4;
+const NOTES: usize = 6;
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(from = "Stored", into = "Stored")]
+pub(crate) struct Diagnosis {
+    /// The first wrong step, if one is known.
+    pub(crate) step: Option<MissedDuty>,
+    /// What the student has not written yet, if that is the reason for the finding.
     pub(crate) unwritten: Option<Piece>,
-    /// The duty of the first wrong step of each symptom, with the file and the function of each of its lines.
-    wrong_steps: BTreeSet<[&'a str; 3]>,
+    /// The lines of that step, and then those at which it has become visible.
+    pub(crate) locations: Vec<Location>,
+    /// What else the replay has shown, for people.
+    pub(crate) notes: Vec<String>,
+    /// The entry of `labs/mistakes.toml` that belongs to the missed duty or the broken rule.
+    pub(crate) hint: Option<String>,
+    pub(crate) search: Search,
+    /// What the servers did last. Only the campaigns of earlier releases have these.
+    pub(crate) last_steps: Vec<Location>,
 }
 
-impl Symptom {
-    /// Returns the variable of a data race.
-    pub(crate) fn variable(&self) -> Option<&str> {
-        match self.finding.evidence.first() {
-            Some(Fact::DataRace { variable }) => Some(variable),
-            _ => None,
+/// A step that has not done what it had to.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct MissedDuty {
+    pub(crate) duty: Duty,
+    pub(crate) certainty: Certainty,
+    /// Says who has done what.
+    pub(crate) sentence: String,
+    pub(crate) values: Vec<Values>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Certainty {
+    /// No correct implementation takes this step.
+    Proven,
+    /// The finding depends on this step, but a correct implementation may take it and do the work later.
+    Observed,
+}
+
+/// The values of one variable or message in a step.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(untagged)]
+pub(crate) enum Values {
+    Compared { name: String, before: String, expected: String, after: String },
+    Seen { name: String, value: String },
+}
+
+impl fmt::Display for Values {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Values::Compared { name, before, expected, after } => {
+                write!(f, "  {name:9} before: {before}    expected: {expected}    after: {after}")
+            }
+            Values::Seen { name, value } => write!(f, "  {name:9} {value}"),
         }
     }
 }
 
-impl<'a> Problem<'a> {
-    pub(crate) fn lead(&self) -> &'a Symptom {
-        self.symptoms[0].0
+/// How the search for the cause of a finding has ended.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Search {
+    #[default]
+    Complete,
+    /// The user has interrupted the replay, or one of its steps has not ended.
+    GivenUp,
+    /// The replay was not the same run.
+    OtherRun,
+}
+
+impl Search {
+    fn is_complete(&self) -> bool {
+        *self == Search::Complete
+    }
+}
+
+impl Diagnosis {
+    pub(crate) const UNKNOWN: Diagnosis = Diagnosis {
+        step: None,
+        unwritten: None,
+        locations: Vec::new(),
+        notes: Vec::new(),
+        hint: None,
+        search: Search::Complete,
+        last_steps: Vec::new(),
+    };
+
+    /// Returns a diagnosis of which only the lines are known.
+    pub(crate) fn at(locations: &[Location]) -> Diagnosis {
+        Diagnosis { locations: locations.to_vec(), ..Diagnosis::UNKNOWN }
     }
 
-    pub(crate) fn locations(&self) -> &'a [Location] {
-        self.symptoms[0].1
+    pub(crate) fn is_proven(&self) -> bool {
+        self.step.as_ref().is_some_and(|step| step.certainty == Certainty::Proven)
     }
 
-    /// Returns the number of runs that break the rule of the first symptom, by the index of their test.
-    pub(crate) fn runs(&self) -> BTreeMap<usize, u64> {
-        let mut all = BTreeMap::new();
-        for (symptom, _) in self.symptoms.iter().filter(|(symptom, _)| symptom.finding.rule == self.lead().finding.rule)
+    /// Returns when the first wrong step has happened.
+    pub(crate) fn wrong_at(&self) -> Option<Instant> {
+        self.step.as_ref().and(self.locations.first()?.at)
+    }
+
+    /// Returns the values of the wrong step, and then the notes.
+    pub(crate) fn details(&self) -> impl Iterator<Item = String> {
+        let values = self.step.iter().flat_map(|step| &step.values).map(Values::to_string);
+        values.chain(self.notes.iter().cloned())
+    }
+
+    /// Returns the sentence about the wrong step, and then the details.
+    pub(crate) fn why(&self) -> Vec<String> {
+        self.step.iter().map(|step| step.sentence.clone()).chain(self.details()).collect()
+    }
+
+    /// Shortens all texts, which a submission can control.
+    fn cleaned(mut self) -> Diagnosis {
+        for locations in [&mut self.locations, &mut self.last_steps] {
+            *locations = locations.drain(..).take(LOCATIONS).map(Location::cleaned).collect();
+        }
+        self.notes.truncate(NOTES);
+        let mut texts: Vec<&mut String> = self.notes.iter_mut().chain(&mut self.hint).collect();
+        if let Some(MissedDuty { sentence, values, .. }) = &mut self.step {
+            values.truncate(VALUES);
+            texts.push(sentence);
+            for row in values {
+                match row {
+                    Values::Compared { name, before, expected, after } => texts.extend([name, before, expected, after]),
+                    Values::Seen { name, value } => texts.extend([name, value]),
+                }
+            }
+        }
+        for text in texts {
+            *text = cleaned(text);
+        }
+        self
+    }
+}
+
+/// A diagnosis as all releases store it. Its notes are the whole text, and `values` repeats those that follow the first.
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    locations: Vec<Location>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    last_steps: Vec<Location>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    notes: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    duty: Option<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_certain: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    values: Vec<Values>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    hint: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    unwritten: Option<Piece>,
+    #[serde(default, skip_serializing_if = "Search::is_complete")]
+    search: Search,
+}
+
+impl From<Diagnosis> for Stored {
+    fn from(diagnosis: Diagnosis) -> Stored {
+        let notes = diagnosis.why();
+        let is_certain = diagnosis.is_proven();
+        let Diagnosis { step, unwritten, locations, hint, search, last_steps, .. } = diagnosis;
+        let duty = step.as_ref().map(|step| step.duty.name().to_owned());
+        let values = step.map(|step| step.values).unwrap_or_default();
+        Stored { locations, last_steps, notes, duty, is_certain, values, hint, unwritten, search }
+    }
+}
+
+impl From<Stored> for Diagnosis {
+    fn from(stored: Stored) -> Diagnosis {
+        let Stored { locations, last_steps, mut notes, duty, is_certain, values, hint, unwritten, search } = stored;
+        let mut step = None;
+        // The duty of a later release is unknown. Its notes still say everything.
+        if let Some(duty) = duty.as_deref().and_then(Duty::named)
+            && values.len() < notes.len()
         {
-            for (test, runs) in &symptom.runs {
-                let sum: &mut u64 = all.entry(*test).or_default();
-                // A run can have several races, but only one finding of each other rule.
-                *sum = if symptom.variable().is_some() { *runs.max(sum) } else { *sum + runs };
-            }
+            let sentence = notes.remove(0);
+            notes.drain(..values.len());
+            let certainty = if is_certain { Certainty::Proven } else { Certainty::Observed };
+            step = Some(MissedDuty { duty, certainty, sentence, values });
         }
-        all
-    }
-
-    /// Returns the tests of the course that fail because of it.
-    pub(crate) fn failed_tests(&self) -> BTreeSet<usize> {
-        self.all_symptoms().flat_map(|symptom| &symptom.failed_tests).copied().collect()
-    }
-
-    /// Returns its own symptoms, and then the consequences.
-    pub(crate) fn all_symptoms(&self) -> impl Iterator<Item = &'a Symptom> {
-        self.symptoms.iter().map(|(symptom, _)| *symptom).chain(self.consequences.iter().copied())
-    }
-
-    /// Returns whether it is missing code, and no mistake.
-    pub(crate) fn is_unwritten(&self) -> bool {
-        self.unwritten.is_some() || self.lead().finding.rule == NOT_WRITTEN
-    }
-
-    fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
-        if self.unwritten.is_some() || other.unwritten.is_some() {
-            return self.unwritten == other.unwritten;
-        }
-        !self.wrong_steps.is_disjoint(&other.wrong_steps)
-            || self.symptoms.iter().any(|own| other.symptoms.iter().any(|other| have_one_cause(*own, *other)))
+        Diagnosis { step, unwritten, locations, notes, hint, search, last_steps }.cleaned()
     }
 }
 
-fn have_one_cause((one, own): (&Symptom, &[Location]), (other, theirs): (&Symptom, &[Location])) -> bool {
-    let lines = own.first().zip(theirs.first());
-    match (one.variable(), other.variable()) {
-        (Some(variable), Some(other)) => {
-            variable == other
-                || lines.is_some_and(|(own, other)| (&own.file, &own.function) == (&other.file, &other.function))
-        }
-        _ => one.finding.rule == other.finding.rule || lines.is_some_and(|(own, other)| own.place() == other.place()),
+/// The locations of some findings of a campaign. The first location of each is that of its first wrong step.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(from = "Vec<Entry>", into = "Vec<Entry>")]
+pub struct Locations(BTreeMap<Key, Diagnosis>);
+
+/// Identifies a finding. Each test has other seeds.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+struct Key {
+    seed: String,
+    rule: String,
+    place: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Entry {
+    #[serde(flatten)]
+    key: Key,
+    #[serde(flatten)]
+    diagnosis: Diagnosis,
+}
+
+impl Key {
+    fn of_vet() -> Key {
+        Key { seed: String::new(), rule: "go vet".to_owned(), place: None }
+    }
+
+    fn of(seed: Seed, finding: &Finding) -> Key {
+        // Races that begin at the same line differ in their other one.
+        let lines = crate::fact::race_in(&finding.evidence).map(|lines| lines.join(" "));
+        Key { seed: seed.to_string(), rule: finding.rule.clone(), place: lines.or_else(|| finding.place.clone()) }
     }
 }
 
-impl Summary {
-    /// Returns the mistakes of the implementation in the order in which to fix them. It needs the locations of
-    /// [`Summary::origins`] to recognise all symptoms of one mistake.
-    pub(crate) fn problems(&self) -> Vec<Problem<'_>> {
-        let mut origins = self.origins();
-        // A rule says more about a mistake than the check that fails because of it.
-        origins.sort_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
-        origins.sort_by_key(|problem| problem.lead().rank == Rank::Warning);
-        let mut problems: Vec<Problem<'_>> = Vec::new();
-        for origin in origins {
-            problems.push(origin);
-            // A race can join two others, one by its variable and one by its function.
-            while let Some((kept, merged)) = first_pair(&problems) {
-                let Problem { rank, symptoms, consequences, wrong_steps, .. } = problems.remove(merged);
-                let kept = &mut problems[kept];
-                kept.rank = kept.rank.min(rank);
-                kept.symptoms.extend(symptoms);
-                kept.wrong_steps.extend(wrong_steps);
-                kept.consequences.extend(consequences);
-            }
+impl Locations {
+    /// Returns the locations of a finding of the run with this seed. They are empty if nobody has looked for them.
+    pub(crate) fn of_finding(&self, seed: Seed, finding: &Finding) -> &[Location] {
+        self.diagnosis(seed, finding).map_or(&[], |diagnosis| &diagnosis.locations)
+    }
+
+    /// Returns none if nobody has looked for the cause of the finding.
+    pub(crate) fn diagnosis(&self, seed: Seed, finding: &Finding) -> Option<&Diagnosis> {
+        self.0.get(&Key::of(seed, finding))
+    }
+
+    /// Returns whether a search for the cause of a finding has come to its end.
+    pub(crate) fn has_searched(&self, seed: Seed, finding: &Finding) -> bool {
+        self.diagnosis(seed, finding).is_some_and(|diagnosis| diagnosis.search != Search::GivenUp)
+    }
+
+    /// Keeps the result of a search, even if it has no locations.
+    pub(crate) fn add_diagnosis(&mut self, seed: Seed, finding: &Finding, diagnosis: Diagnosis) {
+        self.0.insert(Key::of(seed, finding), diagnosis.cleaned());
+    }
+
+    /// Returns what `go vet` has found.
+    pub fn vet(&self) -> &[Location] {
+        self.0.get(&Key::of_vet()).map_or(&[], |diagnosis| &diagnosis.locations)
+    }
+
+    /// Keeps the first remarks of `go vet`.
+    pub fn set_vet(&mut self, remarks: Vec<Location>) {
+        if !remarks.is_empty() {
+            self.0.insert(Key::of_vet(), Diagnosis::at(&remarks).cleaned());
         }
-        self.sort(&mut problems);
-        problems
     }
 
-    /// Returns each symptom that is no consequence of another one as a problem of its own, the most urgent first.
-    pub(crate) fn origins(&self) -> Vec<Problem<'_>> {
-        let owners = self.owners();
-        let mut origins = Vec::new();
-        for (kind, symptom) in self.symptoms.0.iter().filter(|(kind, _)| owners[kind] == *kind) {
-            let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
-            let found = self.locations.found(symptom.result.seed, &symptom.finding);
-            let mut problem = Problem {
-                unwritten: found.and_then(|found| found.unwritten),
-                rank: symptom.rank,
-                wrong_steps: self.wrong_step(symptom),
-                symptoms: vec![(symptom, self.locations.of_finding(symptom.result.seed, &symptom.finding))],
-                consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
-            };
-            problem.rank = problem.all_symptoms().map(|symptom| symptom.rank).min().unwrap_or(symptom.rank);
-            if !problem.failed_tests().is_empty() {
-                problem.rank = Rank::CourseFailure;
-            }
-            origins.push(problem);
-        }
-        self.sort(&mut origins);
-        origins
+    /// Adds those of `other`.
+    pub fn extend(&mut self, other: Locations) {
+        self.0.extend(other.0);
     }
 
-    /// Returns for each kind of symptom the one with which it begins. That is the kind itself unless it is a consequence.
-    fn owners(&self) -> BTreeMap<&Kind, &Kind> {
-        let all = &self.symptoms.0;
-        let mut owners: BTreeMap<&Kind, &Kind> =
-            all.iter().filter(|(_, symptom)| !self.always_follows(symptom)).map(|(kind, _)| (kind, kind)).collect();
-        loop {
-            let adopted = all.iter().filter(|(kind, _)| !owners.contains_key(kind)).find_map(|(kind, symptom)| {
-                let known = symptom.parents.iter().filter(|(parent, _)| owners.contains_key(parent));
-                Some((kind, owners[known.max_by_key(|(_, runs)| **runs)?.0]))
-            });
-            let Some((kind, owner)) = adopted else { break };
-            owners.insert(kind, owner);
-        }
-        // Symptoms that only follow each other have no better owner.
-        for kind in all.keys() {
-            owners.entry(kind).or_insert(kind);
-        }
-        owners
-    }
-
-    fn first_part(&self, tests: impl IntoIterator<Item = usize>) -> Option<&str> {
-        tests.into_iter().map(|test| self.tests[test].test.part.as_str()).min()
-    }
-
-    /// Missing code comes after the errors of earlier parts, and before all others. Failed tests have the course's order.
-    /// Of equally urgent problems, one with a proven mistake comes first. Repairing it often removes the others.
-    fn sort(&self, problems: &mut [Problem<'_>]) {
-        let unwritten = problems.iter().filter(|problem| problem.is_unwritten());
-        let current_part = unwritten.filter_map(|problem| self.first_part(problem.runs().into_keys())).min();
-        problems.sort_by_cached_key(|problem| {
-            let found = self.locations.found(problem.lead().result.seed, &problem.lead().finding);
-            let is_proven = found.is_some_and(|found| found.is_certain);
-            let part = self.first_part(problem.runs().into_keys());
-            let is_earlier_error = problem.rank != Rank::Warning && part < current_part;
-            (
-                !is_earlier_error,
-                !problem.is_unwritten(),
-                problem.unwritten,
-                problem.rank,
-                self.first_part(problem.failed_tests()),
-                !is_proven,
-                Reverse(problem.failed_tests().len()),
-                Reverse(problem.runs().values().sum::<u64>()),
-            )
-        });
-    }
-
-    fn wrong_step(&self, symptom: &Symptom) -> BTreeSet<[&str; 3]> {
-        let Some(Found { duty: Some(duty), locations, .. }) =
-            self.locations.found(symptom.result.seed, &symptom.finding)
-        else {
-            return BTreeSet::new();
-        };
-        locations.iter().take(2).map(|line| [duty.as_str(), &line.file, &line.function]).collect()
-    }
-
-    fn always_follows(&self, symptom: &Symptom) -> bool {
-        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
-        known.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
+    /// Returns whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 }
 
-/// Returns the places of the first two problems that are the same mistake.
-fn first_pair(problems: &[Problem<'_>]) -> Option<(usize, usize)> {
-    let mut pairs = (0..problems.len()).rev().flat_map(|later| (0..later).map(move |earlier| (earlier, later)));
-    pairs.find(|(earlier, later)| problems[*earlier].is_same_mistake(&problems[*later]))
+impl From<Vec<Entry>> for Locations {
+    fn from(entries: Vec<Entry>) -> Locations {
+        Locations(entries.into_iter().map(|entry| (entry.key, entry.diagnosis)).collect())
+    }
+}
+
+impl From<Locations> for Vec<Entry> {
+    fn from(all: Locations) -> Vec<Entry> {
+        all.0.into_iter().map(|(key, diagnosis)| Entry { key, diagnosis }).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(json: &str) -> Diagnosis {
+        serde_json::from_str(json).expect("it is a diagnosis")
+    }
+
+    #[test]
+    fn stored_form_keeps_the_whole_text() {
+        let values = vec![Values::Seen { name: "request".to_owned(), value: "term 2".to_owned() }];
+        let step =
+            MissedDuty { duty: Duty::VoteOnce, certainty: Certainty::Proven, sentence: "S0 did".to_owned(), values };
+        let diagnosis = Diagnosis { step: Some(step), notes: vec!["then".to_owned()], ..Diagnosis::UNKNOWN };
+        let json = serde_json::to_string(&diagnosis).expect("it can be written");
+        assert!(json.contains(r#""notes":["S0 did","  request   term 2","then"],"duty":"vote once""#), "{json}");
+        assert_eq!(read(&json), diagnosis);
+    }
+
+    #[test]
+    fn other_releases_lose_no_note() {
+        for duty in ["vote once", "a later duty"] {
+            let diagnosis = read(&format!(r#"{{"locations": [], "notes": ["S0 did", "  a row"], "duty": "{duty}"}}"#));
+            assert_eq!(diagnosis.why(), ["S0 did", "  a row"]);
+            assert_eq!(diagnosis.step.is_some(), duty == "vote once");
+        }
+    }
 }

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::cause::Cause;
-use super::location::{Location, Locations};
+use super::diagnosis::Locations;
+use super::location::Location;
 use super::symptoms::{Group, Symptom, Symptoms};
 use crate::oracle::goroutines::DATA_RACE;
 use crate::oracle::{Severity, severity};

@@ -1,4 +1,4 @@
-//! Sums up runs, and finds the mistakes behind their failures.
+//! Sums up runs, and keeps what is known about their findings.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -7,20 +7,22 @@
 //! | `histogram` | a compact histogram |
 //! | `summary` | sums up all runs of a campaign |
 //! | `symptoms` | counts the findings of a campaign by kind |
-//! | `diagnosis` | the mistakes behind the symptoms, in the order in which to fix them |
+//! | `diagnosis` | what is known about the cause of a finding, and how a campaign keeps it |
+//! | `duty` | what a step has to do |
+//! | `identity` | whether two findings are the same problem |
 //! | `piece` | what a student may not have written yet |
 //! | `blindness` | which rules were blind |
-//! | `fixes` | compares these mistakes with those of the last campaign |
 //! | `cause` | what failed runs have in common |
 //! | `groups` | sums up the symptoms by cause and by rule |
-//! | `location` | the source lines of findings, and how a campaign keeps them |
+//! | `location` | a source line of a finding |
 
 mod blindness;
 pub(super) mod cause;
 pub(super) mod diagnosis;
-pub(super) mod fixes;
+pub(super) mod duty;
 pub(super) mod groups;
 pub(super) mod histogram;
+pub(super) mod identity;
 pub(super) mod location;
 pub(super) mod piece;
 pub(super) mod rate;

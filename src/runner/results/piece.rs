@@ -85,7 +85,7 @@ impl Piece {
     }
 
     /// Returns the function of the course's skeleton in which the piece belongs, if there is only one choice.
-    pub(in crate::runner) const fn function(self) -> Option<&'static str> {
+    pub(crate) const fn function(self) -> Option<&'static str> {
         match self {
             Piece::Start => Some("Start"),
             Piece::Persistence => Some("persist"),

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::diagnosis::{Diagnosis, Locations};
 use super::histogram::Histogram;
-use super::location::{Location, Locations};
+use super::location::Location;
 use super::rate::failure_rate_upper_95;
 use super::symptoms::Symptoms;
-use crate::base::{Profile, Seed};
+use crate::base::{Instant, Profile, Seed};
 use crate::fact::Terms;
 use crate::lab::TestInfo;
 use crate::oracle::internal::{Judged, Measured, Shown, severity};
@@ -67,6 +68,8 @@ pub(crate) struct TestSummary {
     pub(crate) checks_met: u64,
     /// Number of runs that ended before the result of the test's own checks was known.
     pub(crate) cut_short: u64,
+    /// For the other runs that did not come to a standstill, their lengths in milliseconds.
+    pub(crate) early_ends: Histogram,
     /// The failures with the lowest iterations, in order.
     pub(crate) failures: Vec<RunResult>,
     pub(crate) virtual_time: Duration,
@@ -173,12 +176,13 @@ impl Summary {
         self.locations = locations;
     }
 
-    /// Returns the source lines of a run's failure, if they are known.
-    pub(crate) fn locations_of(&self, result: &RunResult) -> &[Location] {
-        result.run.outcome.finding().map_or(&[], |finding| self.locations.of_finding(result.seed, finding))
+    /// Returns what is known about the cause of a run's failure.
+    pub(crate) fn diagnosis_of(&self, result: &RunResult) -> &Diagnosis {
+        let known = result.run.outcome.finding().and_then(|finding| self.locations.diagnosis(result.seed, finding));
+        known.unwrap_or(const { &Diagnosis::UNKNOWN })
     }
 
-    /// Returns those, or else the lines of another finding of the same kind.
+    /// Returns the lines of a run's failure, or else those of another finding of the same kind.
     pub(crate) fn locations_like(&self, result: &RunResult) -> &[Location] {
         result.run.outcome.finding().map_or(&[], |finding| self.locations_for(result, finding))
     }
@@ -265,6 +269,7 @@ impl TestSummary {
             passed: 0,
             checks_met: 0,
             cut_short: 0,
+            early_ends: Histogram::default(),
             failures: Vec::new(),
             virtual_time: Duration::ZERO,
             cpu: Duration::ZERO,
@@ -286,6 +291,9 @@ impl TestSummary {
         match run.checks_met {
             Some(met) => self.checks_met += u64::from(met),
             None => self.cut_short += 1,
+        }
+        if run.checks_met != Some(true) && !run.findings().any(Finding::is_standstill) {
+            self.early_ends.add(run.figures.virtual_time.as_millis() as u64);
         }
         let is_error =
             |finding: &Finding| severity(&finding.rule).is_some() && finding.severity_in(&result.test).is_error();
@@ -320,6 +328,12 @@ impl TestSummary {
     /// Returns the number of runs that did not pass.
     pub(crate) fn failed(&self) -> u64 {
         self.played - self.passed
+    }
+
+    /// Returns the number of runs that have got as far as one with a finding at this instant.
+    pub(crate) fn runs_reaching(&self, at: Instant) -> u64 {
+        let longer = self.early_ends.counts().filter(|(millis, _)| Instant::from_millis(*millis) > at);
+        self.checks_met + longer.map(|(_, runs)| runs).sum::<u64>()
     }
 
     /// Returns the number of runs in which the test's own checks failed, regardless of the rules.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::cause::Cause;
-use super::location::Locations;
+use super::diagnosis::Locations;
 use crate::base::Instant;
 use crate::fact::internal::Fact;
 use crate::fact::race_in;
@@ -14,11 +14,13 @@ use crate::runner::run::outcome::Finding;
 
 /// What findings of the same kind share.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(in crate::runner) struct Kind {
+pub(crate) struct Kind {
     rank: Rank,
     pub(in crate::runner) rule: String,
     /// The lines that the finding itself names.
     place: Option<String>,
+    /// An accessor can panic at one line for several callers.
+    function: Option<String>,
     /// A wrong step of a leader and one of a follower are usually at different lines.
     roles: Vec<String>,
 }
@@ -32,10 +34,12 @@ pub(crate) struct Symptom {
     pub(crate) rank: Rank,
     /// The number of runs with it, by the index of their test in the plan.
     pub(crate) runs: BTreeMap<usize, u64>,
-    /// The tests of the course that it has failed.
+    /// The last instant at which it has occurred in each of these tests.
+    pub(crate) latest: BTreeMap<usize, Instant>,
+    /// The tests of the course with a run whose failure it was, or has led to.
     pub(crate) failed_tests: BTreeSet<usize>,
     /// The number of runs in which it can follow from a finding of another kind.
-    pub(super) parents: BTreeMap<Kind, u64>,
+    pub(crate) parents: BTreeMap<Kind, u64>,
     /// The options of a library that all of its runs have drawn.
     common_options: Vec<String>,
     clarity: Clarity,
@@ -106,7 +110,7 @@ struct Clarity {
 
 /// The symptoms of a campaign. Their number depends on the rules and the implementation's source, not on the number of runs.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Symptoms(pub(in crate::runner) BTreeMap<Kind, Symptom>);
+pub(crate) struct Symptoms(pub(crate) BTreeMap<Kind, Symptom>);
 
 impl Kind {
     fn of(finding: &Finding, result: &RunResult) -> Kind {
@@ -116,6 +120,7 @@ impl Kind {
             rank: finding.rank_in(&result.test),
             rule: finding.rule.clone(),
             place: race_in(&finding.evidence).map(|lines| lines.join(" ")).or_else(|| finding.place.clone()),
+            function: finding.function.clone(),
             roles: circumstances.and_then(|known| known.roles.first().cloned()).into_iter().collect(),
         }
     }
@@ -184,14 +189,21 @@ impl Symptoms {
         let outcome = judged.run.outcome.finding();
         findings.extend(outcome.filter(|outcome| !findings.contains(outcome)));
         let has_failed = result.test.is_of_course() && result.run.checks_met == Some(false);
+        let parents: Vec<Option<usize>> =
+            (0..findings.len()).map(|place| parent(&findings, place, &result.test)).collect();
+        let fails_course =
+            |place: usize| has_failed && properties(&findings[place].rule).is_none_or(|rule| rule.is_linearizability);
+        let mut behind_failure = BTreeSet::new();
+        for failure in (0..findings.len()).filter(|place| fails_course(*place)) {
+            behind_failure.extend(std::iter::successors(Some(failure), |place| parents[*place]).take(findings.len()));
+        }
         for (place, finding) in findings.iter().copied().enumerate() {
             let result = if place < of_result { result } else { judged };
-            let parent = parent(&findings, place, &result.test).map(|parent| Kind::of(findings[parent], result));
-            let fails_course = has_failed && properties(&finding.rule).is_none_or(|rule| rule.is_linearizability);
+            let parent = parents[place].map(|parent| Kind::of(findings[parent], result));
             let clarity = || Clarity {
                 secrecy,
                 has_parent: parent.is_some(),
-                passes_course: !fails_course,
+                passes_course: !fails_course(place),
                 is_slow: result.run.measured.slow_runs > 0,
                 has_even_size: finding.evidence.iter().any(|fact| matches!(fact, Fact::EvenCluster { .. })),
                 part: result.test.part.clone(),
@@ -206,6 +218,7 @@ impl Symptoms {
                 finding: finding.clone(),
                 rank: kind.rank,
                 runs: BTreeMap::new(),
+                latest: BTreeMap::new(),
                 failed_tests: BTreeSet::new(),
                 parents: BTreeMap::new(),
                 clarity: clarity(),
@@ -236,7 +249,9 @@ impl Symptoms {
                 symptom.clarity = clarity();
             }
             *symptom.runs.entry(test).or_default() += 1;
-            if fails_course {
+            let latest = symptom.latest.entry(test).or_default();
+            *latest = finding.at.unwrap_or_default().max(*latest);
+            if behind_failure.contains(&place) {
                 symptom.failed_tests.insert(test);
             }
             if let Some(parent) = parent {
@@ -247,6 +262,14 @@ impl Symptoms {
 }
 
 impl Symptom {
+    /// Returns the variable of a data race.
+    pub(crate) fn variable(&self) -> Option<&str> {
+        match self.finding.evidence.first() {
+            Some(Fact::DataRace { variable }) => Some(variable),
+            _ => None,
+        }
+    }
+
     /// Returns the number of runs with this symptom.
     pub(crate) fn count(&self) -> u64 {
         self.runs.values().sum()

@@ -12,7 +12,7 @@ use super::parts::RunParts;
 use super::run_result::Run;
 use super::{blocked, goroutines, verdict};
 use crate::base::{Incarnation, ServerId};
-use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase};
+use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase, RunLimit};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::internal::{Judged, Measured, Shown, Subject, Watch, properties};
@@ -273,7 +273,7 @@ impl RunParts {
             place = Some(most);
         }
         let place = place.and_then(Place::of_submission).map(|place| place.to_string());
-        Finding { place, ..self.finding(&format!("limit {limit}"), Some(culprit), evidence) }
+        Finding { place, ..self.finding(RunLimit::from(limit).name(), Some(culprit), evidence) }
     }
 
     fn tasks_of(&self, group: &str) -> Vec<TaskStatus> {
@@ -285,7 +285,7 @@ impl RunParts {
         let who = culprit.as_deref().unwrap_or("the harness");
         if panic.is_out_of_memory {
             let evidence = vec![Fact::LimitReached { limit: "memory".to_owned(), who: who.to_owned() }];
-            return Outcome::OverLimit(self.finding("limit memory", culprit.as_deref(), evidence));
+            return Outcome::OverLimit(self.finding(RunLimit::Memory.name(), culprit.as_deref(), evidence));
         }
         let mut evidence = evidence(who, panic);
         let mut rule = if panic.not_written().is_some() { NOT_WRITTEN } else { "panic" };
@@ -302,7 +302,11 @@ impl RunParts {
             evidence.extend(more);
         }
         let place = Some(panic.place.clone());
-        Outcome::Panicked(Finding { place, ..self.finding(rule, culprit.as_deref(), evidence) })
+        Outcome::Panicked(Finding {
+            place,
+            function: panic.function.clone(),
+            ..self.finding(rule, culprit.as_deref(), evidence)
+        })
     }
 
     /// Explains a double borrow in the code of the group `who`.

@@ -6,7 +6,7 @@ use crate::fact::internal::{Claim, Fact};
 use crate::trace::Variable::{self, Applied, Base, Commit, Log, Match, Next, Role, Vote};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::runner) enum Datum {
+pub(crate) enum Datum {
     /// The messages of the call with this number.
     Request(u64),
     Reply(u64),
@@ -30,11 +30,11 @@ pub(in crate::runner) enum Datum {
 }
 
 impl Datum {
-    pub(in crate::runner) const fn entry(index: Index) -> Datum {
+    pub(crate) const fn entry(index: Index) -> Datum {
         Datum::Entries(index, index)
     }
 
-    pub(in crate::runner) fn overlaps(self, other: Datum) -> bool {
+    pub(crate) fn overlaps(self, other: Datum) -> bool {
         match (self, other) {
             (Datum::Entries(first, last), Datum::Entries(from, to)) => first <= to && from <= last,
             _ => self == other,
@@ -42,7 +42,7 @@ impl Datum {
     }
 
     /// Returns whether it belongs to one server, whose next step can replace it.
-    pub(in crate::runner) const fn is_local(self) -> bool {
+    pub(crate) const fn is_local(self) -> bool {
         !matches!(
             self,
             Datum::Request(_)
@@ -58,13 +58,13 @@ impl Datum {
 
 impl Finding {
     /// Returns the servers of the group that the finding is about, if each group has so many.
-    pub(in crate::runner) fn group(&self, size: usize) -> Vec<ServerId> {
+    pub(crate) fn group(&self, size: usize) -> Vec<ServerId> {
         let first = self.servers.first().map_or(0, |server| server.number() / size.max(1) * size);
         (first..first + size).map(ServerId::new).collect()
     }
 
     /// Returns the data that the evidence shows to be wrong, the most telling first.
-    pub(in crate::runner) fn data(&self) -> Vec<Datum> {
+    pub(crate) fn data(&self) -> Vec<Datum> {
         let evidence = &self.evidence[..];
         let of_state = of_elections(evidence).or_else(|| of_messages(evidence)).or_else(|| of_logs(evidence));
         // Of two deliveries that contradict each other, the later one has shown it.

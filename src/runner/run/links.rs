@@ -18,6 +18,18 @@ const LONGEST_WAIT: Duration = Duration::from_secs(32);
 
 /// Returns the last finding before the one at `place` that has a link to it.
 pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &TestInfo) -> Option<usize> {
+    // Too many messages only explain too many messages.
+    let can_explain = |cause: &Finding| !cause.is_about(Traffic) || findings[place].is_about(Traffic);
+    predecessor(findings, place, test, can_explain)
+}
+
+/// Like [`parent`], among the findings that `is_wanted` accepts.
+pub(super) fn predecessor(
+    findings: &[&Finding],
+    place: usize,
+    test: &TestInfo,
+    is_wanted: impl Fn(&Finding) -> bool,
+) -> Option<usize> {
     let effect = findings[place];
     // A deadlock is only recognised when the run ends. Its server answers no message.
     if effect.is_about(Progress)
@@ -32,7 +44,10 @@ pub(in crate::runner) fn parent(findings: &[&Finding], place: usize, test: &Test
     };
     let is_cause = |cause: &Finding| {
         let is_error = properties(&cause.rule).is_some() && cause.rank_in(test) != Rank::Warning;
-        is_error && effect.rule != DEADLOCK && (share_data(cause, effect) || restates(cause, effect))
+        is_error
+            && is_wanted(cause)
+            && effect.rule != DEADLOCK
+            && (share_data(cause, effect) || restates(cause, effect))
     };
     let earlier = (0..findings.len()).filter(|other| order(*other) < order(place));
     earlier.filter(|other| is_cause(findings[*other])).max_by_key(|other| order(*other))
@@ -109,5 +124,6 @@ mod tests {
     fn fast_heartbeats_only_explain_traffic() {
         let follows = |rule| are_linked(&Finding::new("heartbeat rate", vec![]), Finding::new(rule, vec![]));
         assert_eq!(["RPC count", "idle traffic", "one", "panic"].map(follows), [true, true, false, false]);
+        assert!(!are_linked(&Finding::new("repeated request", vec![]), Finding::new("completion", vec![])));
     }
 }

@@ -1,7 +1,7 @@
 //! How a run can end.
 
 use crate::base::{Incarnation, Instant, ServerId};
-use crate::cluster::{Check, Circumstances, Demand};
+use crate::cluster::{Check, Circumstances, Demand, RunLimit};
 use crate::fact::internal::{Fact, References};
 use crate::lab::TestInfo;
 use crate::oracle::internal::{Rank, Severity, Stage, Subject, Violation, properties, rule_named};
@@ -10,10 +10,10 @@ use crate::oracle::internal::{Rank, Severity, Stage, Subject, Violation, propert
 pub const NOT_WRITTEN: &str = "not written yet";
 
 /// The name of the finding for a history whose check has reached its limit.
-pub(in crate::runner) const UNDECIDED: &str = "limit linearizability_search";
+pub(in crate::runner) const UNDECIDED: &str = RunLimit::LinearizabilitySearch.name();
 
 /// The name of the finding for a server that has died after it needed something that raftlab lacks.
-pub(in crate::runner) const UNSUPPORTED: &str = "limit environment";
+pub(in crate::runner) const UNSUPPORTED: &str = RunLimit::Environment.name();
 
 /// The name of the finding for servers that wait for each other.
 pub(in crate::runner) const DEADLOCK: &str = "deadlock";
@@ -50,6 +50,8 @@ pub(crate) struct Finding {
     pub(crate) evidence: Vec<Fact>,
     /// The place in the implementation's source, as `file:line:column`, if it is known.
     pub(crate) place: Option<String>,
+    /// For a panic in Go, the function with the statement that has failed.
+    pub(crate) function: Option<String>,
     /// The circumstances, or none if they are unknown.
     pub(crate) circumstances: Option<Circumstances>,
 }
@@ -57,7 +59,15 @@ pub(crate) struct Finding {
 impl Finding {
     /// Creates a finding that only has a rule or check and its evidence.
     pub(crate) fn new(rule: &str, evidence: Vec<Fact>) -> Finding {
-        Finding { rule: rule.to_owned(), at: None, servers: vec![], evidence, place: None, circumstances: None }
+        Finding {
+            rule: rule.to_owned(),
+            at: None,
+            servers: vec![],
+            evidence,
+            place: None,
+            function: None,
+            circumstances: None,
+        }
     }
 
     /// Returns what the evidence refers to. If servers are involved, this includes the failure at `at`.
@@ -86,7 +96,7 @@ impl Finding {
             Some(Demand::Size) => subject == Subject::Sizes,
             Some(Demand::Progress) => subject == Subject::Progress,
             Some(Demand::Result) => false,
-            None => self.rule == "limit messages" && subject == Subject::Traffic,
+            None => self.rule == RunLimit::Messages.name() && subject == Subject::Traffic,
         }
     }
 
@@ -96,13 +106,22 @@ impl Finding {
     }
 
     /// Returns whether the finding says that a client has got a wrong answer, if its test has clients.
-    pub(in crate::runner) fn is_result_of_service(&self) -> bool {
+    pub(crate) fn is_result_of_service(&self) -> bool {
         self.is_about(Subject::Service)
             || Check::named(&self.rule).is_some_and(|check| check.demand() == Demand::Result)
     }
 
+    /// Returns whether it is an error about something that has not happened.
+    pub(in crate::runner) fn is_standstill(&self) -> bool {
+        self.rule == DEADLOCK || self.is_about(Subject::Progress) && self.severity().is_error()
+    }
+
     pub(crate) fn is_request_storm(&self) -> bool {
         matches!(self.evidence.first(), Some(Fact::RequestStorm { .. }))
+    }
+
+    pub(crate) fn is_panic(&self) -> bool {
+        matches!(self.evidence.first(), Some(Fact::Panicked { .. }))
     }
 
     pub(crate) fn is_race(&self) -> bool {

@@ -4,10 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Once;
 
-use crate::api::{Died, OutOfMemory, Unsupported};
+use crate::api::{Crash, Died, OutOfMemory};
 
 /// A caught panic.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(in crate::runner) struct Panic {
     /// The message.
     pub(in crate::runner) message: String,
@@ -17,6 +17,9 @@ pub(in crate::runner) struct Panic {
     pub(super) is_out_of_memory: bool,
     /// What a server in Go has needed in vain before it died.
     pub(super) lacks: Option<String>,
+    /// As in a [`Crash`].
+    pub(super) callers: Box<[String]>,
+    pub(super) function: Option<String>,
 }
 
 impl Panic {
@@ -57,12 +60,7 @@ pub(in crate::runner) fn catch<T>(code: impl FnOnce() -> T) -> Result<T, Panic> 
 }
 
 fn unknown() -> Panic {
-    Panic {
-        message: "a panic without a message".to_owned(),
-        place: "an unknown place".to_owned(),
-        is_out_of_memory: false,
-        lacks: None,
-    }
+    Panic { message: "a panic without a message".to_owned(), place: "an unknown place".to_owned(), ..Panic::default() }
 }
 
 /// Installs one hook for the whole process. Threads that do not catch panics print them as usual.
@@ -82,15 +80,27 @@ fn install_hook() {
 
 fn describe(info: &PanicHookInfo<'_>) -> Panic {
     let payload = info.payload();
-    let unsupported = payload.downcast_ref::<Unsupported>();
-    let lacks = unsupported.map(|it| shortened(&it.lacks));
-    if let Some(Died { message, place }) = payload.downcast_ref().or(unsupported.map(|it| &it.died)) {
-        return Panic { message: shortened(message), place: shortened(place), is_out_of_memory: false, lacks };
+    let of_server = |Died { message, place }: &Died| Panic {
+        message: shortened(message),
+        place: shortened(place),
+        ..Panic::default()
+    };
+    if let Some(Crash { died, callers, function, lacks }) = payload.downcast_ref() {
+        let lacks = lacks.as_deref().map(shortened);
+        return Panic {
+            lacks,
+            callers: callers[..].into(),
+            function: function.as_deref().map(shortened),
+            ..of_server(died)
+        };
+    }
+    if let Some(died) = payload.downcast_ref() {
+        return of_server(died);
     }
     let text = payload.downcast_ref::<&str>().copied().or_else(|| payload.downcast_ref::<String>().map(String::as_str));
     let message = shortened(text.unwrap_or("a panic whose message is no text"));
     let place = info.location().map_or_else(|| "an unknown place".to_owned(), crate::sim::shown_location);
-    Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>(), lacks }
+    Panic { message, place, is_out_of_memory: payload.is::<OutOfMemory>(), ..Panic::default() }
 }
 
 /// Removes control characters and shortens a message. An implementation can panic with any text of any length.

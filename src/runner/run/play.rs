@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::conclusion::conclude;
 use super::config::RunConfig;
 use super::machine::{Machine, with_latency};
+use super::panics::Panic;
 use super::parts::RunParts;
 use super::run_result::Run;
 use super::unsupported::excuse;
@@ -47,7 +48,7 @@ pub(in crate::runner) fn play_measured(
 }
 
 /// Like [`play`], but stops the run after the instant `until`.
-pub(in crate::runner) fn play_until(
+pub(crate) fn play_until(
     test: &Test,
     config: &RunConfig,
     seed: Seed,
@@ -62,11 +63,13 @@ pub(in crate::runner) fn play_until(
 
 /// What no event shows about the end of a run.
 #[derive(Default)]
-pub(in crate::runner) struct FinalState {
+pub(crate) struct FinalState {
     /// Where the goroutines of clerks and handlers wait.
-    pub(in crate::runner) waits: Vec<Wait>,
+    pub(crate) waits: Vec<Wait>,
     /// The identities of the groups, in the order of their servers' numbers.
-    pub(in crate::runner) gids: Vec<Gid>,
+    pub(crate) gids: Vec<Gid>,
+    /// If a server in Go has panicked, the calls that have led there, the innermost first.
+    pub(crate) callers: Box<[String]>,
 }
 
 /// Like [`play`], but also returns what the scenario has done.
@@ -146,7 +149,7 @@ fn perform(
     }
 
     let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
-    let lacks = ended.as_ref().err().and_then(|panic| panic.lacks.clone());
+    let Panic { lacks, callers, .. } = ended.as_ref().err().cloned().unwrap_or_default();
     let mut run = conclude(&parts, test, ended, pulse.as_deref());
     if let Some(lacks) = lacks {
         excuse(&mut run, lacks);
@@ -165,7 +168,7 @@ fn perform(
     };
     actions.extend(parts.deployment.first().recorded());
     let instructions = sim.instructions();
-    let final_state = FinalState { waits: sim.shared::<Concurrency>().waits(), gids: parts.deployment.gids() };
+    let final_state = FinalState { waits: sim.shared::<Concurrency>().waits(), gids: parts.deployment.gids(), callers };
 
     // The implementation's destructors run here, and can panic, too.
     let _ = panics::catch(|| drop(simulation));

@@ -8,6 +8,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::outcome::Finding;
 use crate::base::{Instant, ServerId};
+use crate::cluster::RunLimit;
 use crate::fact::internal::Fact;
 use crate::sim::Sim;
 use crate::trace::internal::{Call, Event, Loss, Sink};
@@ -97,7 +98,7 @@ impl RequestStorm {
                 count: link.requests,
                 since: link.since,
             };
-            let finding = Finding::new("limit messages", vec![storm, Fact::StormEndedRun {}]);
+            let finding = Finding::new(RunLimit::Messages.name(), vec![storm, Fact::StormEndedRun {}]);
             self.found = Some(Finding { at: Some(at), servers: vec![from.server, to], ..finding });
             self.sim.stop();
         }

@@ -1,6 +1,6 @@
 //! Turns the findings of a run into its two verdicts: that of the course's tester, and its outcome with raftlab's rules.
 
-use super::links::parent;
+use super::links::predecessor;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
 use crate::lab::Test;
@@ -77,6 +77,7 @@ pub(in crate::runner) fn judge(
 /// Returns the place of the violation with which a failure began, or none if it follows from none of them.
 fn origin(failure: &Finding, violations: &[Finding], test: &Test) -> Option<usize> {
     let all: Vec<&Finding> = violations.iter().chain([failure]).collect();
-    let first = parent(&all, violations.len(), &test.info);
-    std::iter::successors(first, |place| parent(&all, *place, &test.info)).last()
+    // The outcome is a part of the digest. So repeated requests still precede a standstill here, although no report says that.
+    let before = |place: &usize| predecessor(&all, *place, &test.info, |_| true);
+    std::iter::successors(before(&violations.len()), before).last()
 }

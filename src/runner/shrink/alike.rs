@@ -5,21 +5,22 @@ use std::time::Duration;
 use crate::cluster::{Check, LabKind};
 use crate::fact::internal::Fact;
 use crate::oracle::properties;
+use crate::runner::results::identity::ProblemId;
+use crate::runner::run::outcome::Finding;
 use crate::runner::run::run_result::Run;
 
 /// Time after which a call counts as one that never returns. A slow service can also leave calls open when a test ends.
 pub(super) const HANG: Duration = Duration::from_secs(20);
 
-/// Returns whether both runs have broken the same rule in the same way.
+/// Returns whether both runs fail with the same problem, and show it in the same way.
 pub(crate) fn fails_alike(run: &Run, other: &Run) -> bool {
-    let way = |run: &Run| {
-        let finding = run.outcome.finding()?;
-        // These only differ in whether another read has shown the write. The search is free to omit that read.
-        let misses_write = |fact: &&Fact| matches!(fact, Fact::StaleRead { .. } | Fact::MissedWrite { .. });
-        let kind = finding.evidence.first().filter(|fact| !misses_write(fact)).map(Fact::kind);
-        Some((run.outcome.name(), finding.rule.clone(), finding.place.clone(), kind))
-    };
-    way(run).is_some() && way(run) == way(other)
+    let (Some(own), Some(theirs)) = (run.outcome.finding(), other.outcome.finding()) else { return false };
+    // These only differ in whether another read has shown the write. The search is free to omit that read.
+    let misses_write = |fact: &&Fact| matches!(fact, Fact::StaleRead { .. } | Fact::MissedWrite { .. });
+    let kind = |finding: &Finding| finding.evidence.first().filter(|fact| !misses_write(fact)).map(Fact::kind);
+    let is_shown_alike =
+        run.outcome.name() == other.outcome.name() && own.place == theirs.place && kind(own) == kind(theirs);
+    is_shown_alike && ProblemId::of(own).can_be(ProblemId::of(theirs))
 }
 
 /// Like [`fails_alike`], but also accepts another name for the same failure.

@@ -101,6 +101,9 @@ pub(crate) struct FindingRecord {
     pub(crate) evidence: Vec<String>,
     /// The place in the implementation's source, if it is known.
     pub(crate) place: Option<String>,
+    /// For a panic in Go, the function with the statement that has failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) function: Option<String>,
     /// How far the test's faults had gone. None if that is unknown.
     pub(crate) phase: Option<Phase>,
     /// The roles of the servers, such as `restarted follower`.
@@ -188,7 +191,7 @@ impl Record {
 
 impl FindingRecord {
     fn of(finding: &Finding, result: &RunResult) -> FindingRecord {
-        let Finding { rule, at, servers, evidence, place, circumstances } = finding;
+        let Finding { rule, at, servers, evidence, place, function, circumstances } = finding;
         let facts: Vec<Fact> = evidence.iter().map(Fact::downgraded).collect();
         FindingRecord {
             rule: rule.clone(),
@@ -199,6 +202,7 @@ impl FindingRecord {
             facts,
             evidence: result.wording.terms.sentences(evidence),
             place: place.clone(),
+            function: function.clone(),
             phase: circumstances.as_ref().map(|circumstances| circumstances.phase),
             roles: circumstances.as_ref().map_or_else(Vec::new, |circumstances| circumstances.roles.clone()),
         }
@@ -215,6 +219,7 @@ impl FindingRecord {
             servers: self.servers.iter().map(number).collect::<Option<Vec<ServerId>>>()?,
             evidence: self.typed_facts.unwrap_or(self.facts),
             place: self.place,
+            function: self.function,
             circumstances,
         })
     }
@@ -240,6 +245,7 @@ mod tests {
     fn failed() -> RunResult {
         let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
         let finding = Finding {
+            function: None,
             rule: "one".to_owned(),
             at: Some(Instant::from_micros(12_345_678)),
             servers: vec![ServerId::new(0), ServerId::new(2)],

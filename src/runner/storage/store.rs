@@ -16,7 +16,7 @@ use crate::lab::{TestInfo, Wording, read_text, utf8};
 use crate::owned::{self, InTheWay, OwnFiles, remove_unfinished};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
-use crate::runner::results::location::Locations;
+use crate::runner::results::diagnosis::Locations;
 use crate::runner::results::summary::Summary;
 use crate::runner::run::migrate;
 use crate::runner::run::traces::{traces_in, traces_of_test};

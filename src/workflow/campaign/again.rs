@@ -5,28 +5,19 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::base::Seed;
-use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::runner::internal::{
-    CampaignSpec, Controls, Finding, Keep, Listener, Options, Planned, Progress, RunConfig, RunResult, Slice, Summary,
-    TraceFolder, TraceOptions, run_with,
+    CampaignSpec, Controls, Finding, Keep, Listener, Options, Planned, ProblemId, Progress, RunConfig, RunResult,
+    Slice, Summary, TraceFolder, TraceOptions, run_with,
 };
 
 /// A search ends after this many runs, and starts none after this real time.
 pub(crate) const RUNS: u64 = 200;
 pub(crate) const TIME: Duration = Duration::from_secs(30);
 
-/// Returns whether two findings are the same, except for their lines and numbers, which an edit can change.
+/// Returns whether two findings can be the same problem, although the code has changed between them.
 pub(crate) fn is_alike(one: &Finding, other: &Finding) -> bool {
-    let words = |message: &str| message.lines().next().unwrap_or_default().replace(char::is_numeric, "");
-    one.rule == other.rule
-        && match (one.evidence.first(), other.evidence.first()) {
-            (Some(Fact::DataRace { variable: one }), Some(Fact::DataRace { variable: other })) => one == other,
-            (Some(Fact::Panicked { message: one, .. }), Some(Fact::Panicked { message: other, .. })) => {
-                words(one) == words(other)
-            }
-            _ => true,
-        }
+    ProblemId::of(one).can_be(ProblemId::of(other))
 }
 
 /// Runs a test until it has a finding like `wanted`. Returns the earliest such run, and the number of all runs.
@@ -74,22 +65,5 @@ impl Listener for Search<'_> {
 
     fn has_found_failure(&self) -> bool {
         self.found.is_some()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lines_and_numbers_do_not_tell_findings_apart() {
-        let panic = |message: &str| {
-            let (who, place, message) = ("S0.1".to_owned(), message.len().to_string(), message.to_owned());
-            Finding::new("panic", vec![Fact::Panicked { who, restarted: false, place, message }])
-        };
-        let race = |variable: &str| Finding::new("data race", vec![Fact::DataRace { variable: variable.to_owned() }]);
-        assert!(is_alike(&panic("index [3]\nraft.go:1 a"), &panic("index [12]\nraft.go:2 b")));
-        assert!(!is_alike(&panic("index [3]"), &panic("closed channel")));
-        assert!(is_alike(&race("Raft.log"), &race("Raft.log")) && !is_alike(&race("Raft.log"), &race("Raft.term")));
     }
 }

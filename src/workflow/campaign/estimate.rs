@@ -13,12 +13,12 @@ const LONG: Duration = Duration::from_secs(120);
 
 /// Returns the note for a campaign of which `played` runs are done. Returns none if it is short, or has no fixed end.
 pub(crate) fn note(plan: &Plan, played: u64) -> Option<String> {
-    let runs = plan.runs().filter(|_| plan.time_budget.is_none())? as f64;
-    let events = plan.tests.iter().map(|planned| {
-        planned.test.prospect().events as f64 * plan.slice.count(planned.iterations).unwrap_or_default() as f64
+    let runs = plan.runs().filter(|_| plan.schedule.time_budget.is_none())? as f64;
+    let events = plan.selection.tests.iter().map(|planned| {
+        planned.test.prospect().events as f64 * plan.schedule.slice.count(planned.iterations).unwrap_or_default() as f64
     });
     let whole = seconds(events.sum(), plan.subject.is_in_go());
-    let seconds = whole * (1.0 - played as f64 / runs) / plan.jobs.min(super::plan::cores()) as f64;
+    let seconds = whole * (1.0 - played as f64 / runs) / plan.schedule.jobs.min(super::plan::cores()) as f64;
     (seconds >= LONG.as_secs_f64()).then(|| {
         format!(
             "this takes about {} at the pace of raftlab's own solution. To shorten it, use `raftlab check`, name fewer \

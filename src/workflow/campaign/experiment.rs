@@ -42,7 +42,7 @@ impl<'a> Experiment<'a> {
     /// Returns one for each service that has not passed its tests.
     pub(crate) fn all(plan: &Plan, summary: &'a Summary) -> Vec<Experiment<'a>> {
         let mut failed: BTreeMap<LabKind, Vec<FailedTest<'a>>> = BTreeMap::new();
-        for (Planned { test, .. }, own) in plan.tests.iter().zip(&summary.tests) {
+        for (Planned { test, .. }, own) in plan.selection.tests.iter().zip(&summary.tests) {
             if test.lab() != LabKind::Raft && test.lab().has_raft() && own.checks_met < own.played {
                 failed.entry(test.lab()).or_default().push((test.clone(), own));
             }
@@ -60,7 +60,7 @@ impl<'a> Experiment<'a> {
     /// Compiles the service.
     pub(crate) fn build(&mut self, plan: &Plan) -> Result<(), Failed> {
         let (test, _) = &self.tests[0];
-        self.subject.prepare(std::slice::from_ref(test), &mut SubjectArgs::default(), plan.jobs)?;
+        self.subject.prepare(std::slice::from_ref(test), &mut SubjectArgs::default(), plan.schedule.jobs)?;
         self.subject.build(test)?;
         // A repair in the meantime would look like a mistake in Raft.
         let (before, now) = (plan.subject.listing(), self.subject.listing());
@@ -75,14 +75,15 @@ impl<'a> Experiment<'a> {
         let plan = &campaign.plan;
         let spec = CampaignSpec {
             tests: vec![Planned { test: test.clone(), iterations: Some(runs_for(own)) }],
-            config: RunConfig::new(self.subject.implementation.clone(), plan.rules).in_year(plan.labs),
+            config: RunConfig::new(self.subject.implementation.clone(), plan.selection.rules)
+                .in_year(plan.selection.labs),
             max_failures: None,
             time_budget: Some(TIME),
             ..plan.campaign()
         };
         let mut progress = Progress::new(&spec);
         progress.repeats_first = false;
-        let traces = TraceFolder::create(TraceOptions { keep: Keep::Nothing, ..plan.traces.clone() })?;
+        let traces = TraceFolder::create(TraceOptions { keep: Keep::Nothing, ..plan.storage.traces.clone() })?;
         let controls = Controls { interrupted: campaign.interrupted.clone(), traces: Arc::new(traces) };
         Ok(run_with(spec, progress, controls, Options::default(), &mut Silent)?.tests.swap_remove(0))
     }

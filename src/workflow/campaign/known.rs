@@ -1,8 +1,9 @@
 //! The problems that `--until-new` goes past.
 
 use super::plan::Plan;
+use crate::diagnosis::Problem;
 use crate::oracle::Rank;
-use crate::runner::internal::{Manifest, Problem, Summary};
+use crate::runner::internal::{Manifest, Summary};
 use crate::workflow::folders::history::earlier_campaigns;
 use crate::workflow::output;
 
@@ -18,7 +19,7 @@ impl KnownProblems {
     pub(super) fn read(plan: &Plan, manifest: &Manifest) -> KnownProblems {
         let sources = plan.subject.sources();
         let mut campaigns = Vec::new();
-        for (age, stored) in earlier_campaigns(&plan.traces.folder, sources.as_deref(), manifest).enumerate() {
+        for (age, stored) in earlier_campaigns(&plan.storage.traces.folder, sources.as_deref(), manifest).enumerate() {
             if age > 0 && (stored.manifest.program != manifest.program || plan.subject.has_other_files(&stored)) {
                 continue;
             }
@@ -27,7 +28,7 @@ impl KnownProblems {
                 Err(error) => output::warning(&format!("{error}; the problems of that campaign count as new")),
             }
         }
-        KnownProblems { campaigns, is_strict: plan.rules.strict }
+        KnownProblems { campaigns, is_strict: plan.selection.rules.strict }
     }
 
     /// Returns each known problem that fails runs once.

@@ -8,8 +8,9 @@ use std::time::{Duration, Instant};
 use rayon::prelude::*;
 
 use super::plan::Plan;
+use crate::diagnosis::{Diagnoser, Problem};
 use crate::lab::Test;
-use crate::runner::internal::{Finding, LineFinder, Locations, Problem, RunResult, Summary};
+use crate::runner::internal::{Finding, Locations, RunResult, Summary};
 
 /// Maximum number of findings whose lines need another play of their run.
 const REPLAYED: usize = 16;
@@ -82,14 +83,14 @@ fn lines_in_plan(plan: &Plan, examples: &[Example<'_>], interrupted: &AtomicBool
     let noticed = OnceLock::new();
     let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
     let config = &plan.config();
-    let locator = LineFinder { config, listing: &plan.subject.listing(), patience: plan.patience, pulse: None };
-    let tests: Vec<Arc<Test>> = plan.tests.iter().map(|planned| planned.test.clone()).collect();
+    let locator = Diagnoser { config, listing: &plan.subject.listing(), patience: plan.schedule.patience, pulse: None };
+    let tests: Vec<Arc<Test>> = plan.selection.tests.iter().map(|planned| planned.test.clone()).collect();
     lines_of(locator, &tests, examples, &gives_up)
 }
 
 /// Plays the run of each example at most once.
 pub(crate) fn lines_of(
-    locator: LineFinder<'_>,
+    locator: Diagnoser<'_>,
     tests: &[Arc<Test>],
     examples: &[Example<'_>],
     gives_up: &(dyn Fn() -> bool + Sync),
@@ -108,7 +109,7 @@ pub(crate) fn lines_of(
     let mut all = Locations::default();
     for ((result, findings), found) in runs.iter().zip(runs.par_iter().map(search).collect::<Vec<_>>()) {
         for (finding, found) in findings.iter().zip(found) {
-            all.insert_found(result.seed, finding, found);
+            all.add_diagnosis(result.seed, finding, found);
         }
     }
     all

@@ -25,33 +25,38 @@ pub(crate) const SEED: Seed = Seed(0x5eed);
 pub(crate) struct Plan {
     /// The implementation under test.
     pub(crate) subject: Subject,
+    pub(crate) selection: Selection,
+    pub(crate) schedule: Schedule,
+    pub(crate) storage: Storage,
+    pub(crate) output: Output,
+}
+
+/// What a campaign tests.
+pub(crate) struct Selection {
     /// The labs of the user's year.
     pub(crate) labs: Services,
-    pub(crate) title: String,
+    pub(crate) rules: Rules,
     pub(crate) tests: Vec<Planned>,
-    /// Runs that are played before all others. Each is a test's index in `tests`, and an iteration.
+    /// The paths of the X tests that come with the named parts.
+    pub(crate) added: Vec<String>,
+    /// The arguments that select the same tests, solution and rules, without a version of Go that the user has not typed.
+    pub(crate) arguments: Vec<String>,
+    /// The options with which another command finds the same solution.
+    pub(crate) solution_options: Vec<String>,
+    /// Options that select the same implementation, labs and rules in another command.
+    pub(crate) options: Vec<String>,
+}
+
+/// Which runs it plays, in which order, and when it ends.
+pub(crate) struct Schedule {
+    pub(crate) seed: Seed,
+    pub(crate) budget: Budget,
+    /// Runs that are played before all others. Each is a test's index in the selection, and an iteration.
     pub(crate) first: Vec<(usize, u64)>,
     /// Runs with which a search begins, in the same form.
     pub(crate) suspected: Vec<(usize, u64)>,
-    /// A note for the user about these runs.
-    pub(crate) note: Option<String>,
-    pub(crate) seed: Seed,
-    /// Whether each test gets an equal share of work. Its iterations are then an upper limit.
-    pub(crate) is_check: bool,
-    /// Whether a check leaves out the tests that build on one that always fails.
-    pub(crate) skips_later_parts: bool,
-    /// The paths of the X tests that come with the named parts.
-    pub(crate) added: Vec<String>,
     /// Whether the campaign ends at an error that the last one did not have.
     pub(crate) until_new: bool,
-    /// The parts that a check lists.
-    pub(crate) outline: Outline,
-    /// The options with which another command finds the same solution.
-    pub(crate) solution_options: Vec<String>,
-    /// How many of the solution's own lines are shown before the first problem.
-    pub(crate) prints: Option<usize>,
-    /// The arguments that select the same tests, solution and rules, without a version of Go that the user has not typed.
-    pub(crate) selection: Vec<String>,
     pub(crate) slice: Slice,
     pub(crate) jobs: usize,
     pub(crate) check_determinism: bool,
@@ -60,7 +65,21 @@ pub(crate) struct Plan {
     pub(crate) max_failures: Option<u64>,
     pub(crate) time_budget: Option<Duration>,
     pub(crate) patience: Duration,
-    pub(crate) rules: Rules,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Budget {
+    /// Each test gets its number of iterations.
+    Iterations,
+    /// Each test gets an equal share of work, and its iterations are only an upper limit.
+    EqualWork {
+        /// Whether the tests that build on one that always fails are left out.
+        skips_later_parts: bool,
+    },
+}
+
+/// What it keeps on disk.
+pub(crate) struct Storage {
     pub(crate) traces: TraceOptions,
     /// Whether the traces of runs that pass stay uncompressed.
     pub(crate) plain_traces: bool,
@@ -69,6 +88,16 @@ pub(crate) struct Plan {
     /// Whether raftlab chooses that folder.
     pub(crate) has_default_folder: bool,
     pub(crate) resume: bool,
+}
+
+/// What it shows, and which reports it writes.
+pub(crate) struct Output {
+    pub(crate) title: String,
+    /// A note for the user about the runs that come first.
+    pub(crate) note: Option<String>,
+    pub(crate) screen: Screen,
+    /// How many of the solution's own lines are shown before the first problem.
+    pub(crate) prints: Option<usize>,
     /// Whether failures are shrunk at the end.
     pub(crate) shrinks: bool,
     /// Where the cover profile goes.
@@ -81,41 +110,63 @@ pub(crate) struct Plan {
     pub(crate) progress: bool,
     pub(crate) progress_lines: bool,
     pub(crate) reports: Reports,
-    /// Options that select the same implementation, labs and rules in another command.
-    pub(crate) options: Vec<String>,
     pub(crate) replay: ReplayCommand,
+}
+
+/// How the report on the terminal ends.
+pub(crate) enum Screen {
+    /// With all problems, and the statistics.
+    Summary,
+    /// With these parts, the first problem, and the next commands.
+    Answer(Outline),
+}
+
+impl Schedule {
+    /// Returns whether the number of runs is known before the campaign.
+    pub(crate) fn has_fixed_runs(&self) -> bool {
+        self.budget == Budget::Iterations
+    }
+}
+
+impl Output {
+    pub(crate) fn has_answer(&self) -> bool {
+        matches!(self.screen, Screen::Answer(_))
+    }
 }
 
 impl Plan {
     pub(crate) fn config(&self) -> RunConfig {
-        RunConfig::new(self.subject.implementation.clone(), self.rules).in_year(self.labs)
+        RunConfig::new(self.subject.implementation.clone(), self.selection.rules).in_year(self.selection.labs)
     }
 
     pub(crate) fn campaign(&self) -> CampaignSpec {
         CampaignSpec {
-            tests: self.tests.clone(),
+            tests: self.selection.tests.clone(),
             config: self.config(),
-            seed: self.seed,
-            slice: self.slice,
-            jobs: self.jobs,
-            check_determinism: self.check_determinism,
-            max_failures: self.max_failures,
-            time_budget: self.time_budget,
-            patience: self.patience,
+            seed: self.schedule.seed,
+            slice: self.schedule.slice,
+            jobs: self.schedule.jobs,
+            check_determinism: self.schedule.check_determinism,
+            max_failures: self.schedule.max_failures,
+            time_budget: self.schedule.time_budget,
+            patience: self.schedule.patience,
         }
     }
 
     /// Returns whether somebody probably waits for the first results, and may interrupt the campaign.
     pub(crate) fn is_followed(&self) -> bool {
-        self.is_check || self.until_new || self.progress || self.campaign().is_search()
+        !self.schedule.has_fixed_runs()
+            || self.schedule.until_new
+            || self.output.progress
+            || self.campaign().is_search()
     }
 
     /// Builds that are due during the campaign report to `bar`.
     pub(crate) fn run_options(&self, bar: Option<indicatif::ProgressBar>) -> Options {
         Options {
-            has_budget: self.is_check,
-            skips_later_parts: self.skips_later_parts,
-            added: self.added.clone(),
+            has_budget: !self.schedule.has_fixed_runs(),
+            skips_later_parts: self.schedule.budget == Budget::EqualWork { skips_later_parts: true },
+            added: self.selection.added.clone(),
             builder: self.subject.builder(bar),
         }
     }
@@ -123,18 +174,23 @@ impl Plan {
     /// Compiles the labs that the campaign needs. A check, and a campaign that can end early, begin with only one of them.
     /// `urgent` are tests that it plays before all others.
     pub(crate) fn build(&self, urgent: &[Arc<Test>]) -> Result<(), Failed> {
-        let earlier = self.first.iter().chain(&self.suspected).map(|(test, _)| &self.tests[*test].test);
-        let mut all = self.tests.iter().map(|planned| &planned.test);
+        let earlier = self
+            .schedule
+            .first
+            .iter()
+            .chain(&self.schedule.suspected)
+            .map(|(test, _)| &self.selection.tests[*test].test);
+        let mut all = self.selection.tests.iter().map(|planned| &planned.test);
         // Reports need the solution's names of Raft's variables, so the first lab has a Raft.
         let has_raft = |test: &&Arc<Test>| test.lab().has_raft();
         let first = urgent.iter().chain(earlier).chain(all.clone()).find(has_raft);
-        let first = first.unwrap_or(&self.tests[0].test);
+        let first = first.unwrap_or(&self.selection.tests[0].test);
         let built = self.subject.build(first);
         // A check reports the error after the labs that do not need this one.
-        if !self.is_check || all.clone().all(|test| test.lab().uses(first.lab())) {
+        if self.schedule.has_fixed_runs() || all.clone().all(|test| test.lab().uses(first.lab())) {
             built?;
         }
-        if self.is_check || self.max_failures.is_some() || self.campaign().is_search() {
+        if !self.schedule.has_fixed_runs() || self.schedule.max_failures.is_some() || self.campaign().is_search() {
             return Ok(());
         }
         all.try_for_each(|test| self.subject.build(test))
@@ -142,10 +198,10 @@ impl Plan {
 
     /// Makes room for the results. A default folder gets another name if a second command has taken it.
     pub(crate) fn reserve_folder(&mut self) -> io::Result<()> {
-        if self.keeps_results && self.traces.folder.starts_with(runs::RUNS) {
+        if self.storage.keeps_results && self.storage.traces.folder.starts_with(runs::RUNS) {
             runs::prepare()?;
-            if self.has_default_folder {
-                self.traces.folder = runs::reserve(&self.traces.folder)?;
+            if self.storage.has_default_folder {
+                self.storage.traces.folder = runs::reserve(&self.storage.traces.folder)?;
             }
         }
         Ok(())
@@ -153,26 +209,26 @@ impl Plan {
 
     /// Links the stored campaign to its solution, and warns of results in the solution's hand-in.
     pub(crate) fn note_folder(&self, is_continued: bool) {
-        if self.keeps_results && !is_continued {
+        if self.storage.keeps_results && !is_continued {
             // Without the note, `raftlab clean` only keeps a campaign that the user has named.
-            let _ = runs::note_name(&self.traces.folder);
+            let _ = runs::note_name(&self.storage.traces.folder);
         }
         let Some(sources) = self.subject.sources() else { return };
-        if self.keeps_results {
+        if self.storage.keeps_results {
             // Without the note, the next campaign only cannot say what has changed.
-            let _ = history::remember(&self.traces.folder, &sources);
+            let _ = history::remember(&self.storage.traces.folder, &sources);
         }
-        for warning in runs::in_hand_in(&sources, &self.traces.folder) {
+        for warning in runs::in_hand_in(&sources, &self.storage.traces.folder) {
             output::warning(&warning);
         }
     }
 
     /// Returns the number of runs, or none if that is not known before the campaign.
     pub(crate) fn runs(&self) -> Option<u64> {
-        if self.is_check {
+        if !self.schedule.has_fixed_runs() {
             return None;
         }
-        self.tests.iter().map(|planned| self.slice.count(planned.iterations)).sum()
+        self.selection.tests.iter().map(|planned| self.schedule.slice.count(planned.iterations)).sum()
     }
 }
 

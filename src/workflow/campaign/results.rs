@@ -24,19 +24,19 @@ impl Results {
         mut gate: Option<Gate>,
         progress: &mut Progress,
     ) -> Result<Results, Failed> {
-        if !plan.keeps_results {
+        if !plan.storage.keeps_results {
             return Ok(Results { store: None, gate });
         }
-        let store = if plan.resume {
+        let store = if plan.storage.resume {
             check_used_files(plan, manifest).map_err(Failed::usage)?;
-            Store::reopen(&plan.traces.folder, manifest, |result| {
+            Store::reopen(&plan.storage.traces.folder, manifest, |result| {
                 progress.add(&result);
                 if let Some(gate) = &mut gate {
                     gate.add(&result);
                 }
             })
         } else {
-            Store::create(&plan.traces.folder, manifest)
+            Store::create(&plan.storage.traces.folder, manifest)
         };
         match store {
             Ok(store) => Ok(Results { store: Some(store), gate }),
@@ -90,7 +90,7 @@ impl Results {
 
 /// Checks that the stored runs of this campaign have used no file that has changed since. The store names other differences.
 fn check_used_files(plan: &Plan, manifest: &Manifest) -> Result<(), StoreError> {
-    let stored = StoredCampaign::open(&plan.traces.folder).ok();
+    let stored = StoredCampaign::open(&plan.storage.traces.folder).ok();
     let Some(stored) = stored.filter(|stored| stored.manifest.program == manifest.program) else { return Ok(()) };
     match plan.subject.changed_file(&stored.used_files()?) {
         Some(difference) => Err(StoreError::Another { folder: stored.folder, differences: vec![difference] }),

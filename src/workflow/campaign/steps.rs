@@ -47,17 +47,17 @@ impl Campaign {
     /// Does all that can fail before the first run. Also returns the runs that are left, and where their results go.
     pub(crate) fn open(mut plan: Plan) -> Result<(Campaign, Progress, Results), Failed> {
         plan.build(&[])?;
-        let mut manifest = Manifest::new(&plan.campaign(), &plan.subject.full_name(), &plan.options);
+        let mut manifest = Manifest::new(&plan.campaign(), &plan.subject.full_name(), &plan.selection.options);
         manifest.program.extend(plan.subject.program.as_deref());
-        let previous = previous_campaign(&plan.traces.folder, plan.subject.sources().as_deref(), &manifest)
-            .filter(|_| !plan.quiet && !plan.resume);
-        let known = plan.until_new.then(|| KnownProblems::read(&plan, &manifest));
+        let previous = previous_campaign(&plan.storage.traces.folder, plan.subject.sources().as_deref(), &manifest)
+            .filter(|_| !plan.output.quiet && !plan.storage.resume);
+        let known = plan.schedule.until_new.then(|| KnownProblems::read(&plan, &manifest));
         // A wrong baseline must not leave an empty folder behind.
-        let gate = Gate::open(&plan.gate, &manifest)?;
+        let gate = Gate::open(&plan.output.gate, &manifest)?;
         plan.reserve_folder().map_err(|error| cannot_trace(&plan, &error))?;
-        let is_continued = plan.traces.folder.join(MANIFEST).exists();
-        let traces = TraceFolder::create(plan.traces.clone()).map_err(|error| cannot_trace(&plan, &error))?;
-        let traces = Arc::new(traces.compressing(!plan.plain_traces));
+        let is_continued = plan.storage.traces.folder.join(MANIFEST).exists();
+        let traces = TraceFolder::create(plan.storage.traces.clone()).map_err(|error| cannot_trace(&plan, &error))?;
+        let traces = Arc::new(traces.compressing(!plan.storage.plain_traces));
         let mut progress = order_runs(&plan);
         let results = Results::open(&plan, &manifest, gate, &mut progress)?;
         let interrupted = stop_on_signals()?;
@@ -89,19 +89,19 @@ impl Campaign {
         // Ctrl-C also ends Go's compiler, which is no error of the solution.
         let failed_build = failed_build.filter(|_| !self.is_interrupted());
         let mut manifest = self.manifest.clone();
-        if plan.is_check {
+        if !plan.schedule.has_fixed_runs() {
             manifest.set_iterations(&summary);
         }
         self.traces.tidy();
         let elapsed = began.elapsed();
         // The later steps repeat runs, which must not count.
-        let coverage = plan.subject.coverage(plan.verbose).filter(|_| summary.played() > 0);
+        let coverage = plan.subject.coverage(plan.output.verbose).filter(|_| summary.played() > 0);
         Ok(Finished { manifest, summary, elapsed, coverage, failed_build })
     }
 
     /// Adds the source lines of the findings. Those that are `known` are not searched again.
     pub(crate) fn locate(&self, summary: &mut Summary, known: Locations) {
-        if !self.plan.verdict_only {
+        if !self.plan.schedule.verdict_only {
             summary.set_locations(locate(&self.plan, summary, known, &self.interrupted));
         }
     }
@@ -109,11 +109,11 @@ impl Campaign {
 
 fn order_runs(plan: &Plan) -> Progress {
     let mut progress = Progress::new(&plan.campaign());
-    progress.repeats_first = !plan.verdict_only;
-    for &(test, iteration) in &plan.first {
+    progress.repeats_first = !plan.schedule.verdict_only;
+    for &(test, iteration) in &plan.schedule.first {
         progress.put_first(test, iteration);
     }
-    for &(test, iteration) in &plan.suspected {
+    for &(test, iteration) in &plan.schedule.suspected {
         progress.suspect(test, iteration);
     }
     progress
@@ -122,6 +122,6 @@ fn order_runs(plan: &Plan) -> Progress {
 fn cannot_trace(plan: &Plan, error: &io::Error) -> Failed {
     Failed::trouble(format!(
         "cannot write traces to {}: {error}; choose another folder with --out, or --traces none",
-        plan.traces.folder.display()
+        plan.storage.traces.folder.display()
     ))
 }

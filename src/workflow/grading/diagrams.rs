@@ -36,7 +36,7 @@ impl Artist for Diagrams {
 
     fn draw(&self, grade: &Grade, failure: &RunResult, drawing: &[u8], folder: &Path, name: &Path) {
         let details = &self.details[&grade.name];
-        let (replay, locations) = (at_home(grade, details), grade.summary.locations_of(failure));
+        let (replay, locations) = (at_home(grade, details), &grade.summary.diagnosis_of(failure).locations);
         // The grade is complete without a diagram.
         let Some(page) = Diagram::of_drawing(failure, drawing, locations, &replay).map(|diagram| diagram.html()) else {
             return;

@@ -17,6 +17,7 @@ use super::earlier::Earlier;
 use super::intake::Intake;
 use super::labs::Labs;
 use super::student;
+use crate::diagnosis::Problem;
 use crate::grade::internal::{
     ClassFolder, Details, Grade, Language, MODULE, adopt, check_room, check_room_for_reports, diagram_of, grade_files,
 };
@@ -26,7 +27,7 @@ use crate::report::internal::{
     grade_markdown, gradescope,
 };
 use crate::runner::StoreError;
-use crate::runner::{MANIFEST, Manifest, Problem};
+use crate::runner::{MANIFEST, Manifest};
 
 /// Minimum time between two updates of the class's files during grading.
 const CLASS_INTERVAL: Duration = Duration::from_secs(2);

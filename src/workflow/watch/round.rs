@@ -18,7 +18,7 @@ use crate::runner::internal::{
 use crate::trace::Digest;
 use crate::workflow::campaign::locate::diagnose;
 use crate::workflow::campaign::plan;
-use crate::workflow::campaign::plan::Plan;
+use crate::workflow::campaign::plan::{Budget, Plan};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::options::LabArgs;
 use crate::workflow::output;
@@ -50,6 +50,7 @@ struct Round {
     plan: Plan,
     /// All tests, as `raftlab check` plans them.
     tests: Vec<Planned>,
+    budget: Budget,
     task: Task,
     status: Status,
     /// Number of seeds that this round has drawn.
@@ -57,8 +58,8 @@ struct Round {
 }
 
 pub(crate) fn play(plan: Plan, task: Task) -> Result<Exit, Failed> {
-    let tests = plan.tests.clone();
-    let mut round = Round { plan, tests, task, status: Status::default(), seeds: 0 };
+    let tests = plan.selection.tests.clone();
+    let mut round = Round { budget: plan.schedule.budget, plan, tests, task, status: Status::default(), seeds: 0 };
     round.play()?;
     Ok(Exit::Passed)
 }
@@ -91,12 +92,12 @@ impl Round {
     fn search(&mut self) -> Result<Option<Failure>, Failed> {
         // The number of runs of each test in earlier campaigns.
         let mut earlier = vec![0; self.tests.len()];
-        for is_check in [true, false] {
+        for budget in [self.budget, Budget::Iterations] {
             self.prepare(self.tests.clone().into_iter().map(|planned| planned.test), None);
-            if is_check {
-                self.plan.is_check = true;
-                self.plan.tests = self.tests.clone();
-                self.plan.seed = plan::SEED;
+            if budget != Budget::Iterations {
+                self.plan.schedule.budget = budget;
+                self.plan.selection.tests = self.tests.clone();
+                self.plan.schedule.seed = plan::SEED;
             }
             let mut played = earlier.clone();
             let failure = self.until_failure(None, |summary| {
@@ -121,7 +122,7 @@ impl Round {
     /// Plays the seed that has failed last.
     fn repeat(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
         self.prepare(self.test_of(&known.symptom), Some(0));
-        self.plan.seed = known.seed;
+        self.plan.schedule.seed = known.seed;
         self.until_failure(Some(known.iteration), |_| Activity::Repeating(known.symptom.clone()))
     }
 
@@ -141,7 +142,8 @@ impl Round {
                 found.is_none()
             })?;
             if let Some(result) = found {
-                self.plan.replay = ReplayCommand::of_this_program(&[self.plan.options.clone(), lab.options()].concat());
+                self.plan.output.replay =
+                    ReplayCommand::of_this_program(&[self.plan.selection.options.clone(), lab.options()].concat());
                 self.show_cause(&result);
                 return Ok(true);
             }
@@ -170,7 +172,7 @@ impl Round {
     /// Shows a failure, and learns what the next rounds need to confirm its fix.
     fn pursue(&mut self, Failure { result, summary, is_fresh }: Failure) -> Result<(), Failed> {
         let symptom = Symptom { test: result.test.path(), rule: rule_of(&result).cloned().unwrap_or_default() };
-        let (seed, iteration) = (self.plan.seed, result.iteration);
+        let (seed, iteration) = (self.plan.schedule.seed, result.iteration);
         let earlier = self.task.failures.extract_if(.., |known| known.symptom == symptom).last();
         let passed = if is_fresh { summary.tests[summary.place_of(&result)].passed } else { 0 };
         let new = Known { symptom, seed, iteration, failed: 1, played: passed + 1, is_studied: false, shrunk: None };
@@ -210,7 +212,7 @@ impl Round {
     fn shrink(&mut self, result: &RunResult) -> Result<(), Failed> {
         let symptom = &self.task.failures[0].symptom;
         let (Some(test), config) = (self.test_of(symptom), &self.plan.config()) else { return Ok(()) };
-        let effort = Effort { jobs: self.plan.jobs, time_budget: STUDY_TIME, interrupted: Arc::default() };
+        let effort = Effort { jobs: self.plan.schedule.jobs, time_budget: STUDY_TIME, interrupted: Arc::default() };
         let Shrunk::Found(found, run) = shrink(test, config, result.seed, &effort, |_, _| ()) else { return Ok(()) };
         let mut name = Digest::EMPTY;
         name.bytes(format!("{} {}", symptom.test, symptom.rule).as_bytes());
@@ -225,7 +227,7 @@ impl Round {
     fn show_cause(&mut self, result: &RunResult) {
         let summary = diagnose(&self.plan, result, Locations::default(), &AtomicBool::new(false));
         let page = Page::new(self.task.width, &self.plan.subject.listing());
-        self.status.cause = Some(page.first_problem(&summary, &self.plan.replay));
+        self.status.cause = Some(page.first_problem(&summary, &self.plan.output.replay));
     }
 
     fn wait(&mut self, &Known { failed, played, ref shrunk, .. }: &Known) {
@@ -239,10 +241,10 @@ impl Round {
 
     /// Sets the tests of the next campaign, and gives it a seed that no earlier one has had.
     fn prepare(&mut self, tests: impl IntoIterator<Item = Arc<Test>>, iterations: Option<u64>) {
-        self.plan.tests = tests.into_iter().map(|test| Planned { test, iterations }).collect();
-        self.plan.is_check = false;
+        self.plan.selection.tests = tests.into_iter().map(|test| Planned { test, iterations }).collect();
+        self.plan.schedule.budget = Budget::Iterations;
         self.seeds += 1;
-        self.plan.seed = Seed::of_run(plan::SEED, &format!("watch {}", self.task.number), self.seeds);
+        self.plan.schedule.seed = Seed::of_run(plan::SEED, &format!("watch {}", self.task.number), self.seeds);
     }
 
     /// Plays the prepared campaign, after the iteration `first`, until a run fails.
@@ -277,7 +279,7 @@ impl Round {
         let mut progress = Progress::new(&campaign);
         first.iter().for_each(|iteration| progress.put_first(0, *iteration));
         let ended = Arc::<AtomicBool>::default();
-        let traces = Arc::new(TraceFolder::create(self.plan.traces.clone()).map_err(Failed::trouble)?);
+        let traces = Arc::new(TraceFolder::create(self.plan.storage.traces.clone()).map_err(Failed::trouble)?);
         let controls = Controls { interrupted: ended.clone(), traces };
         let options = self.plan.run_options(None);
         let mut listener = EachRun(|result: &RunResult, summary: &Summary| {

@@ -200,21 +200,33 @@ func (s *effectSearch) library(call *ast.CallExpr, name string) {
 
 // bodyOf returns what a function does, if the student has declared it. Nothing is known about a method of an interface.
 func (p *parsedPackage) bodyOf(function *types.Func) (body effects, isOwn bool) {
+	declaration, owner := p.ownFunction(function)
+	if declaration == nil {
+		return effects{acts: true}, owner != nil
+	}
+	at := function.Pos()
+	if _, isKnown := owner.bodies[at]; !isKnown {
+		// A recursive call adds nothing.
+		owner.bodies[at] = effects{}
+		owner.bodies[at] = owner.effectsOf(declaration)
+	}
+	return owner.bodies[at], true
+}
+
+// ownFunction returns the package in whose own files a function stands, if any, and its declaration if that has a body.
+func (p *parsedPackage) ownFunction(function *types.Func) (*ast.FuncDecl, *parsedPackage) {
 	if function.Pkg() == nil || p.others[function.Pkg().Path()] == nil {
-		return effects{}, false
+		return nil, nil
 	}
 	owner, at := p.others[function.Pkg().Path()], function.Pos()
 	place := slices.IndexFunc(owner.own, func(file *parsedFile) bool { return file.contains(at) })
-	if known, isKnown := owner.bodies[at]; isKnown || place < 0 {
-		return known, isKnown
+	if place < 0 {
+		return nil, nil
 	}
-	// A recursive call adds nothing.
-	owner.bodies[at], body = effects{}, effects{acts: true}
 	for _, declaration := range owner.own[place].tree.Decls {
 		if declaration, isFunction := declaration.(*ast.FuncDecl); isFunction && declaration.Name.Pos() == at && declaration.Body != nil {
-			body = owner.effectsOf(declaration)
+			return declaration, owner
 		}
 	}
-	owner.bodies[at] = body
-	return body, true
+	return nil, owner
 }

@@ -1,5 +1,5 @@
 // Package rewriter prepares a solution's files for a build. It removes the course's tester, provides a persister, adds calls
-// of raftlab/observe, and changes import paths.
+// of raftlab/observe, and changes import paths. It also describes what the lines of these files do.
 //
 // It is a part of raftlab's copy of the compiler, and build/rewriter.rs calls it. It reads and writes no files. All changes are
 // edits of the text, so that every line keeps its number. A file with a syntax error gets no calls, and Go reports it later.
@@ -19,6 +19,8 @@ type Request struct {
 	// TesterOnly matches selectors, such as "testing.T(", that only compile with the course's tester.
 	TesterOnly string
 	Packages   []Package
+	// Describes asks for the Syntax of the student's files, and for no changes.
+	Describes bool
 }
 
 // Package has the files of one folder.
@@ -77,13 +79,13 @@ func Serve(in io.Reader, out io.Writer) error {
 	if err := json.NewDecoder(in).Decode(&request); err != nil {
 		return err
 	}
+	if request.Describes {
+		return json.NewEncoder(out).Encode(syntaxOfAll(request))
+	}
 	return json.NewEncoder(out).Encode(rewrite(request))
 }
 
-func rewrite(request Request) Response {
-	response := Response{Notes: []string{}, Unhooked: []string{}}
-	testerOnly := regexp.MustCompile(request.TesterOnly)
-
+func parsePackages(request Request) []*parsedPackage {
 	var packages []*parsedPackage
 	byPath := map[string]*parsedPackage{}
 	for _, input := range request.Packages {
@@ -91,6 +93,31 @@ func rewrite(request Request) Response {
 		pkg.own, pkg.tester, pkg.added = parseAll(input.Own), parseAll(input.Tester), parseAll(input.Added)
 		packages, byPath[input.Path] = append(packages, pkg), pkg
 	}
+	return packages
+}
+
+// syntaxOfAll returns the syntax of the student's files by their names.
+func syntaxOfAll(request Request) map[string]Syntax {
+	all := map[string]Syntax{}
+	for _, pkg := range parsePackages(request) {
+		if pkg.checked == nil {
+			pkg.check()
+		}
+		pkg.raft = pkg.findRaft()
+		for _, file := range pkg.own {
+			// A file for another system can have errors, although the build has succeeded.
+			if file.isValid {
+				all[file.Name] = pkg.syntaxOf(file)
+			}
+		}
+	}
+	return all
+}
+
+func rewrite(request Request) Response {
+	response := Response{Notes: []string{}, Unhooked: []string{}}
+	testerOnly := regexp.MustCompile(request.TesterOnly)
+	packages := parsePackages(request)
 	for _, pkg := range packages {
 		if pkg.Persister != nil {
 			response.Notes = append(response.Notes, pkg.providePersister()...)

@@ -1,10 +1,11 @@
 //! Reads streams of `encoding/gob`, whose documentation defines the format. This file finds the numbers and the log in what
-//! a server has saved, and `text` and `commands` show messages and commands to people.
+//! a server has saved, `fields` decodes messages, and `text` and `commands` show messages and commands to people.
 //!
 //! A stream describes its own types. The lengths of its messages do not matter here: a message only ends after a
 //! definition or after a whole value. A server can save any bytes, so nothing is trusted.
 
 pub(crate) mod commands;
+pub(crate) mod fields;
 pub(crate) mod overhead;
 pub(crate) mod text;
 

@@ -12,6 +12,7 @@ use crate::golang::run::engine::Program;
 use crate::golang::run::frame::{Deed, Frame};
 use crate::golang::run::guest::{Guest, Mailbox};
 use crate::golang::run::shared::Shared;
+use crate::sources::Listing;
 
 /// Number of slices after which raftlab gives up on a server that still does not wait.
 const SLICES: usize = 100;
@@ -64,7 +65,7 @@ impl Node {
         }
         let mut mailbox = self.guest.open();
         if has_ended {
-            let died = died(&mailbox.output.last_words(), mailbox.exit, "it ends", module);
+            let died = died(&mailbox.output.last_words(), mailbox.exit, "it ends", module, &Listing::default()).died;
             let message: String = died
                 .message
                 .lines()

@@ -281,7 +281,7 @@
         const { locations: [{ wrong, place, function: name, text, says }], step, points } = page.failure;
         const point = step && points.find(({ lane, times }) => lane === step.lane && times.includes(step.at));
         const when = step ? [" at ", numbered(point, clock(step.at), () => page.toOpening())] : [];
-        const head = element("b", {}, wrong ? "First wrong step" : "It became visible");
+        const head = element("b", {}, wrong ? "First wrong step" : "Related line");
         const where = ` in ${place}${name && `, ${name}`}${says && `: ${says}`}`;
         return element("li", { id: "location" }, head, ...when, where, element("code", {}, text));
     }

@@ -1,0 +1,117 @@
+//! Requests that come too often, and commands that take too long.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::Chain;
+use crate::base::{Instant, ServerId};
+use crate::diagnosis::record::{Shown, Statement, Step};
+use crate::diagnosis::wrong_step::{Selector, WrongStep};
+use crate::runner::internal::Duty;
+use crate::trace::{Call, Variable};
+
+/// The time between two heartbeats at the highest rate that the labs allow.
+const HEARTBEAT: Duration = Duration::from_millis(100);
+
+/// Requests that follow each other faster than this have had no sleep between them.
+const NO_PAUSE: Duration = Duration::from_micros(800);
+
+/// Number of last commands whose delays are measured, and the usual delay from which a link counts as slow.
+const COMMANDS: usize = 21;
+const SLOW: Duration = Duration::from_millis(15);
+
+impl Chain<'_> {
+    /// Explains requests without a pause: each reply causes the next one, or a loop does not wait for them.
+    pub(super) fn storm(&self, server: ServerId, to: ServerId, first: Instant) -> Option<WrongStep> {
+        match self.requests(server, to).next().filter(|(step, _)| step.end >= first) {
+            None => self.hasty_election(server),
+            Some((step, _)) if step.received_replies().next().is_some() => self.transfer(server, to),
+            Some(_) => self.too_frequent(server, to, first),
+        }
+    }
+
+    /// Describes the wait that most requests to a follower have followed since `first`.
+    pub(super) fn too_frequent(&self, leader: ServerId, to: ServerId, first: Instant) -> Option<WrongStep> {
+        let mut by_wait: BTreeMap<_, Vec<(&Arc<Step>, &Statement, Call)>> = BTreeMap::new();
+        for (step, rpc) in self.requests(leader, to).take_while(|(step, _)| step.end >= first) {
+            if let Some(send) = step.statements.iter().find(|statement| statement.shown == Shown::Request(rpc.call)) {
+                by_wait.entry(&send.act.history.woke).or_default().push((step, send, rpc.call));
+            }
+        }
+        let sends = by_wait.into_values().max_by_key(Vec::len)?;
+        let (step, _, call) = sends[0];
+        // A goroutine that a reply starts only inherits the wait of an earlier one, which is then not to blame.
+        let reactions = sends.iter().filter(|(step, ..)| step.received_replies().any(|rpc| rpc.call.to == to)).count();
+        let time = step.end.since(sends[sends.len() - 1].0.end);
+        if sends.len() > 2 && (2 * reactions > sends.len() || time < NO_PAUSE * sends.len() as u32) {
+            let wrong =
+                WrongStep::doubtful(step, Duty::WaitBetweenHeartbeats, format!("sends {to} requests without a pause"));
+            return Some(wrong.at([Selector::Started(call), Selector::LastBranch, Selector::Sent(call)]));
+        }
+        let mut loops: BTreeMap<u32, Vec<Instant>> = BTreeMap::new();
+        for (_, send, _) in &sends {
+            loops.entry(send.act.history.waiter).or_default().push(send.at);
+        }
+        let interval = |times: &Vec<Instant>| {
+            let gaps = u32::try_from(times.len() - 1).ok().filter(|gaps| *gaps > 1)?;
+            Some(times.first()?.since(*times.last()?) / gaps)
+        };
+        let intervals: Vec<Duration> = loops.values().filter_map(interval).collect();
+        let what = match intervals[..] {
+            [time] if time < HEARTBEAT => {
+                format!("waited too briefly: a request went to {to} every {} ms", time.as_millis())
+            }
+            [time, _, ..] => {
+                format!(
+                    "ran this loop in {} goroutines at once; one sent {to} a request every {} ms",
+                    intervals.len(),
+                    time.as_millis()
+                )
+            }
+            _ => format!("sent {} of the requests to {to} after this wait", sends.len()),
+        };
+        Some(
+            WrongStep::doubtful(step, Duty::WaitBetweenHeartbeats, what)
+                .at([Selector::Woke(call), Selector::Sent(call)]),
+        )
+    }
+
+    /// Names the link of Raft in which the last commands have waited. Returns none if Raft is fast.
+    pub(super) fn too_slow(&self) -> Option<WrongStep> {
+        let commands: Vec<[&Arc<Step>; 4]> =
+            (0..self.steps.len()).rev().filter_map(|place| self.stations(place)).take(COMMANDS).collect();
+        let usual = |link: usize| {
+            let mut all: Vec<_> =
+                commands.iter().map(|steps| (steps[link + 1].at.since(steps[link].at), link, steps)).collect();
+            all.sort_by_key(|(delay, ..)| *delay);
+            all.get(all.len() / 2).copied()
+        };
+        let (delay, link, steps) =
+            (0..3).filter_map(usual).max_by_key(|(delay, ..)| *delay).filter(|(delay, ..)| *delay >= SLOW)?;
+        let millis = delay.as_millis();
+        let (what, selector) = match link {
+            0 => (
+                format!("sends a new command only with the next heartbeat, usually after {millis} ms"),
+                Selector::Function("Start"),
+            ),
+            1 => (
+                format!("usually commits an entry {millis} ms after it has sent it"),
+                Selector::Changed(Variable::Commit),
+            ),
+            _ => (format!("usually applies an entry {millis} ms after it has committed it"), Selector::Delivered),
+        };
+        Some(WrongStep::doubtful(steps[link + 1], Duty::PassCommandsOnAtOnce, what).at([selector]))
+    }
+
+    /// Returns the steps that accept, send, commit and apply a command, if the one at `place` accepts one.
+    fn stations(&self, place: usize) -> Option<[&Arc<Step>; 4]> {
+        let first = self.steps[place];
+        let index = Some(first.outputs.accepted.first()?.index);
+        let later = || self.steps[place..].iter().copied().filter(|step| step.server == first.server);
+        let sent = later().find(|step| step.outputs.requests.iter().any(|rpc| rpc.last_index() >= index))?;
+        let committed = later().find(|step| step.after.commit >= index)?;
+        let applied = later().find(|step| step.outputs.deliveries.iter().any(|one| Some(one.index()) >= index))?;
+        Some([first, sent, committed, applied])
+    }
+}

@@ -1,0 +1,106 @@
+//! The duty to send requests that agree with the sender's state (Raft paper, Figures 2 and 13).
+
+use std::sync::Arc;
+
+use super::group::Group;
+use crate::diagnosis::record::{Rpc, Step};
+use crate::diagnosis::words;
+use crate::diagnosis::wrong_step::{Selector, WrongStep};
+use crate::oracle::allowed::Append;
+use crate::runner::internal::{Datum, Duty};
+use crate::trace::Variable::{Base, Commit, Log, Next, Role};
+use crate::trace::{Argument, Description};
+
+pub(super) fn is_true(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    let wrong = has_role(step, rpc, group).or_else(|| match rpc.request {
+        Description::RequestVote { .. } => of_candidate(step, rpc, group),
+        Description::AppendEntries { .. } => of_entries(step, rpc, group),
+        _ => of_snapshot(step, rpc, group),
+    })?;
+    let wrong = wrong.row("request", words::request(&rpc.request)).at([Selector::Sent(rpc.call)]);
+    Some(wrong.spoiling([Datum::Request(rpc.call.number)]))
+}
+
+fn has_role(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    if rpc.call.to == step.server.server {
+        let wrong = WrongStep::doubtful(step, Duty::CallOthers, format!("sent {} to itself", rpc.name()));
+        return Some(wrong.at([Selector::Started(rpc.call)]).using(rpc.request.term().map(Datum::Election)));
+    }
+    let term = rpc.request.term()?;
+    let member = group.member(step);
+    let wrong = if rpc.is_for_votes() {
+        let has_begun = group.is_campaign(step) || member.campaign.is_some();
+        let what = format!("asked for votes in term {term}, but has not started an election for it");
+        (!has_begun).then(|| WrongStep::doubtful(step, Duty::AskInNewTerm, what).at([Selector::Changed(Role)]))?
+    } else {
+        let has_led = member.led.contains(&term) || (step.after.leads() && step.after.term == term);
+        let what = format!("sent {} in term {term}, but does not lead that term", rpc.name());
+        (!has_led).then(|| WrongStep::certain(step, Duty::SendAsLeader, what))?
+    };
+    Some(wrong.at([Selector::Field(rpc.call, Argument::Term)]).using([step.memory(Role)]).spoiling(entries_of(rpc)))
+}
+
+fn entries_of(rpc: &Rpc) -> Option<Datum> {
+    Append::of(&rpc.request).map(|append| Datum::Entries(append.prev_log_index.saturating_add(1), append.last_index))
+}
+
+fn wrong_field(step: &Arc<Step>, rpc: &Rpc, field: Argument, truth: &str) -> WrongStep {
+    WrongStep::certain(step, Duty::DescribeLog, format!("sent {} with a wrong field: {truth}", rpc.name()))
+        .at([Selector::Field(rpc.call, field)])
+        .using([step.memory(Base)])
+}
+
+fn of_candidate(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    let Description::RequestVote { term, candidate, last_log_index, last_log_term } = rpc.request else { return None };
+    if candidate != step.server.server {
+        let knows_itself = step.after.vote == Some(Some(step.server.server));
+        let wrong = WrongStep::certain(step, Duty::AskForItself, format!("asked for votes for {candidate}"))
+            .at((!knows_itself).then_some(Selector::Function("Make")))
+            .at([Selector::Field(rpc.call, Argument::Term)]);
+        return Some(wrong.spoiling([Datum::Election(term)]));
+    }
+    let campaign = group.member(step).campaign.as_ref().filter(|campaign| campaign.after.term == term);
+    let states = [&step.before, &step.after, &campaign.unwrap_or(step).after];
+    if term != step.after.term || states.iter().any(|state| state.last_entry() == Some((last_log_term, last_log_index)))
+    {
+        return None;
+    }
+    let (own_term, index) = step.after.last_entry()?;
+    let field = if index == last_log_index { Argument::EntryTerm } else { Argument::Index };
+    let truth = format!("its last entry is at index {index}, and of term {own_term}");
+    Some(wrong_field(step, rpc, field, &truth).using([Datum::LeaderLogs]).spoiling([Datum::Election(term)]))
+}
+
+fn of_entries(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    let Append { prev_log_index: index, prev_log_term, last_index, leader_commit } = Append::of(&rpc.request)?;
+    let still_leads = step.after.leads() && rpc.request.term() == Some(step.after.term);
+    let log = group.leader_logs.get(&rpc.request.term()?).filter(|_| still_leads && step.after.log.is_some())?;
+    let end = format!("its log ends at index {}", log.last_index());
+    let wrong = if index > log.last_index() {
+        wrong_field(step, rpc, Argument::Index, &end)
+    } else if let Some(term) = log.term(index).filter(|term| *term != prev_log_term) {
+        wrong_field(step, rpc, Argument::EntryTerm, &format!("its entry {index} is of term {term}"))
+    } else if last_index > log.last_index() {
+        wrong_field(step, rpc, Argument::Entries, &end)
+    } else {
+        let commit = step.after.commit.filter(|commit| *commit < leader_commit)?;
+        wrong_field(step, rpc, Argument::Commit, &format!("it has only committed index {commit}"))
+            .using([step.memory(Commit)])
+    };
+    Some(wrong.using([step.memory(Next(rpc.call.to)), step.memory(Log), Datum::LeaderLogs]).spoiling(entries_of(rpc)))
+}
+
+fn of_snapshot(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    let Description::InstallSnapshot { last_included_index: index, last_included_term, size, .. } = rpc.request else {
+        return None;
+    };
+    let wrong = if group.member(step).lacks_snapshot(index, size) {
+        wrong_field(step, rpc, Argument::Entries, &format!("no snapshot through index {index} has had {size} bytes"))
+            .using([Datum::Saved(step.server.server, Base)])
+    } else {
+        let term = step.after.term_at(index).filter(|term| *term != last_included_term)?;
+        wrong_field(step, rpc, Argument::EntryTerm, &format!("its entry {index} is of term {term}"))
+    };
+    let receiver = [Datum::Snapshot(rpc.call.to), Datum::Memory(rpc.call.to, Base)];
+    Some(wrong.using([Datum::Snapshot(step.server.server), Datum::LeaderLogs]).spoiling(receiver).until(|_| false))
+}

@@ -1,0 +1,205 @@
+//! The duties to save, restore and compact the state (Raft paper, Figure 2 and §7).
+
+use std::sync::Arc;
+
+use super::first_difference;
+use super::group::Group;
+use crate::base::Index;
+use crate::diagnosis::record::{Input, Statement, Step};
+use crate::diagnosis::words;
+use crate::diagnosis::wrong_step::{Selector, WrongStep, differ};
+use crate::oracle::allowed::{is_stale, log_after_snapshot};
+use crate::runner::internal::{Datum, Duty};
+use crate::trace::Description;
+use crate::trace::Variable::{self, Base, Log, Term, Vote};
+
+/// Maximum number of forgotten terms that are followed.
+const ELECTIONS: usize = 100;
+
+const PERSISTENT: [Variable; 4] = [Term, Vote, Log, Base];
+
+pub(super) fn saves(step: &Arc<Step>, variable: Variable, group: &Group) -> Option<WrongStep> {
+    let is_readable = [&step.before, &step.after].iter().all(|state| state.log.is_some() && state.vote.is_some());
+    let has_changed =
+        if is_readable { differ(&step.before, &step.after, variable) } else { step.change_of(variable).is_some() };
+    if step.boots() || !has_changed || is_saved(step, variable) {
+        return None;
+    }
+    let wrong = WrongStep::certain(
+        step,
+        Duty::Save,
+        format!("changed {}, and did not save it afterwards", group.name(variable)),
+    )
+    .at([Selector::Unsaved(variable), Selector::Saved])
+    .spoiling([Datum::Saved(step.server.server, variable)]);
+    Some(wrong.until(|later| later.outputs.has_saved))
+}
+
+fn is_saved(step: &Step, variable: Variable) -> bool {
+    let last_change = step.statements.iter().rposition(|statement| statement.changed(variable).is_some());
+    step.outputs.has_saved && last_change <= step.statements.iter().rposition(Statement::saves)
+}
+
+pub(super) fn saves_all(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let (saved, last_index) = step.outputs.saved?;
+    let differs = [
+        (Term, saved.current_term != step.after.term),
+        (Vote, step.after.vote.is_some_and(|vote| vote != saved.voted_for)),
+        (Base, step.after.base().is_some_and(|base| base != saved.base_index)),
+        (Log, last_index.zip(step.after.last_index()).is_some_and(|(saved, own)| saved != own)),
+    ];
+    let (variable, _) = differs.into_iter().find(|(variable, differs)| *differs && is_saved(step, *variable))?;
+    let what = format!("saved its state, but the saved bytes do not have its value of {}", group.name(variable));
+    // Without one value, the others are often decoded wrongly, too.
+    let wrong = WrongStep::doubtful(step, Duty::SaveAll, what)
+        .at([Selector::Encoded, Selector::Saved])
+        .spoiling(PERSISTENT.map(|variable| Datum::Saved(step.server.server, variable)));
+    Some(wrong.until(|_| false))
+}
+
+pub(super) fn saves_snapshot(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let (member, base) = (group.member(step), step.after.base().filter(|base| *base > 0)?);
+    let (server, size) = (step.server.server, member.saved_snapshot);
+    if !is_saved(step, Base) || !member.lacks_snapshot(base, size) {
+        return None;
+    }
+    let what = format!("saved a log that begins after index {base}, but not the snapshot through that index");
+    let wrong = WrongStep::doubtful(step, Duty::SaveSnapshot, what)
+        .row("snapshot", format!("{size} bytes are saved"))
+        .at([Selector::Beside(Base)])
+        .also_at(
+            member.last_rebase.as_ref().filter(|last| last.boots()),
+            [Selector::Restored, Selector::Function("Make")],
+        )
+        .at([Selector::Saved])
+        .using([Datum::Snapshot(server), step.memory(Base)]);
+    Some(
+        wrong
+            .spoiling([Datum::Snapshot(server)])
+            .until(move |later| later.outputs.saved_snapshot.is_some_and(|new| new != size)),
+    )
+}
+
+pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let member = group.member(step);
+    let last = member.last.as_ref().filter(|_| step.boots())?;
+    let (before, after, server) = (&last.after, &step.after, step.server.server);
+    let logs = before.log.as_ref().zip(after.log.as_ref());
+    // A step that the crash has ended may have been saved, or not.
+    let lost_entry = logs.filter(|_| last.is_whole).and_then(|(before, after)| first_difference(before, after));
+    let (variable, old, new) = if after.term < before.term {
+        (Term, before.term.to_string(), after.term.to_string())
+    } else if after.term == before.term && before.vote.flatten().is_some() && after.vote? != before.vote? {
+        (Vote, words::vote(before.vote?), words::vote(after.vote?))
+    } else if lost_entry.is_some() && after.base() != before.base() {
+        (Base, before.base()?.to_string(), after.base()?.to_string())
+    } else {
+        (Log, words::entries(logs?.0, lost_entry?), words::entries(logs?.1, lost_entry?))
+    };
+    let name = group.name(variable);
+    let forgotten = (after.term..=before.term).rev().filter(|_| matches!(variable, Term | Vote));
+    let wrong = WrongStep::certain(step, Duty::Restore, format!("restarted, and {name} did not come back"))
+        .row(&name, format!("before the crash: {old}    after it: {new}"))
+        .at([Selector::Restored, Selector::Function("Make")])
+        .also_at(member.last_save.as_ref(), [Selector::Saved])
+        .using([Datum::Saved(server, variable)])
+        .spoiling(PERSISTENT.into_iter().filter(|one| differ(before, after, *one)).map(|one| step.memory(one)))
+        .spoiling(lost_entry.map(|index| Datum::Entries(index, before.last_index().unwrap_or(index).max(index))));
+    Some(wrong.spoiling(forgotten.take(ELECTIONS).map(Datum::Election)).until(|_| false))
+}
+
+/// Returns the snapshot of a current leader that the step has handled.
+fn offered(step: &Step) -> Option<(Index, crate::base::Term)> {
+    match step.handled()?.request {
+        Description::InstallSnapshot { term, last_included_index, last_included_term, .. }
+            if !is_stale(term, step.before.term) =>
+        {
+            Some((last_included_index, last_included_term))
+        }
+        _ => None,
+    }
+}
+
+fn taken(step: &Step) -> Option<Index> {
+    if let [Input::Snapshot { index, .. }] = step.inputs[..] { Some(index) } else { None }
+}
+
+pub(super) fn compacts(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let (before, after) = (step.before.log.as_ref()?, step.after.log.as_ref()?);
+    let is_compaction = before.base() != after.base() || taken(step).is_some() || offered(step).is_some();
+    // The tester can get the result of `Start` after its step.
+    let grows = |one: &Statement| one.changed(Log).is_some_and(|[before, after]| before < after);
+    let adds_entries = !step.outputs.accepted.is_empty()
+        || (step.before.leads() && step.statements.iter().any(grows))
+        || step.inputs.len() > 1
+        || step
+            .received_requests()
+            .chain(&step.outputs.replies)
+            .any(|rpc| !matches!(rpc.request, Description::InstallSnapshot { .. }));
+    if before == after || !is_compaction || adds_entries {
+        return None;
+    }
+    let own = taken(step).and_then(|index| Some((index, before.term(index)?)));
+    let (index, term) = own.or(offered(step)).unwrap_or(after.base());
+    let expected = if index < before.base_index() { before.clone() } else { log_after_snapshot(before, index, term) };
+    let (wrong_index, what) = if after.base_index() < before.base_index() {
+        (
+            after.base_index(),
+            format!("went back from its snapshot through index {} to an older one", before.base_index()),
+        )
+    } else if let Some(wrong_index) = first_difference(&expected, after) {
+        (wrong_index, format!("compacted its log through index {index}, and entry {wrong_index} is wrong afterwards"))
+    } else if after.base_index() > index {
+        (
+            index,
+            format!("got a snapshot through index {index}, but compacted its log through index {}", after.base_index()),
+        )
+    } else {
+        return None;
+    };
+    let wrong = WrongStep::certain(step, Duty::CompactLog, what)
+        .logs(wrong_index, [before, &expected, after])
+        .values(&group.name(Base), before.base_index(), expected.base_index(), after.base_index())
+        .at([Selector::Changed(Log), Selector::Changed(Base)])
+        .using(step.messages().chain([step.memory(Base), step.memory(Log), Datum::LeaderLogs]))
+        .spoiling([step.memory(Log), step.memory(Base), Datum::Snapshot(step.server.server)]);
+    let last_index = before.last_index().max(after.last_index());
+    Some(
+        wrong
+            .spoiling([Datum::Entries(wrong_index, last_index)])
+            .until(|later| later.before.base() != later.after.base()),
+    )
+}
+
+pub(super) fn takes_snapshot(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let index = taken(step)?;
+    let is_newest = group.member(step).snapshots.last().is_some_and(|(newest, _)| *newest == index);
+    // If compacting is broken, raftlab may not know where the log begins. It still sees the number of its elements.
+    let shrinks = |step: &Step| step.lowering(Log).is_some();
+    let has_compacted = step.after.base().map_or(shrinks(step), |base| base >= index || shrinks(step));
+    (is_newest && !has_compacted).then(|| {
+        WrongStep::doubtful(
+            step,
+            Duty::TakeSnapshot,
+            format!("got a snapshot through index {index}, but kept these entries"),
+        )
+        .at([Selector::Changed(Base), Selector::Function("Snapshot")])
+        .using([step.memory(Base)])
+        .spoiling([step.memory(Base), Datum::Snapshot(step.server.server)])
+        .until(move |later| later.after.base() >= Some(index) || shrinks(later))
+    })
+}
+
+pub(super) fn installs_snapshot(step: &Arc<Step>, _: &Group) -> Option<WrongStep> {
+    let (index, term) = offered(step)?;
+    let has_it = move |step: &Step| step.after.log.as_ref().is_none_or(|log| log.holds(index, term));
+    let rpc = step.handled().filter(|_| !has_it(step))?;
+    let wrong = WrongStep::doubtful(
+        step,
+        Duty::InstallSnapshot,
+        format!("answered the snapshot through index {index}, and did not install it"),
+    )
+    .at([Selector::Used(Base), Selector::LastBranch, Selector::Sent(rpc.call)])
+    .using(step.messages());
+    Some(wrong.spoiling([step.memory(Base), step.memory(Log)]).until(has_it))
+}

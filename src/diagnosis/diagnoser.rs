@@ -1,0 +1,260 @@
+//! Diagnoses the findings of a run. Unless their evidence names their lines, this plays the run once more, and records what
+//! each statement does. The run and its digest stay the same.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::builder::DiagnosisBuilder;
+use super::cause::causes;
+use super::chain::Chain;
+use super::hints::mistake_of_rule;
+use super::named::is_race_in_encoder;
+use super::panic::Panic;
+use super::replay::{History, Replayed};
+use super::services::ServiceRecord;
+use super::unwritten::lacks_timer;
+use crate::base::Seed;
+use crate::fact::Terms;
+use crate::fact::internal::Fact;
+use crate::lab::Test;
+use crate::oracle::{Subject, properties};
+use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location, Outcome, Piece, Pulse, Run, RunConfig};
+use crate::sources::Listing;
+
+/// Diagnoses the runs of one implementation.
+#[derive(Clone, Copy)]
+pub(crate) struct Diagnoser<'a> {
+    /// The implementation and the rules, as in the run.
+    pub(crate) config: &'a RunConfig,
+    /// Its files.
+    pub(crate) listing: &'a Listing,
+    /// Real time that one step of a play can take before the play is given up.
+    pub(crate) patience: Duration,
+    /// Advances with every step of a play, if another thread watches it.
+    pub(crate) pulse: Option<&'a Pulse>,
+}
+
+/// Returns the warning about a value that gob has lost before a finding that can follow from this.
+pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding> {
+    let is_unrelated = own.is_only_traffic() || properties(&own.rule).is_some_and(|rule| rule.is_of_go());
+    // What a clerk loses cannot make Raft break a rule.
+    let is_of_raft = properties(&own.rule).is_some_and(|rule| !rule.is_about(Subject::Service));
+    let mut earlier = run.also.iter().filter(|loss| !(is_of_raft && loss.servers.is_empty()));
+    earlier.find(|loss| !is_unrelated && loss.at <= own.at && loss.is_about(Subject::Gob))
+}
+
+/// A replay does not show the steps of a killed server, so it would find the line of another one.
+fn is_after_kill(finding: &Finding) -> bool {
+    finding.evidence.iter().any(|fact| matches!(fact, Fact::AppliedAfterKill { .. }))
+}
+
+impl Diagnoser<'_> {
+    pub(crate) fn failure(&self, test: &Arc<Test>, seed: Seed, run: &Run) -> Diagnosis {
+        let Some(own) = run.outcome.finding() else { return Diagnosis::UNKNOWN };
+        self.findings(test, seed, run, &[own], &|| false).remove(0)
+    }
+
+    /// Diagnoses several findings of a run, with at most one replay. It ends as soon as `gives_up` returns true.
+    pub(crate) fn findings(
+        &self,
+        test: &Arc<Test>,
+        seed: Seed,
+        run: &Run,
+        findings: &[&Finding],
+        gives_up: &dyn Fn() -> bool,
+    ) -> Vec<Diagnosis> {
+        let wanted: Vec<&Finding> =
+            findings.iter().copied().filter(|finding| self.needs_replay(finding, test, run)).collect();
+        let replayed =
+            if wanted.is_empty() { Ok(Replayed::default()) } else { self.replay(test, seed, run, &wanted, gives_up) };
+        let diagnose = |finding: &&Finding| {
+            let place = wanted.iter().position(|other| other == finding);
+            let diagnosis = match (place, &replayed) {
+                (None, _) if is_after_kill(finding) => Diagnosis::UNKNOWN,
+                (None, _) if self.is_go() && lacks_timer(finding, run) => {
+                    self.unwritten(Piece::Elections, Diagnosis::UNKNOWN)
+                }
+                (None, _) => self.without_replay(finding, test),
+                (Some(place), Ok(Replayed { histories, service })) => {
+                    let diagnosis = self.read(finding, test, &histories[place], service.as_ref());
+                    match self.missing_piece(finding, test, run, &histories[place]) {
+                        Some(piece) => self.unwritten(piece, diagnosis),
+                        None => diagnosis,
+                    }
+                }
+                (Some(_), Err(search)) => Diagnosis { search: *search, ..self.without_replay(finding, test) },
+            };
+            let history = place.zip(replayed.as_ref().ok()).map(|(place, replayed)| &replayed.histories[place]);
+            let is_mistake = diagnosis.unwritten.is_none() && finding.severity_in(&test.info).is_error();
+            match loss_behind(run, finding) {
+                Some(loss) if is_mistake && self.can_matter(loss, &diagnosis, history) => {
+                    self.with_loss(diagnosis, loss, test)
+                }
+                _ => diagnosis,
+            }
+        };
+        findings.iter().map(diagnose).collect()
+    }
+
+    fn is_go(&self) -> bool {
+        self.config.factory.terms() != Terms::Rust
+    }
+
+    fn needs_replay(&self, finding: &Finding, test: &Test, run: &Run) -> bool {
+        let can_be_repeated = run.events > 0 && !matches!(run.outcome, Outcome::Nondeterministic(_));
+        let has_sources = self.listing.names().next().is_some();
+        if !can_be_repeated || !has_sources || finding.at.is_none() || is_after_kill(finding) {
+            return false;
+        }
+        // Only Go shows where the values of a panic or of a request come from.
+        let has_value = finding.is_panic() || is_race_in_encoder(finding);
+        self.is_go() && has_value || self.without_replay(finding, test).locations.is_empty()
+    }
+
+    fn without_replay(&self, finding: &Finding, test: &Test) -> Diagnosis {
+        self.read(finding, test, &History::default(), None)
+    }
+
+    /// Puts the line first at which gob has lost a value.
+    fn with_loss(&self, mut diagnosis: Diagnosis, loss: &Finding, test: &Test) -> Diagnosis {
+        let of_loss = self.without_replay(loss, test);
+        diagnosis.locations.splice(..0, of_loss.locations);
+        Diagnosis { hint: of_loss.hint, ..diagnosis }
+    }
+
+    /// A lost value can only matter if it has been decoded, and some statement reads it.
+    fn can_matter(&self, loss: &Finding, diagnosis: &Diagnosis, history: Option<&History>) -> bool {
+        if let Some(Fact::LowerCaseField { used: Some(used), .. }) = loss.evidence.first() {
+            // A call decodes its message at once. What the code encodes itself waits on the disk.
+            let is_saved = self.listing.line(used).is_some_and(|line| line.encodes());
+            let has_failed_there = diagnosis.locations.iter().any(|line| line.place() == *used);
+            if is_saved && !has_failed_there && !history.is_some_and(|history| history.activity.has_restored()) {
+                return false;
+            }
+        }
+        let field = match loss.evidence.first() {
+            // What a server does with a committed command does not depend on a reply.
+            Some(Fact::ReplyReused { .. })
+                if diagnosis
+                    .step
+                    .as_ref()
+                    .is_some_and(|step| matches!(step.duty, Duty::RecogniseCopy | Duty::StoreValue)) =>
+            {
+                return false;
+            }
+            Some(Fact::ReplyReused { field, .. } | Fact::LowerCaseField { field, .. }) => field.rsplit('.').next(),
+            _ => return true,
+        };
+        self.listing.lines().any(|line| line.syntax.reads.iter().any(|name| Some(&**name) == field))
+    }
+
+    /// Describes what the evidence names itself, or else the first wrong step.
+    fn read(&self, finding: &Finding, test: &Test, history: &History, service: Option<&ServiceRecord>) -> Diagnosis {
+        let evidence = finding.evidence.iter().filter(|fact| !fact.is_note()).cloned().collect();
+        let finding = &Finding { evidence, ..finding.clone() };
+        let mut builder = DiagnosisBuilder {
+            steps: &history.steps,
+            wrong: history.wrong.as_deref().unwrap_or_default(),
+            terms: &self.config.factory.terms(),
+            listing: self.listing,
+            lines: Default::default(),
+            encodes_state: self.config.factory.profile().has_course_interface,
+            service,
+            found: vec![],
+            notes: vec![],
+            step: None,
+        };
+        if !finding.is_panic() {
+            builder.show_named(finding);
+        }
+        if builder.found.is_empty() {
+            builder.of_service(finding, finding.at.unwrap_or_default());
+        }
+        if builder.found.is_empty() && builder.step.is_none() {
+            of_raft(&mut builder, finding, test, history);
+        }
+        let diagnosis = builder.finish();
+        let hint = diagnosis.hint.clone().or_else(|| mistake_of_rule(finding, self.listing).map(str::to_owned));
+        Diagnosis { hint, ..diagnosis }
+    }
+
+    /// Returns what the student has not written yet, if that explains a finding.
+    fn missing_piece(&self, finding: &Finding, test: &Test, run: &Run, history: &History) -> Option<Piece> {
+        // The skeleton in Rust marks what is missing with `todo!`.
+        let has_skeleton = self.is_go() && run.profile.has_course_interface;
+        history.activity.missing_piece(finding, run, test, self.listing).filter(|_| has_skeleton)
+    }
+
+    /// Replaces what the steps have shown. They would blame correct code for the absence of other code.
+    fn unwritten(&self, piece: Piece, found: Diagnosis) -> Diagnosis {
+        let locations = match piece.function() {
+            Some(function) => {
+                let place = self.listing.declaration("raft", function);
+                let line = place.and_then(|place| Location::of(self.listing, &place, None, "begin here"));
+                line.into_iter().collect()
+            }
+            // A wrong step can keep finished code from running.
+            None if found.is_proven() && matches!(piece, Piece::Elections | Piece::Heartbeats) => return found,
+            // These lines would be those of the election that has replaced the leader.
+            None if piece == Piece::Heartbeats => vec![],
+            None => found.locations.into_iter().map(|line| Location { is_wrong: false, ..line }).collect(),
+        };
+        Diagnosis { locations, unwritten: Some(piece), ..Diagnosis::UNKNOWN }
+    }
+}
+
+/// Adds the first wrong step, and then the lines at which it has become visible.
+fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, history: &History) {
+    let chain = Chain::new(&history.steps, finding, test.servers, builder.terms);
+    let link = history.wrong.as_ref().and_then(|_| chain.missing_link(finding));
+    let panic = Panic::of(finding, history);
+    let wrong = builder.wrong;
+    let at = finding.at.unwrap_or_default();
+    let mut steps = match (&link, &panic) {
+        (Some(link), _) => {
+            let earlier = wrong.partition_point(|other| other.step.number <= link.step.number);
+            causes(&wrong[..earlier], &link.uses, link.step.at)
+        }
+        (None, Some(panic)) => {
+            let mut steps = causes(wrong, &panic.data(&chain.servers), at);
+            steps.retain(|wrong| wrong.is_certain || !panic.has_ended(&wrong.step));
+            steps
+        }
+        (None, None) => {
+            let is_of_entries = [Subject::Log, Subject::Commits, Subject::Applying]
+                .into_iter()
+                .any(|subject| finding.is_about(subject));
+            let data: Vec<Datum> =
+                finding.data().into_iter().chain(is_of_entries.then_some(Datum::LeaderLogs)).collect();
+            causes(wrong, &data, at)
+        }
+    };
+    steps.extend(&link);
+    if let [first, ..] = steps[..] {
+        builder.step = Some(first.missed_duty());
+        builder.notes.extend(first.note.map(str::to_owned));
+        builder.show(first);
+    }
+    // The reader also needs to see where it has shown.
+    if steps.len() > 1 || panic.is_some() {
+        builder.found.truncate(2);
+    }
+    if let [first, .., last] = steps[..] {
+        if first.duty != last.duty {
+            builder.notes.push(format!("then, at {}, {}", last.step.end, last.sentence));
+        }
+        builder.show(last);
+    }
+    if let Some(panic) = &panic {
+        builder.show_panic(panic, finding);
+    }
+    let mut data = finding.data();
+    // A save is right more often than the value that it gets.
+    data.sort_by_key(|datum| matches!(datum, Datum::Saved(..)));
+    for datum in data {
+        builder.show_origin(datum);
+    }
+    if steps.first().is_none_or(|first| !first.is_certain) {
+        builder.show_unchecked(&finding.servers);
+    }
+}

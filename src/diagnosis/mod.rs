@@ -1,0 +1,49 @@
+//! Layer 9: finds out why a run has failed, and which findings of a campaign are one problem.
+//!
+//! A finding goes in, and a [`Diagnosis`](crate::runner::Diagnosis) comes out. It only says what the run shows. The names in a
+//! student's code are no evidence; those of the course's interface are.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `diagnoser` | Diagnoses the findings of a run |
+//! | `named` | The lines that their evidence names |
+//! | `replay` | Plays the run once for all findings, up to the last one |
+//! | `record/` | Turns that play into steps |
+//! | `compare/` | Compares each step with what Raft allows |
+//! | `chain/` | Finds the missing link when nothing happens |
+//! | `unwritten` | Recognises that a piece of the lab is not written yet |
+//! | `wrong_step`, `words` | Describe what both have found |
+//! | `cause`, `panic` | Follow the data of a finding back to the first wrong step |
+//! | `selectors`, `path`, `builder` | Turn steps into lines |
+//! | `underline` | Decides whether a line has made a wrong value |
+//! | `services/` | Calls that do not return, and wrong results |
+//! | `hints` | The known mistakes that belong to a diagnosis |
+//! | `problems` | The problems of a campaign, in the order in which to fix them |
+//! | `fixes` | Compares them with those of the last campaign |
+
+mod builder;
+mod cause;
+mod chain;
+mod compare;
+mod diagnoser;
+mod fixes;
+mod hints;
+mod named;
+mod panic;
+mod path;
+mod problems;
+mod record;
+mod replay;
+mod selectors;
+mod services;
+#[cfg(test)]
+mod tests;
+mod underline;
+mod unwritten;
+mod words;
+mod wrong_step;
+
+pub(crate) use diagnoser::{Diagnoser, loss_behind};
+pub(crate) use fixes::{Change, changes};
+pub(crate) use hints::{hint, likely, needs_signs, possible_mistakes, supported};
+pub(crate) use problems::Problem;

@@ -1,0 +1,88 @@
+//! The lines that the evidence of a finding names itself, such as both sides of a race.
+
+use super::builder::DiagnosisBuilder;
+use super::record::{Shown, Step};
+use crate::fact::internal::{Fact, Value};
+use crate::runner::internal::Finding;
+use crate::trace::{Argument, Description, Effect, Variable};
+
+/// Returns whether one side of a race is the encoding of a message without a lock. That call is correct: the mistake is the
+/// statement that has put shared memory into the message.
+pub(super) fn is_race_in_encoder(finding: &Finding) -> bool {
+    finding.evidence.iter().any(|fact| matches!(fact, Fact::Accessed { encodes: true, locks, .. } if locks.is_empty()))
+}
+
+/// Returns whether the line of a fact is wrong. Other facts only say where a goroutine waits or works.
+fn is_proof(fact: &Fact) -> bool {
+    // If both sides of a race hold a lock, either can have the wrong one.
+    if let Fact::Accessed { locks, .. } = fact {
+        return locks.is_empty();
+    }
+    matches!(
+        fact,
+        Fact::EndedWithLock { .. } | Fact::LowerCaseField { .. } | Fact::ReplyReused { .. } | Fact::WriteThis { .. }
+    )
+}
+
+impl DiagnosisBuilder<'_> {
+    /// Adds the places that the evidence names.
+    pub(super) fn show_named(&mut self, finding: &Finding) {
+        self.show_shared_entries(finding);
+        // A stall is a circumstance, and not a mistake.
+        let mut facts: Vec<&Fact> =
+            finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })).collect();
+        // In a race, the side without a lock has to change.
+        facts.sort_by_key(|fact| match fact {
+            Fact::Accessed { locks, encodes, .. } => (!locks.is_empty(), !encodes),
+            _ => (false, false),
+        });
+        for fact in facts {
+            let Some(Value::Text(place)) = fact.value("place") else { continue };
+            let says = match fact {
+                Fact::WriteThis { .. } => "write this here".to_owned(),
+                Fact::Accessed { writes, locks, .. } => {
+                    let verb = match writes {
+                        true if self.line_is(&place, |line| line.syntax.closes) => "closed",
+                        true => "wrote",
+                        false => "read",
+                    };
+                    let holding = if locks.is_empty() { "no lock".to_owned() } else { locks.join(" and ") };
+                    format!("this line {verb} it, holding {holding}")
+                }
+                _ => fact.text(self.terms),
+            };
+            self.add_place(&place, finding.at, &says);
+        }
+        if finding.evidence.iter().any(is_proof) && !is_race_in_encoder(finding) {
+            self.underline();
+        }
+        if let Some(place) = &finding.place {
+            self.add_place(place, finding.at, "the problem became visible here");
+        }
+    }
+
+    /// Adds the statement that has set the entries of a request, if their encoding races with a change of the log.
+    fn show_shared_entries(&mut self, finding: &Finding) -> Option<()> {
+        let [_, Fact::Accessed { place: writer, .. }, Fact::Accessed { encodes: true, place: sender, .. }, ..] =
+            &finding.evidence[..]
+        else {
+            return None;
+        };
+        self.statements().find(|one| one.changed(Variable::Log).is_some() && one.is_at(writer))?;
+        let mut own = self.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
+        let (place, at) = own.find_map(|step| Some((entries_sent_at(step, sender)?, step.at)))?;
+        self.add_place(place, Some(at), "this line put a slice of the log itself into the request; copy the entries")?;
+        self.underline();
+        Some(())
+    }
+}
+
+/// Returns the place at which a step has set the entries of a request that the line `sender` has sent.
+fn entries_sent_at<'s>(step: &'s Step, sender: &str) -> Option<&'s str> {
+    let mut requests = step.outputs.requests.iter();
+    let rpc = requests.find(|rpc| matches!(rpc.request, Description::AppendEntries { entries: 1.., .. }))?;
+    let send = step.statements.iter().find(|one| one.shown == Shown::Request(rpc.call) && one.is_at(sender))?;
+    let Effect::Sends(fields) = &send.act.effect else { return None };
+    let (_, stack) = fields.iter().find(|(field, _)| *field == Argument::Entries)?;
+    stack.first().map(|place| &**place)
+}

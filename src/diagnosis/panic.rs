@@ -1,0 +1,132 @@
+//! Follows a panic back to the values that have caused it.
+
+use std::sync::Arc;
+
+use super::builder::DiagnosisBuilder;
+use super::record::{Statement, Step};
+use super::replay::History;
+use super::words::change;
+use crate::base::ServerId;
+use crate::fact::internal::Fact;
+use crate::runner::internal::{Datum, Finding};
+use crate::sources::Line;
+use crate::trace::{Effect, Usage, Variable};
+
+pub(super) struct Panic<'a> {
+    /// The first line of its message.
+    reason: &'a str,
+    stack: Vec<Arc<str>>,
+    /// The step that it has ended.
+    step: Option<&'a Step>,
+}
+
+impl<'a> Panic<'a> {
+    pub(super) fn of(finding: &'a Finding, history: &'a History) -> Option<Panic<'a>> {
+        let Fact::Panicked { place, message, .. } = finding.evidence.first()? else { return None };
+        let stack = std::iter::once(place).chain(&history.callers).map(|place| Arc::from(&**place)).collect();
+        // Go takes a moment to print its stack, so the very last step is usually empty.
+        let mut own = history.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
+        let step = own.find(|step| !step.accesses.is_empty()).map(|step| &**step);
+        Some(Panic { reason: message.lines().next().unwrap_or_default(), stack, step })
+    }
+
+    /// Returns whether the panic has ended a step, which therefore could not do all its work.
+    pub(super) fn has_ended(&self, step: &Step) -> bool {
+        self.step.is_some_and(|own| own.number == step.number)
+    }
+
+    /// Returns what its goroutine has read, the last value first.
+    pub(super) fn data(&self, group: &[ServerId]) -> Vec<Datum> {
+        let Some(step) = self.step else { return vec![] };
+        let server = step.server.server;
+        if step.boots() {
+            return vec![
+                Datum::Saved(server, Variable::Log),
+                Datum::Saved(server, Variable::Base),
+                Datum::Snapshot(server),
+            ];
+        }
+        let goroutine = step.accesses.last().map(|access| access.goroutine);
+        let own = step.accesses.iter().rev().filter(|access| Some(access.goroutine) == goroutine);
+        let mut data = Vec::new();
+        for variable in own.filter_map(|access| access.variable) {
+            match variable {
+                // These are no positions in a slice.
+                Variable::Term | Variable::Vote | Variable::Role | Variable::Timer => {}
+                Variable::Log => data.extend([step.memory(Variable::Log), step.memory(Variable::Base)]),
+                Variable::Next(_) => data.extend(group.iter().map(|peer| step.memory(Variable::Next(*peer)))),
+                Variable::Match(_) => data.extend(group.iter().map(|peer| step.memory(Variable::Match(*peer)))),
+                _ => data.push(step.memory(variable)),
+            }
+        }
+        data.extend(step.messages());
+        if data.contains(&step.memory(Variable::Log)) {
+            let last_index = step.before.last_index().unwrap_or(0);
+            data.push(Datum::LeaderLogs);
+            data.push(Datum::Entries(step.before.applied.unwrap_or(0).min(last_index), last_index.saturating_add(1)));
+        }
+        data
+    }
+}
+
+impl DiagnosisBuilder<'_> {
+    /// Adds the statement that has passed the wrong value, and then the functions between it and the panic.
+    pub(super) fn show_panic(&mut self, panic: &Panic<'_>, finding: &Finding) -> Option<()> {
+        let outside_logger = self.outside(&panic.stack, Line::only_reports);
+        let own = self.outside(outside_logger, Line::panics_for_caller);
+        let (innermost, statement) = (outside_logger.first()?, own.first()?);
+        self.add_unset_field(panic);
+        self.add_last_change(panic, innermost);
+        let mut statements = panic.step.iter().flat_map(|step| &step.statements);
+        let restore = statements.find(|one| matches!(one.act.effect, Effect::Restores));
+        let has_passed_it_on = |restore: &&Statement| {
+            let mut callers = own.iter().skip(1);
+            callers.any(|caller| restore.act.stack.first().is_some_and(|place| self.are_in_one_function(place, caller)))
+        };
+        self.statement(
+            restore.filter(has_passed_it_on),
+            "this line read the saved state, and its function passed that on",
+        );
+        self.add_encoder(statement, true);
+        self.add_place(statement, finding.at, panic.reason);
+        self.add_encoder(statement, false);
+        self.add_place(innermost, finding.at, "this line panicked with the value that its function got");
+        panic.step.inspect(|step| self.add_callee(step, statement, &panic.stack));
+        self.add_caller(own.get(1)?, statement, finding.at)
+    }
+
+    fn add_unset_field(&mut self, panic: &Panic<'_>) -> Option<()> {
+        // These are the words of Go's runtime.
+        let is_nil = ["nil pointer", "nil map", "with length 0"].iter().any(|words| panic.reason.contains(words));
+        let accesses = &panic.step?.accesses;
+        let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
+        let reads_unset = accesses.iter().any(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user);
+        if !is_nil || !reads_unset {
+            return None;
+        }
+        let says = format!("this function has left a field at zero that {user} uses");
+        if user.starts_with("raft") { self.declared("raft", "Make", &says) } else { self.add_constructor(user, &says) }
+    }
+
+    /// Adds a statement of the same step that has moved an index out of the log, if the `innermost` line reads the log.
+    /// This step has no end, so nothing has compared it.
+    fn add_last_change(&mut self, panic: &Panic<'_>, innermost: &str) -> Option<()> {
+        let step = panic.step?;
+        step.accesses.iter().find(|access| access.is_to(Variable::Log) && *access.stack[0] == *innermost)?;
+        let last_index = step.before.last_index().filter(|_| step.change_of(Variable::Log).is_none());
+        let is_on_stack = |place: &Arc<str>| panic.stack.iter().any(|own| self.are_in_one_function(place, own));
+        let statement = step.statements.iter().rfind(|statement| match statement.act.effect {
+            Effect::Writes { variable: Variable::Log, values: [before, after] } => {
+                after < before && statement.act.stack.iter().any(is_on_stack)
+            }
+            Effect::Writes { variable: Variable::Next(_), values: [_, Some(next)] } => {
+                last_index.is_some_and(|last| next.saturating_sub(1) > last)
+            }
+            Effect::Writes { variable: Variable::Commit, values: [_, Some(commit)] } => {
+                last_index.is_some_and(|last| commit > last)
+            }
+            _ => false,
+        })?;
+        self.statement(Some(statement), &format!("{}, just before the panic", change(statement, self.terms)))
+    }
+}

@@ -1,0 +1,196 @@
+//! Finds the mistakes behind the symptoms of a campaign, and the order in which to fix them.
+//!
+//! A symptom that only ever follows others is their consequence. [`ProblemId`] decides which of the others are one mistake.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::oracle::{Rank, properties};
+use crate::runner::internal::{Diagnosis, Kind, Location, NOT_WRITTEN, Piece, ProblemId, Summary, Symptom};
+
+/// One mistake, as far as raftlab can tell.
+pub(crate) struct Problem<'a> {
+    pub(crate) rank: Rank,
+    /// Its symptoms, the one that shows it best first.
+    pub(crate) symptoms: Vec<(&'a Symptom, &'a Diagnosis)>,
+    /// What has only ever followed them.
+    pub(crate) consequences: Vec<&'a Symptom>,
+    /// What the student has not written yet, if that is all that is wrong.
+    pub(crate) unwritten: Option<Piece>,
+    /// Whether it is only a warning in its own tests, but an error in a later part that has run, too.
+    pub(crate) is_error_later: bool,
+}
+
+impl<'a> Problem<'a> {
+    pub(crate) fn lead(&self) -> &'a Symptom {
+        self.symptoms[0].0
+    }
+
+    pub(crate) fn diagnosis(&self) -> &'a Diagnosis {
+        self.symptoms[0].1
+    }
+
+    pub(crate) fn locations(&self) -> &'a [Location] {
+        &self.diagnosis().locations
+    }
+
+    pub(crate) fn id(&self) -> ProblemId<'a> {
+        ProblemId::with(&self.lead().finding, self.diagnosis())
+    }
+
+    pub(super) fn ids(&self) -> impl Iterator<Item = ProblemId<'a>> {
+        self.symptoms.iter().map(|(symptom, diagnosis)| ProblemId::with(&symptom.finding, diagnosis))
+    }
+
+    /// Returns the number of runs that break the rule of the first symptom, by the index of their test.
+    pub(crate) fn runs(&self) -> BTreeMap<usize, u64> {
+        let mut all = BTreeMap::new();
+        for (symptom, _) in self.symptoms.iter().filter(|(symptom, _)| symptom.finding.rule == self.lead().finding.rule)
+        {
+            for (test, runs) in &symptom.runs {
+                let sum: &mut u64 = all.entry(*test).or_default();
+                // A run can have several races, but only one finding of each other rule.
+                *sum = if symptom.variable().is_some() { *runs.max(sum) } else { *sum + runs };
+            }
+        }
+        all
+    }
+
+    /// Returns the tests of the course that fail because of it.
+    pub(crate) fn failed_tests(&self) -> BTreeSet<usize> {
+        self.symptoms.iter().flat_map(|(symptom, _)| &symptom.failed_tests).copied().collect()
+    }
+
+    /// Returns its own symptoms, and then the consequences.
+    pub(crate) fn all_symptoms(&self) -> impl Iterator<Item = &'a Symptom> {
+        self.symptoms.iter().map(|(symptom, _)| *symptom).chain(self.consequences.iter().copied())
+    }
+
+    /// Returns whether it is missing code, and no mistake.
+    pub(crate) fn is_unwritten(&self) -> bool {
+        self.unwritten.is_some() || self.lead().finding.rule == NOT_WRITTEN
+    }
+
+    fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
+        let pairs = || self.ids().flat_map(|own| other.ids().map(move |theirs| (own, theirs)));
+        // A symptom without a diagnosis must not join two proven mistakes.
+        pairs().any(|(own, theirs)| own.can_be(theirs)) && !pairs().any(|(own, theirs)| own.has_other_cause(theirs))
+    }
+}
+
+impl Summary {
+    /// Returns the mistakes of the implementation in the order in which to fix them. It needs the locations of
+    /// [`Summary::origins`] to recognise all symptoms of one mistake.
+    pub(crate) fn problems(&self) -> Vec<Problem<'_>> {
+        let mut origins = self.origins();
+        // A rule says more about a mistake than the check that fails because of it.
+        origins.sort_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
+        origins.sort_by_key(|problem| problem.lead().rank == Rank::Warning);
+        let mut problems: Vec<Problem<'_>> = Vec::new();
+        for origin in origins {
+            problems.push(origin);
+            // A symptom can join two others, one by its rule and one by its wrong step.
+            while let Some((kept, merged)) = first_pair(&problems) {
+                let Problem { rank, symptoms, consequences, .. } = problems.remove(merged);
+                let kept = &mut problems[kept];
+                kept.rank = kept.rank.min(rank);
+                kept.symptoms.extend(symptoms);
+                kept.consequences.extend(consequences);
+            }
+        }
+        self.sort(&mut problems);
+        problems
+    }
+
+    /// Returns each symptom that is no consequence of another one as a problem of its own, the most urgent first.
+    pub(crate) fn origins(&self) -> Vec<Problem<'_>> {
+        let owners = self.owners();
+        let mut origins = Vec::new();
+        for (kind, symptom) in self.symptoms.0.iter().filter(|(kind, _)| owners[kind] == *kind) {
+            let followers = owners.iter().filter(|(other, owner)| **owner == kind && **other != kind);
+            let diagnosis = self.locations.diagnosis(symptom.result.seed, &symptom.finding);
+            let diagnosis = diagnosis.unwrap_or(const { &Diagnosis::UNKNOWN });
+            let mut problem = Problem {
+                unwritten: diagnosis.unwritten,
+                is_error_later: false,
+                rank: symptom.rank,
+                symptoms: vec![(symptom, diagnosis)],
+                consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
+            };
+            problem.rank = problem.all_symptoms().map(|symptom| symptom.rank).min().unwrap_or(symptom.rank);
+            if !problem.failed_tests().is_empty() {
+                problem.rank = Rank::CourseFailure;
+            }
+            origins.push(problem);
+        }
+        self.sort(&mut origins);
+        origins
+    }
+
+    /// Returns for each kind of symptom the one with which it begins. That is the kind itself unless it is a consequence.
+    fn owners(&self) -> BTreeMap<&Kind, &Kind> {
+        let all = &self.symptoms.0;
+        let mut owners: BTreeMap<&Kind, &Kind> =
+            all.iter().filter(|(_, symptom)| !self.always_follows(symptom)).map(|(kind, _)| (kind, kind)).collect();
+        loop {
+            let adopted = all.iter().filter(|(kind, _)| !owners.contains_key(kind)).find_map(|(kind, symptom)| {
+                let known = symptom.parents.iter().filter(|(parent, _)| owners.contains_key(parent));
+                Some((kind, owners[known.max_by_key(|(_, runs)| **runs)?.0]))
+            });
+            let Some((kind, owner)) = adopted else { break };
+            owners.insert(kind, owner);
+        }
+        // Symptoms that only follow each other have no better owner.
+        for kind in all.keys() {
+            owners.entry(kind).or_insert(kind);
+        }
+        owners
+    }
+
+    fn first_part(&self, tests: impl IntoIterator<Item = usize>) -> Option<&str> {
+        tests.into_iter().map(|test| self.tests[test].test.part.as_str()).min()
+    }
+
+    /// Missing code comes after the errors of earlier parts, and before all others. Failed tests have the course's order.
+    /// Of equally urgent problems, one with a proven mistake comes first, and one with an unknown cause last. Repairing the first
+    /// often removes the others.
+    fn sort(&self, problems: &mut [Problem<'_>]) {
+        let unwritten = problems.iter().filter(|problem| problem.is_unwritten());
+        let current_part = unwritten.filter_map(|problem| self.first_part(problem.runs().into_keys())).min();
+        let is_written = |part: &str| current_part.is_none_or(|current| part < current);
+        for problem in problems.iter_mut() {
+            let mut tests = self.tests.iter().filter(|test| test.played > 0 && is_written(&test.test.part));
+            let finding = &problem.lead().finding;
+            problem.is_error_later = problem.rank == Rank::Warning
+                && !self.shown.lacks_saves()
+                && tests.any(|test| finding.severity_in(&test.test).is_error());
+        }
+        problems.sort_by_cached_key(|problem| {
+            let part = self.first_part(problem.runs().into_keys());
+            let is_earlier_error = problem.rank != Rank::Warning && part < current_part;
+            (
+                !is_earlier_error,
+                !problem.is_unwritten(),
+                problem.unwritten,
+                problem.rank,
+                !problem.is_error_later,
+                self.first_part(problem.failed_tests()),
+                !problem.diagnosis().is_proven(),
+                problem.diagnosis().step.is_none() && problem.lead().finding.place.is_none(),
+                Reverse(problem.failed_tests().len()),
+                Reverse(problem.runs().values().sum::<u64>()),
+            )
+        });
+    }
+
+    fn always_follows(&self, symptom: &Symptom) -> bool {
+        let known = symptom.parents.iter().filter(|(parent, _)| self.symptoms.0.contains_key(parent));
+        known.map(|(_, runs)| runs).sum::<u64>() >= symptom.count()
+    }
+}
+
+/// Returns the places of the first two problems that are the same mistake.
+fn first_pair(problems: &[Problem<'_>]) -> Option<(usize, usize)> {
+    let mut pairs = (0..problems.len()).rev().flat_map(|later| (0..later).map(move |earlier| (earlier, later)));
+    pairs.find(|(earlier, later)| problems[*earlier].is_same_mistake(&problems[*later]))
+}

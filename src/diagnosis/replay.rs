@@ -1,0 +1,163 @@
+//! Plays a run again, and records the steps before each of its findings.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::Duration;
+
+use super::compare::Comparison;
+use super::diagnoser::Diagnoser;
+use super::record::{LONGEST_STEP, Recorder, Step};
+use super::services::ServiceRecord;
+use super::unwritten::Activity;
+use super::wrong_step::WrongStep;
+use crate::base::{Instant, Seed};
+use crate::lab::Test;
+use crate::oracle::Subject;
+use crate::runner::internal::{Finding, Patience, Run, Search, Watch, play_until};
+use crate::trace::internal::{Event, Sink};
+
+/// How often the waiting thread looks at the replay.
+const INTERVAL: Duration = Duration::from_millis(50);
+
+/// Number of values of its service that each server may read. This takes a few seconds.
+const FIELD_BUDGET: u64 = 20_000_000;
+
+/// What a replay has shown.
+#[derive(Default)]
+pub(super) struct Replayed {
+    /// One for each finding.
+    pub(super) histories: Vec<History>,
+    pub(super) service: Option<ServiceRecord>,
+}
+
+/// What has happened up to a finding.
+#[derive(Default)]
+pub(super) struct History {
+    pub(super) steps: Vec<Arc<Step>>,
+    /// None for a library. Most of its variables are unknown, and it has steps that Figure 2 lacks.
+    pub(super) wrong: Option<Vec<WrongStep>>,
+    pub(super) activity: Activity,
+    /// For a panic in Go, the calls that have led to it.
+    pub(super) callers: Vec<String>,
+}
+
+struct Recording {
+    recorder: Recorder,
+    comparison: Option<Comparison>,
+    activity: Activity,
+    /// The instant of the finding.
+    until: Instant,
+}
+
+impl Recording {
+    fn compare(&mut self) {
+        for step in self.recorder.ended.drain(..) {
+            self.comparison.iter_mut().for_each(|comparison| comparison.add(&step));
+        }
+    }
+
+    fn finish(mut self, finding: &Finding, callers: &[String]) -> History {
+        let dead = if finding.is_panic() { &finding.servers[..] } else { &[] };
+        let steps = self.recorder.finish(dead);
+        self.compare();
+        History {
+            steps,
+            wrong: self.comparison.map(Comparison::finish),
+            activity: self.activity,
+            callers: callers.to_vec(),
+        }
+    }
+}
+
+#[derive(Default)]
+struct Recordings {
+    /// One for each finding.
+    steps: Vec<Recording>,
+    service: Option<ServiceRecord>,
+}
+
+impl Sink for Recordings {
+    fn wants_acts(&self) -> bool {
+        true
+    }
+
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        for recording in &mut self.steps {
+            recording.recorder.event(at, event);
+            recording.compare();
+            if at <= recording.until {
+                recording.activity.observe(at, event);
+            }
+        }
+        self.service.iter_mut().for_each(|service| service.event(at, event));
+    }
+}
+
+impl Diagnoser<'_> {
+    /// Returns the steps before each finding, which must have an instant. The replay ends after the last one. It can take as
+    /// long as the run, so only a single step that takes too long ends it, or `gives_up`.
+    pub(super) fn replay(
+        &self,
+        test: &Arc<Test>,
+        seed: Seed,
+        run: &Run,
+        findings: &[&Finding],
+        gives_up: &dyn Fn() -> bool,
+    ) -> Result<Replayed, Search> {
+        let pulse = self.pulse.cloned().unwrap_or_default();
+        let (sender, receiver) = mpsc::channel();
+        let has_wrong_state =
+            |finding: &&Finding| finding.is_result_of_service() || finding.is_about(Subject::Applying);
+        let needs_fields = test.service().is_some() && findings.iter().any(has_wrong_state);
+        let config = self.config.with_fields(if needs_fields { FIELD_BUDGET } else { 0 });
+        let (test, beat, digest) = (test.clone(), pulse.clone(), run.digest);
+        let end = Instant::START + run.figures.virtual_time;
+        let findings: Vec<Finding> = findings.iter().copied().cloned().collect();
+        // A run can block when it is played again. So another thread plays it, and this one can stop waiting.
+        let work = move || {
+            let at = |finding: &Finding| finding.at.unwrap_or_default();
+            let is_library = config.factory.profile().declares_steps;
+            let steps = findings.iter().map(|finding| Recording {
+                recorder: Recorder::new(at(finding)),
+                activity: Activity::default(),
+                until: at(finding),
+                comparison: (!is_library)
+                    .then(|| Comparison::new(&finding.group(test.servers), config.factory.terms())),
+            });
+            let recordings = Rc::new(RefCell::new(Recordings {
+                steps: steps.collect(),
+                service: ServiceRecord::of(&test, &config.factory),
+            }));
+            let until = findings.iter().map(at).max().unwrap_or_default() + LONGEST_STEP;
+            let (again, final_state) = play_until(&test, &config, seed, until, recordings.clone(), beat);
+            // Only a whole run has a digest to compare.
+            let is_same =
+                if until < end { Instant::START + again.figures.virtual_time >= until } else { again.digest == digest };
+            let Recordings { steps, mut service } = recordings.take();
+            let finish = |(recording, finding): (Recording, _)| recording.finish(finding, &final_state.callers);
+            let histories = steps.into_iter().zip(&findings).map(finish).collect();
+            if let Some(service) = &mut service {
+                service.final_state = final_state;
+            }
+            let replayed = Replayed { histories, service };
+            // Sending fails if the caller has stopped waiting. That is fine.
+            let _ = sender.send(if is_same { Ok(replayed) } else { Err(Search::OtherRun) });
+        };
+        thread::Builder::new().spawn(work).map_err(|_| Search::GivenUp)?;
+        let mut watch = Watch::new(pulse.clone());
+        loop {
+            match receiver.recv_timeout(INTERVAL) {
+                Ok(replayed) => return replayed,
+                Err(RecvTimeoutError::Disconnected) => return Err(Search::GivenUp),
+                Err(RecvTimeoutError::Timeout) => {}
+            }
+            if gives_up() || watch.check(&[Patience::RealTime(self.patience)]).is_some() {
+                pulse.cancel();
+                return Err(Search::GivenUp);
+            }
+        }
+    }
+}

@@ -1,0 +1,302 @@
+//! Turns the selectors of a wrong step into lines. Only statements that have run count.
+
+use std::sync::Arc;
+
+use super::builder::DiagnosisBuilder;
+use super::path::{Choice, choice};
+use super::record::{Shown, Statement, Step};
+use super::words::{change, occasion};
+use super::wrong_step::{Selector, WrongStep};
+use crate::base::{ServerId, Term};
+use crate::fact::CallId;
+use crate::runner::internal::{Datum, Duty};
+use crate::sources::Line;
+use crate::trace::{Access, Call, Effect, RpcKind, Usage, Variable};
+
+/// Number of later steps of a server in which another goroutine is searched.
+const LATER: usize = 200;
+
+/// Returns the statement that has sent the request or the reply of a call.
+fn message(step: &Step, call: Call) -> Option<&Statement> {
+    step.statements.iter().find(|statement| [Shown::Request(call), Shown::Reply(call)].contains(&statement.shown))
+}
+
+/// Returns the statement that has changed a variable. One that has lowered it is preferred, because another often follows.
+pub(super) fn changing(step: &Step, variable: Variable) -> Option<&Statement> {
+    step.lowering(variable).or(step.change_of(variable))
+}
+
+/// Returns whether the line that a selector chooses has passed something on to the wrong value. Other lines only show how
+/// far a step has come, which is no reason to list them after the first.
+fn has_taken_part(selector: Selector, step: &Step) -> bool {
+    match selector {
+        Selector::Last | Selector::Function(_) => false,
+        Selector::LastBranch | Selector::Used(_) => !step.inputs.is_empty(),
+        _ => true,
+    }
+}
+
+impl DiagnosisBuilder<'_> {
+    /// Adds the lines of a wrong step, one for each function. Then adds the function that the first one relies on, and its
+    /// caller if that has decided it.
+    pub(super) fn show(&mut self, wrong: &WrongStep) {
+        let mut first: Option<(&Arc<Step>, Vec<Arc<str>>)> = None;
+        for (position, (step, selector)) in wrong.selectors.iter().enumerate() {
+            let is_first = self.found.is_empty();
+            if !is_first && !has_taken_part(*selector, step) {
+                continue;
+            }
+            let Some(Choice { stack, says }) = self.choose(step, *selector) else { continue };
+            self.add_function(&stack[0], step, &says);
+            if is_first && position == 0 && self.has_made_wrong_value(wrong, &stack[0]) {
+                self.underline();
+            }
+            // Either a predicate is wrong, or what its caller does with the answer.
+            if is_first && stack.len() > 1 && self.line_is(&stack[0], Line::is_in_predicate) {
+                self.add_function(&stack[1], step, &self.has_called(&stack[0]));
+            }
+            first = first.or(Some((step, stack)));
+        }
+        let Some((step, stack)) = first else { return };
+        if !self.found.first().is_some_and(|first| first.is_wrong) {
+            self.add_callee(step, &stack[0], &[]);
+        }
+        if stack.len() > 1 && !self.line_is(&stack[0], Line::is_guarded) {
+            self.add_function(&stack[1], step, &self.has_called(&stack[0]));
+        }
+    }
+
+    /// Adds the function from which a line has got a value. The functions of the `running` lines have not returned.
+    pub(super) fn add_callee(&mut self, step: &Step, place: &str, running: &[Arc<str>]) {
+        let has_returned = |callee: &&str| !running.iter().any(|line| self.are_in_one_function(line, callee));
+        if let Some(callee) = self.callees(step, place).into_iter().find(has_returned) {
+            self.add_function(callee, step, &format!("this function returned a value to {place}"));
+        }
+    }
+
+    /// Returns a step, and the later ones of its server.
+    fn since(&self, step: &Step) -> impl DoubleEndedIterator<Item = &Step> {
+        self.steps
+            .iter()
+            .filter(|other| other.server == step.server && other.number >= step.number)
+            .map(|other| &**other)
+    }
+
+    /// Adds a line, unless another one of its function is there.
+    pub(super) fn add_function(&mut self, place: &str, step: &Step, says: &str) {
+        if !self.found.iter().any(|known| self.are_in_one_function(&known.place(), place)) {
+            self.add_place(place, Some(step.end), says);
+        }
+    }
+
+    /// Adds the last statement that has produced a datum.
+    pub(super) fn show_origin(&mut self, datum: Datum) -> Option<()> {
+        let selector_in = |step: &Step| match datum {
+            Datum::Request(number) => {
+                step.outputs.requests.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
+            }
+            Datum::Reply(number) | Datum::ReplyTerm(number) => {
+                step.outputs.replies.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
+            }
+            Datum::Memory(server, Variable::Role) => {
+                (server == step.server.server).then_some(Selector::Decided(Variable::Role))
+            }
+            Datum::Memory(server, variable) => (server == step.server.server).then_some(Selector::Changed(variable)),
+            Datum::Saved(server, _) => (server == step.server.server).then_some(Selector::Encoded),
+            Datum::Snapshot(server) => (server == step.server.server).then_some(Selector::Saved),
+            Datum::Deliveries(server) => (server == step.server.server).then_some(Selector::Delivered),
+            _ => None,
+        };
+        let (step, found) =
+            self.steps.iter().rev().find_map(|step| Some((step, self.choose(step, selector_in(step)?)?)))?;
+        if self.found.is_empty()
+            && self.step.is_none()
+            && let Some(Selector::Decided(variable)) = selector_in(step)
+            && changing(step, variable).is_some_and(|statement| self.stale_reply(step, statement).is_some())
+        {
+            self.miss(Duty::IgnoreStaleReply, format!("{} acted on a reply of an earlier term", step.server.server));
+        }
+        self.add_function(&found.stack[0], step, &found.says);
+        Some(())
+    }
+
+    /// Adds the statement that has last shortened a log of these servers, if raftlab could not compare that step.
+    pub(super) fn show_unchecked(&mut self, servers: &[ServerId]) -> Option<()> {
+        self.found.first()?;
+        let mut unread =
+            self.steps.iter().rev().filter(|step| servers.contains(&step.server.server) && step.after.log.is_none());
+        let step = unread.find(|step| step.lowering(Variable::Log).is_some())?;
+        let Choice { stack, says } = self.choose(step, Selector::Changed(Variable::Log))?;
+        self.add_function(&stack[0], step, &format!("{says}; raftlab cannot check where the log begins"));
+        Some(())
+    }
+
+    fn choose(&self, step: &Step, selector: Selector) -> Option<Choice> {
+        let last = |is_it: fn(&Effect) -> bool| step.statements.iter().rfind(|statement| is_it(&statement.act.effect));
+        let did = |what: &str| format!("{} {what} here", step.server);
+        match selector {
+            Selector::Changed(variable) | Selector::Beside(variable) => {
+                let statement = changing(step, variable)?;
+                // A function that cannot reach the rest of the server, such as a method of its log, cannot do what is missing.
+                let lacks_raft = |line: &Line<'_>| matches!(selector, Selector::Beside(_)) && !line.owner.has_raft;
+                let stack = self.outside(self.callers(statement), |line| line.is_in_setter() || lacks_raft(line));
+                choice(stack, change(statement, self.terms))
+            }
+            Selector::Decided(variable) => self.decision(step, changing(step, variable)?),
+            Selector::Restarted => self.restart(step),
+            Selector::Unsaved(variable) => {
+                self.encoded_in_vain(step).or_else(|| self.unsaved(step.change_of(variable)?))
+            }
+            Selector::Used(variable) => self.last_use(step, variable),
+            Selector::Counted => {
+                let timed = self.since(step).rev().filter(|later| later.inputs.is_empty()).take(LATER);
+                std::iter::once(step).chain(timed).find_map(|later| self.count(later))
+            }
+            Selector::Field(call, wanted) => {
+                let statement = message(step, call)?;
+                let (Effect::Sends(fields) | Effect::Answers(fields)) = &statement.act.effect else { return None };
+                let (_, stack) = fields.iter().find(|(field, _)| *field == wanted)?;
+                let part = if statement.shown == Shown::Reply(call) { "its reply to " } else { "" };
+                choice(stack, did(&format!("filled in {part}{}", CallId::from(call))))
+            }
+            Selector::Sent(call) => {
+                let statement = message(step, call)?;
+                let verb = if statement.shown == Shown::Reply(call) { "answered" } else { "sent" };
+                let says = did(&format!("{verb} {}", CallId::from(call)));
+                choice(self.outside(&statement.act.stack, Line::is_in_helper), says)
+            }
+            Selector::Started(call) => {
+                let says = format!("this line started the goroutine that sent {}", CallId::from(call));
+                choice(&message(step, call)?.act.history.started, says)
+            }
+            Selector::Woke(call) => {
+                let says = format!("{} before it sent {}", did("waited"), CallId::from(call));
+                choice(self.outside(&message(step, call)?.act.history.woke, Line::is_in_helper), says)
+            }
+            Selector::Saved => {
+                choice(&last(|effect| matches!(effect, Effect::Saves))?.act.stack, did("saved its state"))
+            }
+            Selector::Encoded if !step.outputs.has_saved || !self.encodes_state => None,
+            Selector::Encoded => choice(self.last_encoded(step)?, did("encoded the last value of its saved state")),
+            Selector::Restored => {
+                choice(&last(|effect| matches!(effect, Effect::Restores))?.act.stack, did("read its saved state"))
+            }
+            Selector::Delivered => {
+                let statement = last(|effect| matches!(effect, Effect::Applies(_)))?;
+                choice(&statement.act.stack, did("gave a message to its service"))
+            }
+            Selector::LastBranch => self.last_branch(step),
+            Selector::Last => self.last_statement(step),
+            Selector::Applier => self.since(step).rev().take(LATER).chain([step]).find_map(|later| self.applier(later)),
+            Selector::Function(function) => choice(
+                &[self.listing.declaration("raft", function)?.into()],
+                "raftlab cannot name a single line in this function",
+            ),
+        }
+    }
+
+    /// Returns the stack of a statement. A function that sets any role that it is given has decided nothing.
+    fn callers<'s>(&self, statement: &'s Statement) -> &'s [Arc<str>] {
+        let sets_role = statement.changed(Variable::Role).is_some();
+        self.outside(&statement.act.stack, |line| sets_role && line.syntax.assigns_parameter)
+    }
+
+    fn restart(&self, step: &Step) -> Option<Choice> {
+        let statement = step.change_of(Variable::Timer)?;
+        let others = step.statements.iter().filter(|other| other.changed(Variable::Timer).is_none());
+        let busy: Vec<Line<'_>> =
+            others.flat_map(|other| other.act.stack.iter()).filter_map(|place| self.line(place)).collect();
+        let stack = self.outside(&statement.act.stack, |line| !busy.iter().any(|other| other.is_in_function_of(line)));
+        choice(stack, format!("{} {}", change(statement, self.terms), occasion(step)))
+    }
+
+    /// Returns the term of a request of an earlier term, if the goroutine of a statement acts on its reply.
+    pub(super) fn stale_reply(&self, step: &Step, statement: &Statement) -> Option<Term> {
+        let heard = statement.act.history.heard.filter(|heard| heard.is_reply)?;
+        // A goroutine that has merely been woken in the same step knows nothing of that reply.
+        let goroutine = step.accesses.iter().rfind(|access| access.stack == statement.act.stack)?.goroutine;
+        let mut own = step.accesses.iter().filter(|access| access.goroutine == goroutine);
+        own.find(|access| access.has_message || access.usage == Usage::ReadsMessage)?;
+        heard.term.filter(|old| *old < step.before.term)
+    }
+
+    /// Chooses the last check that a reply has passed before it changed anything, or else the line that has read it.
+    fn check_of_reply<'s>(&self, step: &'s Step, statement: &Statement) -> Option<&'s [Arc<str>]> {
+        let first = step.statements.iter().find(|other| other.act.history.heard == statement.act.history.heard)?;
+        let check = self.outside(&first.act.history.read_turn, Line::is_in_helper);
+        // The guard of a setter knows nothing of the reply.
+        let is_of_setter = |place: &Arc<str>| {
+            let writer = first.act.stack.first().and_then(|place| self.line(place));
+            writer.is_some_and(|writer| {
+                writer.syntax.assigns_parameter && self.line_is(place, |line| line.is_in_function_of(&writer))
+            })
+        };
+        if check.first().is_some_and(|place| !is_of_setter(place)) {
+            return Some(check);
+        }
+        let read: &Access = step.accesses.iter().rfind(|access| access.usage == Usage::ReadsMessage)?;
+        Some(self.outside(&read.stack, Line::is_in_helper))
+    }
+
+    /// Chooses the condition that has allowed a change. If a reply of an earlier term has caused it, a check is missing.
+    fn decision(&self, step: &Step, statement: &Statement) -> Option<Choice> {
+        let history = &statement.act.history;
+        let (server, term) = (step.server, step.before.term);
+        let says = change(statement, self.terms);
+        if let Some(old) = self.stale_reply(step, statement)
+            && let Some(check) = self.check_of_reply(step, statement)
+        {
+            let mut says =
+                format!("a check is missing: {server} acted in term {term} on a reply to a request of term {old}");
+            let read = step.accesses.iter().find(|access| access.usage == Usage::ReadsMessage);
+            if let Some(receiver) = read.and_then(|read| self.line(read.stack.last()?)) {
+                says += &format!(", which {} received", receiver.function);
+            }
+            return choice(check, says);
+        }
+        if let Some((stack, heard)) = &history.stale_source
+            && (heard.kind == RpcKind::RequestVote) == statement.changed(Variable::Role).is_some()
+        {
+            let old = heard.term?;
+            let says =
+                format!("{server} stored a reply to a request of term {old} here, and counted it in term {term}");
+            return choice(self.outside(stack, Line::is_in_helper), says);
+        }
+        let stack: Vec<Arc<str>> =
+            self.callers(statement).iter().chain(history.started.iter().take(2)).cloned().collect();
+        match stack.iter().position(|place| self.line_is(place, Line::is_guarded)) {
+            Some(guarded) => choice(&stack[guarded..], says),
+            None => choice(self.outside(&statement.act.stack, Line::is_in_helper), says),
+        }
+    }
+
+    fn last_encoded<'s>(&self, step: &'s Step) -> Option<&'s [Arc<str>]> {
+        let mut stacks = step.accesses.iter().map(|access| &access.stack[..]);
+        stacks.rfind(|stack| self.line_is(&stack[0], Line::encodes))
+    }
+
+    /// Chooses the function that has encoded the state in a step that has saved nothing.
+    fn encoded_in_vain(&self, step: &Step) -> Option<Choice> {
+        let stack = self.last_encoded(step).filter(|_| !step.outputs.has_saved)?;
+        // A function that returns the bytes leaves the save to its caller.
+        choice(
+            self.outside(stack, |line| line.owner.returns_value),
+            format!("{} encoded its state here, but did not give it to the persister", step.server),
+        )
+    }
+
+    /// Chooses the function that lacks a save. If other callers of the same statement save, that is the caller's job.
+    fn unsaved(&self, statement: &Statement) -> Option<Choice> {
+        let stack = self.outside(&statement.act.stack, |line| line.is_in_setter() || !line.owner.has_raft);
+        let saves_elsewhere = |step: &Arc<Step>| {
+            let is_same =
+                |other: &Statement| other.act.stack.contains(&stack[0]) && !other.act.stack.contains(&stack[1]);
+            step.statements.iter().skip_while(|other| !is_same(other)).any(Statement::saves)
+        };
+        let is_callers_job = stack.len() > 1 && self.steps.iter().any(saves_elsewhere);
+        choice(
+            &stack[usize::from(is_callers_job)..],
+            format!("{}, and no save followed", change(statement, self.terms)),
+        )
+    }
+}

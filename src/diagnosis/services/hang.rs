@@ -1,0 +1,134 @@
+//! Explains why an operation of a client has not returned.
+
+use std::collections::BTreeMap;
+
+use super::ServiceRecord;
+use super::calls::{Attempts, Ending, Tries};
+use crate::base::{ClientId, Gid, Instant, ServerId, shard_of};
+use crate::cluster::{LabKind, Wait, Waiter};
+use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::fact::internal::Fact;
+use crate::trace::Assignment;
+
+/// Maximum number of kinds of retries that are described, and of callers of a statement.
+const KINDS: usize = 3;
+const CALLERS: usize = 2;
+
+impl DiagnosisBuilder<'_> {
+    /// Describes the operation that has waited longest at `end`, if the evidence names one.
+    pub(in crate::diagnosis) fn hang(&mut self, evidence: &[Fact], end: Instant) -> Option<()> {
+        let record = self.service?;
+        let (client, name, key, called) = evidence.iter().find_map(|fact| match fact {
+            Fact::CallNotReturned { client, operation, key, called } => Some((*client, operation, key, *called)),
+            _ => None,
+        })?;
+        if record.lab == LabKind::Machine {
+            let submits = record.final_state.waits.iter().filter(|wait| wait.waiter == Waiter::Submit);
+            return self.waiting(submits.min_by_key(|wait| wait.since), called, "the call waits here");
+        }
+        let operation = record.calls.attempts.get(&client)?;
+        // What has only happened in the first half of the wait is over.
+        let recently = called + end.since(called) / 2;
+        let blocked = operation.unanswered.first().filter(|open| open.since < recently);
+        let is_silent = operation.last_message.is_none_or(|last| last < recently);
+        let since = match blocked {
+            _ if is_silent => operation.last_message,
+            Some(open) => Some(open.since),
+            None => operation.tries.iter().map(|tries| tries.first).max(),
+        };
+        let since = since.unwrap_or(called);
+
+        self.missing_link(client, recently, end);
+        if let Some(open) = blocked {
+            let (name, server) = (open.call.name, open.call.to);
+            let (number, named) = (open.call.number, record.name(&[server]));
+            self.notes.push(format!("{named} has not answered {name}#{number} since {}", open.since));
+            self.waiting(record.wait(Waiter::Handler(number)), since, &format!("{server} waits here in {name}"));
+        }
+        if is_silent && blocked.is_none() {
+            self.notes.push(format!("{client} has sent nothing since {since}"));
+            self.waiting(record.wait(Waiter::Clerk(client)), since, &format!("the clerk of {client} waits here"));
+        } else {
+            let verb = if is_silent { "waits for the answer" } else { "tries again and again" };
+            self.waiting(record.wait(Waiter::Sender(client)), since, &format!("the clerk of {client} {verb}"));
+        }
+        self.notes.extend(record.retries(client, operation, recently));
+        self.notes.extend(record.shard_of(name, key));
+        if !is_silent && blocked.is_none() && since < recently {
+            self.notes.push(format!("no answer has been new since {since}"));
+        }
+        Some(())
+    }
+
+    /// Adds the statement at which a goroutine waits, and its callers.
+    fn waiting(&mut self, wait: Option<&Wait>, since: Instant, says: &str) -> Option<()> {
+        let wait = wait?;
+        let (statement, callers) = wait.stack.split_first()?;
+        // A clerk's last try is not where the problem began.
+        self.add_place(statement, Some(wait.since.min(since)), says);
+        for (callee, caller) in wait.stack.iter().zip(callers).take(CALLERS) {
+            self.add_caller(caller, callee, None);
+        }
+        Some(())
+    }
+}
+
+impl ServiceRecord {
+    pub(super) fn wait(&self, waiter: Waiter) -> Option<&Wait> {
+        self.final_state.waits.iter().find(|wait| wait.waiter == waiter)
+    }
+
+    fn gid(&self, server: ServerId) -> Gid {
+        self.final_state.gids.get(server.number() / self.servers.max(1)).copied().unwrap_or_default()
+    }
+
+    /// Names servers of one group, and that group if the service has several.
+    pub(super) fn name(&self, servers: &[ServerId]) -> String {
+        let names = servers.iter().map(ServerId::to_string).collect::<Vec<_>>().join(", ");
+        match (self.lab, self.gid(servers[0])) {
+            (LabKind::Sharded, 0 | Gid::MAX) => format!("{names} (the shard controller)"),
+            (LabKind::MovingShards, 0) => format!("{names} (the server with the configuration)"),
+            (LabKind::Sharded | LabKind::MovingShards, gid) => format!("{names} (group {gid})"),
+            _ => names,
+        }
+    }
+
+    /// Describes the requests that a client has repeated until `recently` or later. Those to the groups come first.
+    fn retries(&self, client: ClientId, operation: &Attempts, recently: Instant) -> Vec<String> {
+        let mut alike: BTreeMap<_, Vec<&Tries>> = BTreeMap::new();
+        for tries in operation.tries.iter().filter(|tries| tries.last >= recently) {
+            let gid = self.gid(tries.to);
+            alike.entry((gid == 0, gid, tries.name, &tries.ending)).or_default().push(tries);
+        }
+        let describe = |((_, _, name, ending), all): ((bool, Gid, &str, &Ending), Vec<&Tries>)| {
+            let mut servers: Vec<ServerId> = all.iter().map(|tries| tries.to).collect();
+            servers.sort_unstable();
+            let count: u64 = all.iter().map(|tries| tries.count).sum();
+            let down: Option<Vec<Instant>> =
+                servers.iter().map(|server| self.calls.down.get(server).copied()).collect();
+            let result = match (ending, down.and_then(|down| down.into_iter().max())) {
+                (Ending::Answered(reply), _) => format!("answered {reply}"),
+                (Ending::Unreachable, Some(since)) => format!("shut down since {since}"),
+                (Ending::Unreachable, None) => "unreachable".to_owned(),
+            };
+            let arguments = operation.arguments.get(name).map_or("", String::as_str);
+            let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
+            format!("{client} has sent {name}{arguments} to {} {times}: {result}", self.name(&servers))
+        };
+        alike.into_iter().take(KINDS).map(describe).collect()
+    }
+
+    /// Says where the key of an operation belongs. For a controller, `key` is something else.
+    fn shard_of(&self, operation: &str, key: &str) -> Option<String> {
+        match (self.lab, &self.calls.assignment) {
+            _ if !matches!(operation, "Get" | "Put" | "Append") => None,
+            (LabKind::Sharded, _) => Some(format!("key {key:?} is in shard {}", shard_of(key))),
+            (LabKind::MovingShards, Some(Assignment { number, shards, .. })) => {
+                let shard = Assignment::shard_of(key);
+                let owner = shards[shard];
+                Some(format!("key {key:?} is in shard {shard}, which configuration {number} gives to group {owner}"))
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,114 @@
+//! Finds the missing link of a call that does not return: it is submitted, applied, passed to its handler, and answered.
+
+use std::time::Duration;
+
+use super::operations::{Entry, Fate, Operation, Request};
+use super::write_faults::named;
+use crate::base::{ClientId, Incarnation, Index, Instant};
+use crate::cluster::Waiter;
+use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::runner::Duty;
+use crate::sources::Line;
+use crate::trace::{Access, Usage, Work};
+
+/// A handler that polls, or that stalls, has seen its result after this time.
+const WAKE_UP: Duration = Duration::from_millis(60);
+
+impl DiagnosisBuilder<'_> {
+    /// Describes the last request of an operation that has reached a leader, if that is still of interest after `recently`.
+    pub(super) fn missing_link(&mut self, client: ClientId, recently: Instant, end: Instant) -> Option<()> {
+        let record = self.service.filter(|record| record.follows_entries && !record.operations.is_full())?;
+        let operations = &record.operations;
+        let operation =
+            operations.all.iter().rfind(|operation| operation.client == client && operation.called <= end)?;
+        if operation.returned.is_some_and(|at| at <= end) || operations.raft_failed.is_some() {
+            return None;
+        }
+        let is_waiting = |request: &Request| record.wait(Waiter::Handler(request.call.number)).is_some();
+        let is_recent =
+            |request: &Request| request.reply.as_ref().map_or(is_waiting(request), |reply| reply.at >= recently);
+        let had_time = |entry: &Entry| match operations.fate(entry) {
+            Fate::Applied(at) | Fate::Replaced(at) => at + WAKE_UP < end,
+            Fate::Open => false,
+        };
+        let submitted: Vec<_> = operation.entries().filter(|(request, _)| is_recent(request)).collect();
+        if let Some((request, entry)) = submitted.iter().rfind(|(_, entry)| had_time(entry)) {
+            return self.after_apply(operation, request, entry, end);
+        }
+        if let Some((_, entry)) = submitted.iter().find(|(request, _)| request.reply.is_some())
+            && operations.fate(entry) == Fate::Open
+        {
+            let Entry { server, index, .. } = entry;
+            self.notes.push(format!("{server} accepted {} at index {index}, but has not applied it", named(operation)));
+        }
+        // A group must refuse the keys of shards that it does not have yet.
+        if !submitted.is_empty() || record.lab.has_groups() {
+            return None;
+        }
+        let (request, reply) = operation.tries().rev().find_map(|request| {
+            let reply = request.reply.as_ref().filter(|reply| reply.is_of_leader && reply.at >= recently)?;
+            operations.knows_entries(std::slice::from_ref(request), reply.at).then_some((request, reply))
+        })?;
+        if record.operations.means_success(operation, reply) == Some(true) {
+            return None;
+        }
+        self.notes.push(format!("{} leads, but answers {} without a new entry", reply.server, named(operation)));
+        let handler = self.path_of(reply.server, Work::Request(request.call.number));
+        self.add_last(&handler, Line::compares, reply.at, "the handler tested this before that reply");
+        self.add_handler(&handler, reply.at, &format!("the handler answered {}", reply.message))
+    }
+
+    fn after_apply(&mut self, operation: &Operation, request: &Request, entry: &Entry, end: Instant) -> Option<()> {
+        let record = self.service?;
+        let (server, index, name) = (entry.server, entry.index, named(operation));
+        let handler = self.path_of(server, Work::Request(request.call.number));
+        let answered = request.reply.as_ref().map_or(end, |reply| reply.at);
+        match (record.operations.fate(entry), &request.reply) {
+            (Fate::Applied(_), Some(reply)) if record.operations.means_success(operation, reply) == Some(true) => {
+                operation.tries().next_back().filter(|last| reply.delivered.is_some_and(|at| at <= last.sent))?;
+                self.notes.push(format!("{server} answered {name} with {}, but the clerk tried again", reply.message));
+                None
+            }
+            (Fate::Applied(at), _) if at + WAKE_UP < answered => {
+                self.miss(
+                    Duty::WakeHandler,
+                    format!("{server} applied {name} at index {index}, but its handler went on waiting"),
+                );
+                self.add_wake_up(&handler, server, index, at);
+                self.add_wait(&handler, at, "the handler went on waiting here")
+            }
+            (Fate::Replaced(_), None) => {
+                self.notes.push(format!("{server} applied another command at index {index}, where {name} still waits"));
+                None
+            }
+            (Fate::Applied(at), Some(reply)) if !record.lab.has_groups() => {
+                let order = if answered < at { "before" } else { "after" };
+                let message = &reply.message;
+                self.notes
+                    .push(format!("{server} answered {name} with {message} {order} it applied its index {index}"));
+                self.add_wait(&handler, answered, "the handler waited here");
+                self.add_handler(&handler, answered, "the handler gave that reply")
+            }
+            _ => None,
+        }
+    }
+
+    /// Adds the line at which the service has looked for the handler that waits for an entry.
+    pub(super) fn add_wake_up(&mut self, handler: &[&Access], server: Incarnation, index: Index, at: Instant) {
+        let writes = handler.iter().filter(|access| access.usage == Usage::Writes);
+        let registers = |access: &&Access| self.line(&access.stack[0])?.syntax.stores_in.clone();
+        let tables: Vec<String> = writes.filter_map(registers).collect();
+        if tables.is_empty() {
+            self.add_wait(handler, at, "the handler waited here");
+        }
+        let path = self.path_of(server, Work::Entry(index));
+        let is_lookup = |line: &Line<'_>| tables.iter().any(|table| line.names_field(table));
+        match path.iter().find(|access| self.line_is(&access.stack[0], is_lookup)) {
+            Some(lookup) => {
+                let stack = self.outside(&lookup.stack, Line::is_in_accessor);
+                self.add_place(&stack[0], Some(at), "this line used the map in which the handler had registered")
+            }
+            None => self.add_taker(at, "the service took that entry here"),
+        };
+    }
+}

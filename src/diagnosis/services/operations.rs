@@ -1,0 +1,265 @@
+//! Records the requests of each operation, their entries in the log, and their replies.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::messages::Message;
+use crate::base::{ClientId, Command, ControllerRequest, Incarnation, Index, Instant, ServerId};
+use crate::cluster::Factory;
+use crate::trace::internal::{ClientCall, ClientMessage, Event, FieldChange, Invocation, Sink};
+
+/// Maximum number of requests. Nothing is recorded after the last one.
+const REQUESTS: usize = 200_000;
+
+pub(super) struct Operation {
+    pub(super) client: ClientId,
+    pub(super) name: &'static str,
+    /// Empty for the shard controller.
+    pub(super) key: String,
+    /// What it writes or has read, in the form of a field's value.
+    pub(super) value: String,
+    /// Whether it must change the state. A Put that has returned an error need not.
+    pub(super) is_write: bool,
+    pub(super) called: Instant,
+    pub(super) returned: Option<Instant>,
+    pub(super) requests: Vec<Request>,
+}
+
+pub(super) struct Request {
+    pub(super) call: ClientCall,
+    pub(super) sent: Instant,
+    pub(super) arguments: Message,
+    /// The network can deliver it several times.
+    pub(super) entries: Vec<Entry>,
+    pub(super) reply: Option<Reply>,
+}
+
+/// A command that `Start` has accepted from a handler.
+pub(super) struct Entry {
+    pub(super) server: Incarnation,
+    pub(super) index: Index,
+    command: Command,
+}
+
+pub(super) struct Reply {
+    pub(super) server: Incarnation,
+    pub(super) at: Instant,
+    pub(super) message: Message,
+    pub(super) is_of_leader: bool,
+    pub(super) delivered: Option<Instant>,
+}
+
+/// What the server that has accepted a command has later applied at its index.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Fate {
+    Applied(Instant),
+    Replaced(Instant),
+    Open,
+}
+
+pub(super) struct Operations {
+    /// Decodes the messages.
+    factory: Arc<dyn Factory>,
+    /// Number of servers in a group.
+    servers: usize,
+    /// Whether the first group only has the configuration. Requests to it are no part of an operation on a key.
+    has_groups: bool,
+    pub(super) all: Vec<Operation>,
+    open: BTreeMap<ClientId, usize>,
+    /// The position of each call's operation, and its own position there.
+    calls: BTreeMap<(ServerId, u64), (usize, usize)>,
+    /// The call whose command is about to be accepted.
+    submitter: Option<u64>,
+    /// When a goroutine other than a client's handler has called `Start`. It may have done so for a handler.
+    other_commands: BTreeSet<Instant>,
+    /// The names of the calls whose handlers have called it themselves.
+    submitting: BTreeSet<&'static str>,
+    /// The servers that have reported that they do not lead.
+    followers: BTreeSet<Incarnation>,
+    applied: BTreeMap<(Incarnation, Index), Instant>,
+    /// The command at each index of each group, and when it was first applied.
+    committed: BTreeMap<(usize, Index), (Command, Instant)>,
+    /// When Raft has first given a service an index twice, or another command than to the others.
+    pub(super) raft_failed: Option<Instant>,
+}
+
+impl Operation {
+    pub(super) fn entries(&self) -> impl Iterator<Item = (&Request, &Entry)> {
+        self.tries().flat_map(|request| request.entries.iter().map(move |entry| (request, entry)))
+    }
+
+    /// Returns its requests without those for other purposes, such as one that tells the server to forget a result.
+    pub(super) fn tries(&self) -> impl DoubleEndedIterator<Item = &Request> {
+        let key = FieldChange::text(&self.key);
+        let own = self.requests.iter().find(|request| request.arguments.has_text(&key));
+        self.requests.iter().filter(move |request| own.is_none_or(|own| own.call.name == request.call.name))
+    }
+
+    /// Returns the reply after which the clerk has returned, unless it has sent another request in between.
+    pub(super) fn last_reply(&self) -> Option<(&Request, &Reply)> {
+        let last_try = self.tries().next_back()?.sent..=self.returned?;
+        let replies = self.tries().filter_map(|request| Some((request, request.reply.as_ref()?)));
+        let last = replies.filter(|(_, reply)| reply.delivered.is_some_and(|at| last_try.contains(&at)));
+        last.max_by_key(|(_, reply)| reply.delivered)
+    }
+}
+
+impl Operations {
+    pub(super) fn new(servers: usize, has_groups: bool, factory: Arc<dyn Factory>) -> Operations {
+        Operations {
+            factory,
+            servers: servers.max(1),
+            has_groups,
+            all: vec![],
+            open: BTreeMap::new(),
+            calls: BTreeMap::new(),
+            submitter: None,
+            other_commands: BTreeSet::new(),
+            submitting: BTreeSet::new(),
+            followers: BTreeSet::new(),
+            applied: BTreeMap::new(),
+            committed: BTreeMap::new(),
+            raft_failed: None,
+        }
+    }
+
+    pub(super) fn group(&self, server: ServerId) -> usize {
+        server.number() / self.servers
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.calls.len() >= REQUESTS
+    }
+
+    /// Returns when any server has first applied an entry.
+    pub(super) fn first_applied(&self, entry: &Entry) -> Option<Instant> {
+        let (command, at) = self.committed.get(&(self.group(entry.server.server), entry.index))?;
+        (*command == entry.command).then_some(*at)
+    }
+
+    pub(super) fn has_applied(&self, server: Incarnation, index: Index) -> bool {
+        self.applied.contains_key(&(server, index))
+    }
+
+    pub(super) fn fate(&self, entry: &Entry) -> Fate {
+        match self.applied.get(&(entry.server, entry.index)) {
+            Some(at) if self.first_applied(entry).is_some() => Fate::Applied(*at),
+            Some(at) => Fate::Replaced(*at),
+            None => Fate::Open,
+        }
+    }
+
+    /// Returns whether an entry of an operation was applied before it returned.
+    pub(super) fn is_confirmed(&self, operation: &Operation) -> bool {
+        let mut instants = operation.entries().filter_map(|(_, entry)| self.first_applied(entry));
+        instants.any(|at| Some(at) <= operation.returned)
+    }
+
+    /// Returns whether the entries of these requests are all known, up to an instant.
+    pub(super) fn knows_entries(&self, requests: &[Request], until: Instant) -> bool {
+        let is_known = |request: &Request| {
+            let next_command = self.other_commands.range(request.sent..).next();
+            self.submitting.contains(request.call.name) || next_command.is_none_or(|at| *at > until)
+        };
+        requests.iter().all(is_known)
+    }
+
+    fn begin(&mut self, called: Instant, client: ClientId, name: &'static str, key: &str, written: Option<&str>) {
+        self.open.insert(client, self.all.len());
+        self.all.push(Operation {
+            client,
+            name,
+            key: key.to_owned(),
+            value: FieldChange::text(written.unwrap_or_default()),
+            is_write: written.is_some(),
+            called,
+            returned: None,
+            requests: vec![],
+        });
+    }
+
+    fn end(&mut self, at: Instant, client: ClientId, read: &str, has_succeeded: bool) {
+        let Some(position) = self.open.remove(&client) else { return };
+        let operation = &mut self.all[position];
+        operation.returned = Some(at);
+        if !operation.is_write {
+            operation.value = FieldChange::text(read);
+        }
+        operation.is_write &= has_succeeded;
+    }
+
+    fn request(&mut self, server: ServerId, number: u64) -> Option<&mut Request> {
+        let (operation, request) = *self.calls.get(&(server, number))?;
+        Some(&mut self.all[operation].requests[request])
+    }
+
+    fn message(&mut self, at: Instant, call: ClientCall, message: ClientMessage<'_>) -> Option<()> {
+        match message {
+            ClientMessage::Sent { args, bytes } if !self.has_groups || self.group(call.to) > 0 => {
+                let position = *self.open.get(&call.from)?;
+                let requests = &mut self.all[position].requests;
+                self.calls.insert((call.to, call.number), (position, requests.len()));
+                let arguments = Message::of(args, bytes, &*self.factory);
+                requests.push(Request { call, sent: at, arguments, entries: vec![], reply: None });
+            }
+            ClientMessage::Answered { server, reply, bytes } => {
+                let message = Message::of(reply, bytes, &*self.factory);
+                let is_of_leader = !self.followers.contains(&server);
+                let reply = Reply { server, at, message, is_of_leader, delivered: None };
+                self.request(call.to, call.number)?.reply.get_or_insert(reply);
+            }
+            ClientMessage::ReplyDelivered => self.request(call.to, call.number)?.reply.as_mut()?.delivered = Some(at),
+            _ => {}
+        }
+        Some(())
+    }
+
+    fn apply(&mut self, at: Instant, server: Incarnation, index: Index, command: &Command) {
+        let is_repeated = self.applied.insert((server, index), at).is_some();
+        let (first, _) = self.committed.entry((self.group(server.server), index)).or_insert((command.clone(), at));
+        if is_repeated || first != command {
+            self.raft_failed.get_or_insert(at);
+        }
+    }
+}
+
+impl Sink for Operations {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        match *event {
+            _ if self.is_full() => {}
+            Event::OperationBegan { client, operation } => {
+                self.begin(at, client, operation.name(), operation.key(), operation.value());
+            }
+            Event::ControllerCalled { client, request } if !self.has_groups => {
+                let is_write = !matches!(request, ControllerRequest::Query(_));
+                self.begin(at, client, request.name(), "", is_write.then_some(""));
+            }
+            Event::Invoked { client, invocation: Invocation::Get(key), answer: None } => {
+                self.begin(at, client, "Get", key, None);
+            }
+            Event::Invoked { client, invocation: Invocation::Put { key, value, .. }, answer: None } => {
+                self.begin(at, client, "Put", key, Some(value));
+            }
+            Event::OperationEnded { client, value, .. } => self.end(at, client, value.unwrap_or_default(), true),
+            Event::ControllerReturned { client, .. } => self.end(at, client, "", true),
+            Event::Invoked { client, answer: Some(answer), .. } => self.end(at, client, &answer.value, answer.is_ok()),
+            Event::Client { call, message } => _ = self.message(at, call, message),
+            Event::StateChanged { server, is_leader: true, .. } => _ = self.followers.remove(&server),
+            Event::StateChanged { server, .. } => _ = self.followers.insert(server),
+            Event::RequestSubmitted { origin, .. } => {
+                self.submitter = Some(origin.number);
+                self.submitting.insert(origin.name);
+            }
+            Event::CommandAccepted { server, index, command, .. } => match self.submitter.take() {
+                Some(number) => {
+                    if let Some(request) = self.request(server.server, number) {
+                        request.entries.push(Entry { server, index, command: command.clone() });
+                    }
+                }
+                None => _ = self.other_commands.insert(at),
+            },
+            Event::Applied { server, index, command } => self.apply(at, server, index, command),
+            _ => {}
+        }
+    }
+}

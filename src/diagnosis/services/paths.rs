@@ -1,0 +1,139 @@
+//! Records which statements of a service have run for each request and each entry, and chooses lines among them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::operations::Request;
+use crate::base::{Incarnation, Index, Instant};
+use crate::cluster::Waiter;
+use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::sources::Line;
+use crate::trace::internal::{Access, ClientMessage, Effect, Event, Sink, Stack, Work};
+
+/// Maximum number of accesses. Work that begins after the last one has no path.
+const ACCESSES: usize = 1_000_000;
+
+#[derive(Default)]
+pub(super) struct Paths {
+    paths: BTreeMap<(Incarnation, Work), Vec<Access>>,
+    count: usize,
+    /// The servers below this number only have the configuration, and another service than the test is about.
+    first_server: usize,
+    /// All statements that have run.
+    pub(super) places: BTreeSet<Arc<str>>,
+    /// The statement that takes messages from Raft.
+    taker: Stack,
+    /// If so, the service may collect several commands before it executes them.
+    pub(super) has_several_takers: bool,
+    /// The snapshots that Raft has given to a service, and the servers that have taken one.
+    pub(super) installed: BTreeSet<(Incarnation, Index)>,
+    pub(super) compacted: BTreeSet<Incarnation>,
+}
+
+fn is_in_raft(place: &str) -> bool {
+    place.starts_with("raft/") || place.starts_with("raft1/")
+}
+
+/// Returns the folder of a place, with its slash.
+fn folder(place: &str) -> &str {
+    place.trim_end_matches(|sign| sign != '/')
+}
+
+impl Paths {
+    pub(super) fn new(first_server: usize) -> Paths {
+        Paths { first_server, ..Paths::default() }
+    }
+
+    fn begin(&mut self, server: Incarnation, work: Work) {
+        if self.count < ACCESSES {
+            self.count += 1;
+            self.paths.entry((server, work)).or_default();
+        }
+    }
+
+    fn add(&mut self, server: Incarnation, access: &Access) {
+        self.places.insert(access.stack[0].clone());
+        let Some(path) = access.work.and_then(|work| self.paths.get_mut(&(server, work))) else { return };
+        // A loop only leaves its last round.
+        match path.iter().position(|known| known.usage == access.usage && known.stack == access.stack) {
+            Some(position) => path[position..].rotate_left(1),
+            None => {
+                path.push(access.clone());
+                self.count += 1;
+            }
+        }
+    }
+}
+
+impl Sink for Paths {
+    fn event(&mut self, _: Instant, event: &Event<'_>) {
+        match *event {
+            Event::Client { call, message: ClientMessage::Delivered(server) } => {
+                self.begin(server, Work::Request(call.number));
+            }
+            Event::Applied { server, index, .. } => self.begin(server, Work::Entry(index)),
+            Event::SnapshotApplied { server, index, .. } => {
+                self.begin(server, Work::Entry(index));
+                self.installed.insert((server, index));
+            }
+            Event::SnapshotTaken { server, .. } => _ = self.compacted.insert(server),
+            Event::Executed { server, act } if server.server.number() >= self.first_server => match &act.effect {
+                Effect::Runs(accesses) => {
+                    let own = accesses.iter().filter(|access| !is_in_raft(&access.stack[0]));
+                    own.for_each(|access| self.add(server, access));
+                }
+                Effect::Applies(taker) if !taker.is_empty() => {
+                    self.has_several_takers |= self.taker.first().is_some_and(|known| *known != taker[0]);
+                    self.taker = taker.clone();
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}
+
+impl<'a> DiagnosisBuilder<'a> {
+    /// Returns the accesses for a request or an entry in their order, without those of prints.
+    pub(super) fn path_of(&self, server: Incarnation, work: Work) -> Vec<&'a Access> {
+        let path = self.service.and_then(|record| record.paths.paths.get(&(server, work)));
+        let matters = |access: &&Access| !access.stack.iter().any(|place| self.line_is(place, Line::is_incidental));
+        path.into_iter().flatten().filter(matters).collect()
+    }
+
+    /// Adds the last line of a path that passes a test.
+    pub(super) fn add_last(
+        &mut self,
+        path: &[&Access],
+        test: impl Fn(&Line<'a>) -> bool,
+        at: Instant,
+        says: &str,
+    ) -> Option<()> {
+        let mut places = path.iter().rev().flat_map(|access| access.stack.iter());
+        let place = places.find(|place| self.line_is(place, &test))?;
+        self.add_place(place, Some(at), says)
+    }
+
+    /// Adds the last line that a handler has run in its own function.
+    pub(super) fn add_handler(&mut self, path: &[&Access], at: Instant, says: &str) -> Option<()> {
+        self.add_place(path.last()?.stack.last()?, Some(at), says)
+    }
+
+    pub(super) fn add_sender(&mut self, request: &Request, says: &str) -> Option<()> {
+        let waiter = Waiter::SenderOf(request.call.from, request.call.name);
+        let mut waits = self.service?.final_state.waits.iter();
+        let sender = waits.rfind(|wait| wait.waiter == waiter && wait.since <= request.sent)?;
+        self.add(&sender.stack, request.sent, says)
+    }
+
+    /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
+    pub(super) fn add_taker(&mut self, at: Instant, says: &str) -> Option<()> {
+        self.add(&self.service?.paths.taker, at, says)
+    }
+
+    /// Adds the function that starts a server of the package with this place.
+    pub(in crate::diagnosis) fn add_constructor(&mut self, place: &str, says: &str) -> Option<()> {
+        let names = ["StartKVServer", "StartServer", "StartServerShardGrp", "MakeRSM"];
+        names.into_iter().find_map(|name| self.declared(folder(place), name, says))
+    }
+}

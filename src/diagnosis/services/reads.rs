@@ -1,0 +1,103 @@
+//! Follows the value of a wrong read from the service's map to the clerk.
+
+use super::operations::{Operation, Reply};
+use super::write_faults::named;
+use super::writes::{EMPTY, KeyHistory, WriteFault};
+use crate::base::shard_of;
+use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::runner::internal::{Change, Duty};
+use crate::sources::Line;
+use crate::trace::{Access, Assignment, Usage, Work, Writer};
+
+impl<'a> DiagnosisBuilder<'a> {
+    /// Adds nothing if the read has passed the log, and has returned what its server had.
+    pub(super) fn follow_read(&mut self, history: &KeyHistory<'a>, read: &'a Operation) -> Option<()> {
+        let (record, returned) = (self.service?, read.returned?);
+        let operations = &record.operations;
+        if !record.follows_entries || operations.raft_failed.is_some_and(|at| at <= returned) {
+            return None;
+        }
+        let mut replies = read.entries().filter_map(|(request, _)| request.reply.as_ref());
+        let is_answered = read.last_reply().is_some() || replies.any(|reply| reply.delivered.is_some());
+        if operations.is_confirmed(read) && is_answered {
+            return self.lost_value(history, read);
+        }
+        let broken = record.break_in_clerk(read).or_else(|| {
+            let (request, reply) = read.last_reply()?;
+            Some(WriteFault::EarlyReply(request, reply))
+        });
+        self.show_break(
+            history,
+            returned,
+            read,
+            broken.filter(|_| operations.knows_entries(&read.requests, returned))?,
+        );
+        Some(())
+    }
+
+    /// Describes a read from a server that has never had the key, although another group has.
+    fn lost_in_move(&mut self, history: &KeyHistory<'a>, read: &Operation, reply: &Reply) -> Option<()> {
+        let record = self.service.filter(|record| record.lab.has_groups())?;
+        let (server, states) = (reply.server, &record.states);
+        let owner =
+            history.changes.iter().rfind(|change| change.at <= reply.at && change.field.value.is_some())?.server;
+        if states.group(owner) == states.group(server) {
+            return None;
+        }
+        let [new, old] = [server, owner].map(|life| record.name(&[life.server]));
+        self.miss(Duty::MoveShard, format!("{new} answered {}, but had never got this key from {old}", named(read)));
+        let shard = if record.lab.has_versions() { Assignment::shard_of(&read.key) } else { shard_of(&read.key) };
+        let element = format!("[{shard}]");
+        let is_of_shard = |change: &&Change| {
+            let field = &change.field;
+            let is_applied = change.server == server && field.writer == Writer::Applier && change.at <= reply.at;
+            is_applied && field.path.contains(&element) && field.pattern.matches('[').count() == 1
+        };
+        let last: Vec<&Change> = states.changes.iter().rev().filter(is_of_shard).take(2).collect();
+        for change in last.into_iter().rev() {
+            self.add(&change.statement, change.at, &change.fact().text(self.terms));
+        }
+        Some(())
+    }
+
+    fn lost_value(&mut self, history: &KeyHistory<'a>, read: &Operation) -> Option<()> {
+        let record = self.service?;
+        let (request, reply @ &Reply { server, at, ref message, .. }) = read.last_reply()?;
+        let entry = request.entries.first().filter(|entry| history.knows(server, entry.index))?;
+        record.operations.first_applied(entry)?;
+        let own: Vec<_> = history.changes.iter().filter(|change| change.server == server && change.at <= at).collect();
+        let Some(stored) = own.iter().rfind(|change| change.index < entry.index) else {
+            return self.lost_in_move(history, read, reply);
+        };
+        let value = stored.field.value.as_ref().filter(|value| value.starts_with('"'))?;
+        let mut since = own.iter().filter(|change| change.index >= stored.index);
+        if since.any(|change| change.field.value.as_deref().unwrap_or(EMPTY) == read.value) {
+            return None;
+        }
+
+        let field = &stored.field.path;
+        self.miss(
+            Duty::ReturnValue,
+            format!("{} returned {}, but {server} had {value} in {field}", named(read), read.value),
+        );
+        self.notes.push(format!("its entry had index {}, and its reply was {message}", entry.index));
+        if message.has_text(value) {
+            return self.add_sender(request, "the clerk got the right value here, and returned another one");
+        }
+        let handler = self.path_of(server, Work::Request(request.call.number));
+        let sets_value = |access: &&Access| {
+            access.usage == Usage::Writes && self.line_is(&access.stack[0], |line| line.syntax.fills_text)
+        };
+        if !handler.iter().any(sets_value) {
+            self.add_handler(&handler, at, "the handler gave that reply");
+        }
+        let path = [self.path_of(server, Work::Entry(entry.index)), handler.clone()].concat();
+        let map = stored.collection()?;
+        let looks_up = |line: &Line<'_>| line.names_field(map) && !line.encodes();
+        if self.add_last(&path, looks_up, at, &format!("the service last used {map} here for this read")).is_none() {
+            self.add_taker(at, "the service took that entry here");
+        }
+        self.add_handler(&handler, at, "the handler gave that reply");
+        self.add_taker(at, "the service took that entry here")
+    }
+}

@@ -1,0 +1,231 @@
+//! Which lines explain a wrong result of a service.
+
+use super::ServiceRecord;
+use super::operations::Operation;
+use super::writes::{KeyHistory, WriteFault};
+use crate::base::Instant;
+use crate::cluster::LabKind;
+use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::diagnosis::record::{Shown, Statement};
+use crate::fact::Value;
+use crate::fact::internal::{ClientOperation, Fact};
+use crate::oracle::{EXACTLY_ONCE, Subject};
+use crate::runner::internal::{Change, Difference, Finding};
+use crate::trace::Writer;
+
+const TAKES: &str = "the service takes its commands here";
+
+impl ServiceRecord {
+    /// Returns whether a difference concerns the values of keys, the owners of shards, or a snapshot. Other tables can
+    /// differ without harm: some services only record a read on the leader.
+    fn can_change_results(&self, difference: &Difference<'_>) -> bool {
+        let group = self.states.group(difference.sides[0].0.server);
+        if self.lab == LabKind::Controller || self.lab.has_groups() && group == 0 {
+            // These are the fields of the course's `Config`.
+            return [".Shards[", ".Groups["].iter().any(|field| difference.path.contains(field));
+        }
+        if difference.path.contains("[\"") || difference.after_snapshot().is_some() {
+            return true;
+        }
+        // In a group, all entries that no client has asked for are about its shards.
+        let is_of_client = |change: &Change| {
+            let mut entries = self.operations.all.iter().flat_map(Operation::entries);
+            entries.any(|(_, entry)| entry.index == change.index && self.states.group(entry.server) == group)
+        };
+        let last_change = difference.sides.iter().filter_map(|(_, change)| *change).max_by_key(|change| change.index);
+        self.lab.has_groups() && last_change.is_some_and(|change| !is_of_client(change))
+    }
+}
+
+impl<'a> DiagnosisBuilder<'a> {
+    /// Adds the lines of a call that does not return, or of a wrong result.
+    pub(in crate::diagnosis) fn of_service(&mut self, finding: &Finding, at: Instant) -> Option<()> {
+        self.service?;
+        self.hang(&finding.evidence, at);
+        if !self.found.is_empty() {
+            return Some(());
+        }
+        if let [Fact::SavedTooMuch { server, .. }, ..]
+        | [Fact::GaveSnapshot { server, .. }, Fact::SnapshotsAreOff { .. }] = finding.evidence[..]
+        {
+            return self.snapshot_decision(server.server, at);
+        }
+        if finding.is_result_of_service() || finding.is_about(Subject::Applying) {
+            self.wrong_state(finding, at);
+        }
+        if self.step.is_some() && !self.found.is_empty() {
+            return Some(());
+        }
+        finding.evidence.iter().find_map(|fact| self.of_services(fact))
+    }
+
+    /// Adds the lines at which the state of a service has gone wrong before a finding.
+    fn wrong_state(&mut self, finding: &Finding, at: Instant) -> Option<()> {
+        if self.altered_command(at).is_some() || !finding.is_result_of_service() {
+            return None;
+        }
+        let record = self.service?;
+        // Since 2025, the groups do not store the configurations.
+        let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
+        let difference = record.states.first_difference(at).filter(|_| !finding.evidence.iter().any(is_query));
+        let operation = self.operation_of(finding, at);
+        let history = operation.map(|operation| KeyHistory::new(record, &operation.key));
+        let broken = history.as_ref().and_then(|history| history.first_break(at));
+        let is_of_key = operation.is_some_and(|operation| !operation.key.is_empty());
+        let explains = |difference: &Difference<'_>| match &broken {
+            Some((.., WriteFault::Unanswered | WriteFault::Refused(..) | WriteFault::SameIdentity(..))) => false,
+            // Once replicas differ, a correct server skips and repeats writes.
+            Some((at, ..)) => difference.sides[1].0.at <= *at && record.can_change_results(difference),
+            None => !is_of_key || record.can_change_results(difference),
+        };
+        if let Some(difference) = difference.filter(explains) {
+            return self.different_replicas(&difference);
+        }
+        if let Some((history, (at, write, broken))) = history.as_ref().zip(broken) {
+            self.show_break(history, at, write, broken);
+            return Some(());
+        }
+        if finding.rule == EXACTLY_ONCE {
+            return self.stored(finding.evidence.iter().find_map(Fact::read_operation)?);
+        }
+        self.stored_configuration(&finding.evidence)
+            .or_else(|| self.follow_read(history.as_ref()?, operation.filter(|read| read.name == "Get")?))
+    }
+
+    /// Returns the last operation that the evidence names, or the one that has just returned, or else a write of its key.
+    fn operation_of(&self, finding: &Finding, at: Instant) -> Option<&'a Operation> {
+        let all = &self.service?.operations.all;
+        let cited = finding.evidence.iter().filter_map(|fact| match fact {
+            Fact::CallReturned { call, .. } => Some(call),
+            _ => fact.read_operation(),
+        });
+        if let Some(cited) = cited.max_by_key(|cited| cited.returned) {
+            return all.iter().rfind(|own| own.client == cited.client && own.called == cited.called);
+        }
+        let key = finding.evidence.iter().find_map(|fact| fact.value("key"));
+        let has_key = |own: &Operation| key == Some(Value::Text(own.key.clone()));
+        let just_returned = all.iter().rfind(|own| own.returned == Some(at) && (key.is_none() || has_key(own)));
+        just_returned.or_else(|| all.iter().find(|own| own.is_write && has_key(own)))
+    }
+
+    /// Adds the statement with which a shard controller has stored a badly balanced configuration.
+    fn stored_configuration(&mut self, evidence: &[Fact]) -> Option<()> {
+        let (Fact::ShardWithoutGroup { number, .. }
+        | Fact::ShardsUneven { number, .. }
+        | Fact::ShardLeftGroup { number, .. }) = evidence.first()?
+        else {
+            return None;
+        };
+        let path = format!("[{number}].Shards[");
+        let change = self.service?.states.changes.iter().find(|change| change.field.path.contains(&path))?;
+        self.add(&change.statement, change.at, &format!("this line stored the shards of configuration {number}"))
+    }
+
+    /// If a command has changed in the log, the service has kept a part of it.
+    fn altered_command(&mut self, at: Instant) -> Option<()> {
+        let states = &self.service?.states;
+        let altered = states.altered.as_ref().filter(|altered| altered.at == at && !states.changes.is_empty())?;
+        let index = altered.index;
+        self.notes.push(format!("the command at index {index} has changed since `Start` accepted it"));
+        self.notes.push("a map, a slice or a pointer in it shares memory with the service; copy it".to_owned());
+        let is_stored = |change: &&Change| {
+            let is_applied = change.index == index && change.field.writer == Writer::Applier;
+            is_applied && states.group(change.server) == altered.group && change.field.value.is_some()
+        };
+        // An empty map has no values, so its statement may have changed nothing that is recorded.
+        let in_collection = |change: &&Change| change.field.pattern.contains('[');
+        if let Some(change) = states.changes.iter().filter(is_stored).find(in_collection) {
+            self.add(
+                &change.statement,
+                change.at,
+                &format!("this line stored {} from that command", change.field.path),
+            );
+        }
+        // raftlab only knows the statement with which the groups take their commands.
+        if altered.group > 0 || !self.service?.lab.has_groups() {
+            self.add_taker(at, TAKES);
+        }
+        Some(())
+    }
+
+    fn different_replicas(&mut self, difference: &Difference<'_>) -> Option<()> {
+        self.notes.push(difference.fact().text(self.terms));
+        self.lost_in_snapshot(difference);
+        for (statement, at, effect) in difference.statements() {
+            self.add(statement, at, &effect.text(self.terms));
+        }
+        Some(())
+    }
+
+    /// Adds the statement that has last stored the key of a read, on the server that has answered it.
+    fn stored(&mut self, read: &ClientOperation) -> Option<()> {
+        let answer = self.answer_to(read)?;
+        let is_write =
+            |change: &&Change| change.server == answer.server && change.at <= answer.at && change.is_of_key(&read.key);
+        let change = self.service?.states.changes.iter().rfind(is_write)?;
+        self.add(&change.statement, change.at, &change.fact().text(self.terms))
+    }
+
+    fn of_services(&mut self, fact: &Fact) -> Option<()> {
+        match fact {
+            Fact::ReadWithoutPut { read, .. }
+            | Fact::ReadWithoutAppend { read, .. }
+            | Fact::ReadLeadsBack { read, .. } => self.answered(read, "the handler returned the value of this read"),
+            Fact::ClientStillAsks { client, .. } => {
+                let answer = self.statements().find(|statement| statement.shown == Shown::Result(*client));
+                self.statement(answer, "the handler answered without submitting a command")
+            }
+            Fact::LockHeldTwice { .. } => {
+                self.declared("lock", "Acquire", "this function returned while another client held the lock")
+            }
+            Fact::ReplyToOtherRequest {} => self.declared("rsm", "Submit", "this function returned that reply"),
+            Fact::CountsDiffer { counts, expected, .. } if counts.iter().min() > Some(expected) => {
+                self.declared("rsm", "Submit", "the tester has sent each request through this function")
+            }
+            Fact::RefusedPutTookEffect { .. } => self.refused_put(),
+            Fact::StageTooEarly { .. } | Fact::ChangeWithoutEffect { .. } => {
+                self.declared("shardctrler", "ChangeConfigTo", "the controller moves the shards in this function")
+            }
+            Fact::CallReturned { call, .. } if call.name == "Submit" => {
+                self.declared("rsm", "Submit", "this function returned that result")
+            }
+            Fact::CallReturned { call, .. } if call.name == "Query" => {
+                // A query only shows what the controller has done before.
+                if let Some(function) = self.service.and_then(|record| record.calls.last_change.get(&call.client)) {
+                    self.declared("shardctrler", function, "this function had returned before that query");
+                }
+                self.declared("shardctrler", "Query", "this function returned that result")
+            }
+            Fact::CallReturned { call, .. } => self.answered(call, &format!("the handler answered this {}", call.name)),
+            _ => None,
+        }
+    }
+
+    /// Adds the clerks through which a Put of this lab passes. Other labs have files and functions with the same names.
+    fn refused_put(&mut self) -> Option<()> {
+        let files: &[&str] = match self.service?.lab {
+            LabKind::MovingShards => &["shardkv1/client", "shardkv1/shardgrp/client"],
+            LabKind::Replicated => &["kvraft1/client"],
+            _ => &["kvsrv1/client"],
+        };
+        for file in files {
+            self.declared(file, "Put", "this function returned ErrVersion");
+        }
+        (!self.found.is_empty()).then_some(())
+    }
+
+    /// Adds the statements that have answered an operation and stored its key.
+    fn answered(&mut self, operation: &ClientOperation, says: &str) -> Option<()> {
+        let answer = self.answer_to(operation)?;
+        self.statement(Some(answer), says)?;
+        self.stored(operation).or_else(|| self.add_taker(answer.at, TAKES));
+        Some(())
+    }
+
+    fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Statement> {
+        self.statements().find(|step| {
+            Some(step.at) <= operation.returned
+                && matches!(step.shown, Shown::Result(client) if client == operation.client)
+        })
+    }
+}

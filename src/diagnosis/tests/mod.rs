@@ -1,0 +1,74 @@
+//! Each duty has a story with a wrong step, and nearly the same story with a legal one.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `story` | Builds the steps of three servers |
+//! | `steps` | The duties of a single step |
+//! | `links` | The links of an election and of a command |
+//!
+//! `services/tests.rs` has the duties of a service.
+
+/// Defines a test for each row, and `DUTIES`. `$check` gets the duty, and the story as a function of whether it is wrong.
+macro_rules! stories {
+    ($check:ident; $($name:ident, $duty:ident: $story:expr;)*) => {
+        pub(in crate::diagnosis) const DUTIES: &[Duty] = &[$(Duty::$duty),*];
+        $(#[test]
+        fn $name() {
+            $check(Duty::$duty, $story);
+        })*
+    };
+}
+pub(super) use stories;
+
+mod links;
+mod steps;
+mod story;
+
+use std::sync::Arc;
+
+use self::story::Story;
+use super::builder::DiagnosisBuilder;
+use super::record::Step;
+use crate::base::ServerId;
+use crate::fact::Terms;
+use crate::runner::internal::{Datum, Duty};
+use crate::sources::Listing;
+use crate::trace::Variable;
+
+pub(super) fn builder<'a>(steps: &'a [Arc<Step>], listing: &'a Listing) -> DiagnosisBuilder<'a> {
+    DiagnosisBuilder {
+        steps,
+        wrong: &[],
+        listing,
+        lines: Default::default(),
+        terms: const { &Terms::Rust },
+        encodes_state: true,
+        service: None,
+        found: vec![],
+        notes: vec![],
+        step: None,
+    }
+}
+
+#[test]
+fn vote_of_an_earlier_term_is_a_stale_reply() {
+    for is_wrong in [true, false] {
+        let mut story = Story::new();
+        story.campaign(0, 2).asks(1).gets().term(2).vote(Some(0)).answers(true);
+        if is_wrong {
+            story.campaign(0, 3);
+        }
+        story.hears().leads();
+        let (steps, listing) = (story.steps(), Listing::default());
+        let mut builder = builder(&steps, &listing);
+        builder.show_origin(Datum::Memory(ServerId::new(0), Variable::Role));
+        assert_eq!(builder.step.map(|step| step.duty), is_wrong.then_some(Duty::IgnoreStaleReply));
+    }
+}
+
+#[test]
+fn every_duty_has_a_story() {
+    let told = [steps::DUTIES, links::DUTIES, super::services::tests::DUTIES, &[Duty::IgnoreStaleReply]].concat();
+    let missing: Vec<&Duty> = Duty::ALL.iter().filter(|duty| !told.contains(duty)).collect();
+    assert!(missing.is_empty(), "{missing:?}");
+}

@@ -1,0 +1,73 @@
+//! An underline says that this statement has made the wrong value. A missing check or a missing save has no such statement.
+
+use super::builder::DiagnosisBuilder;
+use super::record::{Statement, Step};
+use super::selectors::changing;
+use super::wrong_step::{Selector, WrongStep};
+use crate::sources::Line;
+use crate::trace::{Access, Argument, Usage, Variable};
+
+impl DiagnosisBuilder<'_> {
+    /// Returns whether the line at `place`, which the first selector of a step has chosen, has made its wrong value.
+    pub(super) fn has_made_wrong_value(&self, wrong: &WrongStep, place: &str) -> bool {
+        let Some((step, selector)) = wrong.selectors.first() else { return false };
+        // A wrong value can come from a function that the line calls.
+        if !wrong.is_certain || !self.callees(step, place).is_empty() {
+            return false;
+        }
+        match *selector {
+            Selector::Changed(variable) | Selector::Decided(variable) => changing(step, variable)
+                .is_some_and(|statement| self.is_wrong_change(wrong, statement, variable, place)),
+            // The term and the data of a request are only copied from elsewhere.
+            Selector::Field(call, Argument::Index | Argument::EntryTerm | Argument::Commit) => {
+                // A line that reads neither the log nor an index only passes on what another one has computed.
+                let reads_state = |access: &Access| {
+                    let sources = [Variable::Log, Variable::Base, Variable::Commit, Variable::Next(call.to)];
+                    *access.stack[0] == *place && sources.into_iter().any(|source| access.is_to(source))
+                };
+                call.from == step.server && step.accesses.iter().any(reads_state)
+            }
+            _ => false,
+        }
+    }
+
+    fn is_wrong_change(&self, wrong: &WrongStep, statement: &Statement, variable: Variable, place: &str) -> bool {
+        let step = &wrong.step;
+        // A setter only stores the value that its caller has made.
+        let maker = self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter && line.is_in_setter());
+        if maker.first().is_none_or(|maker| **maker != *place) {
+            return false;
+        }
+        // With a reply to the right request, the same statement would be right.
+        if self.stale_reply(step, statement).is_some() {
+            return false;
+        }
+        // If several functions change the log, any of them can have spoiled it.
+        let mut changes = step.statements.iter().filter(|other| other.changed(variable).is_some());
+        let is_here =
+            |other: &Statement| other.act.stack.first().is_some_and(|own| self.are_in_one_function(own, place));
+        if variable == Variable::Log && !changes.all(is_here) {
+            return false;
+        }
+        // Otherwise, a caller may just have called its function at the wrong time.
+        self.line_is(place, Line::is_guarded)
+            || self.reads_message(step, place)
+            || self.is_never_right(wrong, statement, variable)
+    }
+
+    /// Returns whether the function around a place has read the step's request or reply.
+    pub(super) fn reads_message(&self, step: &Step, place: &str) -> bool {
+        let mut reads = step.accesses.iter().filter(|access| access.usage == Usage::ReadsMessage);
+        reads.any(|access| self.are_in_one_function(&access.stack[0], place))
+    }
+
+    /// Returns whether each step in which a statement has changed its variable has missed the same duty.
+    fn is_never_right(&self, wrong: &WrongStep, statement: &Statement, variable: Variable) -> bool {
+        let is_same = |other: &Statement| {
+            other.changed(variable).is_some() && other.act.stack.first() == statement.act.stack.first()
+        };
+        let is_wrong =
+            |step: &Step| self.wrong.iter().any(|other| other.duty == wrong.duty && other.step.number == step.number);
+        self.steps.iter().filter(|step| step.statements.iter().any(is_same)).all(|step| is_wrong(step))
+    }
+}

@@ -1,0 +1,203 @@
+//! Decides whether two findings are the same problem. Reports, "fixed", searches, the gate, shrinking and grading all ask here.
+//!
+//! Lines move with every edit, so an identity has functions instead, wherever they are known.
+
+use super::diagnosis::{Certainty, Diagnosis};
+use super::duty::Duty;
+use super::location::Location;
+use super::piece::Piece;
+use crate::fact::internal::Fact;
+use crate::runner::run::outcome::Finding;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ProblemId<'a> {
+    finding: &'a Finding,
+    diagnosis: &'a Diagnosis,
+}
+
+/// The code that a panic or a race names itself.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Site<'a> {
+    Function(&'a str),
+    /// The place of a panic whose function is unknown.
+    Line(&'a str),
+}
+
+impl<'a> ProblemId<'a> {
+    /// Returns the identity of a finding whose cause nobody has looked for.
+    pub(crate) fn of(finding: &'a Finding) -> ProblemId<'a> {
+        ProblemId::with(finding, const { &Diagnosis::UNKNOWN })
+    }
+
+    pub(crate) fn with(finding: &'a Finding, diagnosis: &'a Diagnosis) -> ProblemId<'a> {
+        ProblemId { finding, diagnosis }
+    }
+
+    /// Returns whether nothing shows that both are different problems. Between two campaigns, this has to do: only one run
+    /// with each finding is diagnosed, and the others can have another cause.
+    pub(crate) fn can_be(self, other: ProblemId<'_>) -> bool {
+        if self.unwritten().is_some() || other.unwritten().is_some() {
+            return self.unwritten() == other.unwritten();
+        }
+        self.shares_step(other)
+            || self.shares_mistake(other)
+            || self.finding.rule == other.finding.rule && self.shares_site(other)
+    }
+
+    /// Returns whether both have a proven wrong step, but in different functions.
+    pub(crate) fn has_other_cause(self, other: ProblemId<'_>) -> bool {
+        match (self.step(), other.step()) {
+            (Some((_, Certainty::Proven, own)), Some((_, Certainty::Proven, theirs))) => !own.is_in_function_of(theirs),
+            _ => false,
+        }
+    }
+
+    /// Returns names that stay the same after an edit elsewhere, such as `panic in restore`. A race without any lock has two.
+    pub(crate) fn names(self) -> Vec<String> {
+        let rule = &self.finding.rule;
+        let names: Vec<String> = self.functions().map(|function| format!("{rule} in {function}")).collect();
+        if names.is_empty() { vec![rule.clone()] } else { names }
+    }
+
+    /// Returns the function that has panicked, or those that lack the lock in a race.
+    pub(crate) fn functions(self) -> impl Iterator<Item = &'a str> {
+        self.sites().into_iter().filter_map(|site| match site {
+            Site::Function(function) => Some(function),
+            Site::Line(_) => None,
+        })
+    }
+
+    fn unwritten(self) -> Option<Piece> {
+        self.diagnosis.unwritten
+    }
+
+    fn step(self) -> Option<(Duty, Certainty, &'a Location)> {
+        let step = self.diagnosis.step.as_ref()?;
+        Some((step.duty, step.certainty, self.diagnosis.locations.first()?))
+    }
+
+    /// A common line alone proves nothing: two mistakes can become visible there.
+    fn shares_step(self, other: ProblemId<'_>) -> bool {
+        let (Some((duty, certainty, own)), Some((other_duty, other_certainty, theirs))) = (self.step(), other.step())
+        else {
+            return false;
+        };
+        let is_proven = certainty == Certainty::Proven && other_certainty == Certainty::Proven;
+        duty == other_duty && own.is_in_function_of(theirs) && (is_proven || own.line == theirs.line)
+    }
+
+    /// Returns whether both begin with the same known mistake at one line, such as a field that gob leaves out.
+    fn shares_mistake(self, other: ProblemId<'_>) -> bool {
+        let mistake =
+            |id: ProblemId<'_>| id.diagnosis.hint.clone().zip(id.diagnosis.locations.first().map(Location::place));
+        mistake(self).is_some() && mistake(self) == mistake(other)
+    }
+
+    fn shares_site(self, other: ProblemId<'_>) -> bool {
+        let (own, theirs) = (self.sites(), other.sites());
+        let can_be_one = |one: &Site<'_>, other: &Site<'_>| match (one, other) {
+            (Site::Function(_), Site::Line(_)) | (Site::Line(_), Site::Function(_)) => true,
+            _ => one == other,
+        };
+        own.is_empty() || theirs.is_empty() || own.iter().any(|one| theirs.iter().any(|other| can_be_one(one, other)))
+    }
+
+    fn sites(self) -> Vec<Site<'a>> {
+        match self.finding.evidence.first() {
+            Some(Fact::Panicked { place, .. }) => {
+                // A run in Rust does not know its functions, but the sources do.
+                let is_at_place = |line: &&Location| place.contains(&line.place()) && !line.function.is_empty();
+                let located = self.diagnosis.locations.iter().find(is_at_place).map(|line| &line.function);
+                let function = self.finding.function.as_ref().or(located);
+                vec![function.map_or(Site::Line(place), |function| Site::Function(function))]
+            }
+            Some(Fact::DataRace { .. }) => {
+                unprotected(&self.finding.evidence).into_iter().map(Site::Function).collect()
+            }
+            _ => vec![],
+        }
+    }
+}
+
+/// Returns the functions of the accesses without a lock. If both hold one, these locks differ, and either can be wrong.
+fn unprotected(race: &[Fact]) -> Vec<&str> {
+    let mut sides: Vec<(&str, bool)> = Vec::new();
+    for fact in race {
+        if let Fact::Accessed { function, locks, .. } = fact {
+            sides.push((function, locks.is_empty()));
+        }
+    }
+    if sides.iter().any(|(_, lacks_lock)| *lacks_lock) {
+        sides.retain(|(_, lacks_lock)| *lacks_lock);
+    }
+    sides.dedup();
+    sides.into_iter().map(|(function, _)| function).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::diagnosis::MissedDuty;
+    use super::*;
+
+    fn panic(place: &str, function: Option<&str>) -> Finding {
+        let fact = Fact::Panicked {
+            who: "S0.1".to_owned(),
+            restarted: false,
+            place: place.to_owned(),
+            message: String::new(),
+        };
+        Finding { function: function.map(str::to_owned), ..Finding::new("panic", vec![fact]) }
+    }
+
+    fn race(variable: &str, sides: [(&str, bool); 2]) -> Finding {
+        let access = |(function, has_lock): (&str, bool)| Fact::Accessed {
+            writes: true,
+            encodes: false,
+            place: String::new(),
+            function: function.to_owned(),
+            locks: if has_lock { vec!["mu".to_owned()] } else { vec![] },
+        };
+        let [one, other] = sides.map(access);
+        Finding::new("data race", vec![Fact::DataRace { variable: variable.to_owned() }, one, other])
+    }
+
+    fn step(duty: Duty, certainty: Certainty, function: &str, line: u32) -> Diagnosis {
+        let location = serde_json::json!({ "file": "a.go", "path": "", "line": line, "function": function, "text": "", "says": "" });
+        let locations = vec![serde_json::from_value(location).expect("it is a location")];
+        let step = MissedDuty { duty, certainty, sentence: String::new(), values: vec![] };
+        Diagnosis { step: Some(step), locations, ..Diagnosis::UNKNOWN }
+    }
+
+    fn are_one(one: &Finding, other: &Finding) -> bool {
+        ProblemId::of(one).can_be(ProblemId::of(other))
+    }
+
+    #[test]
+    fn panics_in_two_functions_are_two_problems() {
+        assert!(are_one(&panic("a.go:1", Some("restore")), &panic("a.go:7", Some("restore"))));
+        assert!(!are_one(&panic("a.go:1", Some("restore")), &panic("a.go:1", Some("Snapshot"))));
+        assert!(!are_one(&panic("a.rs:1:1", None), &panic("a.rs:2:1", None)));
+        // Results of earlier releases have no function.
+        assert!(are_one(&panic("a.go:1", None), &panic("a.go:2", Some("restore"))));
+    }
+
+    #[test]
+    fn races_are_one_if_they_share_the_access_without_a_lock() {
+        let first = race("term", [("GetState", false), ("vote", true)]);
+        assert!(are_one(&first, &race("role", [("lead", true), ("GetState", false)])));
+        assert!(!are_one(&first, &race("term", [("Start", false), ("vote", true)])));
+        assert_eq!(ProblemId::of(&first).names(), ["data race in GetState"]);
+    }
+
+    #[test]
+    fn different_rules_need_a_common_step() {
+        let (one, other) = (Finding::new("heartbeat rate", vec![]), Finding::new("one", vec![]));
+        let share = |own, theirs| ProblemId::with(&one, &own).can_be(ProblemId::with(&other, &theirs));
+        let observed = |duty, line| step(duty, Certainty::Observed, "beat", line);
+        let proven = |function, line| step(Duty::Save, Certainty::Proven, function, line);
+        assert!(!share(observed(Duty::SendHeartbeats, 5), observed(Duty::WaitBetweenHeartbeats, 5)));
+        assert!(!share(observed(Duty::SendHeartbeats, 5), observed(Duty::SendHeartbeats, 6)));
+        assert!(share(observed(Duty::SendHeartbeats, 5), observed(Duty::SendHeartbeats, 5)));
+        assert!(share(proven("vote", 5), proven("vote", 6)) && !share(proven("vote", 5), proven("append", 9)));
+    }
+}
