@@ -14,6 +14,7 @@ unformatted=$(lint '\.go$' gofmt -l)
 [ -z "$unformatted" ] || { echo "run gofmt on $unformatted"; exit 1; }
 GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
 go vet benches/mutants/mistakes.go
+go vet tests/cases/rewrite.go
 
 # Adapters import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
 gopath=$(mktemp -d)

@@ -22,9 +22,16 @@ pub(crate) struct Case {
     pub(crate) command: String,
     pub(crate) is_for_night: bool,
     pub(crate) expectations: Vec<Expectation>,
+    /// The first line after a rewrite, if that is known to move it.
+    pub(crate) moved_line: Option<Expectation>,
 }
 
 impl Case {
+    /// Returns the expectation of the header `at`.
+    pub(crate) fn first_line(&self) -> Option<&Expectation> {
+        self.expectations.iter().find(|expectation| matches!(expectation, Expectation::BeginsAt(_)))
+    }
+
     pub(crate) fn parse(text: &str) -> Result<Case, String> {
         let (header, diff) = text.split_once("\n\n").unwrap_or((text, ""));
         let mut header = Header::parse(header)?;
@@ -40,6 +47,8 @@ impl Case {
             Some("night") => true,
             Some(other) => return Err(format!("`tier` is `{other}`, but can only be `night`")),
         };
+
+        let moved_line = header.take("rewritten").map(|place| Expectation::parse("at", place)).transpose()?;
 
         // All remaining lines must be expectations.
         let expectations = header.0.iter().map(|(key, value)| Expectation::parse(key, value));
@@ -65,6 +74,7 @@ impl Case {
             command,
             is_for_night,
             expectations,
+            moved_line,
         })
     }
 }

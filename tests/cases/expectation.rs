@@ -17,6 +17,8 @@ pub(crate) enum Expectation {
         among: usize,
         places: Vec<Place>,
     },
+    /// The first line of code that the report shows is this one.
+    BeginsAt(Place),
     AllRulesWatch,
 }
 
@@ -37,6 +39,7 @@ impl Expectation {
             ("never", _) => Ok(Expectation::Never(pattern()?)),
             ("first", _) => Ok(Expectation::PointsAt { among: 1, places: places()? }),
             ("line", _) => Ok(Expectation::PointsAt { among: 3, places: places()? }),
+            ("at", _) => Ok(Expectation::BeginsAt(Place::parse(value)?)),
             ("rules", "all") => Ok(Expectation::AllRulesWatch),
             _ => Err(format!("the header `{key}: {value}` is unknown or repeated")),
         }
@@ -59,6 +62,10 @@ impl Expectation {
                 None => Ok(()),
             },
             Expectation::PointsAt { among, places } => points_at(&locations(report, *among), places, sources),
+            Expectation::BeginsAt(Place { file, line }) => match first_line(report) {
+                Some(found) if Path::new(found).ends_with(format!("{file}:{line}")) => Ok(()),
+                found => Err(format!("the report begins at {found:?}, and not at {file}:{line}")),
+            },
             Expectation::AllRulesWatch => {
                 let summary = ended.json_of("summary").pop().ok_or("there is no summary")?;
                 match &summary["rules_not_watched"] {
@@ -91,6 +98,14 @@ impl Place {
         let mut declarations = bounds.windows(2).map(|pair| pair[0]..pair[1]);
         declarations.find(|lines| lines.contains(line)).ok_or_else(|| format!("{file}:{line} is in no declaration"))
     }
+}
+
+/// Returns the place of the first line of code that a report shows. Of a check, only the last screen counts.
+pub(crate) fn first_line(report: &str) -> Option<&str> {
+    let arrow = Regex::new(r"--> (\S+\.go:\d+)").expect("it is a pattern");
+    let rows_of_parts = Regex::new(r"\n\n\d[A-Z]? (to \w+)? ").expect("it is a pattern");
+    let start = rows_of_parts.find_iter(report).last().map_or(0, |rows| rows.start());
+    Some(arrow.captures_at(report, start)?.get(1)?.as_str())
 }
 
 /// Returns the first different locations in a report, each as the name of a file without its folder, and a line.

@@ -6,22 +6,30 @@ mod case;
 mod common;
 mod expectation;
 mod runner_tests;
+mod snapshot;
 mod solution;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::Arc;
 
 use case::Case;
+use common::Ended;
+use expectation::{Expectation, first_line};
 use libtest_mimic::{Arguments, Failed, Trial};
-use solution::{Solution, has_go};
+use solution::{Solution, has_go, has_pinned_go};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+
+/// The seed of the rewrites. It also chooses the cases that are rewritten by day: one in so many.
+const SEED: &str = "1";
+const REWRITTEN_BY_DAY: u32 = 12;
 
 fn main() -> ExitCode {
     let mut trials = runner_tests::all();
     let folders = entries(&Path::new(ROOT).join("tests/cases"));
     for folder in folders.iter().filter(|path| path.is_dir()) {
-        trials.extend(entries(folder).iter().map(|file| trial(folder, file)));
+        trials.extend(entries(folder).iter().flat_map(|file| trials_of(folder, file)));
     }
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
 }
@@ -34,40 +42,85 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Every file counts as a case, so that a misspelt extension cannot hide one.
-fn trial(folder: &Path, file: &Path) -> Trial {
+fn trials_of(folder: &Path, file: &Path) -> Vec<Trial> {
     let stem = |path: &Path| path.file_stem().expect("it has a name").to_string_lossy().into_owned();
     let name = format!("{}/{}", stem(folder), stem(file));
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string());
     match text.and_then(|text| Case::parse(&text)) {
         Ok(case) => {
-            let is_ignored = case.is_for_night;
-            Trial::test(name.clone(), move || check(&name, &case)).with_ignored_flag(is_ignored)
+            let is_for_night = case.is_for_night;
+            let is_sampled = SEED.bytes().chain(name.bytes()).map(u32::from).sum::<u32>() % REWRITTEN_BY_DAY == 0;
+            let (case, mut trials) = (Arc::new(case), Vec::new());
+            if case.first_line().is_some() {
+                let (name, case) = (format!("rewritten/{name}"), case.clone());
+                let trial = Trial::test(name.clone(), move || check_rewritten(&name, &case));
+                trials.push(trial.with_ignored_flag(is_for_night || !is_sampled));
+            }
+            trials.push(Trial::test(name.clone(), move || check(&name, &case)).with_ignored_flag(is_for_night));
+            trials
         }
         Err(error) => {
             let message = format!("{}: {error}; see tests/cases/README.md", file.display());
-            Trial::test(name, move || Err(message.into()))
+            vec![Trial::test(name, move || Err(message.into()))]
         }
     }
 }
 
-fn check(name: &str, case: &Case) -> Result<(), Failed> {
+/// Returns none if a tool is missing, which it reports.
+fn solution_of(name: &str, case: &Case) -> Result<Option<Solution>, Failed> {
     if !common::installed("git", "git") {
-        return Ok(());
+        return Ok(None);
     }
     let solution = Solution::of(case)?;
     if !has_go(&case.go) {
         common::skip(&format!("{name} needs Go {} or later", case.go));
-        return Ok(());
+        return Ok(None);
     }
+    Ok(Some(solution))
+}
+
+fn run(case: &Case, solution: &Solution) -> Result<Ended, Failed> {
     if let Some(before) = &case.before {
         let ended = solution.run(before);
         if !matches!(ended.code, Some(0 | 1)) {
             return Err(format!("$ raftlab {before}\nexit code {:?}\n\n{}", ended.code, ended.stderr).into());
         }
     }
-    let ended = solution.run(&case.command);
-    let results = case.expectations.iter().map(|expectation| expectation.check(&ended, &solution.sources()));
-    let unmet: Vec<String> = results.filter_map(Result::err).collect();
+    Ok(solution.run(&case.command))
+}
+
+fn check(name: &str, case: &Case) -> Result<(), Failed> {
+    let Some(solution) = solution_of(name, case)? else { return Ok(()) };
+    let ended = run(case, &solution)?;
+    let meets = |expectation: &Expectation| expectation.check(&ended, &solution.sources());
+    let mut results: Vec<Result<(), String>> = case.expectations.iter().map(meets).collect();
+    // A long search ends at the failure that it reaches first, and its order depends on real time.
+    if case.is_for_night {
+        return verdict(case, &ended, results);
+    }
+    if let (Some(place), None) = (first_line(&ended.stderr), case.first_line()) {
+        results.push(Err(format!("the report begins at {place}; if that is right, name it with `at`")));
+    }
+    if has_pinned_go() {
+        results.push(snapshot::check(name, &ended.stderr, &solution.folder()));
+    } else {
+        common::skip(&format!("the snapshot of {name} needs the Go of ci/tools.sh"));
+    }
+    verdict(case, &ended, results)
+}
+
+/// How the code is written must not move the blame.
+fn check_rewritten(name: &str, case: &Case) -> Result<(), Failed> {
+    let Some(solution) = solution_of(name, case)? else { return Ok(()) };
+    solution.rewrite(SEED)?;
+    let ended = run(case, &solution)?;
+    let expected = case.moved_line.as_ref().or(case.first_line());
+    let results = expected.iter().map(|line| line.check(&ended, &solution.sources())).collect();
+    verdict(case, &ended, results)
+}
+
+fn verdict(case: &Case, ended: &Ended, results: Vec<Result<(), String>>) -> Result<(), Failed> {
+    let unmet: Vec<String> = results.into_iter().filter_map(Result::err).collect();
     if unmet.is_empty() {
         return Ok(());
     }

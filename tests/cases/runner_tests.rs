@@ -54,7 +54,7 @@ fn each_expectation_can_fail() -> Result<(), Failed> {
     let ended = Ended {
         code: Some(1),
         stdout: br#"{"type": "summary", "rules_not_watched": ["timer rule"]}"#.to_vec(),
-        stderr: "Data race at a.go:3, a.go:3, b.go:8, a.go:5 and a.go:7".into(),
+        stderr: "Data race --> src/a.go:3, a.go:3, b.go:8, a.go:5 and a.go:7".into(),
     };
     for (key, value, is_met) in [
         ("exit", "0 1", true),
@@ -69,10 +69,14 @@ fn each_expectation_can_fail() -> Result<(), Failed> {
         ("line", "a.go:6", false),
         ("line", "a.go:8", false),
         ("line", "a.go:99", false),
+        ("at", "a.go:3", true),
+        ("at", "a.go:2", false),
         ("rules", "all", false),
     ] {
         let result = Expectation::parse(key, value)?.check(&ended, &sources.path(""));
         assert_eq!(result.is_ok(), is_met, "{key}: {value} gives {result:?}");
     }
+    assert!(crate::snapshot::compare("a b\nc", "a\nb  c").is_ok());
+    assert!(crate::snapshot::compare("a b\nc", "a b\nd").is_err_and(|change| change.ends_with("- c\n+ d")));
     Ok(())
 }

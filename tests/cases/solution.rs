@@ -32,6 +32,18 @@ impl Solution {
         self.0.path("src")
     }
 
+    /// Renames functions and fields, and wraps conditions in helpers.
+    pub(crate) fn rewrite(&self, seed: &str) -> Result<(), String> {
+        let mut go = Command::new("go");
+        go.args(["run", "rewrite.go", seed]).arg(self.0.path("")).current_dir(Path::new(ROOT).join("tests/cases"));
+        let ended = common::run(go);
+        if ended.code == Some(0) { Ok(()) } else { Err(format!("rewrite.go has failed:\n{}", ended.stderr)) }
+    }
+
+    pub(crate) fn folder(&self) -> PathBuf {
+        self.0.path("")
+    }
+
     /// Runs raftlab with arguments that are separated by spaces.
     pub(crate) fn run(&self, arguments: &str) -> Ended {
         let mut process = self.0.process(&arguments.split_whitespace().collect::<Vec<_>>());
@@ -50,6 +62,14 @@ impl Solution {
             _ => Err(format!("the patch does not apply:\n{}", ended.stderr)),
         }
     }
+}
+
+/// Returns whether Go has the version in `ci/digests.txt`. With another one, a seed gives another run.
+pub(crate) fn has_pinned_go() -> bool {
+    let output = Command::new("go").args(["env", "GOVERSION"]).output();
+    let version = output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
+    let digests = std::fs::read_to_string(Path::new(ROOT).join("ci/digests.txt")).expect("the file can be read");
+    digests.lines().any(|line| line.starts_with(&format!("{version} ")))
 }
 
 /// Returns whether Go is installed in this version, such as `1.22`, or in a later one.

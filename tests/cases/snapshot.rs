@@ -1,0 +1,52 @@
+//! Compares the report of a case with the one in `tests/snapshots`.
+
+use std::path::Path;
+
+use regex::Regex;
+
+use crate::ROOT;
+
+/// With this variable, a report replaces its snapshot.
+const UPDATE: &str = "UPDATE_SNAPSHOTS";
+
+/// What depends on the machine, on real time, or on details of the simulation, and what stands in its place.
+const VARIABLE: [(&str, &str); 10] = [
+    // Before the title, a cold cache reports its builds.
+    (r"(?s)\A.*?, 1\s+worker\n", ""),
+    (r"(?s)\A.*?\n(error: the solution does not compile)", "$1"),
+    // A slow machine explains a failure early, and a search plays on while it explains one.
+    (r"(?s)\A.*\n\n(\d[A-Z]? (to \w+)? )", "$1"),
+    (r"(?s)\A.*\nA new problem after \d+ runs?", "A new problem"),
+    (r"\S*/raftlab ", "raftlab "),
+    (r"go1\.\d+\.\d+", "GO"),
+    (r"0x[0-9a-f]+|digest [0-9a-f]+", "HEX"),
+    (r"\b\d{3}\.\d{6}\b", "TIME"),
+    (r" in [\d.]+ s\b", " in SECONDS"),
+    (r"raftlab-runs/[\w-]+", "CAMPAIGN"),
+];
+
+/// `folder` is that of the solution.
+pub(crate) fn check(name: &str, report: &str, folder: &Path) -> Result<(), String> {
+    let mut report = report.replace(&*folder.to_string_lossy(), "FOLDER");
+    for (pattern, replacement) in VARIABLE {
+        report = Regex::new(pattern).expect("it is a pattern").replace_all(&report, replacement).into_owned();
+    }
+    let file = Path::new(ROOT).join(format!("tests/snapshots/{name}.txt"));
+    if std::env::var_os(UPDATE).is_some() {
+        std::fs::create_dir_all(file.parent().expect("it is in a folder")).map_err(|error| error.to_string())?;
+        return std::fs::write(&file, report).map_err(|error| error.to_string());
+    }
+    let snapshot =
+        std::fs::read_to_string(&file).map_err(|error| format!("{}: {error}; set {UPDATE}=1", file.display()))?;
+    compare(&snapshot, &report).map_err(|change| format!("{change}\nif that is right, set {UPDATE}=1"))
+}
+
+/// Lines break at other words if the program has another path, so only the words count.
+pub(crate) fn compare(snapshot: &str, report: &str) -> Result<(), String> {
+    if snapshot.split_whitespace().eq(report.split_whitespace()) {
+        return Ok(());
+    }
+    let same = snapshot.lines().zip(report.lines()).take_while(|(old, new)| old == new).count();
+    let [old, new] = [snapshot, report].map(|text| text.lines().nth(same).unwrap_or_default());
+    Err(format!("the report differs from its snapshot:\n- {old}\n+ {new}"))
+}
