@@ -90,6 +90,7 @@ fn wrong_result_leads_to_the_first_missing_link() {
         let ended = solution.test("mine.toml");
         ended.says(1, &[says]);
         assert!(first_location(&ended.stderr).contains(function), "{key}: {}", ended.stderr);
+        assert_eq!(ended.stderr.contains("no-duplicate-detection"), key == "twice", "{key}: {}", ended.stderr);
     }
 
     // With any other key, the service is correct. Only the expectation is wrong, so no step may be blamed.

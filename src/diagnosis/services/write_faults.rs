@@ -163,10 +163,13 @@ impl<'a> DiagnosisBuilder<'a> {
     fn show_twice(&mut self, write: &Operation, [first, second]: [Execution<'a>; 2]) -> Option<()> {
         let [one, other] =
             [first, second].map(|execution| format!("by {} at index {}", execution.server, execution.index));
-        self.miss(Duty::RecogniseCopy, format!("{} was executed twice: {one}, and {other}", named(write)));
         let [before, after] = [first, second].map(|execution| &execution.request.arguments);
         // A request to a group can also name the configuration, which may change between two tries.
-        if before.identity(write) != after.identity(write) && !self.service?.lab.has_groups() {
+        let is_renumbered = before.identity(write) != after.identity(write) && !self.service?.lab.has_groups();
+        // No server can recognise a copy that looks like another operation.
+        let duty = if is_renumbered { Duty::NumberOperations } else { Duty::RecogniseCopy };
+        self.miss(duty, format!("{} was executed twice: {one}, and {other}", named(write)));
+        if is_renumbered {
             self.notes.extend([format!("one request  {before}"), format!("the other    {after}")]);
             self.add_sender(second.request, "the clerk sent the same operation with different fields");
         }

@@ -26,7 +26,7 @@ duties! {
     AdoptTerm: "adopt the term";
     RefuseStaleRequest: "refuse a stale request";
     IgnoreStaleReply: "ignore a stale reply";
-    KeepTerm: "keep the term" => "term-taken-from-late-reply";
+    KeepTerm: "keep the term";
     BecomeFollower: "become a follower";
     ClearVote: "clear the vote" => "vote-not-cleared-on-new-term";
     LeadWithoutElections: "lead without elections" => "leader-starts-elections";
@@ -109,7 +109,7 @@ duties! {
     StoreValue: "store the value";
     RecogniseCopy: "recognise a copy" => "no-duplicate-detection";
     WakeHandler: "wake the handler";
-    MoveShard: "move the shard" => "shard-served-before-arrival";
+    MoveShard: "move the shard";
     ReturnValue: "return the value";
 }
 
