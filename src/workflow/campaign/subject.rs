@@ -264,6 +264,9 @@ impl Subject {
     pub(crate) fn has_not_started(&self, test: &Test) -> bool {
         let Some(solution) = &self.solution else { return false };
         let lab = test.lab();
+        if lab.has_raft() && !solution.is_started {
+            return true;
+        }
         let state = solution.contents().into_iter().find(|(own, _)| *own == lab);
         state.is_some_and(|(_, is_started)| !is_started || !solution.has(lab))
     }
