@@ -9,7 +9,7 @@ use super::headline::title;
 use super::plain::plain;
 use super::units::{count, percent};
 use super::wrap::wrap;
-use crate::runner::failure_rate_upper_95;
+use crate::runner::internal::{ProblemId, RunResult, failure_rate_upper_95};
 
 /// What is known since the last save.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -21,11 +21,37 @@ pub(crate) struct Status {
     pub(crate) cause: Option<String>,
 }
 
-/// A rule that a test has broken.
+/// A problem that a test has shown.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Symptom {
     pub(crate) test: String,
-    pub(crate) rule: String,
+    rule: String,
+    /// The names of its [`ProblemId`], which survive an edit.
+    pub(crate) names: Vec<String>,
+    /// The function that has panicked, or that lacks a lock.
+    function: Option<String>,
+}
+
+impl Symptom {
+    /// Returns none if the run has passed.
+    pub(crate) fn of(result: &RunResult) -> Option<Symptom> {
+        let finding = result.run.outcome.finding()?;
+        let id = ProblemId::of(finding);
+        let function = id.functions().next().map(str::to_owned);
+        Some(Symptom { test: result.test.path(), rule: finding.rule.clone(), names: id.names(), function })
+    }
+
+    /// Returns whether a run of any test has failed with this problem.
+    pub(crate) fn has_ended(&self, result: &RunResult) -> bool {
+        Symptom::of(result).is_some_and(|other| other.names.iter().any(|name| self.names.contains(name)))
+    }
+
+    fn title(&self) -> String {
+        match &self.function {
+            Some(function) => format!("{} in {}", title(&self.rule), plain(function)),
+            None => title(&self.rule),
+        }
+    }
 }
 
 /// What raftlab is doing.
@@ -62,9 +88,13 @@ impl Activity {
         match self {
             Activity::Building => "building".to_owned(),
             Activity::Broken => "waiting for the next save".red().to_string(),
-            Activity::Repeating(Symptom { test, rule }) => format!("repeating {test}: {}", title(rule)),
-            Activity::Confirming { symptom: Symptom { test, rule }, passed, needed } => {
-                format!("may be fixed: {}; {passed} of {needed} fresh runs of {test} have passed", title(rule))
+            Activity::Repeating(symptom) => format!("repeating {}: {}", symptom.test, symptom.title()),
+            Activity::Confirming { symptom, passed, needed } => {
+                format!(
+                    "may be fixed: {}; {passed} of {needed} fresh runs of {} have passed",
+                    symptom.title(),
+                    symptom.test
+                )
             }
             Activity::Searching { passed, fewest } => {
                 let bound = failure_rate_upper_95(0, *fewest).map_or_else(
@@ -106,8 +136,9 @@ impl Screen {
     /// Shows a status. `notes` are the lines that the build has printed, such as errors and unrecognised fields.
     pub(crate) fn show(&mut self, status: &Status, notes: &[String]) {
         let mut lines: Vec<String> = vec![];
-        lines.extend(status.fixed.iter().map(|(Symptom { test, rule }, runs)| {
-            format!("{} {}: {} of {test} passed", "FIXED".green().bold(), title(rule), count(*runs, "fresh run"))
+        lines.extend(status.fixed.iter().map(|(symptom, runs)| {
+            let runs = count(*runs, "fresh run");
+            format!("{} {}: {runs} of {} passed", "FIXED".green().bold(), symptom.title(), symptom.test)
         }));
         lines.extend(status.cause.iter().flat_map(|cause| cause.lines()).map(str::to_owned));
         lines.extend(notes.iter().map(|note| plain(note)));

@@ -126,7 +126,7 @@ impl Round {
         self.until_failure(Some(known.iteration), |_| Activity::Repeating(known.symptom.clone()))
     }
 
-    /// Plays the shrunk test, if there is one, and shows its failure. Only the same rule counts, because its steps name
+    /// Plays the shrunk test, if there is one, and shows its failure. Only the same problem counts, because its steps name
     /// servers that may have other roles now.
     fn fails_shrunk(&mut self, known: &Known) -> Result<bool, Failed> {
         let lab = LabArgs { edition: None, labs: known.shrunk.iter().cloned().collect() };
@@ -138,7 +138,7 @@ impl Round {
             self.prepare([test], Some(runs));
             let mut found = None;
             self.campaign(None, |_, result, _| {
-                found = found.take().or_else(|| (rule_of(result) == Some(&known.symptom.rule)).then(|| result.clone()));
+                found = found.take().or_else(|| known.symptom.has_ended(result).then(|| result.clone()));
                 found.is_none()
             })?;
             if let Some(result) = found {
@@ -171,9 +171,10 @@ impl Round {
 
     /// Shows a failure, and learns what the next rounds need to confirm its fix.
     fn pursue(&mut self, Failure { result, summary, is_fresh }: Failure) -> Result<(), Failed> {
-        let symptom = Symptom { test: result.test.path(), rule: rule_of(&result).cloned().unwrap_or_default() };
+        let symptom = Symptom::of(&result).expect("the run has failed");
         let (seed, iteration) = (self.plan.schedule.seed, result.iteration);
-        let earlier = self.task.failures.extract_if(.., |known| known.symptom == symptom).last();
+        let is_same = |known: &mut Known| known.symptom.test == symptom.test && known.symptom.has_ended(&result);
+        let earlier = self.task.failures.extract_if(.., is_same).last();
         let passed = if is_fresh { summary.tests[summary.place_of(&result)].passed } else { 0 };
         let new = Known { symptom, seed, iteration, failed: 1, played: passed + 1, is_studied: false, shrunk: None };
         // A failure that has come back during its confirmation may have become rarer.
@@ -199,7 +200,7 @@ impl Round {
         let began = Instant::now();
         self.campaign(None, |round, result, _| {
             let known = &mut round.task.failures[0];
-            let is_alike = rule_of(result) == Some(&known.symptom.rule);
+            let is_alike = known.symptom.has_ended(result);
             known.failed += u64::from(is_alike);
             known.played += u64::from(is_alike || result.run.outcome.passed());
             let goes_on = known.failed < ENOUGH && began.elapsed() < STUDY_TIME;
@@ -215,7 +216,7 @@ impl Round {
         let effort = Effort { jobs: self.plan.schedule.jobs, time_budget: STUDY_TIME, interrupted: Arc::default() };
         let Shrunk::Found(found, run) = shrink(test, config, result.seed, &effort, |_, _| ()) else { return Ok(()) };
         let mut name = Digest::EMPTY;
-        name.bytes(format!("{} {}", symptom.test, symptom.rule).as_bytes());
+        name.bytes(format!("{} {}", symptom.test, symptom.names.join(" ")).as_bytes());
         let file = self.task.folder.join(format!("shrunk-{name}.toml"));
         let origin = Origin { test: &result.test, seed: result.seed, run: &run, wording: result.wording.clone() };
         write_whole(&file, scenario_file(&found, &story(&found, config), &origin).as_bytes())
@@ -297,10 +298,6 @@ impl Round {
         // Without its parent, this process is about to end.
         let _ = output::print(line.as_bytes());
     }
-}
-
-fn rule_of(result: &RunResult) -> Option<&String> {
-    result.run.outcome.finding().map(|finding| &finding.rule)
 }
 
 struct EachRun<F>(F);
