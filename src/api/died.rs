@@ -1,5 +1,7 @@
 //! Reports of servers that are not written in Rust.
 
+use crate::base::SourcePlace;
+
 /// The panic payload of such a server. It names the place in the server's own source code, which Rust does not know.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Died {
@@ -28,7 +30,7 @@ pub struct OutOfMemory;
 pub(crate) struct Crash {
     pub(crate) died: Died,
     /// The places of the calls that have led there, the innermost first.
-    pub(crate) callers: Vec<String>,
+    pub(crate) callers: Vec<SourcePlace>,
     /// The function with the statement that has failed. A logger or an accessor stands for its caller.
     pub(crate) function: Option<String>,
     /// What the server has needed, such as "a pipe", if its death can be raftlab's fault.

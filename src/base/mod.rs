@@ -18,6 +18,7 @@ mod seed;
 mod server;
 mod shell;
 mod shorten;
+mod source_place;
 #[cfg(not(target_family = "wasm"))]
 mod streams;
 #[cfg(not(target_family = "wasm"))]
@@ -43,6 +44,7 @@ pub use server::{ClientId, Incarnation, Index, ParseNameError, ParseServerError,
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use shell::Shell;
 pub(crate) use shorten::shortened;
+pub(crate) use source_place::SourcePlace;
 #[cfg(not(target_family = "wasm"))]
 pub use streams::Streams;
 #[cfg(not(target_family = "wasm"))]

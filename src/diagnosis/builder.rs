@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::record::{Statement, Step};
 use super::services::ServiceRecord;
 use super::wrong_step::WrongStep;
-use crate::base::Instant;
+use crate::base::{Instant, SourcePlace};
 use crate::fact::Terms;
 use crate::runner::internal::{Certainty, Diagnosis, Duty, Location, MissedDuty};
 use crate::sources::{Line, Listing};
@@ -19,7 +19,7 @@ pub(super) struct DiagnosisBuilder<'a> {
     pub(super) wrong: &'a [WrongStep],
     pub(super) listing: &'a Listing,
     /// The lines that were looked up. That reads their file up to there.
-    pub(super) lines: RefCell<BTreeMap<String, Option<Line<'a>>>>,
+    pub(super) lines: RefCell<BTreeMap<SourcePlace, Option<Line<'a>>>>,
     pub(super) terms: &'a Terms,
     /// Whether its state is saved with an encoder, as in the course. The encoders of a library write messages.
     pub(super) encodes_state: bool,
@@ -47,45 +47,49 @@ impl<'a> DiagnosisBuilder<'a> {
         self.steps.iter().rev().flat_map(|step| step.statements.iter().rev())
     }
 
-    pub(super) fn line(&self, place: &str) -> Option<Line<'a>> {
-        self.lines.borrow_mut().entry(place.to_owned()).or_insert_with(|| self.listing.line(place)).clone()
+    pub(super) fn line(&self, place: &SourcePlace) -> Option<Line<'a>> {
+        self.lines.borrow_mut().entry(place.clone()).or_insert_with(|| self.listing.line_at(place)).clone()
     }
 
-    pub(super) fn line_is(&self, place: &str, test: impl Fn(&Line<'a>) -> bool) -> bool {
+    pub(super) fn line_is(&self, place: &SourcePlace, test: impl Fn(&Line<'a>) -> bool) -> bool {
         self.line(place).is_some_and(|line| test(&line))
     }
 
-    pub(super) fn are_in_one_function(&self, one: &str, other: &str) -> bool {
+    pub(super) fn are_in_one_function(&self, one: &SourcePlace, other: &SourcePlace) -> bool {
         self.line_is(one, |one| self.line_is(other, |other| one.is_in_function_of(other)))
     }
 
     /// Returns a stack without its innermost functions, as far as they only do what their callers have decided.
-    pub(super) fn outside<'s>(&self, stack: &'s [Arc<str>], is_helper: impl Fn(&Line<'a>) -> bool) -> &'s [Arc<str>] {
+    pub(super) fn outside<'s>(
+        &self,
+        stack: &'s [SourcePlace],
+        is_helper: impl Fn(&Line<'a>) -> bool,
+    ) -> &'s [SourcePlace] {
         let first = stack.iter().position(|place| self.line_is(place, |line| !is_helper(line)));
         &stack[first.unwrap_or(stack.len().saturating_sub(1))..]
     }
 
     /// Adds the statement of a stack. A function that only passes something on stands for its caller.
-    pub(super) fn add(&mut self, stack: &[Arc<str>], at: Instant, says: &str) -> Option<()> {
+    pub(super) fn add(&mut self, stack: &[SourcePlace], at: Instant, says: &str) -> Option<()> {
         self.add_place(self.outside(stack, Line::is_in_helper).first()?, Some(at), says)
     }
 
     /// Adds a line. A bare `}` or `return` says nothing, so the first line of its block stands for it.
-    pub(super) fn add_place(&mut self, place: &str, at: Option<Instant>, says: &str) -> Option<()> {
+    pub(super) fn add_place(&mut self, place: &SourcePlace, at: Option<Instant>, says: &str) -> Option<()> {
         let place = self.line(place)?.telling_place();
-        let location = Location::of(self.listing, &place, at, says)?;
-        if self.found.iter().all(|known| known.place() != location.place()) {
+        let location = Location::at(self.listing, &place, at, says)?;
+        if self.found.iter().all(|known| known.source() != location.source()) {
             self.found.push(location);
         }
         Some(())
     }
 
     /// Adds the line that has called the function around `callee`.
-    pub(super) fn add_caller(&mut self, caller: &str, callee: &str, at: Option<Instant>) -> Option<()> {
+    pub(super) fn add_caller(&mut self, caller: &SourcePlace, callee: &SourcePlace, at: Option<Instant>) -> Option<()> {
         self.add_place(caller, at, &self.has_called(callee))
     }
 
-    pub(super) fn has_called(&self, callee: &str) -> String {
+    pub(super) fn has_called(&self, callee: &SourcePlace) -> String {
         format!("this line called {}", self.line(callee).map_or("it", |line| line.function))
     }
 
@@ -95,7 +99,7 @@ impl<'a> DiagnosisBuilder<'a> {
 
     /// Adds the declaration of a function in a folder or a file whose name begins with `within`.
     pub(super) fn declared(&mut self, within: &str, function: &str, says: &str) -> Option<()> {
-        self.add_place(&self.listing.declaration(within, function)?, None, says)
+        self.add_place(&self.listing.declared(within, function)?, None, says)
     }
 
     /// Marks the first location as the statement that has made the wrong value.

@@ -119,6 +119,10 @@ impl Diagnoser<'_> {
     fn with_loss(&self, mut diagnosis: Diagnosis, loss: &Finding, test: &Test) -> Diagnosis {
         let of_loss = self.without_replay(loss, test);
         diagnosis.locations.splice(..0, of_loss.locations);
+        // The later step can be correct, given the value that it has got. So it must not head the report.
+        if let Some(step) = diagnosis.step.take() {
+            diagnosis.notes.insert(0, format!("later, {}", step.sentence));
+        }
         Diagnosis { hint: of_loss.hint, ..diagnosis }
     }
 
@@ -189,8 +193,8 @@ impl Diagnoser<'_> {
     fn unwritten(&self, piece: Piece, found: Diagnosis) -> Diagnosis {
         let locations = match piece.function() {
             Some(function) => {
-                let place = self.listing.declaration("raft", function);
-                let line = place.and_then(|place| Location::of(self.listing, &place, None, "begin here"));
+                let place = self.listing.declared("raft", function);
+                let line = place.and_then(|place| Location::at(self.listing, &place, None, "begin here"));
                 line.into_iter().collect()
             }
             // A wrong step can keep finished code from running.

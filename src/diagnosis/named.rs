@@ -2,9 +2,10 @@
 
 use super::builder::DiagnosisBuilder;
 use super::record::{Shown, Step};
+use crate::base::SourcePlace;
 use crate::fact::internal::{Fact, Value};
 use crate::runner::internal::Finding;
-use crate::trace::{Argument, Description, Effect, Variable};
+use crate::trace::internal::{Argument, Description, Effect, Variable};
 
 /// Returns whether one side of a race is the encoding of a message without a lock. That call is correct: the mistake is the
 /// statement that has put shared memory into the message.
@@ -38,6 +39,7 @@ impl DiagnosisBuilder<'_> {
         });
         for fact in facts {
             let Some(Value::Text(place)) = fact.value("place") else { continue };
+            let place = SourcePlace::parse(&place);
             let says = match fact {
                 Fact::WriteThis { .. } => "write this here".to_owned(),
                 Fact::Accessed { writes, locks, .. } => {
@@ -57,7 +59,7 @@ impl DiagnosisBuilder<'_> {
             self.underline();
         }
         if let Some(place) = &finding.place {
-            self.add_place(place, finding.at, "the problem became visible here");
+            self.add_place(&SourcePlace::parse(place), finding.at, "the problem became visible here");
         }
     }
 
@@ -68,6 +70,7 @@ impl DiagnosisBuilder<'_> {
         else {
             return None;
         };
+        let [writer, sender] = &[writer, sender].map(|place| SourcePlace::parse(place));
         self.statements().find(|one| one.changed(Variable::Log).is_some() && one.is_at(writer))?;
         let mut own = self.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
         let (place, at) = own.find_map(|step| Some((entries_sent_at(step, sender)?, step.at)))?;
@@ -78,11 +81,11 @@ impl DiagnosisBuilder<'_> {
 }
 
 /// Returns the place at which a step has set the entries of a request that the line `sender` has sent.
-fn entries_sent_at<'s>(step: &'s Step, sender: &str) -> Option<&'s str> {
+fn entries_sent_at<'s>(step: &'s Step, sender: &SourcePlace) -> Option<&'s SourcePlace> {
     let mut requests = step.outputs.requests.iter();
     let rpc = requests.find(|rpc| matches!(rpc.request, Description::AppendEntries { entries: 1.., .. }))?;
     let send = step.statements.iter().find(|one| one.shown == Shown::Request(rpc.call) && one.is_at(sender))?;
     let Effect::Sends(fields) = &send.act.effect else { return None };
     let (_, stack) = fields.iter().find(|(field, _)| *field == Argument::Entries)?;
-    stack.first().map(|place| &**place)
+    stack.first()
 }

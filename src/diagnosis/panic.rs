@@ -1,21 +1,19 @@
 //! Follows a panic back to the values that have caused it.
 
-use std::sync::Arc;
-
 use super::builder::DiagnosisBuilder;
 use super::record::{Statement, Step};
 use super::replay::History;
 use super::words::change;
-use crate::base::ServerId;
+use crate::base::{ServerId, SourcePlace};
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Datum, Finding};
 use crate::sources::Line;
-use crate::trace::{Effect, Usage, Variable};
+use crate::trace::internal::{Effect, Usage, Variable};
 
 pub(super) struct Panic<'a> {
     /// The first line of its message.
     reason: &'a str,
-    stack: Vec<Arc<str>>,
+    stack: Vec<SourcePlace>,
     /// The step that it has ended.
     step: Option<&'a Step>,
 }
@@ -23,7 +21,7 @@ pub(super) struct Panic<'a> {
 impl<'a> Panic<'a> {
     pub(super) fn of(finding: &'a Finding, history: &'a History) -> Option<Panic<'a>> {
         let Fact::Panicked { place, message, .. } = finding.evidence.first()? else { return None };
-        let stack = std::iter::once(place).chain(&history.callers).map(|place| Arc::from(&**place)).collect();
+        let stack = [&[SourcePlace::parse(place)], &history.callers[..]].concat();
         // Go takes a moment to print its stack, so the very last step is usually empty.
         let mut own = history.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
         let step = own.find(|step| !step.accesses.is_empty()).map(|step| &**step);
@@ -105,16 +103,16 @@ impl DiagnosisBuilder<'_> {
             return None;
         }
         let says = format!("this function has left a field at zero that {user} uses");
-        if user.starts_with("raft") { self.declared("raft", "Make", &says) } else { self.add_constructor(user, &says) }
+        if user.is_in_raft() { self.declared("raft", "Make", &says) } else { self.add_constructor(user, &says) }
     }
 
     /// Adds a statement of the same step that has moved an index out of the log, if the `innermost` line reads the log.
     /// This step has no end, so nothing has compared it.
-    fn add_last_change(&mut self, panic: &Panic<'_>, innermost: &str) -> Option<()> {
+    fn add_last_change(&mut self, panic: &Panic<'_>, innermost: &SourcePlace) -> Option<()> {
         let step = panic.step?;
-        step.accesses.iter().find(|access| access.is_to(Variable::Log) && *access.stack[0] == *innermost)?;
+        step.accesses.iter().find(|access| access.is_to(Variable::Log) && access.stack[0] == *innermost)?;
         let last_index = step.before.last_index().filter(|_| step.change_of(Variable::Log).is_none());
-        let is_on_stack = |place: &Arc<str>| panic.stack.iter().any(|own| self.are_in_one_function(place, own));
+        let is_on_stack = |place: &SourcePlace| panic.stack.iter().any(|own| self.are_in_one_function(place, own));
         let statement = step.statements.iter().rfind(|statement| match statement.act.effect {
             Effect::Writes { variable: Variable::Log, values: [before, after] } => {
                 after < before && statement.act.stack.iter().any(is_on_stack)

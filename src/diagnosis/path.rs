@@ -1,25 +1,24 @@
 //! Finds lines among all statements that a step has run. These show where it went instead of doing its duty.
 
-use std::sync::Arc;
-
 use super::builder::DiagnosisBuilder;
 use super::record::Step;
 use super::words::{name, occasion};
+use crate::base::SourcePlace;
 use crate::sources::Line;
 use crate::trace::{Access, Usage, Variable};
 
 /// A line, with its callers and what it has done.
 pub(super) struct Choice {
-    pub(super) stack: Vec<Arc<str>>,
+    pub(super) stack: Vec<SourcePlace>,
     pub(super) says: String,
 }
 
-pub(super) fn choice(stack: &[Arc<str>], says: impl Into<String>) -> Option<Choice> {
+pub(super) fn choice(stack: &[SourcePlace], says: impl Into<String>) -> Option<Choice> {
     (!stack.is_empty()).then(|| Choice { stack: stack.to_vec(), says: says.into() })
 }
 
 /// An access, and its stack from the first function that is no accessor.
-type Use<'s> = (&'s Access, &'s [Arc<str>]);
+type Use<'s> = (&'s Access, &'s [SourcePlace]);
 
 impl DiagnosisBuilder<'_> {
     /// Returns the accesses of a step, the last one first. Prints, saves and the tester's questions are left out.
@@ -34,7 +33,7 @@ impl DiagnosisBuilder<'_> {
     /// Like `path`, but the code that handles the step's message comes first: the functions that read the message, and
     /// then the rest of its goroutine.
     fn handling<'s>(&self, step: &'s Step, is_wanted: impl Fn(&Access) -> bool) -> Vec<Use<'s>> {
-        let function = |stack: &[Arc<str>]| {
+        let function = |stack: &[SourcePlace]| {
             self.line(self.outside(stack, Line::is_in_predicate).first()?).map(|line| line.function)
         };
         let readers = self.path(step, |access| access.usage == Usage::ReadsMessage);
@@ -104,9 +103,9 @@ impl DiagnosisBuilder<'_> {
     }
 
     /// Returns a line of each function that has returned a value to the line at `place`, the last one first.
-    pub(super) fn callees<'s>(&self, step: &'s Step, place: &str) -> Vec<&'s str> {
+    pub(super) fn callees<'s>(&self, step: &'s Step, place: &SourcePlace) -> Vec<&'s SourcePlace> {
         let path = self.path(step, |_| true);
-        let calls = path.into_iter().filter_map(|(access, _)| access.stack.windows(2).find(|pair| *pair[1] == *place));
-        calls.map(|pair| &*pair[0]).filter(|callee| self.line_is(callee, |line| line.owner.returns_value)).collect()
+        let calls = path.into_iter().filter_map(|(access, _)| access.stack.windows(2).find(|pair| pair[1] == *place));
+        calls.map(|pair| &pair[0]).filter(|callee| self.line_is(callee, |line| line.owner.returns_value)).collect()
     }
 }

@@ -13,7 +13,7 @@ use super::record::{LONGEST_STEP, Recorder, Step};
 use super::services::ServiceRecord;
 use super::unwritten::Activity;
 use super::wrong_step::WrongStep;
-use crate::base::{Instant, Seed};
+use crate::base::{Instant, Seed, SourcePlace};
 use crate::lab::Test;
 use crate::oracle::Subject;
 use crate::runner::internal::{Finding, Patience, Run, Search, Watch, play_until};
@@ -41,7 +41,7 @@ pub(super) struct History {
     pub(super) wrong: Option<Vec<WrongStep>>,
     pub(super) activity: Activity,
     /// For a panic in Go, the calls that have led to it.
-    pub(super) callers: Vec<String>,
+    pub(super) callers: Vec<SourcePlace>,
 }
 
 struct Recording {
@@ -59,7 +59,7 @@ impl Recording {
         }
     }
 
-    fn finish(mut self, finding: &Finding, callers: &[String]) -> History {
+    fn finish(mut self, finding: &Finding, callers: &[SourcePlace]) -> History {
         let dead = if finding.is_panic() { &finding.servers[..] } else { &[] };
         let steps = self.recorder.finish(dead);
         self.compare();

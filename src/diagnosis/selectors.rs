@@ -7,11 +7,11 @@ use super::path::{Choice, choice};
 use super::record::{Shown, Statement, Step};
 use super::words::{change, occasion};
 use super::wrong_step::{Selector, WrongStep};
-use crate::base::{ServerId, Term};
+use crate::base::{ServerId, SourcePlace, Term};
 use crate::fact::CallId;
 use crate::runner::internal::{Datum, Duty};
 use crate::sources::Line;
-use crate::trace::{Access, Call, Effect, RpcKind, Usage, Variable};
+use crate::trace::internal::{Access, Call, Effect, RpcKind, Usage, Variable};
 
 /// Number of later steps of a server in which another goroutine is searched.
 const LATER: usize = 200;
@@ -40,7 +40,7 @@ impl DiagnosisBuilder<'_> {
     /// Adds the lines of a wrong step, one for each function. Then adds the function that the first one relies on, and its
     /// caller if that has decided it.
     pub(super) fn show(&mut self, wrong: &WrongStep) {
-        let mut first: Option<(&Arc<Step>, Vec<Arc<str>>)> = None;
+        let mut first: Option<(&Arc<Step>, Vec<SourcePlace>)> = None;
         for (position, (step, selector)) in wrong.selectors.iter().enumerate() {
             let is_first = self.found.is_empty();
             if !is_first && !has_taken_part(*selector, step) {
@@ -67,8 +67,8 @@ impl DiagnosisBuilder<'_> {
     }
 
     /// Adds the function from which a line has got a value. The functions of the `running` lines have not returned.
-    pub(super) fn add_callee(&mut self, step: &Step, place: &str, running: &[Arc<str>]) {
-        let has_returned = |callee: &&str| !running.iter().any(|line| self.are_in_one_function(line, callee));
+    pub(super) fn add_callee(&mut self, step: &Step, place: &SourcePlace, running: &[SourcePlace]) {
+        let has_returned = |callee: &&SourcePlace| !running.iter().any(|line| self.are_in_one_function(line, callee));
         if let Some(callee) = self.callees(step, place).into_iter().find(has_returned) {
             self.add_function(callee, step, &format!("this function returned a value to {place}"));
         }
@@ -83,8 +83,8 @@ impl DiagnosisBuilder<'_> {
     }
 
     /// Adds a line, unless another one of its function is there.
-    pub(super) fn add_function(&mut self, place: &str, step: &Step, says: &str) {
-        if !self.found.iter().any(|known| self.are_in_one_function(&known.place(), place)) {
+    pub(super) fn add_function(&mut self, place: &SourcePlace, step: &Step, says: &str) {
+        if !self.found.iter().any(|known| self.are_in_one_function(&known.source(), place)) {
             self.add_place(place, Some(step.end), says);
         }
     }
@@ -189,14 +189,14 @@ impl DiagnosisBuilder<'_> {
             Selector::Last => self.last_statement(step),
             Selector::Applier => self.since(step).rev().take(LATER).chain([step]).find_map(|later| self.applier(later)),
             Selector::Function(function) => choice(
-                &[self.listing.declaration("raft", function)?.into()],
+                &[self.listing.declared("raft", function)?],
                 "raftlab cannot name a single line in this function",
             ),
         }
     }
 
     /// Returns the stack of a statement. A function that sets any role that it is given has decided nothing.
-    fn callers<'s>(&self, statement: &'s Statement) -> &'s [Arc<str>] {
+    fn callers<'s>(&self, statement: &'s Statement) -> &'s [SourcePlace] {
         let sets_role = statement.changed(Variable::Role).is_some();
         self.outside(&statement.act.stack, |line| sets_role && line.syntax.assigns_parameter)
     }
@@ -221,11 +221,11 @@ impl DiagnosisBuilder<'_> {
     }
 
     /// Chooses the last check that a reply has passed before it changed anything, or else the line that has read it.
-    fn check_of_reply<'s>(&self, step: &'s Step, statement: &Statement) -> Option<&'s [Arc<str>]> {
+    fn check_of_reply<'s>(&self, step: &'s Step, statement: &Statement) -> Option<&'s [SourcePlace]> {
         let first = step.statements.iter().find(|other| other.act.history.heard == statement.act.history.heard)?;
         let check = self.outside(&first.act.history.read_turn, Line::is_in_helper);
         // The guard of a setter knows nothing of the reply.
-        let is_of_setter = |place: &Arc<str>| {
+        let is_of_setter = |place: &SourcePlace| {
             let writer = first.act.stack.first().and_then(|place| self.line(place));
             writer.is_some_and(|writer| {
                 writer.syntax.assigns_parameter && self.line_is(place, |line| line.is_in_function_of(&writer))
@@ -262,7 +262,7 @@ impl DiagnosisBuilder<'_> {
                 format!("{server} stored a reply to a request of term {old} here, and counted it in term {term}");
             return choice(self.outside(stack, Line::is_in_helper), says);
         }
-        let stack: Vec<Arc<str>> =
+        let stack: Vec<SourcePlace> =
             self.callers(statement).iter().chain(history.started.iter().take(2)).cloned().collect();
         match stack.iter().position(|place| self.line_is(place, Line::is_guarded)) {
             Some(guarded) => choice(&stack[guarded..], says),
@@ -270,7 +270,7 @@ impl DiagnosisBuilder<'_> {
         }
     }
 
-    fn last_encoded<'s>(&self, step: &'s Step) -> Option<&'s [Arc<str>]> {
+    fn last_encoded<'s>(&self, step: &'s Step) -> Option<&'s [SourcePlace]> {
         let mut stacks = step.accesses.iter().map(|access| &access.stack[..]);
         stacks.rfind(|stack| self.line_is(&stack[0], Line::encodes))
     }

@@ -4,12 +4,13 @@ use super::builder::DiagnosisBuilder;
 use super::record::{Statement, Step};
 use super::selectors::changing;
 use super::wrong_step::{Selector, WrongStep};
+use crate::base::SourcePlace;
 use crate::sources::Line;
 use crate::trace::{Access, Argument, Usage, Variable};
 
 impl DiagnosisBuilder<'_> {
     /// Returns whether the line at `place`, which the first selector of a step has chosen, has made its wrong value.
-    pub(super) fn has_made_wrong_value(&self, wrong: &WrongStep, place: &str) -> bool {
+    pub(super) fn has_made_wrong_value(&self, wrong: &WrongStep, place: &SourcePlace) -> bool {
         let Some((step, selector)) = wrong.selectors.first() else { return false };
         // A wrong value can come from a function that the line calls.
         if !wrong.is_certain || !self.callees(step, place).is_empty() {
@@ -23,7 +24,7 @@ impl DiagnosisBuilder<'_> {
                 // A line that reads neither the log nor an index only passes on what another one has computed.
                 let reads_state = |access: &Access| {
                     let sources = [Variable::Log, Variable::Base, Variable::Commit, Variable::Next(call.to)];
-                    *access.stack[0] == *place && sources.into_iter().any(|source| access.is_to(source))
+                    access.stack[0] == *place && sources.into_iter().any(|source| access.is_to(source))
                 };
                 call.from == step.server && step.accesses.iter().any(reads_state)
             }
@@ -31,11 +32,17 @@ impl DiagnosisBuilder<'_> {
         }
     }
 
-    fn is_wrong_change(&self, wrong: &WrongStep, statement: &Statement, variable: Variable, place: &str) -> bool {
+    fn is_wrong_change(
+        &self,
+        wrong: &WrongStep,
+        statement: &Statement,
+        variable: Variable,
+        place: &SourcePlace,
+    ) -> bool {
         let step = &wrong.step;
         // A setter only stores the value that its caller has made.
         let maker = self.outside(&statement.act.stack, |line| line.syntax.assigns_parameter && line.is_in_setter());
-        if maker.first().is_none_or(|maker| **maker != *place) {
+        if maker.first().is_none_or(|maker| maker != place) {
             return false;
         }
         // With a reply to the right request, the same statement would be right.
@@ -56,7 +63,7 @@ impl DiagnosisBuilder<'_> {
     }
 
     /// Returns whether the function around a place has read the step's request or reply.
-    pub(super) fn reads_message(&self, step: &Step, place: &str) -> bool {
+    pub(super) fn reads_message(&self, step: &Step, place: &SourcePlace) -> bool {
         let mut reads = step.accesses.iter().filter(|access| access.usage == Usage::ReadsMessage);
         reads.any(|access| self.are_in_one_function(&access.stack[0], place))
     }

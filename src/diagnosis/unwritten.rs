@@ -151,3 +151,26 @@ fn calls_one_method(listing: &Listing) -> bool {
     let calls: Vec<_> = listing.lines().filter(|line| line.syntax.calls).collect();
     matches!(&calls[..], [only] if only.syntax.calls_by_literal)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::lab::{Edition, Lab};
+    use crate::runner::internal::Outcome;
+
+    #[test]
+    fn crash_before_the_first_save_is_no_missing_code() {
+        let activity = Activity { methods: ["RequestVote"].into(), has_restarted: true, ..Activity::default() };
+        let lab = Lab::course(Edition::To2023);
+        let test = lab.tests().find(|test| test.info.name == "persist1").expect("the course has this test");
+        let finding = Finding::new("term monotonicity", vec![]);
+        let mut run = Run::without_end(Outcome::Violated(finding.clone()));
+        let missing = |run: &Run| activity.missing_piece(&finding, run, test, &Listing::default());
+        assert_eq!(missing(&run), Some(Piece::Persistence));
+        run.shown = serde_json::from_str(
+            r#"{"watched": true, "requests": true, "replies": true, "inspection": true, "saved": true, "saves": true}"#,
+        )
+        .expect("results store this");
+        assert_eq!(missing(&run), None);
+    }
+}

@@ -106,7 +106,7 @@ impl Persister {
         }
         let fuse = self.disk.fuse.borrow_mut().take_if(Fuse::burn);
         if fuse.as_ref().is_none_or(|fuse| fuse.moment == Moment::After) {
-            self.trace.act(self.incarnation, || Effect::Saves, || place?.of_submission());
+            self.trace.report_act(self.incarnation, || Effect::Saves, || place?.of_submission());
             let (state_len, snapshot_len) = write();
             self.disk.saved.borrow_mut().saves += 1;
             self.trace.record(&Event::Saved { server: self.incarnation, state_len, snapshot_len });

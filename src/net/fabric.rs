@@ -262,7 +262,7 @@ impl Fabric {
         let Outgoing { name, description, args, bytes, computed, place } = request;
         let call = caller.call(self.next_number(), name, description.kind(), to);
         if let Wire::Server(call) = call {
-            self.trace.act(call.from, || Effect::Sends(vec![]), || place.of_submission());
+            self.trace.report_act(call.from, || Effect::Sends(vec![]), || place.of_submission());
         }
         call.tell(&self.trace, CallEvent::Sent { description, args, bytes, computed });
 

@@ -2,7 +2,7 @@
 
 use super::ReplayCommand;
 use super::description::Detail;
-use super::failure::block;
+use super::failure::failure_block;
 use super::limits::{disabled_rules, limits};
 use super::plain::{clipped, line, plain};
 use super::problems::{self, describe};
@@ -93,13 +93,13 @@ impl Account<'_> {
 
     /// Describes a failed run and how to repeat it, as several lines of plain text.
     pub(super) fn block(&self, result: &RunResult) -> String {
-        clipped(&plain(&block(result, self.replay, self.summary.diagnosis_of(result), &[])), BLOCK_MAX)
+        clipped(&plain(&failure_block(result, self.replay, self.summary.diagnosis_of(result), &[])), BLOCK_MAX)
     }
 
     /// Like `block`, but also names these mistakes as likely causes.
     #[cfg(feature = "grade")]
     pub(super) fn block_with_mistakes(&self, result: &RunResult, mistakes: &[&Mistake]) -> String {
-        clipped(&plain(&block(result, self.replay, self.summary.diagnosis_of(result), mistakes)), BLOCK_MAX)
+        clipped(&plain(&failure_block(result, self.replay, self.summary.diagnosis_of(result), mistakes)), BLOCK_MAX)
     }
 
     /// Returns the seed, slice, digest and version that are needed to reproduce the campaign.

@@ -5,35 +5,11 @@ use std::collections::BTreeSet;
 use super::ReplayCommand;
 use super::description::{Description, Detail, Frequency};
 use super::finding::rule_line;
-use crate::diagnosis::likely;
 use crate::lab::Mistake;
-use crate::runner::internal::{Diagnosis, Explanation, Location, RunResult, Summary};
+use crate::runner::internal::{Diagnosis, RunResult, Summary};
 
 /// Maximum number of tests that are named if several failed for the same cause.
 const NAMED: usize = 3;
-
-/// Describes a failed run: rule or check, time, servers, evidence, and the command that repeats the run. Returns
-/// several lines, or an empty text if the run passed.
-pub(crate) fn failure_block(result: &RunResult, replay: &ReplayCommand) -> String {
-    block(result, replay, &Diagnosis::UNKNOWN, &[])
-}
-
-/// Like [`failure_block`], but with source lines, an explanation and likely mistakes.
-pub(crate) fn located_block(
-    result: &RunResult,
-    explanation: Option<&Explanation>,
-    locations: &[Location],
-    replay: &ReplayCommand,
-) -> String {
-    let diagnosis = Diagnosis::at(locations);
-    let Some(run) = of_run(result, &diagnosis) else { return String::new() };
-    Description {
-        explanation,
-        mistakes: likely(run.finding, &result.test, &result.wording.terms, result.run.shown),
-        ..run
-    }
-    .text(Detail::Full, replay)
-}
 
 /// Describes a failed run in one line.
 pub(crate) fn failure_line(result: &RunResult) -> String {
@@ -41,8 +17,8 @@ pub(crate) fn failure_line(result: &RunResult) -> String {
         .map_or_else(String::new, |run| format!("{}: {}", run.head(), rule_line(run.finding)))
 }
 
-/// Describes a failed run, and names these mistakes as likely causes.
-pub(super) fn block(
+/// Describes a failed run in full, and names these mistakes as likely causes. Returns an empty text if the run passed.
+pub(crate) fn failure_block(
     result: &RunResult,
     replay: &ReplayCommand,
     diagnosis: &Diagnosis,

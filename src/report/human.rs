@@ -20,7 +20,7 @@ use super::row::Row;
 use super::units::{count, seconds};
 use super::verdict::{course_failures, note, rates, verdict, verdicts};
 use crate::oracle::RuleSet;
-use crate::runner::internal::{Explanation, RunResult, Summary, Symptom, TestSummary, TraceFolder};
+use crate::runner::internal::{Diagnosis, Explanation, RunResult, Summary, Symptom, TestSummary, TraceFolder};
 
 /// Number of lines that the output of a campaign should have at most, and of those that are neither findings nor sums.
 const PAGE: usize = 80;
@@ -128,7 +128,11 @@ impl Human {
         }
         if self.verbose {
             let passed = result.run.outcome.passed();
-            self.line(&if passed { passed_line(result) } else { failure_block(result, &self.replay) });
+            self.line(&if passed {
+                passed_line(result)
+            } else {
+                failure_block(result, &self.replay, &Diagnosis::UNKNOWN, &[])
+            });
         }
         if self.is_checklist {
             let lines = [result_line(result, summary), first_pass_line(result, summary)];

@@ -103,7 +103,7 @@ pub use crate::compat::report::*;
 /// This module with the harness's own types instead of their released views.
 pub(crate) mod internal {
     pub(crate) use super::account::Account;
-    pub(crate) use super::failure::{failure_block, failure_line, located_block};
+    pub(crate) use super::failure::{failure_block, failure_line};
     pub(crate) use super::finding::beside;
     pub(crate) use super::formats::github::annotations;
     pub(crate) use super::formats::junit::junit;

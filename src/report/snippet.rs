@@ -57,6 +57,9 @@ fn code_line(Location { line, text, .. }: &Location, longest: usize) -> String {
 
 /// Returns a row below the code, which says what it has done.
 fn remark(Location { line, says, .. }: &Location) -> String {
+    if says.is_empty() {
+        return String::new();
+    }
     let margin = " ".repeat(line.to_string().len());
     format!("  {} {says}\n", format!("{margin} =").blue().bold())
 }

@@ -9,6 +9,7 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use super::line::Line;
 use super::syntax::{Declaration, LineSyntax, Syntax};
 use super::{Source, rust_syntax};
+use crate::base::SourcePlace;
 
 /// What is known of a line outside of all functions.
 static NOTHING: LazyLock<(LineSyntax, Declaration)> = LazyLock::new(Default::default);
@@ -116,8 +117,11 @@ impl Listing {
     /// Returns the line at a place such as `raft/raft.go:88` or `src/log.rs:3:9`, or none if that is no line of the
     /// submission.
     pub fn line(&self, place: &str) -> Option<Line<'_>> {
-        let (name, rest) = [".go:", ".rs:"].iter().find_map(|end| Some(place.split_at(place.rfind(end)? + 3)))?;
-        let number: u32 = rest.split(':').nth(1)?.parse().ok()?;
+        self.line_at(&SourcePlace::parse(place))
+    }
+
+    pub(crate) fn line_at(&self, place: &SourcePlace) -> Option<Line<'_>> {
+        let (name, number) = (&*place.file, place.line);
         // Cargo names the files of a workspace's member from the workspace's folder.
         let is_end = |known: &String| name.ends_with(".rs") && name.ends_with(&format!("/{known}"));
         let (name, file) =
@@ -142,9 +146,13 @@ impl Listing {
 
     /// Returns the place of the first function with this name, in a file whose name contains `folder`.
     pub fn declaration(&self, folder: &str, function: &str) -> Option<String> {
+        Some(self.declared(folder, function)?.to_string())
+    }
+
+    pub(crate) fn declared(&self, folder: &str, function: &str) -> Option<SourcePlace> {
         let is_within = |name: &str| name.starts_with(folder) || name.split('/').any(|part| part.starts_with(folder));
         let (file, found) = self.functions().find(|(file, own)| own.name == function && is_within(file))?;
-        Some(format!("{file}:{}", found.first))
+        Some(SourcePlace::new(file, found.first))
     }
 }
 

@@ -3,34 +3,32 @@
 use std::sync::Arc;
 
 use super::{RpcKind, Variable};
-use crate::base::{Index, Term};
+use crate::base::{Index, SourcePlace, Term};
 
-/// Places in the implementation's source, such as `raft/raft.go:88`: a statement, and then its callers.
-pub type Stack = Arc<[Arc<str>]>;
+/// A statement, and then its callers.
+pub(crate) type Stack = Arc<[SourcePlace]>;
 
 /// What a statement does.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Act {
+pub(crate) struct Act {
     /// What it changes, sends or saves.
-    pub effect: Effect,
+    pub(crate) effect: Effect,
     /// The statement. Empty if it is unknown.
-    pub stack: Stack,
+    pub(crate) stack: Stack,
     /// How its goroutine came there.
-    pub history: History,
+    pub(crate) history: History,
 }
 
 impl Act {
     /// Creates an act of which only the place is known.
-    pub fn at(effect: Effect, place: impl ToString) -> Act {
-        Act { effect, stack: Arc::new([place.to_string().into()]), history: History::default() }
+    pub(crate) fn at(effect: Effect, place: impl ToString) -> Act {
+        Act { effect, stack: Arc::new([SourcePlace::parse(&place.to_string())]), history: History::default() }
     }
 }
 
 /// The effect of a statement. An act that sends, answers, saves or applies precedes the event about this.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
-pub enum Effect {
+pub(crate) enum Effect {
     /// It changes a variable.
     Writes {
         /// The variable.
@@ -158,22 +156,21 @@ pub enum Argument {
 
 /// What a goroutine has done before an act. Unknown stacks are empty.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct History {
+pub(crate) struct History {
     /// The `go` statement that has started it, with its callers, and so on.
-    pub started: Stack,
+    pub(crate) started: Stack,
     /// Where it has last waited by itself, or else the goroutine that has started it.
-    pub woke: Stack,
+    pub(crate) woke: Stack,
     /// The number of the goroutine that has waited there. It tells apart several loops at the same lines.
-    pub waiter: u32,
+    pub(crate) waiter: u32,
     /// The message that it reacts to.
-    pub heard: Option<Heard>,
+    pub(crate) heard: Option<Heard>,
     /// Where it has last compared the term or the role since then.
-    pub read_turn: Stack,
+    pub(crate) read_turn: Stack,
     /// Where it has last read the log since then.
-    pub read_log: Stack,
+    pub(crate) read_log: Stack,
     /// A statement that has stored an approving reply of an earlier term in a variable that this goroutine has read since.
-    pub stale_source: Option<(Stack, Heard)>,
+    pub(crate) stale_source: Option<(Stack, Heard)>,
 }
 
 /// A request that a goroutine handles, or whose reply it has got.

@@ -3,9 +3,10 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::act::Act;
 use super::{
-    Act, Answer, Description, Digest, Inspection, Invocation, LogChange, Progress, ReplyDescription, RpcKind,
-    SavedState, Transfer, Variables,
+    Answer, Description, Digest, Inspection, Invocation, LogChange, Progress, ReplyDescription, RpcKind, SavedState,
+    Transfer, Variables,
 };
 use crate::base::{
     ClientId, Command, Configuration, ControllerRequest, Gid, Groups, Incarnation, Index, Instant, Membership, SHARDS,

@@ -43,7 +43,7 @@ mod text;
 mod topic;
 mod variables;
 
-pub use act::{Access, Act, Argument, Effect, FieldChange, Heard, History, Stack, Writer};
+pub use act::{Access, Argument, FieldChange, Heard, Writer};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use act::{Usage, Work};
 pub use description::{Description, ReplyDescription, RpcKind};
@@ -72,6 +72,7 @@ pub use crate::compat::trace::*;
 
 /// This module with the harness's own types instead of their released views.
 pub(crate) mod internal {
+    pub(crate) use super::act::{Act, Effect, History, Stack};
     pub(crate) use super::event::Event;
     #[cfg(not(target_family = "wasm"))]
     pub(crate) use super::states::WithStates;

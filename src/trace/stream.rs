@@ -85,7 +85,7 @@ impl Trace {
 
     /// Reports the statement that causes the next event of a server, if a sink wants it and `place` returns it.
     #[inline]
-    pub fn act<P: ToString>(
+    pub(crate) fn report_act<P: ToString>(
         &self,
         server: Incarnation,
         effect: impl FnOnce() -> Effect,

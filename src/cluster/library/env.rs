@@ -12,7 +12,7 @@ use crate::base::{Index, ServerId, Term};
 use crate::cluster::Cluster;
 use crate::cluster::sampler::Sampler;
 use crate::sim::{Place, Sim};
-use crate::trace::{Effect, Progress, Role};
+use crate::trace::internal::{Effect, Progress, Role};
 
 /// A server's identity, from 1. Most libraries use 0 for nobody. Traces count from 0, so `S0` has the identity 1.
 pub type Id = u64;
@@ -125,7 +125,7 @@ impl Env {
     pub(super) fn act(&self, effect: impl FnOnce() -> Effect) {
         let place = Place::caller();
         if let Some(cluster) = self.0.cluster.upgrade() {
-            cluster.trace.act(self.0.life.incarnation, effect, || place.of_submission());
+            cluster.trace.report_act(self.0.life.incarnation, effect, || place.of_submission());
         }
     }
 

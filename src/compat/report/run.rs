@@ -18,7 +18,7 @@ use crate::sources::Listing;
 /// Describes a failed run: rule or check, time, servers, evidence, and the command that repeats the run. Returns
 /// several lines, or an empty text if the run passed.
 pub fn failure_block(result: &RunResult, replay: &ReplayCommand) -> String {
-    own::failure_block(&result.own(), replay)
+    own::failure_block(&result.own(), replay, &Diagnosis::UNKNOWN, &[])
 }
 
 /// Like [`explained_block`], but begins with the source lines of the failure.
@@ -28,7 +28,12 @@ pub fn located_block(
     locations: &[Location],
     replay: &ReplayCommand,
 ) -> String {
-    own::located_block(&result.own(), explanation.map(Explanation::own).as_ref(), locations, replay)
+    let result = result.own();
+    let lines = Diagnosis::at(locations);
+    let Some(run) = of_run(&result, &lines) else { return String::new() };
+    let mistakes = diagnosis::likely(run.finding, &result.test, &result.wording.terms, result.run.shown);
+    let explanation = explanation.map(Explanation::own);
+    Description { explanation: explanation.as_ref(), mistakes, ..run }.text(Detail::Full, replay)
 }
 
 /// Describes a failed run in one line.

@@ -8,6 +8,7 @@ use crate::base::{
     ShardState, Term,
 };
 use crate::compat::variants::same_variants;
+use crate::compat::view::View as _;
 use crate::trace::{
     Act, Answer, Call, ClientCall, ClientMessage, Computed, Description, Inspection, Invocation, LogChange, Loss,
     Operation, Progress, ReplyDescription, SavedState, Subject, Topic, Transfer, Variables, internal as own,
@@ -410,7 +411,6 @@ same_variants! {
     Stalled { server, time, awaits_message, after, place },
     StallEnded { server },
     Unread { server, variables },
-    Executed { server, act },
     Invoked { client, invocation, answer },
     Transferred { client, transfer, is_answered },
 }
@@ -418,12 +418,12 @@ same_variants! {
 impl<'a> Event<'a> {
     /// Returns whom the event is about. Messages are about the server at whose end something happened.
     pub fn subject(&self) -> Subject {
-        self.own().0.subject()
+        self.with_own(|event, _| event.subject())
     }
 
     /// Returns the number of the RPC that the event is about.
     pub fn call(&self) -> Option<u64> {
-        self.own().0.call()
+        self.with_own(|event, _| event.call())
     }
 
     /// Calls `receive` with the released form of an event, if it has one.
@@ -435,6 +435,7 @@ impl<'a> Event<'a> {
             own::Event::CalmChanged { faultless, reordering } => {
                 receive(&Event::NetworkChanged { reliable: faultless, reordering });
             }
+            own::Event::Executed { server, act } => receive(&Event::Executed { server, act: &Act::of(act) }),
             own::Event::Deployed(group) => receive(&Event::Step { text: format_args!("{group}") }),
             own::Event::RequestSubmitted { server, origin } => {
                 let text = format_args!("{origin}");
@@ -450,12 +451,15 @@ impl<'a> Event<'a> {
         }
     }
 
-    /// Returns the harness's event, and the annotation that goes with it, if there is one.
-    pub(super) fn own(self) -> (own::Event<'a>, Option<own::Event<'a>>) {
-        if let Event::NetworkChanged { reliable, reordering } = self {
-            let calm = own::Event::CalmChanged { faultless: reliable, reordering };
-            return (calm, Some(own::Event::NetworkChanged { reliable, reordering }));
+    /// Calls `receive` with the harness's event, and the annotation that goes with it, if there is one.
+    pub(super) fn with_own<R>(self, receive: impl FnOnce(&own::Event<'_>, Option<&own::Event<'_>>) -> R) -> R {
+        match self {
+            Event::NetworkChanged { reliable, reordering } => {
+                let calm = own::Event::CalmChanged { faultless: reliable, reordering };
+                receive(&calm, Some(&own::Event::NetworkChanged { reliable, reordering }))
+            }
+            Event::Executed { server, act } => receive(&own::Event::Executed { server, act: &act.own() }, None),
+            _ => receive(&self.own_same().expect("all other variants are listed"), None),
         }
-        (self.own_same().expect("all other variants are listed"), None)
     }
 }

@@ -41,11 +41,12 @@ macro_rules! own_sink {
     ($sink:ty $(, $parameter:ident: $bound:ident)?) => {
         impl$(<$parameter: $bound>)? Sink for $sink {
             fn event(&mut self, at: Instant, event: &Event<'_>) {
-                let (event, annotation) = event.own();
-                own::Sink::event(self, at, &event);
-                if let Some(annotation) = annotation {
-                    own::Sink::event(self, at, &annotation);
-                }
+                event.with_own(|event, annotation| {
+                    own::Sink::event(self, at, event);
+                    if let Some(annotation) = annotation {
+                        own::Sink::event(self, at, annotation);
+                    }
+                });
             }
 
             fn wants_acts(&self) -> bool {
@@ -71,25 +72,24 @@ impl Trace {
 
     /// Emits an event at the current instant.
     pub fn emit(&self, event: &Event<'_>) {
-        self.record(&event.own().0);
+        event.with_own(|event, _| self.record(event));
     }
 
     /// Passes an event to the sinks that is not part of the run. It is not counted and does not change the digest.
     pub fn show(&self, event: &Event<'_>) {
-        self.annotate(&event.own().0);
+        event.with_own(|event, _| self.annotate(event));
     }
 }
 
 impl Lines {
     /// Returns the line of an event. Returns none if traces do not contain the event.
     pub fn line(&mut self, at: Instant, event: &Event<'_>) -> Option<String> {
-        let (event, annotation) = event.own();
-        self.format(at, &annotation.unwrap_or(event))
+        event.with_own(|event, annotation| self.format(at, annotation.unwrap_or(event)))
     }
 
     /// Call this for events whose line is not needed. Later lines contain the terms that servers have reported.
     pub fn learn(&mut self, event: &Event<'_>) {
-        self.skip(&event.own().0);
+        event.with_own(|event, _| self.skip(event));
     }
 }
 
@@ -113,7 +113,7 @@ impl<S: Sink> Sink for WithStates<S> {
         self.sink.event(at, event);
         let Some(scene) = &mut self.scene else { return };
         scene.event(at, event);
-        if let Some((server, topic, text)) = state_line(scene, &event.own().0) {
+        if let Some((server, topic, text)) = event.with_own(|event, _| state_line(scene, event)) {
             let text = format_args!("{text}");
             self.sink
                 .event(at, &Event::Log { server: Some(server), target: topic.name(), level: log::Level::Info, text });

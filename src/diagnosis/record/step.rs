@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, Term};
+use crate::base::{ClientId, Incarnation, Index, Instant, ServerId, SourcePlace, Term};
 use crate::fact::CallId;
 use crate::oracle::TermRuns;
 use crate::oracle::allowed::Append;
@@ -167,8 +167,8 @@ impl Statement {
         }
     }
 
-    pub(in crate::diagnosis) fn is_at(&self, place: &str) -> bool {
-        self.act.stack.first().is_some_and(|own| **own == *place)
+    pub(in crate::diagnosis) fn is_at(&self, place: &SourcePlace) -> bool {
+        self.act.stack.first().is_some_and(|own| own == place)
     }
 
     pub(in crate::diagnosis) fn saves(&self) -> bool {

@@ -1,10 +1,9 @@
 //! Records which statements of a service have run for each request and each entry, and chooses lines among them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use super::operations::Request;
-use crate::base::{Incarnation, Index, Instant};
+use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::Waiter;
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::sources::Line;
@@ -20,7 +19,7 @@ pub(super) struct Paths {
     /// The servers below this number only have the configuration, and another service than the test is about.
     first_server: usize,
     /// All statements that have run.
-    pub(super) places: BTreeSet<Arc<str>>,
+    pub(super) places: BTreeSet<SourcePlace>,
     /// The statement that takes messages from Raft.
     taker: Stack,
     /// If so, the service may collect several commands before it executes them.
@@ -28,15 +27,6 @@ pub(super) struct Paths {
     /// The snapshots that Raft has given to a service, and the servers that have taken one.
     pub(super) installed: BTreeSet<(Incarnation, Index)>,
     pub(super) compacted: BTreeSet<Incarnation>,
-}
-
-fn is_in_raft(place: &str) -> bool {
-    place.starts_with("raft/") || place.starts_with("raft1/")
-}
-
-/// Returns the folder of a place, with its slash.
-fn folder(place: &str) -> &str {
-    place.trim_end_matches(|sign| sign != '/')
 }
 
 impl Paths {
@@ -79,7 +69,7 @@ impl Sink for Paths {
             Event::SnapshotTaken { server, .. } => _ = self.compacted.insert(server),
             Event::Executed { server, act } if server.server.number() >= self.first_server => match &act.effect {
                 Effect::Runs(accesses) => {
-                    let own = accesses.iter().filter(|access| !is_in_raft(&access.stack[0]));
+                    let own = accesses.iter().filter(|access| !access.stack[0].is_in_raft());
                     own.for_each(|access| self.add(server, access));
                 }
                 Effect::Applies(taker) if !taker.is_empty() => {
@@ -132,8 +122,8 @@ impl<'a> DiagnosisBuilder<'a> {
     }
 
     /// Adds the function that starts a server of the package with this place.
-    pub(in crate::diagnosis) fn add_constructor(&mut self, place: &str, says: &str) -> Option<()> {
+    pub(in crate::diagnosis) fn add_constructor(&mut self, place: &SourcePlace, says: &str) -> Option<()> {
         let names = ["StartKVServer", "StartServer", "StartServerShardGrp", "MakeRSM"];
-        names.into_iter().find_map(|name| self.declared(folder(place), name, says))
+        names.into_iter().find_map(|name| self.declared(place.folder(), name, says))
     }
 }

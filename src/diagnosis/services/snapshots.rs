@@ -1,6 +1,6 @@
 //! Finds the lines behind a snapshot of a service that is not taken, not complete, or not restored.
 
-use crate::base::{Instant, ServerId};
+use crate::base::{Instant, ServerId, SourcePlace};
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::runner::internal::Difference;
 use crate::sources::Line;
@@ -55,7 +55,7 @@ impl<'a> DiagnosisBuilder<'a> {
     }
 
     /// Adds the encoder of a snapshot if the function at this place decodes one. With `if_shorter`, it must write fewer values.
-    pub(in crate::diagnosis) fn add_encoder(&mut self, decoder: &str, if_shorter: bool) -> Option<()> {
+    pub(in crate::diagnosis) fn add_encoder(&mut self, decoder: &SourcePlace, if_shorter: bool) -> Option<()> {
         let decoder = self.line(decoder).filter(|line| line.owner.decodes > 0)?;
         let encoders = self.encoders_for(&decoder);
         let values: usize = encoders.iter().map(|line| line.syntax.encodes).sum();

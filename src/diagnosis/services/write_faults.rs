@@ -2,7 +2,7 @@
 
 use super::operations::{Fate, Operation, Reply, Request};
 use super::writes::{Execution, KeyHistory, WriteFault};
-use crate::base::Instant;
+use crate::base::{Instant, SourcePlace};
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::runner::Duty;
 use crate::sources::Line;
@@ -126,7 +126,7 @@ impl<'a> DiagnosisBuilder<'a> {
         let store = entries.find_map(|(request, entry)| self.store_of(history.execution(request, entry)?));
         let path = self.path_of(server, Work::Entry(index));
         // The innermost function that both have entered has made the difference.
-        let entered = |place: &str| path.iter().any(|access| self.are_in_one_function(&access.stack[0], place));
+        let entered = |place: &SourcePlace| path.iter().any(|access| self.are_in_one_function(&access.stack[0], place));
         match store.and_then(|store| store.stack.iter().find(|place| entered(place))) {
             Some(place) => self.add_place(place, Some(at), "this line has stored other writes, but not this one"),
             None => self.add_last(&path, Line::compares, at, "the service tested this last for that entry"),

@@ -4,7 +4,6 @@
 //! the next hooks, and gives any change to the last write. This works wherever a variable is, also in maps and atomics.
 
 use std::collections::VecDeque;
-use std::path::Path;
 use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
@@ -14,10 +13,12 @@ use super::path::Accesses;
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
 use super::waits::Waits;
-use crate::base::{Index, Instant};
+use crate::base::{Index, Instant, SourcePlace};
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::golang::memory::word;
-use crate::trace::{self, Access, Act, Argument, Effect, Heard, History, ReplyDescription, Usage, Variable, Work};
+use crate::trace::internal::{
+    self as trace, Access, Act, Argument, Effect, Heard, History, ReplyDescription, Usage, Variable, Work,
+};
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
 const POLLS: u8 = 3;
@@ -127,7 +128,7 @@ impl Journal {
             return known.clone();
         }
         let lines = self.addresses.iter().flat_map(|address| symbols.lines_at(*address));
-        let places: trace::Stack = lines.take(PLACES).map(|line| symbols.line(line).place.clone()).collect();
+        let places: trace::Stack = lines.take(PLACES).map(|line| symbols.line(line).source.clone()).collect();
         if self.stacks.len() < CAPACITY {
             self.stacks.insert(self.addresses.clone(), places.clone());
         }
@@ -389,7 +390,7 @@ impl Journal {
     /// Records an act of an adapter. If its library has called it, the act is that of the library's line.
     pub(in crate::golang) fn adapter_does(&mut self, goroutine: Id, effect: Effect) {
         let mark = &mut self.goroutines.entry(goroutine).or_default().mark;
-        let is_outside = |place: &Arc<str>| Path::new(&**place).parent() != Path::new(&*mark[0]).parent();
+        let is_outside = |place: &SourcePlace| place.folder() != mark[0].folder();
         if let Some(first) = mark.iter().position(is_outside) {
             *mark = mark[first..].into();
         }

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::goroutine::Id;
 use super::stack::Stack;
-use crate::trace::{Access, Act, Effect, History, Usage, Variable, Work};
+use crate::trace::internal::{Access, Act, Effect, History, Usage, Variable, Work};
 
 /// Maximum number of different accesses in a step.
 const CAPACITY: usize = 2_048;

@@ -13,7 +13,7 @@ use super::symbols::{LineId, Symbols};
 use crate::base::Index;
 use crate::golang::find::source::pattern;
 use crate::golang::inspect::{Objects, Position};
-use crate::trace::{self, Act, Effect, FieldChange, History, Writer};
+use crate::trace::internal::{self as trace, Act, Effect, FieldChange, History, Writer};
 
 /// Maximum number of bytes of a write that are remembered, and of addresses between two readings.
 const BYTES: u32 = 256;
@@ -166,8 +166,7 @@ impl ServiceLog {
 /// Returns the student's innermost line, unless it belongs to Raft.
 fn line_of_service(stack: Stack<'_>, symbols: &Symbols) -> Option<LineId> {
     let line = stack.line(symbols)?;
-    let place = &symbols.line(line).place;
-    (!place.starts_with("raft/") && !place.starts_with("raft1/")).then_some(line)
+    (!symbols.line(line).source.is_in_raft()).then_some(line)
 }
 
 impl Monitor {
@@ -186,7 +185,7 @@ impl Monitor {
             return vec![];
         };
         let act = |line: LineId, effect| {
-            let places = (line != 0).then(|| self.symbols.line(line).place.clone());
+            let places = (line != 0).then(|| self.symbols.line(line).source.clone());
             Act { effect, stack: places.into_iter().collect::<trace::Stack>(), history: History::default() }
         };
         let mut acts = Vec::new();

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
+use crate::base::SourcePlace;
 use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::pattern;
 use crate::golang::memory::word;
@@ -52,7 +53,8 @@ struct Function {
 /// A line of the student.
 #[derive(Default)]
 pub(super) struct Line {
-    /// Such as `raft/raft.go:88`.
+    pub(super) source: SourcePlace,
+    /// The same as text, for events and facts.
     pub(super) place: Arc<str>,
     pub(super) receiver: String,
     pub(super) function: String,
@@ -221,10 +223,10 @@ impl Code {
             return None;
         }
         let code = before.last()?.trim().chars().take(300).collect();
-        let place = format!("{name}:{number}");
-        let syntax = self.listing.line(&place)?.syntax;
+        let source = SourcePlace::new(name, number.try_into().ok()?);
+        let syntax = self.listing.line_at(&source)?.syntax;
         let (compares, prints, returns) = (syntax.compares, syntax.prints, syntax.returns);
-        Some(Line { place: place.into(), receiver, function, code, compares, prints, returns })
+        Some(Line { place: source.to_string().into(), source, receiver, function, code, compares, prints, returns })
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::goroutine::Id;
 use crate::base::{ClientId, Instant};
 use crate::cluster::{Wait, Waiter};
-use crate::trace::Stack;
+use crate::trace::internal::Stack;
 
 /// Requests and calls have the numbers that the instance gives them.
 #[derive(Default)]

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use crate::api::{Blocked, Crash, Died};
+use crate::base::SourcePlace;
 use crate::sources::{Declaration, Listing};
 
 /// Maximum number of stack frames in a report.
@@ -45,12 +46,13 @@ pub(super) fn died(last_words: &str, exit: Option<i32>, reason: &str, module: &s
         .skip(usize::from(declared.is_none()))
         .map(|Frame { function, place, .. }| format!("\n{place} {function}"));
     let callers = frames.iter().skip(usize::from(declared.is_none())).filter(|frame| !frame.is_creator);
-    let callers = callers.map(|frame| frame.place.to_owned()).collect();
+    let callers = callers.map(|frame| SourcePlace::parse(frame.place)).collect();
     crash(Died { message: message + &called.collect::<String>(), place }, callers, listing)
 }
 
-fn crash(died: Died, callers: Vec<String>, listing: &Listing) -> Crash {
-    let lines: Vec<_> = std::iter::once(&died.place).chain(&callers).filter_map(|place| listing.line(place)).collect();
+fn crash(died: Died, callers: Vec<SourcePlace>, listing: &Listing) -> Crash {
+    let own = SourcePlace::parse(&died.place);
+    let lines: Vec<_> = std::iter::once(&own).chain(&callers).filter_map(|place| listing.line_at(place)).collect();
     let statement = lines.iter().find(|line| !line.panics_for_caller()).or(lines.last());
     let function = statement.map(|line| line.function.to_owned());
     Crash { died, callers, function, lacks: None }
@@ -194,7 +196,7 @@ goroutine 1 [IO wait]:
             PANIC.replace("reflect.Value.Call({0x1, 0x2})\n\treflect/value.go", "created by f\n\t6.5840/raft1/raft.go");
         let crash = super::died(&stack, Some(2), "", "6.5840", &files);
         assert_eq!(crash.function.as_deref(), Some("handle"));
-        assert_eq!(crash.callers, ["raft1/raft.go:345"]);
+        assert_eq!(crash.callers, [SourcePlace::new("raft1/raft.go", 345)]);
     }
 
     #[test]

@@ -119,7 +119,7 @@ pub(super) enum Deed {
     /// It has printed a line.
     Printed(String),
     /// A statement has had an effect. Only a run with a journal has these.
-    Executed(Box<crate::trace::Act>),
+    Executed(Box<crate::trace::internal::Act>),
 }
 
 /// A request to a server.

@@ -6,13 +6,15 @@ use serde::Serialize;
 
 use crate::base::{Seed, ServerId};
 use crate::cluster::Check;
-use crate::diagnosis::Problem;
+use crate::diagnosis::{Problem, possible_mistakes};
 use crate::fact::internal::{Fact, References, Terms};
+use crate::report::ReplayCommand;
+use crate::report::description::{Description, Detail};
 use crate::report::explanation::inevitable_text;
-use crate::report::internal::{ReplayCommand, located_block};
+use crate::report::failure::of_run;
 use crate::report::plain::plain;
 use crate::report::replay::{program, quoted};
-use crate::runner::internal::{Explanation, Finding, Inevitable, Location, RunResult, Symptom, failure_in};
+use crate::runner::internal::{Diagnosis, Explanation, Finding, Inevitable, Location, RunResult, Symptom, failure_in};
 use crate::trace::parse::{Record, tester_records};
 
 /// What the page needs to know about a run, apart from its events.
@@ -111,7 +113,11 @@ impl About {
         replay: &ReplayCommand,
         trace: &str,
     ) -> About {
-        let block = plain(&located_block(result, explanation, locations, replay));
+        let diagnosis = Diagnosis::at(locations);
+        let block = of_run(result, &diagnosis).map_or_else(String::new, |run| {
+            let mistakes = possible_mistakes(result, run.finding, &diagnosis);
+            plain(&Description { explanation, mistakes, ..run }.text(Detail::Full, replay))
+        });
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
         let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
         let failure =

@@ -53,10 +53,9 @@ impl Sources {
     pub(super) fn finish(&self, listing: &Listing) -> Vec<u8> {
         let mut stacks = vec![Value::Null; self.stacks.len()];
         for (stack, number) in &self.stacks {
-            let lines = stack.iter().filter_map(|place| listing.line(place)).take(3);
-            stacks[*number] = lines
-                .map(|line| json!([format!("{}:{}", line.file, line.number), line.function, line.text.trim()]))
-                .collect();
+            let lines = stack.iter().filter_map(|place| listing.line_at(place)).take(3);
+            stacks[*number] =
+                lines.map(|line| json!([line.place().to_string(), line.function, line.text.trim()])).collect();
         }
         json!({ "acts": self.acts, "stacks": stacks }).to_string().into_bytes()
     }

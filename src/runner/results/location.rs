@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::{Instant, in_order};
+use crate::base::{Instant, SourcePlace, in_order};
 use crate::sources::Listing;
 
 /// Maximum number of characters of each text.
@@ -38,7 +38,11 @@ pub struct Location {
 impl Location {
     /// Describes a place such as `raft/raft.go:88`. Returns none unless it is a line of `listing`.
     pub fn of(listing: &Listing, place: &str, at: Option<Instant>, says: &str) -> Option<Location> {
-        let line = listing.line(place)?;
+        Location::at(listing, &SourcePlace::parse(place), at, says)
+    }
+
+    pub(crate) fn at(listing: &Listing, place: &SourcePlace, at: Option<Instant>, says: &str) -> Option<Location> {
+        let line = listing.line_at(place)?;
         let [file, function, text, says] = [line.file, line.function, line.text.trim_end(), says].map(str::to_owned);
         Some(
             Location {
@@ -61,13 +65,17 @@ impl Location {
         format!("{}:{}", self.file, self.line)
     }
 
+    pub(crate) fn source(&self) -> SourcePlace {
+        SourcePlace::new(&self.file, self.line)
+    }
+
     pub(crate) fn is_in_function_of(&self, other: &Location) -> bool {
         self.file == other.file && self.function == other.function
     }
 
     /// Marks the line as wrong.
     pub(crate) fn underline(&mut self, listing: &Listing) {
-        let text = |number: u32| Some(cleaned(listing.line(&format!("{}:{number}", self.file))?.text.trim_end()));
+        let text = |number: u32| Some(cleaned(listing.line_at(&SourcePlace::new(&self.file, number))?.text.trim_end()));
         self.around = text(self.line - 1).zip(text(self.line + 1)).map(Into::into);
         self.is_wrong = true;
     }

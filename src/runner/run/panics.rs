@@ -5,6 +5,7 @@ use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Once;
 
 use crate::api::{Crash, Died, OutOfMemory};
+use crate::base::SourcePlace;
 
 /// A caught panic.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -18,7 +19,7 @@ pub(in crate::runner) struct Panic {
     /// What a server in Go has needed in vain before it died.
     pub(super) lacks: Option<String>,
     /// As in a [`Crash`].
-    pub(super) callers: Box<[String]>,
+    pub(super) callers: Box<[SourcePlace]>,
     pub(super) function: Option<String>,
 }
 

@@ -12,7 +12,7 @@ use super::parts::RunParts;
 use super::run_result::Run;
 use super::unsupported::excuse;
 use super::{goroutines, panics};
-use crate::base::{Clock, Gid, Instant, Seed, Streams, Turn};
+use crate::base::{Clock, Gid, Instant, Seed, SourcePlace, Streams, Turn};
 use crate::cluster::library::{Offer, Options};
 use crate::cluster::{Concurrency, Recorded, Wait};
 use crate::fact::internal::Fact;
@@ -69,7 +69,7 @@ pub(crate) struct FinalState {
     /// The identities of the groups, in the order of their servers' numbers.
     pub(crate) gids: Vec<Gid>,
     /// If a server in Go has panicked, the calls that have led there, the innermost first.
-    pub(crate) callers: Box<[String]>,
+    pub(crate) callers: Box<[SourcePlace]>,
 }
 
 /// Like [`play`], but also returns what the scenario has done.
