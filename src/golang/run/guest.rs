@@ -20,12 +20,13 @@ use super::system::files::Files;
 use super::system::refusals::Refusals;
 use super::thread_cell::ThreadCell;
 use crate::api::ServerState;
-use crate::base::{Index, Instant, Random, Seed};
+use crate::base::{Index, Instant, Random, Seed, ServerId, Term};
 use crate::golang::inspect::record::Recorder;
 use crate::golang::inspect::{Glass, Layout, State, Whereabouts};
 use crate::golang::monitor::hooks::Monitored;
 use crate::golang::monitor::symbols::Code;
 use crate::golang::monitor::{Monitor, Stack};
+use crate::trace::Role;
 
 /// The state of a server whose goroutines all wait.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -229,6 +230,15 @@ impl Mailbox {
         let leading = self.glass.layout.as_ref()?.leading.filter(|_| self.whereabouts.root != 0)?;
         let shown = ServerState { term: self.state.inspection.current_term, is_leader: self.state.has_role(leading) };
         ((shown.term, shown.is_leader) > (answer.term, answer.is_leader)).then_some(shown)
+    }
+
+    /// Returns whether the memory shows a follower of this term that has not voted for itself.
+    pub(super) fn follows_in(&self, term: Term, me: ServerId) -> bool {
+        let leading = self.glass.layout.as_ref().and_then(|layout| layout.leading);
+        let shown = self.state.inspection;
+        let has_other_role =
+            leading.is_some_and(|leading| !self.state.has_role(leading)) && shown.role == Role::Follower;
+        self.whereabouts.root != 0 && has_other_role && shown.current_term == term && shown.voted_for != Some(me)
     }
 
     /// Records an action.

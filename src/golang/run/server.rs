@@ -408,6 +408,8 @@ impl Server {
     /// holds their lock.
     fn infer(&self, ServerState { term, is_leader }: ServerState) {
         let known = self.state.get();
+        // A deposed leader can also send a leader's request by mistake.
+        let is_leader = is_leader && !self.instance.guest.open().follows_in(term, self.boot.me);
         if term >= known.term {
             self.state.set(ServerState { term, is_leader: is_leader || known.is_leader && known.term == term });
         }
