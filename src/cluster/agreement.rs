@@ -125,6 +125,10 @@ impl Cluster {
         (!late.is_empty()).then_some(Fact::CommittedButNotApplied { index, servers: late })
     }
 
+    pub(crate) fn last_applied(&self, server: ServerId) -> Index {
+        self.record.borrow().last_applied(server)
+    }
+
     pub(crate) fn has_applied(&self, server: ServerId, index: Index, command: &Command) -> bool {
         self.record.borrow().get(server, index) == Some(command)
     }

@@ -95,6 +95,7 @@ pub(crate) use message_field::{FieldValue, MessageField};
 pub(crate) use omissions::{FaultKind, Omissions};
 pub(crate) use recording::Recorded;
 pub(crate) use run_limit::RunLimit;
+pub(crate) use service::SNAPSHOT_INTERVAL;
 pub use services::client::Client;
 pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;

@@ -46,6 +46,11 @@ impl Record {
         self.max_index
     }
 
+    /// Returns the index that the current life of a server has applied last.
+    pub(super) fn last_applied(&self, server: ServerId) -> Index {
+        self.last_applied[server.number()]
+    }
+
     /// Returns the command that a server has applied at an index.
     pub(super) fn get(&self, server: ServerId, index: Index) -> Option<&Command> {
         self.logs[server.number()].get(index as usize)?.as_ref()
@@ -80,6 +85,7 @@ impl Record {
         let different = self.different_value(index, command);
         let has_previous = index <= 1 || self.get(server, index - 1).is_some();
         self.set(server, index, command.clone());
+        self.last_applied[server.number()] = index;
         if !has_previous {
             return Err((vec![Fact::AppliedWithGap { server, index }], vec![server]));
         }

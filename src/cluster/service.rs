@@ -15,7 +15,7 @@ use crate::sim::Taker;
 use crate::trace::internal::{Effect, Event, Stack};
 
 /// A service takes a snapshot after every tenth command (`SnapShotInterval`, `lab-spec` §2.9).
-pub(super) const SNAPSHOT_INTERVAL: Index = 10;
+pub(crate) const SNAPSHOT_INTERVAL: Index = 10;
 
 /// Number of unexpected snapshots that a service ignores at once. After that, each of them takes [`IGNORING`].
 /// Otherwise, a server that sends them without a pause would take most of the processor time.

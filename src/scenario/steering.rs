@@ -9,6 +9,7 @@ use super::trigger::Trigger;
 use crate::base::{ServerId, Term};
 use crate::cluster::{Check, Paused, Step};
 use crate::fact::internal::Fact;
+use crate::oracle::CATCH_UP_BOUND;
 use crate::trace::internal::{Event, RpcKind};
 
 /// How long a majority that can communicate may take to elect a leader, according to the lab.
@@ -149,6 +150,24 @@ pub(super) async fn submit_many(t: &Tester, server: ServerId, commands: u64) {
 pub(super) async fn all_agree(t: &Tester) -> Step {
     t.one(t.random_command(), t.servers().count(), crate::cluster::Retry::Allowed).await?;
     Ok(())
+}
+
+/// Submits nothing until there is a leader, and all servers have applied as much as it has. If they do not, the wait is
+/// long enough for the rules to report that. A new command would repair many mistakes.
+pub(super) async fn await_catch_up(t: &Tester) {
+    let has_leader = || newest_leader(t).is_some();
+    let has_caught_up = || {
+        newest_leader(t)
+            .is_some_and(|leader| t.servers().all(|server| t.last_applied(server) >= t.last_applied(leader)))
+    };
+    if until(t, ELECTION_BOUND, has_leader).await {
+        until(t, CATCH_UP_BOUND + Duration::from_secs(1), has_caught_up).await;
+    }
+}
+
+pub(super) fn newest_leader(t: &Tester) -> Option<ServerId> {
+    let leaders = t.servers().filter(|server| t.state(*server).is_some_and(|state| state.is_leader));
+    leaders.max_by_key(|leader| term_of(t, *leader))
 }
 
 /// Returns true with a probability of one in `times`.

@@ -10,6 +10,7 @@ use crate::base::{Command, Index, Profile, ServerId};
 use crate::cluster::actions::Expectation;
 use crate::cluster::faults::Fault;
 use crate::cluster::internal::{Action, Cluster};
+use crate::fact::Terms;
 use crate::trace::ServerFault;
 
 /// How long a library's election timeout takes for the tester. The library's clock runs faster or slower to fit this. So all
@@ -23,6 +24,12 @@ impl Cluster {
     /// Returns what the servers may do.
     pub(crate) fn profile(&self) -> Profile {
         self.settings.factory.profile()
+    }
+
+    /// Returns whether swarms end with a quiet phase, and aimed faults with their last rounds. In Rust, these would change the
+    /// runs with which stored grades and baselines go on. A library's members and indices can differ from the tester's.
+    pub(crate) fn has_closing_phases(&self) -> bool {
+        self.profile().has_course_interface && self.settings.factory.terms() != Terms::Rust
     }
 
     pub(crate) fn offers(&self, feature: Feature) -> bool {

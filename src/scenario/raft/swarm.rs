@@ -12,7 +12,9 @@ use crate::net::Messages;
 use crate::net::rules::{Duplicate, OneWay, SlowRequests};
 use crate::oracle::Stage;
 use crate::scenario::Tester;
-use crate::scenario::steering::{all_agree, revive, revive_all, submit_everywhere, term_of, until};
+use crate::scenario::steering::{
+    all_agree, await_catch_up, newest_leader, revive, revive_all, submit_everywhere, term_of, until,
+};
 
 /// The longest time that a service takes for a message. Messages therefore pile up in front of the services, as in a
 /// real system.
@@ -131,8 +133,7 @@ async fn play(t: Tester, stage: Stage) -> Step {
 
 /// Cuts off the newest leader, and connects all other servers.
 fn depose_leader(t: &Tester) {
-    let leaders = t.servers().filter(|server| t.state(*server).is_some_and(|state| state.is_leader));
-    if let Some(leader) = leaders.max_by_key(|leader| term_of(t, *leader)) {
+    if let Some(leader) = newest_leader(t) {
         t.disconnect(leader);
         t.servers().filter(|server| *server != leader).for_each(|server| t.connect(server));
     }
@@ -231,11 +232,14 @@ pub(in crate::scenario) fn heal(t: &Tester, faults: Faults) -> Step {
     revive_all(t)
 }
 
-/// Ends all faults, and checks that all servers agree on a command. Checks it again when all delayed messages have
-/// arrived.
+/// Ends all faults, lets the servers catch up without a command, and checks that they agree on one. Checks it again when
+/// all delayed messages have arrived.
 async fn converge(t: &Tester, faults: Faults, stage: Stage) -> Step {
     heal(t, faults)?;
     if stage >= Stage::Log {
+        if t.has_closing_phases() {
+            await_catch_up(t).await;
+        }
         all_agree(t).await?;
     }
     t.sleep(SETTLE).await;

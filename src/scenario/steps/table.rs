@@ -182,7 +182,7 @@ steps! {
         /// Begins rounds for this time, at least one. Each brings about a situation, disturbs the servers at that instant, heals, and leaves
         /// them idle. All open calls must then return. It needs at least three servers. `without crashes` suits a Raft that
         /// saves nothing yet. `without commands` also leaves out crashes, and only needs elections. With a library, reads or
-        /// changes of membership can go on during the rounds.
+        /// changes of membership can go on during the rounds. For a student's Raft in Go, a few fixed rounds follow, unless the time is 0.
         AimFaults("aim faults") { "for" time: Time, "without" without: Option<Unwritten>, "with" with: Option<Feature> }
         /// Like `aim faults`, but each round blocks some work, lets the servers move on, forces a snapshot, restarts them, and
         /// only then unblocks the work. Clients are idle otherwise, so the rounds are cheap.

@@ -10,7 +10,7 @@ use crate::trace::internal::{Event, RpcKind};
 use crate::trace::pairs::Disturbance;
 
 /// Enough commands for two snapshots of the tester's service.
-const BURST: usize = 20;
+pub(super) const BURST: usize = 20;
 
 impl Round<'_> {
     /// Collects the messages that a disturbance delivers later.

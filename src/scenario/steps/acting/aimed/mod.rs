@@ -5,6 +5,7 @@
 //! | `round` | The group and the faults of one round |
 //! | `situations` | Brings a situation about, and waits for its instant |
 //! | `disturbances` | What happens then |
+//! | `last_rounds` | Fixed rounds at the end of a test of Raft, for rare branches of its duties |
 //! | `chains` | Rounds that block work across a snapshot and a restart |
 //! | `late_request` | Lets an earlier request of a clerk take the index at which it waits |
 //! | `reactions` | Stalls the code that reacts to an event |
@@ -12,6 +13,7 @@
 
 mod chains;
 mod disturbances;
+mod last_rounds;
 mod late_request;
 mod moves;
 mod reactions;
@@ -65,8 +67,40 @@ impl Player {
                 break;
             }
         }
+        // A shrunk test asks for a single round.
+        if !time.is_zero() {
+            self.play_last_rounds(without).await?;
+        }
         self.shared.load.is_off.set(false);
         Ok(())
+    }
+
+    async fn play_last_rounds(&self, without: Option<Unwritten>) -> Outcome {
+        // A majority must remain without one server.
+        if self.t.lab() != LabKind::Raft || !self.t.has_closing_phases() || self.t.servers().count() < 3 {
+            return Ok(());
+        }
+        let has_commands = without != Some(Unwritten::Commands);
+        let has_snapshots = has_commands && self.t.has_snapshots();
+        if let Some(round) = Round::begin(self).await? {
+            round.elect_one_of_two_rivals().await;
+            self.t.sleep(IDLE).await;
+            self.check_service().await?;
+        }
+        if has_snapshots && let Some(round) = Round::begin(self).await? {
+            round.overtake_service().await?;
+        }
+        if has_commands && let Some(round) = Round::begin(self).await? {
+            round.leave_follower_behind().await?;
+        }
+        if has_snapshots
+            && without.is_none()
+            && let Some(round) = Round::begin(self).await?
+        {
+            round.restart_with_snapshot_ahead().await?;
+        }
+        self.await_calls().await?;
+        self.check_service().await
     }
 
     /// Blocks each kind of work in turn, in a random order.
