@@ -81,7 +81,9 @@ impl SingleRun {
         let before_change =
             go.and_then(|go| last_problem::failure_before_change(&subject, &test, seed, go, args.rules.into()));
         let mut single = SingleRun {
-            config: RunConfig::new(subject.implementation.clone(), args.rules.into()).in_year(subject.labs(&args.lab)),
+            config: RunConfig::new(subject.implementation.clone(), args.rules.into())
+                .in_year(subject.labs(&args.lab))
+                .with_step_watch(Some(crate::diagnosis::step_watch)),
             seed,
             iteration,
             listing: subject.listing(),

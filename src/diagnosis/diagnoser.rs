@@ -13,6 +13,7 @@ use super::panic::Panic;
 use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
 use super::unwritten::lacks_timer;
+use super::wrong_step::WrongStep;
 use crate::base::Seed;
 use crate::fact::Terms;
 use crate::fact::internal::Fact;
@@ -216,9 +217,16 @@ fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, h
     let at = finding.at.unwrap_or_default();
     let mut steps = match (&link, &panic) {
         (Some(link), _) => {
-            let earlier = wrong.partition_point(|other| other.step.number <= link.step.number);
-            causes(&wrong[..earlier], &link.uses, link.step.at)
+            let last = wrong.iter().rposition(|other| other.step.number <= link.step.number);
+            causes(&wrong[..last.map_or(0, |last| last + 1)], &link.uses, link.step.at)
         }
+        (None, None) if finding.missed_duty().is_some() => {
+            let is_it = |step: &&WrongStep| {
+                Some(step.duty.name()) == finding.missed_duty() && step.step.end == at && step.is_certain
+            };
+            wrong.iter().find(is_it).into_iter().collect()
+        }
+        (None, Some(panic)) if builder.blame_old_snapshot(panic) => vec![],
         (None, Some(panic)) => {
             let mut steps = causes(wrong, &panic.data(&chain.servers), at);
             steps.retain(|wrong| wrong.is_certain || !panic.has_ended(&wrong.step));
@@ -251,6 +259,13 @@ fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, h
     }
     if let Some(panic) = &panic {
         builder.show_panic(panic, finding);
+    }
+    // The state that contradicts such a request is correct.
+    if steps
+        .first()
+        .is_some_and(|first| first.is_certain && matches!(first.duty, Duty::AskInNewTerm | Duty::SendAsLeader))
+    {
+        return;
     }
     let mut data = finding.data();
     // A save is right more often than the value that it gets.

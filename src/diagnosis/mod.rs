@@ -10,6 +10,7 @@
 //! | `replay` | Plays the run once for all findings, up to the last one |
 //! | `record/` | Turns that play into steps |
 //! | `compare/` | Compares each step with what Raft allows |
+//! | `watch` | Does the same while a run is played, and warns of a wrong step without a symptom |
 //! | `chain/` | Finds the missing link when nothing happens |
 //! | `unwritten` | Recognises that a piece of the lab is not written yet |
 //! | `wrong_step`, `words` | Describe what both have found |
@@ -40,6 +41,7 @@ mod services;
 mod tests;
 mod underline;
 mod unwritten;
+mod watch;
 mod words;
 mod wrong_step;
 
@@ -47,3 +49,4 @@ pub(crate) use diagnoser::{Diagnoser, loss_behind};
 pub(crate) use fixes::{Change, changes};
 pub(crate) use hints::{hint, likely, needs_signs, possible_mistakes, supported};
 pub(crate) use problems::Problem;
+pub(crate) use watch::step_watch;

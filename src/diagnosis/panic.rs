@@ -1,12 +1,12 @@
 //! Follows a panic back to the values that have caused it.
 
 use super::builder::DiagnosisBuilder;
-use super::record::{Statement, Step};
+use super::record::{Input, Statement, Step};
 use super::replay::History;
 use super::words::change;
 use crate::base::{ServerId, SourcePlace};
 use crate::fact::internal::Fact;
-use crate::runner::internal::{Datum, Finding};
+use crate::runner::internal::{Datum, Duty, Finding};
 use crate::sources::Line;
 use crate::trace::internal::{Effect, Usage, Variable};
 
@@ -67,7 +67,29 @@ impl<'a> Panic<'a> {
     }
 }
 
+/// Describes a step that has got an outdated snapshot from its service.
+pub(super) fn old_snapshot(step: &Step) -> Option<String> {
+    let base = step.after.base()?;
+    let is_old = |input: &Input| match *input {
+        Input::Snapshot { index, .. } if index < base => Some(index),
+        _ => None,
+    };
+    let (server, index) = (step.server.server, step.inputs.iter().find_map(is_old)?);
+    Some(format!(
+        "{server} panicked when its service took a snapshot through index {index}, although it already had one through index {base}"
+    ))
+}
+
 impl DiagnosisBuilder<'_> {
+    /// Returns whether `Snapshot` has panicked instead of ignoring its call, and notes that duty. Such a step never ends, so
+    /// nothing has compared it.
+    pub(super) fn blame_old_snapshot(&mut self, panic: &Panic<'_>) -> bool {
+        let is_in_snapshot = panic.stack.iter().any(|place| self.line_is(place, |line| line.function == "Snapshot"));
+        let Some(sentence) = panic.step.filter(|_| is_in_snapshot).and_then(old_snapshot) else { return false };
+        self.miss(Duty::IgnoreOldSnapshot, sentence);
+        true
+    }
+
     /// Adds the statement that has passed the wrong value, and then the functions between it and the panic.
     pub(super) fn show_panic(&mut self, panic: &Panic<'_>, finding: &Finding) -> Option<()> {
         let outside_logger = self.outside(&panic.stack, Line::only_reports);

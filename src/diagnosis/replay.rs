@@ -65,7 +65,7 @@ impl Recording {
         self.compare();
         History {
             steps,
-            wrong: self.comparison.map(Comparison::finish),
+            wrong: self.comparison.as_mut().map(Comparison::finish),
             activity: self.activity,
             callers: callers.to_vec(),
         }
@@ -112,7 +112,7 @@ impl Diagnoser<'_> {
         let has_wrong_state =
             |finding: &&Finding| finding.is_result_of_service() || finding.is_about(Subject::Applying);
         let needs_fields = test.service().is_some() && findings.iter().any(has_wrong_state);
-        let config = self.config.with_fields(if needs_fields { FIELD_BUDGET } else { 0 });
+        let config = self.config.with_fields(if needs_fields { FIELD_BUDGET } else { 0 }).with_step_watch(None);
         let (test, beat, digest) = (test.clone(), pulse.clone(), run.digest);
         let end = Instant::START + run.figures.virtual_time;
         let findings: Vec<Finding> = findings.iter().copied().cloned().collect();
@@ -124,8 +124,9 @@ impl Diagnoser<'_> {
                 recorder: Recorder::new(at(finding)),
                 activity: Activity::default(),
                 until: at(finding),
-                comparison: (!is_library)
-                    .then(|| Comparison::new(&finding.group(test.servers), config.factory.terms())),
+                comparison: (!is_library).then(|| {
+                    Comparison::new(&finding.group(test.servers), config.factory.terms(), test.service().is_some())
+                }),
             });
             let recordings = Rc::new(RefCell::new(Recordings {
                 steps: steps.collect(),

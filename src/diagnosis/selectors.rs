@@ -11,15 +11,10 @@ use crate::base::{ServerId, SourcePlace, Term};
 use crate::fact::CallId;
 use crate::runner::internal::{Datum, Duty};
 use crate::sources::Line;
-use crate::trace::internal::{Access, Call, Effect, RpcKind, Usage, Variable};
+use crate::trace::internal::{Access, Awaited, Effect, RpcKind, Usage, Variable};
 
 /// Number of later steps of a server in which another goroutine is searched.
 const LATER: usize = 200;
-
-/// Returns the statement that has sent the request or the reply of a call.
-fn message(step: &Step, call: Call) -> Option<&Statement> {
-    step.statements.iter().find(|statement| [Shown::Request(call), Shown::Reply(call)].contains(&statement.shown))
-}
 
 /// Returns the statement that has changed a variable. One that has lowered it is preferred, because another often follows.
 pub(super) fn changing(step: &Step, variable: Variable) -> Option<&Statement> {
@@ -107,8 +102,12 @@ impl DiagnosisBuilder<'_> {
             Datum::Deliveries(server) => (server == step.server.server).then_some(Selector::Delivered),
             _ => None,
         };
-        let (step, found) =
-            self.steps.iter().rev().find_map(|step| Some((step, self.choose(step, selector_in(step)?)?)))?;
+        // What a server had in memory in an earlier life is gone.
+        let is_restart = |step: &Arc<Step>| {
+            step.boots() && matches!(datum, Datum::Memory(server, _) if server == step.server.server)
+        };
+        let life = &self.steps[self.steps.iter().rposition(is_restart).unwrap_or(0)..];
+        let (step, found) = life.iter().rev().find_map(|step| Some((step, self.choose(step, selector_in(step)?)?)))?;
         if self.found.is_empty()
             && self.step.is_none()
             && let Some(Selector::Decided(variable)) = selector_in(step)
@@ -153,25 +152,25 @@ impl DiagnosisBuilder<'_> {
                 std::iter::once(step).chain(timed).find_map(|later| self.count(later))
             }
             Selector::Field(call, wanted) => {
-                let statement = message(step, call)?;
+                let statement = step.message(call)?;
                 let (Effect::Sends(fields) | Effect::Answers(fields)) = &statement.act.effect else { return None };
                 let (_, stack) = fields.iter().find(|(field, _)| *field == wanted)?;
                 let part = if statement.shown == Shown::Reply(call) { "its reply to " } else { "" };
                 choice(stack, did(&format!("filled in {part}{}", CallId::from(call))))
             }
             Selector::Sent(call) => {
-                let statement = message(step, call)?;
+                let statement = step.message(call)?;
                 let verb = if statement.shown == Shown::Reply(call) { "answered" } else { "sent" };
                 let says = did(&format!("{verb} {}", CallId::from(call)));
                 choice(self.outside(&statement.act.stack, Line::is_in_helper), says)
             }
             Selector::Started(call) => {
                 let says = format!("this line started the goroutine that sent {}", CallId::from(call));
-                choice(&message(step, call)?.act.history.started, says)
+                choice(&step.message(call)?.act.history.started, says)
             }
             Selector::Woke(call) => {
                 let says = format!("{} before it sent {}", did("waited"), CallId::from(call));
-                choice(self.outside(&message(step, call)?.act.history.woke, Line::is_in_helper), says)
+                choice(self.outside(&step.message(call)?.act.history.woke, Line::is_in_helper), says)
             }
             Selector::Saved => {
                 choice(&last(|effect| matches!(effect, Effect::Saves))?.act.stack, did("saved its state"))
@@ -185,6 +184,7 @@ impl DiagnosisBuilder<'_> {
                 let statement = last(|effect| matches!(effect, Effect::Applies(_)))?;
                 choice(&statement.act.stack, did("gave a message to its service"))
             }
+            Selector::Waits(goroutine) => self.wait(step, goroutine),
             Selector::LastBranch => self.last_branch(step),
             Selector::Last => self.last_statement(step),
             Selector::Applier => self.since(step).rev().take(LATER).chain([step]).find_map(|later| self.applier(later)),
@@ -195,10 +195,25 @@ impl DiagnosisBuilder<'_> {
         }
     }
 
-    /// Returns the stack of a statement. A function that sets any role that it is given has decided nothing.
+    /// Returns the stack of a statement. A function that stores any role or `matchIndex` that it gets has decided nothing.
     fn callers<'s>(&self, statement: &'s Statement) -> &'s [SourcePlace] {
-        let sets_role = statement.changed(Variable::Role).is_some();
-        self.outside(&statement.act.stack, |line| sets_role && line.syntax.assigns_parameter)
+        let is_chosen =
+            matches!(statement.act.effect, Effect::Writes { variable: Variable::Role | Variable::Match(_), .. });
+        self.outside(&statement.act.stack, |line| is_chosen && line.syntax.assigns_parameter)
+    }
+
+    fn wait(&self, step: &Step, goroutine: u32) -> Option<Choice> {
+        let access = step.accesses.iter().rfind(|access| access.goroutine == goroutine)?;
+        let blocked = access.blocked.as_ref()?;
+        let (verb, stack) = match blocked.on {
+            Awaited::Call => ("waits here for a reply", self.outside(&access.stack, Line::is_in_helper)),
+            Awaited::Lock(_) => ("waits here for the lock", self.outside(&access.stack, Line::is_in_helper)),
+            Awaited::Sleep => ("sleeps here", &access.stack[..]),
+            Awaited::Other => ("waits here", &access.stack[..]),
+        };
+        let locks: Vec<&str> = blocked.holds.iter().map(|(_, name)| name.as_str()).collect();
+        let holding = if locks.is_empty() { String::new() } else { format!(", holding {}", locks.join(" and ")) };
+        choice(stack, format!("a goroutine of {} {verb}{holding}", step.server))
     }
 
     fn restart(&self, step: &Step) -> Option<Choice> {
@@ -285,18 +300,21 @@ impl DiagnosisBuilder<'_> {
         )
     }
 
-    /// Chooses the function that lacks a save. If other callers of the same statement save, that is the caller's job.
+    /// Chooses the function that lacks a save. If other callers of a function save after its change, that is the caller's job.
     fn unsaved(&self, statement: &Statement) -> Option<Choice> {
         let stack = self.outside(&statement.act.stack, |line| line.is_in_setter() || !line.owner.has_raft);
-        let saves_elsewhere = |step: &Arc<Step>| {
-            let is_same =
-                |other: &Statement| other.act.stack.contains(&stack[0]) && !other.act.stack.contains(&stack[1]);
-            step.statements.iter().skip_while(|other| !is_same(other)).any(Statement::saves)
+        let caller = (1..stack.len()).rev().find(|caller| self.others_save(&stack[..*caller], &stack[*caller]));
+        choice(&stack[caller.unwrap_or(0)..], format!("{}, and no save followed", change(statement, self.terms)))
+    }
+
+    /// Returns whether another line than `caller` has led to the same statements, and a save has followed outside of them.
+    fn others_save(&self, callees: &[SourcePlace], caller: &SourcePlace) -> bool {
+        let is_same = |other: &Statement| {
+            let stack = &other.act.stack;
+            callees.iter().all(|place| stack.contains(place)) && !stack.contains(caller)
         };
-        let is_callers_job = stack.len() > 1 && self.steps.iter().any(saves_elsewhere);
-        choice(
-            &stack[usize::from(is_callers_job)..],
-            format!("{}, and no save followed", change(statement, self.terms)),
-        )
+        let is_inside = |place: &SourcePlace| callees.iter().any(|callee| self.are_in_one_function(callee, place));
+        let saves_outside = |other: &Statement| other.saves() && !other.act.stack.iter().any(is_inside);
+        self.steps.iter().any(|step| step.statements.iter().skip_while(|other| !is_same(other)).any(saves_outside))
     }
 }

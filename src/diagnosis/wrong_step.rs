@@ -33,6 +33,8 @@ pub(super) enum Selector {
     Started(Call),
     /// The last wait before it was sent.
     Woke(Call),
+    /// The one at which this goroutine has begun to wait.
+    Waits(u32),
     Saved,
     /// The last one that has encoded a value for that.
     Encoded,

@@ -915,4 +915,12 @@ facts! {
     AppliedAfterKill { server: Incarnation, index: Index, time: Duration, is_gap: bool }
         => "{server} applied index {index} {:.1} ms after Kill{}", time.as_secs_f64() * 1e3,
             if *is_gap { "; this edition's tester counts that for the restarted server, which has not applied the previous index" } else { "" };
+    MissedDuty { duty: String, step: String }
+        => "{step}";
+    DutyDemands { demand: String, source: String }
+        => "this misses a duty from {source}: {demand}";
+    StartedInRole { server: Incarnation }
+        => "{server} has just started, but not as a follower";
+    ResignedInOwnTerm { at: Instant, term: Term }
+        => "at {at} it is a follower, but still in term {term}: only a higher term ends a leadership";
 }

@@ -59,6 +59,7 @@ pub(crate) use properties::Properties;
 pub(crate) use properties::{Rank, Scope, Stage, Subject};
 pub use rule::{Needs, Rule, Severity};
 pub use rule_set::{RuleSet, UnknownRule};
+pub(crate) use rules::duties::wrong_step::WRONG_STEP;
 pub(crate) use rules::elections::timer_rule::RULE as TIMER_RULE;
 #[cfg(feature = "go")]
 pub(crate) use rules::go::encoding;

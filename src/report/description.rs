@@ -230,7 +230,10 @@ impl<'a> Description<'a> {
             })
         };
         let (notes, facts): (Vec<&Fact>, Vec<&Fact>) = self.finding.evidence.iter().partition(|fact| fact.is_note());
-        let facts = facts.into_iter().filter(|fact| detail == Detail::Full || !is_said(fact));
+        // A diagnosis with the wrong step already says what that has done.
+        let is_step = |fact: &&Fact| matches!(fact, Fact::MissedDuty { .. }) && self.diagnosis.step.is_some();
+        let facts =
+            facts.into_iter().filter(|fact| !is_step(fact)).filter(|fact| detail == Detail::Full || !is_said(fact));
         let text = facts.map(|fact| fact.text(terms)).collect::<Vec<_>>().join("\n");
         let needs =
             [Need::First, Need::First, Need::Second, Need::Second].into_iter().chain(std::iter::repeat(Need::Third));

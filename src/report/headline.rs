@@ -83,6 +83,7 @@ const RULES: &[(&str, &str, &str)] = &[
     ("lower-case field", "a lower-case field that gob leaves out", "gob left out a lower-case field"),
     ("unregistered type", "a type that is not registered with gob", "gob met a type that is not registered"),
     ("reused reply", "a reply variable that is used again", "the code decoded into a reply that it had used before"),
+    ("wrong step", "a step that the paper forbids", "a server took a step that the paper forbids"),
 ];
 
 /// What has happened if neither a check nor a rule ends a run.

@@ -48,6 +48,7 @@ pub use run::finding_line::is_finding_line;
 pub use run::outcome::NOT_WRITTEN;
 pub use run::referee::Rules;
 pub use run::run_result::Patience;
+pub(crate) use run::step_watch::StepWatch;
 pub use run::suspects::Suspects;
 pub use run::traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};
 pub use scheduling::child::{end_group, wait};

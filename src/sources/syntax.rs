@@ -60,7 +60,7 @@ pub(crate) struct LineSyntax {
     pub(crate) locks: bool,
     pub(crate) closes: bool,
     pub(crate) returns: bool,
-    /// Whether it only assigns parameters, so that a caller has chosen the value.
+    /// Whether it only assigns parameters, or the larger or smaller of one and the old value, so that a caller has chosen the value.
     pub(crate) assigns_parameter: bool,
     /// Whether it can put a text into a struct of its caller, such as the value of a reply.
     pub(crate) fills_text: bool,

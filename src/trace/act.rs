@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{RpcKind, Variable};
-use crate::base::{Index, SourcePlace, Term};
+use crate::base::{Index, Instant, SourcePlace, Term};
 
 /// A statement, and then its callers.
 pub(crate) type Stack = Arc<[SourcePlace]>;
@@ -66,6 +66,27 @@ pub struct Access {
     /// For `nextIndex` and `matchIndex`, the follower means nothing.
     pub(crate) variable: Option<Variable>,
     pub(crate) work: Option<Work>,
+    /// Only a wait has this.
+    pub(crate) blocked: Option<Arc<Blocked>>,
+}
+
+/// Why a goroutine cannot go on.
+#[derive(Debug)]
+pub(crate) struct Blocked {
+    pub(crate) on: Awaited,
+    pub(crate) since: Instant,
+    /// The addresses and the names of its locks.
+    pub(crate) holds: Vec<(u32, String)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go reveal it"))]
+pub(crate) enum Awaited {
+    Call,
+    /// The lock at this address.
+    Lock(u32),
+    Sleep,
+    Other,
 }
 
 /// What a goroutine is busy with.

@@ -45,7 +45,7 @@ mod variables;
 
 pub use act::{Access, Argument, FieldChange, Heard, Writer};
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use act::{Usage, Work};
+pub(crate) use act::{Awaited, Blocked, Usage, Work};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
 #[cfg(any(test, feature = "go"))]

@@ -72,7 +72,22 @@ fn habits_cause_no_error_and_blind_no_rule() {
     for habits in groups {
         let tests =
             "3A fail-agree persist2 unreliable-agree snapshot-install-crash --verdict-only --message-format json";
-        let ended = Solution::new().with_habits(&habits).test(tests);
+        let solution = Solution::new().with_habits(&habits);
+        let steps = solution.run(&[
+            "test",
+            "3A",
+            "rejoin",
+            "swarm-3",
+            "late-messages",
+            "-n",
+            "2",
+            "--rules",
+            "wrong-step",
+            "--traces",
+            "none",
+        ]);
+        assert!(steps.text().contains("rules: no findings"), "{:?}\n{}", habits.keys(), steps.text());
+        let ended = solution.test(tests);
         let context = format!("{:?}\n{}", habits.keys(), ended.stderr);
         assert_eq!(ended.code, Some(0), "{context}");
         let summary = ended.json_of("summary").remove(0);

@@ -7,6 +7,7 @@ mod common;
 mod concurrency;
 mod courses;
 mod coverage;
+mod duties;
 mod explained;
 mod habits;
 mod home;

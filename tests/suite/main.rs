@@ -28,6 +28,7 @@ mod damaged;
 mod determinism;
 mod diagram;
 mod directed;
+mod duties;
 mod explain;
 mod failed;
 mod folders;

@@ -242,7 +242,12 @@ impl Chain<'_> {
         let is_tick = |one: &&Arc<Step>| one.inputs.is_empty() && one.outputs.accepted.is_empty();
         let tick = as_leader().take_while(|one| one.number > step.number).find(is_tick);
         let what = format!("leads, but has sent {follower} nothing since {}", step.at);
-        let wrong = WrongStep::doubtful(last, Duty::SendHeartbeats, what)
+        let mut wrong = WrongStep::doubtful(last, Duty::SendHeartbeats, what);
+        if let Some((waiting, goroutine)) = self.sender_in_call(step, rpc.call) {
+            wrong = wrong.also_at(Some(waiting), [Selector::Waits(goroutine)]);
+            wrong.note = Some("a call to a server that is away can take seconds, so heartbeats must not wait for it");
+        }
+        let wrong = wrong
             .also_at(Some(step), [Selector::Woke(rpc.call)])
             .also_at(tick, [Selector::LastBranch])
             .also_at(Some(step), [Selector::Sent(rpc.call)]);

@@ -5,10 +5,12 @@
 //! | `election` | A server times out, asks, gets votes, leads, and keeps the others from timing out |
 //! | `command` | A command is appended, sent, accepted, counted, committed, announced and applied |
 //! | `pace` | The links are there, but too frequent or too slow |
+//! | `waiting` | Where the goroutines of a silent server wait |
 
 mod command;
 mod election;
 mod pace;
+mod waiting;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,6 +39,15 @@ pub(super) struct Chain<'a> {
     terms: &'a Terms,
 }
 
+/// Returns whether a call of a client hangs. The time limit ends a slow test in the midst of a call that would return.
+pub(super) fn has_old_call(finding: &Finding) -> bool {
+    let end = finding.at.unwrap_or_default();
+    finding
+        .evidence
+        .iter()
+        .any(|fact| matches!(fact, Fact::CallNotReturned { called, .. } if end.since(*called) >= RECENT))
+}
+
 impl<'a> Chain<'a> {
     pub(super) fn new(steps: &'a [Arc<Step>], finding: &Finding, group_size: usize, terms: &'a Terms) -> Chain<'a> {
         let servers = finding.group(group_size);
@@ -46,6 +57,13 @@ impl<'a> Chain<'a> {
 
     /// Returns the step at which the chain behind a finding ends, if the finding is about one.
     pub(super) fn missing_link(&self, finding: &Finding) -> Option<WrongStep> {
+        let link = self.last_link(finding)?;
+        // A server that cannot get its lock does nothing at all.
+        let held = self.held_lock(link.step.server).filter(|_| finding.is_about(Subject::Progress));
+        Some(held.unwrap_or(link))
+    }
+
+    fn last_link(&self, finding: &Finding) -> Option<WrongStep> {
         let (first, second) = (finding.servers.first().copied(), finding.servers.get(1).copied());
         // A leader that is cut off has no part in a failure of the others.
         for fact in &finding.evidence {
@@ -61,7 +79,7 @@ impl<'a> Chain<'a> {
             }
             Fact::RequestStorm { server, to, since, .. } => self.storm(server.server, to, since),
             Fact::HastyElections { .. } => self.hasty_election(first?),
-            Fact::TooSlow { .. } => self.too_slow(),
+            Fact::TooSlow { .. } => self.too_slow(Duration::ZERO),
             Fact::RepeatedAppend { leader, to, .. } | Fact::SentSnapshot { leader, to, .. } => {
                 self.transfer(leader.server, to)
             }
@@ -76,6 +94,10 @@ impl<'a> Chain<'a> {
                 self.command(None)
             }
             Fact::TestNotEnded { .. } if finding.evidence.len() == 1 && self.stands_still() => self.command(None),
+            // A link only explains a slow test if it takes most of the time.
+            Fact::TestNotEnded { .. } if !self.stands_still() && !has_old_call(finding) => {
+                self.too_slow(self.time_per_command()? / 2)
+            }
             Fact::NobodyLed { ref servers, .. } | Fact::NoneOfMajorityLed { ref servers, .. } => {
                 self.among(servers).election()
             }

@@ -77,8 +77,8 @@ impl Chain<'_> {
         )
     }
 
-    /// Names the link of Raft in which the last commands have waited. Returns none if Raft is fast.
-    pub(super) fn too_slow(&self) -> Option<WrongStep> {
+    /// Names the link of Raft in which the last commands have waited. Returns none if Raft is fast, or faster than `least`.
+    pub(super) fn too_slow(&self, least: Duration) -> Option<WrongStep> {
         let commands: Vec<[&Arc<Step>; 4]> =
             (0..self.steps.len()).rev().filter_map(|place| self.stations(place)).take(COMMANDS).collect();
         let usual = |link: usize| {
@@ -87,8 +87,10 @@ impl Chain<'_> {
             all.sort_by_key(|(delay, ..)| *delay);
             all.get(all.len() / 2).copied()
         };
-        let (delay, link, steps) =
-            (0..3).filter_map(usual).max_by_key(|(delay, ..)| *delay).filter(|(delay, ..)| *delay >= SLOW)?;
+        let (delay, link, steps) = (0..3)
+            .filter_map(usual)
+            .max_by_key(|(delay, ..)| *delay)
+            .filter(|(delay, ..)| *delay >= SLOW.max(least))?;
         let millis = delay.as_millis();
         let (what, selector) = match link {
             0 => (
@@ -102,6 +104,12 @@ impl Chain<'_> {
             _ => (format!("usually applies an entry {millis} ms after it has committed it"), Selector::Delivered),
         };
         Some(WrongStep::doubtful(steps[link + 1], Duty::PassCommandsOnAtOnce, what).at([selector]))
+    }
+
+    /// Returns the average time between the last commands.
+    pub(super) fn time_per_command(&self) -> Option<Duration> {
+        let oldest = self.backwards().filter(|step| !step.outputs.accepted.is_empty()).nth(COMMANDS - 1)?;
+        Some(self.end.since(oldest.at) / COMMANDS as u32)
     }
 
     /// Returns the steps that accept, send, commit and apply a command, if the one at `place` accepts one.

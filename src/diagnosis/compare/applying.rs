@@ -6,7 +6,7 @@ use super::group::Group;
 use crate::diagnosis::record::{Delivery, Step};
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::runner::internal::{Datum, Duty};
-use crate::trace::Variable::{Applied, Base, Commit, Log};
+use crate::trace::Variable::{self, Applied, Base, Commit, Log};
 
 pub(super) fn never_goes_back(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     [Applied, Commit].into_iter().find_map(|variable| {
@@ -33,12 +33,13 @@ pub(super) fn commits_within_log(step: &Arc<Step>, _: &Group) -> Option<WrongSte
     })
 }
 
-pub(super) fn skips_snapshot(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+pub(super) fn skips_snapshot(step: &Arc<Step>, variable: Variable, group: &Group) -> Option<WrongStep> {
     let base =
         step.after.base().filter(|base| step.boots() || step.before.base().is_some_and(|before| before < *base))?;
     let value = |step: &Step, variable| if variable == Applied { step.after.applied } else { step.after.commit };
-    let is_behind = |variable: &_| value(step, *variable).is_some_and(|value| value < base);
-    let variable = [Applied, Commit].into_iter().filter(|one| *one == Commit || group.shows_applied).find(is_behind)?;
+    if value(step, variable)? >= base || variable == Applied && !group.shows_applied {
+        return None;
+    }
     let what = format!(
         "has a snapshot through index {base}, but {} is still {}",
         group.name(variable),

@@ -10,7 +10,24 @@ use crate::diagnosis::wrong_step::{Selector, WrongStep, differ};
 use crate::oracle::allowed::{is_stale, is_up_to_date};
 use crate::runner::internal::{Datum, Duty};
 use crate::trace::Variable::{Base, Commit, Log, Role, Term, Vote};
-use crate::trace::{self, Argument, Description};
+use crate::trace::{self, Argument, Description, RpcKind};
+
+pub(super) fn boots_as_follower(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    // A single server needs no votes.
+    if !step.boots() || !step.after.leads() || group.is_majority(1) {
+        return None;
+    }
+    let term = step.after.term;
+    let has_led = group.member(step).led.contains_key(&term);
+    // A step can last long enough for an election.
+    if !has_led && step.received_replies().next().is_some() {
+        return None;
+    }
+    let wrong = WrongStep::certain(step, Duty::BootAsFollower, format!("started as the leader of term {term}"))
+        .at(has_led.then_some(Selector::Restored))
+        .at([Selector::Function("Make")]);
+    Some(wrong.spoiling([step.memory(Role), Datum::Election(term)]))
+}
 
 pub(super) fn adopts_term(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let (rpc, term, is_due) = match step.inputs[..] {
@@ -103,7 +120,8 @@ pub(super) fn campaigns(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
         return None;
     }
     let term = step.after.term;
-    if step.before.leads() && step.inputs.is_empty() {
+    // After a pause, a leader can adopt the term of a waiting reply, and then time out.
+    if step.before.leads() && step.inputs.is_empty() && term == step.before.term + 1 {
         let wrong = WrongStep::certain(step, Duty::LeadWithoutElections, "was the leader, but started an election");
         return Some(
             wrong
@@ -150,7 +168,8 @@ pub(super) fn answers_candidate(step: &Arc<Step>, group: &Group) -> Option<Wrong
         .at([Selector::Used(Log), verdict])
         .using([step.memory(Base), step.memory(Log)])
         .spoiling([step.memory(Vote), Datum::Election(term)]),
-        (true, _) if step.after.vote? != Some(candidate) => {
+        // Its own timer can end just after the vote.
+        (true, _) if step.after.term <= term && step.after.vote? != Some(candidate) => {
             let what = format!("voted for {candidate}, but {} is {}", group.name(Vote), words::vote(step.after.vote?));
             WrongStep::certain(step, Duty::RememberVote, what)
                 .at([verdict, Selector::Changed(Vote)])
@@ -215,14 +234,33 @@ pub(super) fn wins_with_majority(step: &Arc<Step>, group: &Group) -> Option<Wron
     Some(wrong.spoiling([step.memory(Role), Datum::Election(term)]))
 }
 
+/// Returns the term of the request for a vote whose handler has changed the role.
+fn deposing_request(step: &Step) -> Option<u64> {
+    if let Some(rpc) = step.handled() {
+        return rpc.request.term().filter(|_| rpc.is_for_votes());
+    }
+    // In a step with several messages, only the statement knows to which one it belongs.
+    let change = step.change_of(Role)?;
+    step.accesses.iter().find(|access| access.stack == change.act.stack && access.has_message)?;
+    change.act.history.heard.filter(|heard| heard.kind == RpcKind::RequestVote && !heard.is_reply)?.term
+}
+
 pub(super) fn keeps_leading(step: &Arc<Step>, _: &Group) -> Option<WrongStep> {
     let term = step.after.term;
-    (step.before.leads() && !step.after.leads() && step.before.term == term).then(|| {
-        WrongStep::doubtful(step, Duty::KeepLeading, format!("stopped leading, but stayed in term {term}"))
-            .at([Selector::Decided(Role), Selector::LastBranch])
-            .using(step.messages().chain([step.memory(Term), step.memory(Role)]))
-            .spoiling([step.memory(Role)])
-    })
+    if !step.before.leads() || step.after.leads() || step.before.term != term || step.boots() {
+        return None;
+    }
+    // A leader may give up by itself, for instance when it hears from no majority.
+    let wrong = match deposing_request(step).filter(|asked| *asked <= term) {
+        Some(asked) => {
+            let what = format!("stopped leading term {term} because of a request for a vote in term {asked}");
+            WrongStep::certain(step, Duty::KeepLeading, what).at([Selector::Decided(Role)])
+        }
+        None => WrongStep::doubtful(step, Duty::KeepLeading, format!("stopped leading, but stayed in term {term}"))
+            .at([Selector::Decided(Role), Selector::LastBranch]),
+    };
+    let wrong = wrong.using(step.messages().chain([step.memory(Term), step.memory(Role)]));
+    Some(wrong.spoiling([step.memory(Role)]))
 }
 
 /// Links a wrong election to the entries that its winner goes on to replace.
@@ -230,7 +268,7 @@ pub(super) fn has_committed_entries(step: &Arc<Step>, group: &Group) -> Option<W
     let (term, (index, committed_term)) = (step.after.term, group.committed);
     let what = if !step.begins_to_lead() {
         return None;
-    } else if group.members.values().any(|member| member.led.contains(&term)) {
+    } else if group.members.values().any(|member| member.led.contains_key(&term)) {
         format!("became the second leader of term {term}")
     } else if !step.after.log.as_ref()?.holds(index, committed_term) {
         format!("became the leader of term {term} without the committed entry {index}")

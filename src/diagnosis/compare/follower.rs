@@ -68,6 +68,8 @@ pub(super) fn stores_entries(step: &Arc<Step>, group: &Group) -> Option<WrongSte
         // A follower may drop at any time what its leader does not have.
         (Some(term), None) if !leader.holds(index, term) => return None,
         (_, None) => format!("removed entry {index}, although it does not conflict with the request"),
+        // A leader can accept a command just before the request deposes it.
+        (None, Some(own)) if step.before.leads() && own == step.before.term => return None,
         (None, Some(_)) => format!("has an entry at index {index}, although its log must end before that"),
         (Some(term), Some(own)) => {
             format!("has an entry of term {own} at index {index}, where one of term {term} belongs")

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::base::{Index, Quorum, ServerId, Term};
-use crate::diagnosis::record::{Accepted, Input, State, Step};
+use super::repair::Attempts;
+use crate::base::{Incarnation, Index, Quorum, ServerId, Term};
+use crate::diagnosis::record::{Accepted, Input, Rpc, State, Statement, Step};
 use crate::diagnosis::words;
 use crate::fact::Terms;
 use crate::oracle::TermRuns;
@@ -28,7 +29,16 @@ pub(super) struct Member {
     pub(super) heard: Term,
     /// Its last election, and its log then.
     pub(super) campaign: Option<Arc<Step>>,
-    pub(super) led: BTreeSet<Term>,
+    /// The terms that it has led, each with the life in which it did.
+    pub(super) led: BTreeMap<Term, Incarnation>,
+    /// The terms that a message has brought it to. It can neither campaign in them, nor lead them.
+    pub(super) adopted: BTreeSet<Term>,
+    /// Whether it asks for votes before it raises its term, as with a pre-vote.
+    pub(super) asks_ahead: bool,
+    /// What it has tried with each follower in its term.
+    pub(super) attempts: BTreeMap<ServerId, Attempts>,
+    /// The last step in which it has refused entries.
+    pub(super) last_refusal: Option<Arc<Step>>,
     /// The votes that it has given.
     pub(super) votes: BTreeMap<Term, ServerId>,
     /// The other servers whose votes have reached it, by term.
@@ -58,6 +68,12 @@ pub(super) struct Group {
     pub(super) committed: (Index, Term),
     /// The hashes of the commands that `Start` has accepted.
     pub(super) commands: BTreeMap<(Index, Term), u64>,
+    /// An index that `Start` has returned in this step, and earlier in the same term for another command.
+    pub(super) repeated: Option<Accepted>,
+    /// The highest commit index that the leader of each term can have had.
+    pub(super) leader_commits: BTreeMap<Term, Index>,
+    /// Whether the implementation's own service gets the entries, and not the tester's.
+    pub(super) has_service: bool,
     /// The steps that have sent the last requests.
     pub(super) senders: BTreeMap<u64, Arc<Step>>,
     /// Whether raftlab could not read some reply, so that votes or confirmations can be missing.
@@ -67,9 +83,27 @@ pub(super) struct Group {
     pub(super) shows_applied: bool,
 }
 
+/// Returns whether a message has raised the server's term, and the server has provably not started that term itself.
+fn has_adopted_term(step: &Step) -> bool {
+    let term = Some(step.after.term);
+    let is_told = step.received_requests().any(|rpc| rpc.request.term() == term)
+        || step.received_replies().any(|rpc| rpc.reply.term() == term);
+    let lacks_own_vote = step.after.vote.is_some_and(|vote| vote != Some(step.server.server));
+    // Its own election can begin in the same step, just before the message. Only Go shows what has changed the term.
+    let is_new_term = |one: &&Statement| one.changed(Variable::Term).is_some_and(|[_, after]| after == term);
+    let is_reaction = match step.statements.iter().find(is_new_term) {
+        Some(change) => change.act.history.heard.is_some(),
+        None => step.inputs.len() == 1,
+    };
+    step.after.term > step.before.term && is_told && lacks_own_vote && step.after.role == Role::Follower && is_reaction
+}
+
 impl Group {
-    pub(super) fn new(servers: &[ServerId], terms: Terms) -> Group {
+    pub(super) fn new(servers: &[ServerId], terms: Terms, has_service: bool) -> Group {
         Group {
+            has_service,
+            repeated: None,
+            leader_commits: BTreeMap::new(),
             terms,
             members: servers.iter().map(|server| (*server, Member::default())).collect(),
             leader_logs: BTreeMap::new(),
@@ -110,7 +144,8 @@ impl Group {
         let has_become_candidate =
             step.after.role == Role::Candidate && (is_unheard || step.before.role != Role::Candidate);
         let is_own_idea = step.inputs.is_empty() && is_unheard;
-        step.after.term > step.before.term && (asks || is_own_idea || has_become_candidate)
+        let may_be_own = !self.member(step).adopted.contains(&step.after.term) && !step.boots();
+        step.after.term > step.before.term && may_be_own && (asks || is_own_idea || has_become_candidate)
     }
 
     /// Notes what a step has got, before it is compared.
@@ -144,9 +179,35 @@ impl Group {
                 }
             }
         }
+        if has_adopted_term(step) {
+            member.adopted.insert(step.after.term);
+        }
+        if step.boots() || step.before.term != step.after.term {
+            member.attempts.clear();
+        }
+        let is_of_leader =
+            |rpc: &&Rpc| step.after.leads() && rpc.request.term() == Some(step.after.term) && !rpc.is_for_votes();
+        for rpc in step.outputs.requests.iter().filter(is_of_leader) {
+            member.attempts.entry(rpc.call.to).or_default().sent(step.at, rpc);
+        }
+        for rpc in step.received_replies().filter(is_of_leader) {
+            member.attempts.entry(rpc.call.to).or_default().answered(step.at, rpc);
+        }
+        member.asks_ahead |=
+            step.outputs.requests.iter().any(|rpc| rpc.is_for_votes() && rpc.request.term() > Some(step.after.term));
         member.saved_snapshot = step.outputs.saved_snapshot.unwrap_or(member.saved_snapshot);
         self.shows_applied |= step.after.applied > Some(0);
-        self.commands.extend(step.outputs.accepted.iter().map(|&Accepted { index, term, hash }| ((index, term), hash)));
+        self.repeated = None;
+        for accepted in &step.outputs.accepted {
+            let earlier = self.commands.insert((accepted.index, accepted.term), accepted.hash);
+            if earlier.is_some_and(|hash| hash != accepted.hash) {
+                self.repeated = Some(*accepted);
+            }
+        }
+        // A leader can commit in the step in which it loses its role.
+        for state in [&step.before, &step.after].into_iter().filter(|state| state.leads()) {
+            self.leader_commits.insert(state.term, step.after.commit.max(step.before.commit).unwrap_or(Index::MAX));
+        }
         if let Some(log) = step.after.log.as_ref().filter(|_| step.after.leads()) {
             let known = self.leader_logs.entry(step.after.term).or_insert_with(|| log.clone());
             let new = known.last_index().saturating_add(1)..=log.last_index();
@@ -170,6 +231,9 @@ impl Group {
             member.delivered = delivery.index();
             member.last_delivery = Some(step.clone());
         }
+        if step.outputs.replies.iter().any(|rpc| !rpc.is_for_votes() && rpc.approves() == Some(false)) {
+            member.last_refusal = Some(step.clone());
+        }
         if step.outputs.has_saved {
             member.last_save = Some(step.clone());
         }
@@ -178,7 +242,7 @@ impl Group {
         }
         member.last = Some(step.clone());
         if step.after.leads() {
-            member.led.insert(step.after.term);
+            member.led.insert(step.after.term, step.server);
             let entry = step.after.commit.and_then(|index| Some((index, step.after.term_at(index)?)));
             self.committed = self.committed.max(entry.unwrap_or_default());
         }

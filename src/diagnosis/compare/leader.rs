@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::first_difference;
 use super::group::Group;
 use crate::base::{Index, ServerId};
-use crate::diagnosis::record::{Accepted, Step};
+use crate::diagnosis::record::{Accepted, State, Step};
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::runner::internal::{Datum, Duty};
 use crate::trace::Variable::{Base, Commit, Log, Match, Next, Role};
@@ -13,7 +13,7 @@ use crate::trace::Variable::{Base, Commit, Log, Match, Next, Role};
 pub(super) fn appends(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let log = step.after.log.as_ref().filter(|_| step.before.term == step.after.term)?;
     step.outputs.accepted.iter().find_map(|&Accepted { index, term, .. }| {
-        let what = if !step.after.leads() && !group.member(step).led.contains(&term) {
+        let what = if !step.after.leads() && !group.member(step).led.contains_key(&term) {
             "accepted a command, although it does not lead".to_owned()
         } else if step.after.leads() && !log.holds(index, term) {
             let (last_index, last_term) = (log.last_index(), log.last_term());
@@ -29,9 +29,41 @@ pub(super) fn appends(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     })
 }
 
+pub(super) fn returns_new_index(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let Accepted { index, term, .. } = group.repeated?;
+    let what = format!("returned index {index} from `Start` for two commands in term {term}");
+    let wrong = WrongStep::certain(step, Duty::AppendCommand, what).at([Selector::Function("Start")]).using([
+        step.memory(Log),
+        step.memory(Base),
+        step.memory(Role),
+        Datum::LeaderLogs,
+    ]);
+    Some(wrong.spoiling([Datum::Accepted(term), Datum::Entries(index, index.saturating_add(1))]))
+}
+
+/// The paper's leader adds an empty entry (§8). The course's tester expects each index for one of its commands.
+pub(super) fn adds_only_commands(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
+    let (before, index) = (step.before.last_index()?, step.after.last_index()?);
+    let has_other_source =
+        !step.outputs.accepted.is_empty() || step.received_requests().next().is_some() || step.boots();
+    if group.has_service || !step.begins_to_lead() || index <= before || has_other_source {
+        return None;
+    }
+    let what = format!("added entry {index} when it became the leader, although the tester had not called `Start`");
+    let wrong = WrongStep::doubtful(step, Duty::AddOnlyCommands, what)
+        .at([Selector::Beside(Log), Selector::Changed(Role)])
+        .spoiling([Datum::Entries(index, index.saturating_add(1))]);
+    Some(WrongStep {
+        note: Some("the paper allows that (§8), but the course's tester does not expect such an entry"),
+        ..wrong
+    })
+}
+
 pub(super) fn keeps_log(step: &Arc<Step>, _: &Group) -> Option<WrongStep> {
     let (before, after) = (step.before.log.as_ref()?, step.after.log.as_ref()?);
-    if !step.after.leads() || before.base() != after.base() {
+    // A stall can join the last request of the old leader and the election.
+    let may_have_followed = step.begins_to_lead() && step.received_requests().any(|rpc| !rpc.is_for_votes());
+    if !step.after.leads() || before.base() != after.base() || may_have_followed {
         return None;
     }
     let index = first_difference(before, after)?;
@@ -65,10 +97,22 @@ fn can_count(step: &Step, follower: ServerId, index: Index, group: &Group) -> bo
     }
 }
 
+/// Returns whether a reply has raised `matchIndex` beyond the follower's log. That stops its repair, even within the snapshot.
+fn overrates_reply(step: &Step, follower: ServerId, index: Index, group: &Group) -> bool {
+    let has_reply = step.received_replies().any(|rpc| rpc.call.to == follower && !rpc.is_for_votes());
+    let last_index = group.state_of(follower).and_then(State::last_index);
+    has_reply
+        && !group.lacks_confirmations
+        && index > confirmed(step, follower, group)
+        && last_index.is_some_and(|last| last < index)
+}
+
 pub(super) fn counts_confirmed(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     group.peers(step).find_map(|follower| {
         let (before, after) = (step.before.match_index(follower), step.after.match_index(follower)?);
-        if before == Some(after) || can_count(step, follower, after, group) {
+        if before == Some(after)
+            || can_count(step, follower, after, group) && !overrates_reply(step, follower, after, group)
+        {
             return None;
         }
         let (variable, expected) = (Match(follower), confirmed(step, follower, group));
@@ -110,7 +154,9 @@ pub(super) fn keeps_next_in_log(step: &Arc<Step>, group: &Group) -> Option<Wrong
 pub(super) fn commits(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let (before, after) = (step.before.commit?, step.after.commit?);
     let may_have_learned = !step.after.leads() && step.received_replies().count() != step.inputs.len().max(1);
-    if after <= before || may_have_learned || Some(after) <= step.after.base() {
+    // A stall can join several steps. The server has then committed in some term that the last state no longer shows.
+    let has_several_terms = step.inputs.len() > 1 && step.before.term != step.after.term;
+    if after <= before || may_have_learned || has_several_terms || Some(after) <= step.after.base() {
         return None;
     }
     let copies = |index| 1 + group.peers(step).filter(|follower| can_count(step, *follower, index, group)).count();

@@ -1,22 +1,26 @@
-//! Compares each step of a failed run with what Raft allows.
+//! Compares each step of a run with what Raft allows.
 //!
-//! A difference raises no error. It only explains a finding whose data it has spoiled.
+//! A difference raises no error. It explains a finding whose data it has spoiled, and a certain one can become a warning.
 //!
 //! | File | Duties |
 //! |---|---|
 //! | `elections` | Terms, votes and roles |
 //! | `follower` | The handlers for entries and snapshots |
 //! | `leader` | `Start`, the progress of the followers, and commits |
-//! | `requests` | The fields of requests |
+//! | `repair` | What a leader does after a refusal |
+//! | `requests` | The roles and the fields of requests |
 //! | `storage` | Saving, restoring and compacting |
 //! | `applying` | What the service gets |
 //! | `group` | What they need to know of earlier steps |
+//! | `occasions` | How often their branches were reached |
 
 mod applying;
 mod elections;
 mod follower;
 mod group;
 mod leader;
+mod occasions;
+mod repair;
 mod requests;
 mod storage;
 
@@ -24,13 +28,14 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use self::group::Group;
+pub(super) use self::occasions::Occasions;
 use super::record::Step;
 use super::words;
 use super::wrong_step::WrongStep;
 use crate::base::ServerId;
 use crate::fact::Terms;
 use crate::oracle::TermRuns;
-use crate::runner::Duty;
+use crate::runner::internal::{Datum, Duty};
 use crate::trace::Variable;
 
 /// Number of first and of last wrong steps that are kept for each duty and server.
@@ -41,6 +46,7 @@ type Check = fn(&Arc<Step>, &Group) -> Option<WrongStep>;
 /// Within a step, a wrong action can only follow from those before it in this list.
 const DUTIES: &[Check] = &[
     storage::restores,
+    elections::boots_as_follower,
     elections::adopts_term,
     elections::ignores_stale_request,
     elections::never_lowers_term,
@@ -62,13 +68,17 @@ const DUTIES: &[Check] = &[
     follower::keeps_entries,
     follower::commits,
     leader::appends,
+    leader::returns_new_index,
+    leader::adds_only_commands,
     leader::keeps_log,
     leader::counts_confirmed,
     leader::keeps_next_in_log,
+    repair::backs_up,
     leader::commits,
     applying::never_goes_back,
     applying::commits_within_log,
-    applying::skips_snapshot,
+    |step, group| applying::skips_snapshot(step, Variable::Applied, group),
+    |step, group| applying::skips_snapshot(step, Variable::Commit, group),
     applying::stays_behind_commit,
     |step, group| storage::saves(step, Variable::Term, group),
     |step, group| storage::saves(step, Variable::Vote, group),
@@ -84,6 +94,7 @@ const BANS: &[Check] = &[
     elections::never_lowers_term,
     elections::wins_with_majority,
     elections::has_committed_entries,
+    leader::returns_new_index,
     leader::counts_confirmed,
     leader::commits,
     applying::delivers,
@@ -98,12 +109,14 @@ pub(super) struct Comparison {
     /// Each wrong step has its place among all of them.
     wrong: BTreeMap<(ServerId, Duty), VecDeque<(u64, WrongStep)>>,
     count: u64,
+    pub(super) occasions: Occasions,
 }
 
 impl Comparison {
     /// Compares the steps of these servers, which are one group.
-    pub(super) fn new(servers: &[ServerId], terms: Terms) -> Comparison {
-        Comparison { group: Group::new(servers, terms), wrong: BTreeMap::new(), count: 0 }
+    pub(super) fn new(servers: &[ServerId], terms: Terms, has_service: bool) -> Comparison {
+        let group = Group::new(servers, terms, has_service);
+        Comparison { group, wrong: BTreeMap::new(), count: 0, occasions: Occasions::NONE }
     }
 
     pub(super) fn add(&mut self, step: &Arc<Step>) {
@@ -120,9 +133,14 @@ impl Comparison {
         group.begin(step);
         let duties = if is_clear { DUTIES } else { BANS };
         let mut found: Vec<WrongStep> = duties.iter().filter_map(|duty| duty(step, group)).collect();
-        if is_clear {
-            found.extend(step.outputs.requests.iter().filter_map(|rpc| requests::is_true(step, rpc, group)));
+        for rpc in &step.outputs.requests {
+            found.extend(if is_clear {
+                requests::is_true(step, rpc, group)
+            } else {
+                requests::is_of_own_term(step, rpc, group)
+            });
         }
+        self.occasions.add(step, group);
         group.end(step);
 
         for wrong in found {
@@ -136,9 +154,21 @@ impl Comparison {
     }
 
     /// Returns the wrong steps in their order.
-    pub(super) fn finish(self) -> Vec<WrongStep> {
-        let ordered: BTreeMap<u64, WrongStep> = self.wrong.into_values().flatten().collect();
-        ordered.into_values().collect()
+    pub(super) fn finish(&mut self) -> Vec<WrongStep> {
+        let ordered: BTreeMap<u64, WrongStep> = std::mem::take(&mut self.wrong).into_values().flatten().collect();
+        let mut all: Vec<WrongStep> = Vec::new();
+        // The tester can get the result of `Start` after later steps.
+        let is_excused = |wrong: &WrongStep| {
+            let entry = wrong.step.after.last_entry().map(|(term, index)| (index, term));
+            wrong.duty == Duty::AddOnlyCommands && entry.is_some_and(|entry| self.group.commands.contains_key(&entry))
+        };
+        for wrong in ordered.into_values().filter(|wrong| !is_excused(wrong)) {
+            // A long step can end after those that have handled its requests.
+            let is_spoiled = |datum: &Datum| matches!(datum, Datum::Request(_)) && wrong.spoils.contains(datum);
+            let handler = all.iter().position(|other| other.uses.iter().any(is_spoiled));
+            all.insert(handler.unwrap_or(all.len()), wrong);
+        }
+        all
     }
 }
 

@@ -3,22 +3,50 @@
 use std::sync::Arc;
 
 use super::group::Group;
+use crate::base::Index;
 use crate::diagnosis::record::{Rpc, Step};
 use crate::diagnosis::words;
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::oracle::allowed::Append;
 use crate::runner::internal::{Datum, Duty};
-use crate::trace::Variable::{Base, Commit, Log, Next, Role};
+use crate::trace::Variable::{Base, Commit, Log, Next, Role, Term};
 use crate::trace::{Argument, Description};
 
 pub(super) fn is_true(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    if let Some(wrong) = is_of_own_term(step, rpc, group) {
+        return Some(wrong);
+    }
     let wrong = has_role(step, rpc, group).or_else(|| match rpc.request {
         Description::RequestVote { .. } => of_candidate(step, rpc, group),
-        Description::AppendEntries { .. } => of_entries(step, rpc, group),
+        Description::AppendEntries { .. } => {
+            of_entries(step, rpc, group).or_else(|| of_former_leader(step, rpc, group))
+        }
         _ => of_snapshot(step, rpc, group),
     })?;
+    Some(sending(wrong, rpc))
+}
+
+fn sending(wrong: WrongStep, rpc: &Rpc) -> WrongStep {
     let wrong = wrong.row("request", words::request(&rpc.request)).at([Selector::Sent(rpc.call)]);
-    Some(wrong.spoiling([Datum::Request(rpc.call.number)]))
+    wrong.spoiling([Datum::Request(rpc.call.number)])
+}
+
+/// Finds a request whose sender has read the term after it had lost its role. Even a step that was cut short shows that.
+pub(super) fn is_of_own_term(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    let (member, term) = (group.member(step), rpc.request.term()?);
+    if !member.adopted.contains(&term) || member.led.contains_key(&term) || member.asks_ahead {
+        return None;
+    }
+    let wrong = if rpc.is_for_votes() {
+        let what = format!("asked for votes in term {term}, in which it has only been a follower");
+        WrongStep::certain(step, Duty::AskInNewTerm, what).spoiling([Datum::Election(term)])
+    } else {
+        let what = format!("sent {} in term {term}, in which it has only been a follower", rpc.name());
+        WrongStep::certain(step, Duty::SendAsLeader, what).spoiling(entries_of(rpc)).spoiling([Datum::LeaderLogs])
+    };
+    let wrong = wrong.at([Selector::Field(rpc.call, Argument::Term)]).using([step.memory(Role), step.memory(Term)]);
+    let note = "check the role, and read the term for the request, while you hold the lock";
+    Some(sending(WrongStep { note: Some(note), ..wrong }, rpc))
 }
 
 fn has_role(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
@@ -33,9 +61,12 @@ fn has_role(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
         let what = format!("asked for votes in term {term}, but has not started an election for it");
         (!has_begun).then(|| WrongStep::doubtful(step, Duty::AskInNewTerm, what).at([Selector::Changed(Role)]))?
     } else {
-        let has_led = member.led.contains(&term) || (step.after.leads() && step.after.term == term);
+        let has_led = member.led.get(&term) == Some(&step.server) || (step.after.leads() && step.after.term == term);
+        // A server can win a term and lose it again within one step, which shows no state in between.
+        let votes = 1 + member.voters.get(&term).map_or(0, |voters| voters.len());
+        let may_have_won = term < step.after.term && (group.is_majority(votes) || group.lacks_votes);
         let what = format!("sent {} in term {term}, but does not lead that term", rpc.name());
-        (!has_led).then(|| WrongStep::certain(step, Duty::SendAsLeader, what))?
+        (!has_led && !may_have_won).then(|| WrongStep::certain(step, Duty::SendAsLeader, what))?
     };
     Some(wrong.at([Selector::Field(rpc.call, Argument::Term)]).using([step.memory(Role)]).spoiling(entries_of(rpc)))
 }
@@ -90,13 +121,37 @@ fn of_entries(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
     Some(wrong.using([step.memory(Next(rpc.call.to)), step.memory(Log), Datum::LeaderLogs]).spoiling(entries_of(rpc)))
 }
 
+/// A request of an earlier term may leave late. But it must not mix that term with what its sender has learned since.
+fn of_former_leader(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
+    let Append { prev_log_index: index, prev_log_term, leader_commit, .. } = Append::of(&rpc.request)?;
+    let term = rpc.request.term().filter(|term| *term < step.after.term)?;
+    let own_term = group.leader_logs.get(&term)?.term(index);
+    let wrong = if prev_log_term > term || own_term.is_some_and(|own| own != prev_log_term) {
+        let truth = format!("as the leader of term {term}, it had no entry of term {prev_log_term} at index {index}");
+        wrong_field(step, rpc, Argument::EntryTerm, &truth)
+    } else {
+        let commit = group.leader_commits.get(&term).filter(|commit| **commit < leader_commit)?;
+        wrong_field(
+            step,
+            rpc,
+            Argument::Commit,
+            &format!("as the leader of term {term}, it had only committed index {commit}"),
+        )
+    };
+    Some(wrong.spoiling(entries_of(rpc)))
+}
+
 fn of_snapshot(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep> {
     let Description::InstallSnapshot { last_included_index: index, last_included_term, size, .. } = rpc.request else {
         return None;
     };
     let wrong = if group.member(step).lacks_snapshot(index, size) {
-        wrong_field(step, rpc, Argument::Entries, &format!("no snapshot through index {index} has had {size} bytes"))
-            .using([Datum::Saved(step.server.server, Base)])
+        let truth = format!("no snapshot through index {index} has had {size} bytes");
+        let wrong = wrong_field(step, rpc, Argument::Entries, &truth).using([Datum::Saved(step.server.server, Base)]);
+        // The paper sends a snapshot in chunks.
+        let is_larger = |&(own, whole): &(Index, usize)| own == index && whole > size;
+        let may_be_chunk = size > 0 && group.member(step).snapshots.iter().any(is_larger);
+        WrongStep { is_certain: !may_be_chunk, ..wrong }
     } else {
         let term = step.after.term_at(index).filter(|term| *term != last_included_term)?;
         wrong_field(step, rpc, Argument::EntryTerm, &format!("its entry {index} is of term {term}"))

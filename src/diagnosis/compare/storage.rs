@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::first_difference;
 use super::group::Group;
 use crate::base::Index;
-use crate::diagnosis::record::{Input, Statement, Step};
+use crate::diagnosis::record::{Input, State, Statement, Step};
 use crate::diagnosis::words;
 use crate::diagnosis::wrong_step::{Selector, WrongStep, differ};
 use crate::oracle::allowed::{is_stale, log_after_snapshot};
@@ -80,6 +80,17 @@ pub(super) fn saves_snapshot(step: &Arc<Step>, group: &Group) -> Option<WrongSte
     )
 }
 
+/// Returns whether nothing suggests that a crash has come before the save of a variable. A save can take time.
+fn was_saved(variable: Variable, state: &State, last_save: Option<&Step>) -> bool {
+    let Some(last_save) = last_save.filter(|save| !differ(&save.after, state, variable)) else { return false };
+    let Some((saved, last_index)) = last_save.outputs.saved else { return true };
+    match variable {
+        Term => saved.current_term == state.term,
+        Vote => Some(saved.voted_for) == state.vote,
+        _ => last_index.is_none_or(|last_index| Some(last_index) == state.last_index()),
+    }
+}
+
 pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let member = group.member(step);
     let last = member.last.as_ref().filter(|_| step.boots())?;
@@ -98,13 +109,15 @@ pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     };
     let name = group.name(variable);
     let forgotten = (after.term..=before.term).rev().filter(|_| matches!(variable, Term | Vote));
-    let wrong = WrongStep::certain(step, Duty::Restore, format!("restarted, and {name} did not come back"))
-        .row(&name, format!("before the crash: {old}    after it: {new}"))
-        .at([Selector::Restored, Selector::Function("Make")])
-        .also_at(member.last_save.as_ref(), [Selector::Saved])
-        .using([Datum::Saved(server, variable)])
-        .spoiling(PERSISTENT.into_iter().filter(|one| differ(before, after, *one)).map(|one| step.memory(one)))
-        .spoiling(lost_entry.map(|index| Datum::Entries(index, before.last_index().unwrap_or(index).max(index))));
+    let wrong = WrongStep::doubtful(step, Duty::Restore, format!("restarted, and {name} did not come back"));
+    let wrong =
+        WrongStep { is_certain: last.is_whole && was_saved(variable, before, member.last_save.as_deref()), ..wrong }
+            .row(&name, format!("before the crash: {old}    after it: {new}"))
+            .at([Selector::Restored, Selector::Function("Make")])
+            .also_at(member.last_save.as_ref(), [Selector::Saved])
+            .using([Datum::Saved(server, variable)])
+            .spoiling(PERSISTENT.into_iter().filter(|one| differ(before, after, *one)).map(|one| step.memory(one)))
+            .spoiling(lost_entry.map(|index| Datum::Entries(index, before.last_index().unwrap_or(index).max(index))));
     Some(wrong.spoiling(forgotten.take(ELECTIONS).map(Datum::Election)).until(|_| false))
 }
 
@@ -199,7 +212,7 @@ pub(super) fn installs_snapshot(step: &Arc<Step>, _: &Group) -> Option<WrongStep
         Duty::InstallSnapshot,
         format!("answered the snapshot through index {index}, and did not install it"),
     )
-    .at([Selector::Used(Base), Selector::LastBranch, Selector::Sent(rpc.call)])
+    .at([Selector::LastBranch, Selector::Used(Base), Selector::Sent(rpc.call)])
     .using(step.messages());
     Some(wrong.spoiling([step.memory(Base), step.memory(Log)]).until(has_it))
 }

@@ -240,6 +240,11 @@ impl Step {
         self.inputs.iter().filter_map(|input| if let Input::Reply(rpc) = input { Some(rpc) } else { None })
     }
 
+    /// Returns the statement that has sent the request or the reply of a call.
+    pub(in crate::diagnosis) fn message(&self, call: Call) -> Option<&Statement> {
+        self.statements.iter().find(|statement| [Shown::Request(call), Shown::Reply(call)].contains(&statement.shown))
+    }
+
     /// Returns the last statement that changes a variable.
     pub(in crate::diagnosis) fn change_of(&self, variable: Variable) -> Option<&Statement> {
         self.statements.iter().rfind(|statement| statement.changed(variable).is_some())

@@ -6,6 +6,7 @@ use super::writes::{KeyHistory, WriteFault};
 use crate::base::Instant;
 use crate::cluster::LabKind;
 use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::diagnosis::chain::has_old_call;
 use crate::diagnosis::record::{Shown, Statement};
 use crate::fact::Value;
 use crate::fact::internal::{ClientOperation, Fact};
@@ -41,6 +42,12 @@ impl<'a> DiagnosisBuilder<'a> {
     /// Adds the lines of a call that does not return, or of a wrong result.
     pub(in crate::diagnosis) fn of_service(&mut self, finding: &Finding, at: Instant) -> Option<()> {
         self.service?;
+        let is_time_limit = matches!(finding.evidence.first(), Some(Fact::TestNotEnded { .. }));
+        let has_open_call = finding.evidence.iter().any(|fact| matches!(fact, Fact::CallNotReturned { .. }));
+        if is_time_limit && has_open_call && !has_old_call(finding) {
+            self.notes.push("no call hangs: each open one has only just begun, so the test is too slow".to_owned());
+            return None;
+        }
         self.hang(&finding.evidence, at);
         if !self.found.is_empty() {
             return Some(());

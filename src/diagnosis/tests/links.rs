@@ -9,7 +9,7 @@ use crate::fact::Terms;
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Duty, Finding};
 use crate::trace::Role::Follower;
-use crate::trace::internal::ReplyDescription;
+use crate::trace::internal::{Awaited, ReplyDescription};
 
 fn check(duty: Duty, (fact, tell): (Fact, fn(&mut Story, bool) -> &mut Story)) {
     let missing = |is_wrong: bool| {
@@ -81,6 +81,10 @@ stories! { check;
     });
     sends_heartbeats, SendHeartbeats: (silence(), |story, wrong| {
         story.elect().heartbeat(1).wait(1_000).on(0).heartbeat(if wrong { 2 } else { 1 })
+    });
+    releases_lock, ReleaseLock: (silence(), |story, wrong| {
+        story.elect().heartbeat(1).on(0).blocks(2, Awaited::Lock(9), &[]).wait(1_000);
+        story.on(0).blocks(3, Awaited::Sleep, if wrong { &[9] } else { &[8] })
     });
     waits_between_heartbeats, WaitBetweenHeartbeats: (fast_heartbeats(), |story, wrong| {
         story.elect();

@@ -67,8 +67,23 @@ fn vote_of_an_earlier_term_is_a_stale_reply() {
 }
 
 #[test]
+fn snapshot_of_the_service_can_be_behind_that_of_the_server() {
+    for (index, is_old) in [(1, true), (3, false)] {
+        let mut story = Story::new();
+        story.given_log(0, &[1, 1, 1], 3).on(0).compact(2).on(0).gets_snapshot(index);
+        assert_eq!(super::panic::old_snapshot(&story.steps()[1]).is_some(), is_old);
+    }
+}
+
+#[test]
 fn every_duty_has_a_story() {
-    let told = [steps::DUTIES, links::DUTIES, super::services::tests::DUTIES, &[Duty::IgnoreStaleReply]].concat();
+    let told = [
+        steps::DUTIES,
+        links::DUTIES,
+        super::services::tests::DUTIES,
+        &[Duty::IgnoreStaleReply, Duty::IgnoreOldSnapshot],
+    ]
+    .concat();
     let missing: Vec<&Duty> = Duty::ALL.iter().filter(|duty| !told.contains(duty)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }

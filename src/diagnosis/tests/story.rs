@@ -5,11 +5,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::{Incarnation, Index, Instant, ServerId, Term};
+use crate::base::{Incarnation, Index, Instant, ServerId, SourcePlace, Term};
 use crate::diagnosis::record::{Accepted, Delivery, Input, Outputs, Rpc, Shown, State, Statement, Step};
 use crate::oracle::TermRuns;
 use crate::trace::internal::{
-    Access, Act, Call, Description, Effect, Heard, Progress, ReplyDescription, Role, Usage, Variable,
+    Access, Act, Awaited, Blocked, Call, Description, Effect, Heard, Progress, ReplyDescription, Role, Usage, Variable,
 };
 
 /// The size of each snapshot.
@@ -119,6 +119,7 @@ impl Story {
             usage: Usage::Writes,
             variable: None,
             work: None,
+            blocked: None,
         });
         step.statements.push(Statement { at: step.at, server: step.server, act, shown });
         self
@@ -126,6 +127,17 @@ impl Story {
 
     fn write(&mut self, variable: Variable, values: [Option<u64>; 2]) -> &mut Self {
         self.run(Effect::Writes { variable, values }, Shown::Nothing).run(Effect::Saves, Shown::Nothing)
+    }
+
+    /// A goroutine begins to wait, while it holds these locks.
+    pub(super) fn blocks(&mut self, goroutine: u32, on: Awaited, locks: &[u32]) -> &mut Self {
+        let holds = locks.iter().map(|lock| (*lock, "rf.mu".to_owned())).collect();
+        let blocked = Some(Arc::new(Blocked { on, since: self.now, holds }));
+        let stack = [SourcePlace::new("raft/raft.go", goroutine)].into();
+        let wait =
+            Access { stack, goroutine, has_message: false, usage: Usage::Waits, variable: None, work: None, blocked };
+        self.step().accesses.push(wait);
+        self
     }
 
     pub(super) fn unsaved(&mut self) -> &mut Self {

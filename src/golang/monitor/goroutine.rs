@@ -4,6 +4,7 @@ use super::Monitor;
 use super::stack::Stack;
 use super::symbols::LineId;
 use crate::base::Instant;
+use crate::trace::{Awaited, Blocked};
 
 /// Goroutines are numbered from 1.
 pub(super) type Id = u32;
@@ -115,7 +116,14 @@ impl Monitor {
             return;
         }
         if let Some(journal) = &mut self.journal {
-            journal.blocks(stack, self.now, &self.symbols);
+            let on = match (goroutine.wants, operation) {
+                (Some(lock), _) => Awaited::Lock(lock),
+                (None, Operation::Call) => Awaited::Call,
+                (None, Operation::Sleep) => Awaited::Sleep,
+                _ => Awaited::Other,
+            };
+            let holds = self.locks.names_of(stack.goroutine, &self.symbols);
+            journal.blocks(stack, Blocked { on, since: self.now, holds }, &self.symbols);
         }
         if let Some(service) = &mut self.service {
             service.waits(stack.goroutine, operation, line);

@@ -13,11 +13,11 @@ use super::path::Accesses;
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
 use super::waits::Waits;
-use crate::base::{Index, Instant, SourcePlace};
+use crate::base::{Index, SourcePlace};
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::golang::memory::word;
 use crate::trace::internal::{
-    self as trace, Access, Act, Argument, Effect, Heard, History, ReplyDescription, Usage, Variable, Work,
+    self as trace, Access, Act, Argument, Blocked, Effect, Heard, History, ReplyDescription, Usage, Variable, Work,
 };
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
@@ -211,11 +211,15 @@ impl Journal {
     }
 
     fn note_access(&mut self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) {
+        self.path.add(self.access(stack, places, usage, variable));
+    }
+
+    fn access(&self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) -> Access {
         let goroutine = stack.goroutine;
         let known = self.goroutines.get(&goroutine);
         let has_message = known.is_some_and(|known| known.history.heard.is_some());
         let work = known.and_then(|known| known.work);
-        self.path.add(Access { stack: places.clone(), goroutine, has_message, usage, variable, work });
+        Access { stack: places.clone(), goroutine, has_message, usage, variable, work, blocked: None }
     }
 
     /// Notes the address of a struct that handles requests.
@@ -310,9 +314,9 @@ impl Journal {
     }
 
     /// Notes that a goroutine cannot go on, for whatever reason.
-    pub(super) fn blocks(&mut self, stack: Stack<'_>, now: Instant, symbols: &Symbols) {
-        let places = self.places(stack, symbols);
-        self.note_access(stack, &places, Usage::Waits, None);
+    pub(super) fn blocks(&mut self, stack: Stack<'_>, blocked: Blocked, symbols: &Symbols) {
+        let (places, now) = (self.places(stack, symbols), blocked.since);
+        self.path.add(Access { blocked: Some(Arc::new(blocked)), ..self.access(stack, &places, Usage::Waits, None) });
         self.waits.blocks(stack.goroutine, places, now);
     }
 

@@ -8,6 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::goroutine::{Id, Operation};
 use super::races::{ACQUIRES, RELEASES};
 use super::stack::Stack;
+use super::symbols::Symbols;
 use super::symbols::{LineId, Owner};
 use super::{Found, Monitor, names};
 use crate::base::Instant;
@@ -73,6 +74,12 @@ impl Locks {
     #[inline]
     pub(super) fn lines_of(&self, goroutine: Id) -> [LineId; 2] {
         self.of(goroutine).fold([0; 2], |[first, _], held| [if first == 0 { held.line } else { first }, held.line])
+    }
+
+    /// Returns the addresses and the names of a goroutine's locks. Those that serve as signals are left out.
+    pub(super) fn names_of(&self, goroutine: Id, symbols: &Symbols) -> Vec<(u32, String)> {
+        let locks = self.of(goroutine).filter(|held| !self.signals.contains(&held.line));
+        locks.map(|held| (held.lock, names::lock(symbols.line(held.line)))).collect()
     }
 
     pub(super) fn addresses(&self) -> impl Iterator<Item = u32> {

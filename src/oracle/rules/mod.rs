@@ -69,6 +69,7 @@ pub(crate) mod duties {
     pub(crate) mod open_call;
     pub(crate) mod snapshot_progress;
     pub(crate) mod unfinished_transfer;
+    pub(crate) mod wrong_step;
 }
 
 /// Too many messages.
@@ -251,6 +252,7 @@ rules! {
     goroutines: go::goroutines::Goroutines => about(&[Goroutines]),
     encoding: go::encoding::Encoding => about(&[Gob]),
     replicas: go::replicas::Replicas => about(&[Service]),
+    steps: duties::wrong_step::Steps => about(&[]).for_students(),
 }
 
 /// Returns all rules that can be checked.

@@ -39,9 +39,7 @@ impl<'a> ProblemId<'a> {
         if self.unwritten().is_some() || other.unwritten().is_some() {
             return self.unwritten() == other.unwritten();
         }
-        self.shares_step(other)
-            || self.shares_mistake(other)
-            || self.finding.rule == other.finding.rule && self.shares_site(other)
+        self.shares_step(other) || self.shares_mistake(other) || self.has_same_demand(other) && self.shares_site(other)
     }
 
     /// Returns whether both have a proven wrong step, but in different functions.
@@ -55,6 +53,9 @@ impl<'a> ProblemId<'a> {
     /// Returns names that stay the same after an edit elsewhere, such as `panic in restore`. A race without any lock has two.
     pub(crate) fn names(self) -> Vec<String> {
         let rule = &self.finding.rule;
+        if let Some(duty) = self.finding.missed_duty() {
+            return vec![format!("{rule} ({duty})")];
+        }
         let names: Vec<String> = self.functions().map(|function| format!("{rule} in {function}")).collect();
         if names.is_empty() { vec![rule.clone()] } else { names }
     }
@@ -65,6 +66,10 @@ impl<'a> ProblemId<'a> {
             Site::Function(function) => Some(function),
             Site::Line(_) => None,
         })
+    }
+
+    fn has_same_demand(self, other: ProblemId<'_>) -> bool {
+        self.finding.rule == other.finding.rule && self.finding.missed_duty() == other.finding.missed_duty()
     }
 
     fn unwritten(self) -> Option<Piece> {

@@ -21,6 +21,7 @@ pub(crate) struct Kind {
     place: Option<String>,
     /// An accessor can panic at one line for several callers.
     function: Option<String>,
+    duty: Option<String>,
     /// A wrong step of a leader and one of a follower are usually at different lines.
     roles: Vec<String>,
 }
@@ -121,6 +122,7 @@ impl Kind {
             rule: finding.rule.clone(),
             place: race_in(&finding.evidence).map(|lines| lines.join(" ")).or_else(|| finding.place.clone()),
             function: finding.function.clone(),
+            duty: finding.missed_duty().map(str::to_owned),
             roles: circumstances.and_then(|known| known.roles.first().cloned()).into_iter().collect(),
         }
     }

@@ -10,7 +10,7 @@ use super::outcome::{Finding, NOT_WRITTEN, Outcome, UNDECIDED, server_of_group};
 use super::panics::{self, Panic};
 use super::parts::RunParts;
 use super::run_result::Run;
-use super::{blocked, goroutines, verdict};
+use super::{blocked, goroutines, step_watch, verdict};
 use crate::base::{Incarnation, ServerId};
 use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase, RunLimit};
 use crate::fact::internal::Fact;
@@ -62,6 +62,9 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
         parts.sim.shared::<Concurrency>().observations.borrow_mut().extend(replicas.borrow().violation(now));
     }
     goroutines::conclude(&parts.sim.shared(), test, parts.rules, &mut outcome, &mut also);
+    if let Some(watch) = &parts.step_watch {
+        step_watch::conclude(watch, &trace, parts.rules, &mut outcome, &mut also);
+    }
     if let Some(finding) = outcome.finding() {
         let text = parts.deployment.first().describe(&finding.rule, &finding.evidence);
         tell(&trace, &Event::RunFailed { text: &text, finding: &finding_line(finding, parts.sim.now()) });

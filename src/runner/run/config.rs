@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::referee::Rules;
+use super::step_watch::MakeStepWatch;
 use crate::cluster::{Factory, Implementation};
 use crate::lab::{Services, Wording};
 
@@ -18,6 +19,8 @@ pub struct RunConfig {
     pub(super) has_machines: bool,
     /// Whether a run in Go ends at a storm of requests or goroutines, although its test might still pass.
     pub(super) ends_storms: bool,
+    /// Compares the steps of some runs with Raft's duties.
+    pub(super) step_watch: Option<MakeStepWatch>,
     /// The labs of the user's year, if that is known.
     labs: Option<Services>,
 }
@@ -29,11 +32,15 @@ impl RunConfig {
         let has_machines = factory.predicts_go_test();
         // Without rules, the user only asks for the course's verdict.
         let ends_storms = has_machines && !rules.watching.is_empty();
-        RunConfig { has_machines, ends_storms, factory, rules, field_budget: 0, labs: None }
+        RunConfig { has_machines, ends_storms, factory, rules, field_budget: 0, step_watch: None, labs: None }
     }
 
     pub(crate) fn in_year(self, labs: Services) -> RunConfig {
         RunConfig { labs: Some(labs), ..self }
+    }
+
+    pub(crate) fn with_step_watch(self, step_watch: Option<MakeStepWatch>) -> RunConfig {
+        RunConfig { step_watch, ..self }
     }
 
     pub(crate) fn wording(&self) -> Wording {

@@ -18,6 +18,8 @@ pub(crate) enum Datum {
     Election(Term),
     /// That each term has one leader, which has all committed entries. Every step with entries relies on this.
     LeaderLogs,
+    /// The indices that `Start` has returned in this term.
+    Accepted(Term),
     Memory(ServerId, Variable),
     /// The saved value, which only matters after a restart.
     Saved(ServerId, Variable),
@@ -50,6 +52,7 @@ impl Datum {
                 | Datum::ReplyTerm(_)
                 | Datum::Entries(..)
                 | Datum::Election(_)
+                | Datum::Accepted(_)
                 | Datum::SnapshotThrough(_)
                 | Datum::LeaderLogs
         )
@@ -90,10 +93,14 @@ fn of_elections(evidence: &[Fact]) -> Option<Vec<Datum>> {
         [Fact::GaveVote { server, term, .. } | Fact::VoteIsGiven { server, term, .. }, ..] => {
             vec![Memory(server.server, Vote), Memory(server.server, Variable::Term), Election(term)]
         }
+        [Fact::WasInRole { server, .. }, Fact::ResignedInOwnTerm { .. }, ..] => vec![Memory(server.server, Role)],
         [Fact::WentToTerm { server, .. }, ..] => {
             vec![Memory(server.server, Variable::Term), Memory(server.server, Vote)]
         }
-        [Fact::WasInRole { server, .. } | Fact::AnsweredLeaderInTerm { server, .. }, ..] => {
+        [
+            Fact::WasInRole { server, .. } | Fact::StartedInRole { server } | Fact::AnsweredLeaderInTerm { server, .. },
+            ..,
+        ] => {
             vec![Memory(server.server, Role), Memory(server.server, Vote)]
         }
         [Fact::LeadsWithoutMajority { leader } | Fact::StillLeads { leader, .. }, ..] => {
@@ -228,6 +235,7 @@ fn of_delivery(fact: &Fact) -> Vec<Datum> {
         | Fact::AcceptedAtWrongIndex { index, .. }
         | Fact::IndexFellBack { index, .. }
         | Fact::CommandChanged { index, .. } => vec![Datum::entry(index)],
+        Fact::AcceptedCommandMissing { term, .. } => vec![Datum::Accepted(term)],
         _ => vec![],
     }
 }

@@ -7,6 +7,7 @@
 //! | `parts` | builds the groups of a run |
 //! | `conclusion`, `run_result` | turns its end into its result |
 //! | `goroutines` | adds what was found inside of servers in Go |
+//! | `step_watch` | lets `diagnosis` compare the steps of some runs |
 //! | `machine` | the normal and the slow machine |
 //! | `member` | the clusters of a run, each with its rules |
 //! | `referee` | ends a run when a rule is broken, or notes it in the trace |
@@ -42,6 +43,7 @@ pub(super) mod parts;
 pub(super) mod play;
 pub(super) mod referee;
 pub(super) mod run_result;
+pub(super) mod step_watch;
 mod storm;
 pub(super) mod suspects;
 pub(super) mod traces;

@@ -124,6 +124,14 @@ impl Finding {
         matches!(self.evidence.first(), Some(Fact::Panicked { .. }))
     }
 
+    /// Returns the name of the duty that a wrong step has missed, if that step is the finding.
+    pub(crate) fn missed_duty(&self) -> Option<&str> {
+        match self.evidence.first() {
+            Some(Fact::MissedDuty { duty, .. }) => Some(duty),
+            _ => None,
+        }
+    }
+
     pub(crate) fn is_race(&self) -> bool {
         crate::fact::race_in(&self.evidence).is_some()
     }

@@ -6,9 +6,10 @@ use std::rc::Rc;
 use super::config::RunConfig;
 use super::member::Member;
 use super::referee::{Referee, Rules};
+use super::step_watch::StepWatch;
 use super::storm::RequestStorm;
 use super::verdict;
-use crate::base::{Clock, Streams};
+use crate::base::{Clock, Seed, Streams};
 use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Omissions, Settings, Step};
 use crate::lab::Test;
 use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
@@ -33,6 +34,7 @@ pub(super) struct RunParts {
     /// The calls that the course's model with versions judges, if the test has that check.
     pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
     pub(super) storm: Option<Rc<RefCell<RequestStorm>>>,
+    pub(super) step_watch: Option<Rc<RefCell<dyn StepWatch>>>,
     tester: Tester,
     /// The result of the test's script.
     pub(in crate::runner) verdict: Rc<OnceCell<Step>>,
@@ -52,6 +54,7 @@ impl RunParts {
         test: &Test,
         config: &RunConfig,
         streams: Streams,
+        seed: Seed,
     ) -> RunParts {
         let lab = test.lab();
         assert!(config.factory.has(lab), "{} needs a {}, and the implementation has none", test.path(), lab.title());
@@ -73,6 +76,8 @@ impl RunParts {
         let mut listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
         listeners.extend(storm.clone().map(|storm| storm as Listener));
+        let step_watch = config.step_watch_of(test, seed).map(|make| make(test, config));
+        listeners.extend(step_watch.clone().map(|watch| watch as Listener));
         let history = (lab.is_go_only() && test.checks_history()).then(Rc::<RefCell<CourseHistory>>::default);
         let mut across = None;
         let output = match scope_across_groups(lab) {
@@ -102,7 +107,19 @@ impl RunParts {
         });
         let deployment = Deployment::new(lab, test.servers, shared_trace, make);
         let tester = Tester::of(&deployment, test.parameters.clone());
-        RunParts { sim, deployment, members, across, replicas, history, storm, tester, verdict: Rc::default(), rules }
+        RunParts {
+            sim,
+            deployment,
+            members,
+            across,
+            replicas,
+            history,
+            storm,
+            step_watch,
+            tester,
+            verdict: Rc::default(),
+            rules,
+        }
     }
 
     pub(super) fn members(&self) -> Vec<Rc<Member>> {

@@ -141,7 +141,7 @@ fn perform(
         }
         (listener, _) => listener,
     };
-    let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone());
+    let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone(), seed);
     let sim = &parts.sim;
     goroutines::begin(&sim.shared(), stalling, config.rules, seed, streams.stream("stalls"));
     if machine == Some(Machine::Normal) {

@@ -23,6 +23,9 @@ pub(crate) type Work = u64;
 const EVENT: Work = 3_000;
 const BYTE: Work = 10;
 
+/// Comparing the steps of a run adds this multiple of its work.
+pub(super) const COMPARISON: Work = 2;
+
 /// The work that all tests share, and the largest share of one.
 const TOTAL: Work = 240_000_000_000;
 const LARGEST_SHARE: Work = 4_000_000_000;

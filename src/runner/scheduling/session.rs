@@ -288,7 +288,8 @@ impl Session {
         let normal = attempt.play_twice_if(self.traces.recording(), twice);
         // A run on the slow machine costs about as much again.
         let machines = 1 + Work::from(normal.run.slow_seed(test, seed).is_some());
-        let work = machines * budget::work(&normal.run, attempt.pulse.instructions());
+        let comparison = if self.campaign.config.step_watch_of(test, seed).is_some() { budget::COMPARISON } else { 0 };
+        let work = (machines + comparison) * budget::work(&normal.run, attempt.pulse.instructions());
         let (seed, Played { run, cpu, trace: recorded, mut error }) =
             attempt.play_slow(normal, self.traces.recording());
         if attempt.pulse.is_cancelled() {

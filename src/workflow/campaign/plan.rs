@@ -10,6 +10,7 @@ use rand::rngs::SysRng;
 
 use super::subject::Subject;
 use crate::base::Seed;
+use crate::diagnosis::step_watch;
 use crate::lab::{Services, Test};
 use crate::report::{Outline, ReplayCommand};
 use crate::runner::{CampaignSpec, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
@@ -136,7 +137,18 @@ impl Output {
 
 impl Plan {
     pub(crate) fn config(&self) -> RunConfig {
-        RunConfig::new(self.subject.implementation.clone(), self.selection.rules).in_year(self.selection.labs)
+        let config =
+            RunConfig::new(self.subject.implementation.clone(), self.selection.rules).in_year(self.selection.labs);
+        config.with_step_watch(self.compares_steps().then_some(step_watch))
+    }
+
+    /// A campaign with a number of runs has to be fast, and a baseline has to contain all findings of its runs.
+    fn compares_steps(&self) -> bool {
+        let Schedule { time_budget, until_new, .. } = self.schedule;
+        let has_no_end = self.selection.tests.iter().any(|planned| planned.iterations.is_none());
+        let is_search = until_new || has_no_end || time_budget.is_some();
+        let has_baseline = self.output.gate.baseline.is_some() || self.output.gate.save_baseline.is_some();
+        self.selection.rules.compare_all_steps() || (is_search || !self.schedule.has_fixed_runs()) && !has_baseline
     }
 
     pub(crate) fn campaign(&self) -> CampaignSpec {

@@ -311,7 +311,7 @@ func (r *functionReader) call(call *ast.CallExpr) {
 
 func (r *functionReader) assignment(node *ast.AssignStmt, line *Line) {
 	line.AssignsParameter = node.Tok == token.ASSIGN && !slices.ContainsFunc(node.Rhs, func(value ast.Expr) bool {
-		return !r.isParameter(value)
+		return !r.isParameter(value) && !r.choosesParameter(value, node.Lhs[0])
 	})
 	for _, target := range node.Lhs {
 		switch target := ast.Unparen(target).(type) {
@@ -327,6 +327,20 @@ func (r *functionReader) assignment(node *ast.AssignStmt, line *Line) {
 			line.FillsText = line.FillsText || r.isParameter(target.X)
 		}
 	}
+}
+
+// choosesParameter recognises a call such as max(target, parameter), whatever its function is called.
+func (r *functionReader) choosesParameter(value, target ast.Expr) bool {
+	call, isCall := ast.Unparen(value).(*ast.CallExpr)
+	if !isCall || len(call.Args) != 2 {
+		return false
+	}
+	number, isBasic := r.typeOf(target).Underlying().(*types.Basic)
+	if !isBasic || number.Info()&types.IsInteger == 0 {
+		return false
+	}
+	isTarget := func(argument ast.Expr) bool { return types.ExprString(argument) == types.ExprString(target) }
+	return slices.ContainsFunc(call.Args, isTarget) && slices.ContainsFunc(call.Args, r.isParameter)
 }
 
 func (r *functionReader) isParameter(value ast.Expr) bool {

@@ -40,6 +40,8 @@ func (rf *Raft) vote() {
 
 func (rf *Raft) persist(term int32) {
 	rf.term = term // assigns
+	rf.term = max(rf.term, term) // assigns
+	rf.term = max(rf.dead, term)
 	rf.vote()
 }
 

@@ -1,16 +1,21 @@
 //! Role transitions: a follower becomes a candidate by entering a new term and voting for itself. Only a candidate
-//! becomes leader, and a leader never campaigns.
+//! becomes leader, and a leader never campaigns. A candidate of its own term does not depose it.
 //!
 //! Source: Raft paper, Figure 4 and §5.2. Needs `Raft::inspect`. To check candidates that receive an append from the
 //! leader of their term, the rule also needs `Rpc::describe` and `Rpc::describe_reply`.
 
+use std::time::Duration;
+
 use crate::base::{Incarnation, Instant, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation};
-use crate::oracle::world::{Seen, World};
-use crate::trace::internal::{Event, Inspection, ReplyDescription, Role};
+use crate::oracle::world::{Request, Seen, World};
+use crate::trace::internal::{Description, Event, Inspection, ReplyDescription, Role};
 
 pub(in crate::oracle) const RULE: &str = "role transitions";
+
+/// A change this soon after a request is its effect, and not that of a timer.
+const REACTION: Duration = Duration::from_millis(1);
 
 /// Checks changes of role.
 #[derive(Debug, Default)]
@@ -19,11 +24,18 @@ pub(in crate::oracle) struct Roles;
 fn changed(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Result<(), Violation> {
     let Inspection { current_term: term, role, voted_for, .. } = seen.now;
     let before = seen.before.unwrap_or_default();
+    if (before.role, before.current_term, role) == (Role::Leader, term, Role::Follower) {
+        return resigned(world, at, server, term);
+    }
     if (before.role, before.current_term) == (role, term) || role == Role::Follower {
         return Ok(());
     }
     let violation = |now: Fact| {
-        let mut evidence = vec![Fact::WasInRole { server, role: before.role, term: before.current_term }, now];
+        let earlier = match seen.before {
+            Some(before) => Fact::WasInRole { server, role: before.role, term: before.current_term },
+            None => Fact::StartedInRole { server },
+        };
+        let mut evidence = vec![earlier, now];
         // A pending request of the new term suggests that the server adopted the term from it, instead of
         // starting an election.
         let heard = world.in_hand(server.server).find(|request| request.term == term && before.current_term < term);
@@ -46,6 +58,25 @@ fn changed(world: &World, at: Instant, server: Incarnation, seen: &Seen) -> Resu
         }
         _ => Ok(()),
     }
+}
+
+/// A leader may give up by itself, for instance when it hears from no majority. A rival of its term is no reason for that.
+fn resigned(world: &World, at: Instant, server: Incarnation, term: Term) -> Result<(), Violation> {
+    let is_rival = |request: &&Request| {
+        matches!(request.what, Description::RequestVote { .. })
+            && request.term <= term
+            && at.since(request.at) < REACTION
+    };
+    let Some(request) = world.in_hand(server.server).find(is_rival).filter(|_| world.profile.has_course_interface)
+    else {
+        return Ok(());
+    };
+    let evidence = vec![
+        Fact::WasInRole { server, role: Role::Leader, term },
+        Fact::ResignedInOwnTerm { at, term },
+        Fact::RequestInHand { request: request.what },
+    ];
+    Err(Violation { rule: RULE, at, servers: vec![server.server], evidence })
 }
 
 impl Oracle for Roles {
@@ -158,9 +189,23 @@ mod tests {
     }
 
     #[test]
+    fn rival_of_its_term_does_not_depose_a_leader() {
+        let asked = |term| {
+            let mut history = led::<Roles>();
+            history.at(500).ask(1, 0, term).delivered();
+            history
+        };
+        let violation = asked(1).shows(0, follower(1).vote(0)).illegal(500, &[0]);
+        assert_says(&violation, "it is a follower, but still in term 1");
+        asked(2).shows(0, follower(2)).legal();
+        asked(1).at(600).shows(0, follower(1).vote(0)).legal();
+    }
+
+    #[test]
     fn restarted_server_must_be_a_follower() {
         led::<Roles>().at(500).crash(0).start(0).shows(0, follower(1).vote(0)).at(900).shows(0, candidate(2)).legal();
-        led::<Roles>().at(500).crash(0).start(0).shows(0, leader(1)).illegal(500, &[0]);
+        let violation = led::<Roles>().at(500).crash(0).start(0).shows(0, leader(1)).illegal(500, &[0]);
+        assert_says(&violation, "S0.2 has just started, but not as a follower");
     }
 
     #[test]

@@ -1,0 +1,70 @@
+//! Where the goroutines of a server wait at the end of the chain.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::Chain;
+use crate::base::Incarnation;
+use crate::diagnosis::record::Step;
+use crate::diagnosis::wrong_step::{Selector, WrongStep};
+use crate::runner::Duty;
+use crate::trace::{Awaited, Blocked, Call};
+
+/// A goroutine that has waited for so long has missed a heartbeat.
+const LONG_WAIT: Duration = Duration::from_millis(150);
+
+/// A goroutine that has not run since it began to wait.
+struct Waiting<'a> {
+    step: &'a Arc<Step>,
+    goroutine: u32,
+    blocked: &'a Blocked,
+}
+
+impl<'a> Chain<'a> {
+    /// Returns the goroutines that wait, the one that has begun last first.
+    fn waiting(&self, server: Incarnation) -> Vec<Waiting<'a>> {
+        let mut seen = BTreeSet::new();
+        let mut all = Vec::new();
+        for step in self.of(server.server).filter(|step| step.server == server) {
+            for access in step.accesses.iter().rev().filter(|access| seen.insert(access.goroutine)) {
+                all.extend(access.blocked.as_deref().map(|blocked| Waiting {
+                    step,
+                    goroutine: access.goroutine,
+                    blocked,
+                }));
+            }
+        }
+        all
+    }
+
+    fn is_long(&self, waiting: &Waiting<'_>) -> bool {
+        self.end.since(waiting.blocked.since) >= LONG_WAIT
+    }
+
+    /// Describes a goroutine that waits with a lock for which another one has waited for long.
+    pub(super) fn held_lock(&self, server: Incarnation) -> Option<WrongStep> {
+        let all = self.waiting(server);
+        // The holder that waits for no other lock holds up all others.
+        for holder in all.iter().filter(|holder| !matches!(holder.blocked.on, Awaited::Lock(_))) {
+            for (lock, name) in &holder.blocked.holds {
+                let wants_it = |other: &&Waiting<'_>| other.blocked.on == Awaited::Lock(*lock) && self.is_long(other);
+                let Some(waiter) = all.iter().rfind(wants_it) else { continue };
+                let what =
+                    format!("has been blocked since {}: a goroutine waits while it holds {name}", waiter.blocked.since);
+                let wrong = WrongStep::doubtful(holder.step, Duty::ReleaseLock, what)
+                    .at([Selector::Waits(holder.goroutine)])
+                    .also_at(Some(waiter.step), [Selector::Waits(waiter.goroutine)]);
+                return Some(wrong);
+            }
+        }
+        None
+    }
+
+    /// Returns the step and the goroutine of the loop that has sent a request, if that loop is stuck in a `Call`.
+    pub(super) fn sender_in_call(&self, sender: &Step, call: Call) -> Option<(&'a Arc<Step>, u32)> {
+        let goroutine = sender.message(call)?.act.history.waiter;
+        let waiting = self.waiting(sender.server).into_iter().find(|waiting| waiting.goroutine == goroutine)?;
+        (waiting.blocked.on == Awaited::Call && self.is_long(&waiting)).then_some((waiting.step, goroutine))
+    }
+}
