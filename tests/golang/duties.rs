@@ -9,7 +9,8 @@ fn occasions(solution: &Solution, part: &str) -> BTreeMap<String, u64> {
     let check = ["check", part, "-n", "2", "--rules", "wrong-step", "--traces", "all", "--out", part];
     solution.run(&check).says(0, &["No errors"]);
     let mut all = BTreeMap::new();
-    for line in solution.run(&["grep", "occasions=", part]).stdout.lines() {
+    let found = solution.run(&["grep", "occasions=", part]);
+    for line in String::from_utf8_lossy(&found.stdout).lines() {
         let (_, counted) = line.split_once("occasions=").expect("each line has that");
         let (count, branch) = counted.split_once(' ').expect("the branch follows its count");
         *all.entry(branch.to_owned()).or_default() += count.parse::<u64>().expect("it is a number");

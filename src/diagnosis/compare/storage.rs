@@ -97,7 +97,9 @@ pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let (before, after, server) = (&last.after, &step.after, step.server.server);
     let logs = before.log.as_ref().zip(after.log.as_ref());
     // A step that the crash has ended may have been saved, or not.
-    let lost_entry = logs.filter(|_| last.is_whole).and_then(|(before, after)| first_difference(before, after));
+    // A stall can also join the start with the first requests, which change the log.
+    let is_comparable = last.is_whole && step.received_requests().all(|rpc| rpc.is_for_votes());
+    let lost_entry = logs.filter(|_| is_comparable).and_then(|(before, after)| first_difference(before, after));
     let (variable, old, new) = if after.term < before.term {
         (Term, before.term.to_string(), after.term.to_string())
     } else if after.term == before.term && before.vote.flatten().is_some() && after.vote? != before.vote? {
