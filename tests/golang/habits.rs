@@ -86,7 +86,7 @@ fn habits_cause_no_error_and_blind_no_rule() {
             "--traces",
             "none",
         ]);
-        assert!(steps.text().contains("rules: no findings"), "{:?}\n{}", habits.keys(), steps.text());
+        assert!(steps.stderr.contains("rules: no findings"), "{:?}\n{}", habits.keys(), steps.stderr);
         let ended = solution.test(tests);
         let context = format!("{:?}\n{}", habits.keys(), ended.stderr);
         assert_eq!(ended.code, Some(0), "{context}");

@@ -129,7 +129,9 @@ fn every_rule_is_tested_in_its_file_or_by_an_impostor() {
     let impostors = include_str!("rules.rs");
     let name = regex::Regex::new(r#"const RULE: &str = ("[^"]+")"#).expect("valid regex");
     for (file, text) in texts_below("src/oracle/rules") {
-        if module_of(&file).len() == 2 && !file.starts_with("go/") {
+        // Other modules check these rules, and have their tests.
+        let is_only_a_name = file.starts_with("go/") || file == "duties/wrong_step.rs";
+        if module_of(&file).len() == 2 && !is_only_a_name {
             let has_impostor =
                 name.captures(&text).is_some_and(|found| impostors.contains(&format!("rule: {}", &found[1])));
             assert!(text.contains("#[test]") || has_impostor, "src/oracle/rules/{file} needs a test");
