@@ -2,3 +2,4 @@
 
 pub(crate) mod trace;
 mod variants;
+mod view;
