@@ -82,7 +82,8 @@ pub(super) fn backs_up(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
         }
         let index = refused.index?;
         // The leader may rely on what the follower has confirmed, such as a snapshot that it has not installed.
-        if group.member(step).confirmed.get(&follower) >= Some(&(step.after.term, index)) {
+        let is_confirmed = group.member(step).confirmed.get(&follower) >= Some(&(step.after.term, index));
+        if is_confirmed || step.after.match_index(follower) >= Some(index) {
             return None;
         }
         let what = format!(
