@@ -137,6 +137,7 @@ impl Heard {
             | Event::StallEnded { .. }
             | Event::Unread { .. }
             | Event::Unconfirmed { .. }
+            | Event::Crossed { .. }
             | Event::Executed { .. }
             | Event::Obscured { .. }
             | Event::Log { .. }

@@ -135,7 +135,10 @@ impl Sink for Watch {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         // Log lines and acts only exist if a sink wants them. This must not change the result of a run, not even the instant
         // at which a rule checks its clock.
-        if matches!(event, Event::Log { .. } | Event::Executed { .. } | Event::RequestSubmitted { .. }) {
+        if matches!(
+            event,
+            Event::Log { .. } | Event::Executed { .. } | Event::Crossed { .. } | Event::RequestSubmitted { .. }
+        ) {
             return;
         }
         // These only give the reason for `CalmChanged`.

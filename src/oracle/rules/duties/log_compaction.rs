@@ -20,6 +20,8 @@ const BOUND: Duration = Duration::from_secs(1);
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct LogCompaction {
     servers: PerServer<Growth>,
+    /// The highest index of any snapshot that each server has had.
+    newest: PerServer<Index>,
 }
 
 /// What has happened since the saved state last became smaller.
@@ -52,11 +54,15 @@ impl Oracle for LogCompaction {
                 growth.size = state_len;
             }
             // The next index says nothing about the entries that the server has had.
-            Event::SnapshotApplied { server, .. } => {
+            Event::SnapshotApplied { server, index, .. } => {
+                let newest = self.newest.of(server.server);
+                *newest = index.max(*newest);
                 let growth = self.servers.of(server.server);
                 (growth.snapshots, growth.first) = (0, None);
             }
-            Event::SnapshotTaken { server, index, .. } => {
+            // A service can hand its snapshots over late, and in another order.
+            Event::SnapshotTaken { server, index, .. } if index > *self.newest.of(server.server) => {
+                *self.newest.of(server.server) = index;
                 let Growth { size, snapshots, first } = self.servers.of(server.server);
                 let (since, first_index, first_size) = *first.get_or_insert((at, index, *size));
                 let entries = index.saturating_sub(first_index);
@@ -104,5 +110,15 @@ mod tests {
     fn short_tail_and_late_compaction_are_legal() {
         snapshots(|index| index.min(10)).legal();
         snapshots(|index| index % 80).legal();
+    }
+
+    #[test]
+    fn outdated_snapshots_need_not_shorten_the_log() {
+        let mut history = History::new(LogCompaction::default(), 3);
+        history.take_snapshot(0, 50, b"state").save_bytes(0, 900).save_bytes(0, 8);
+        for index in 40..50 {
+            history.take_snapshot(0, index, b"state");
+        }
+        history.at(2_000).save_bytes(0, 1_200).take_snapshot(0, 200, b"state").legal();
     }
 }
