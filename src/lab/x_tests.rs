@@ -25,6 +25,9 @@ const UNGRADED: [&str; 13] = [
     "shards-chained",
 ];
 
+/// These demand that calls return from a server that is shut down. No other test does.
+const ONLY_SHUTDOWNS: [&str; 2] = ["rsm-shutdown", "rsm-restart-submit"];
+
 /// The stage of each built-in test of Raft. Other courses have other names for the parts, so this goes by the name of the test.
 static STAGES: LazyLock<BTreeMap<&str, Stage>> = LazyLock::new(|| {
     let stage = |test: &Test| match test.info.part.as_str() {
@@ -75,6 +78,7 @@ impl Test {
     pub(crate) fn builds_on(&self, other: &Test) -> bool {
         other.info.is_of_course()
             && other.info.part < self.info.part
+            && !ONLY_SHUTDOWNS.contains(&other.info.name.as_str())
             && self.lab().uses(other.lab())
             && (self.needs_snapshots() || !other.needs_snapshots())
             && (self.lab() != LabKind::Raft || other.info.stage() <= self.info.stage())
@@ -101,6 +105,14 @@ impl Lab {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_test_waits_for_a_shutdown_test() {
+        let lab = Lab::built_in(Edition::From2024, Services::Since2025);
+        let test = |name: &str| lab.tests().find(|test| test.info.name == name).expect("it exists");
+        assert!(test("kv-aimed-snapshots").builds_on(test("rsm-basic")));
+        assert!(ONLY_SHUTDOWNS.iter().all(|name| !test("kv-aimed-snapshots").builds_on(test(name))));
+    }
 
     #[test]
     fn x_test_applies_from_the_first_part_that_uses_the_same() {
