@@ -9,7 +9,7 @@ use super::data::Datum;
 use super::outcome::{DEADLOCK, Finding};
 use crate::cluster::Check;
 use crate::lab::TestInfo;
-use crate::oracle::Subject::{Persistence, Progress, Service, Sizes, Traffic};
+use crate::oracle::Subject::{Applying, Persistence, Progress, Service, Sizes, Traffic};
 use crate::oracle::{Rank, properties};
 
 /// The longest time for which a check waits for a leader or a command, and the same for the check `wait`.
@@ -47,7 +47,7 @@ pub(super) fn predecessor(
         is_error
             && is_wanted(cause)
             && effect.rule != DEADLOCK
-            && (share_data(cause, effect) || restates(cause, effect))
+            && (share_data(cause, effect) || restates(cause, effect) || misleads_service(cause, effect))
     };
     let earlier = (0..findings.len()).filter(|other| order(*other) < order(place));
     earlier.filter(|other| is_cause(findings[*other])).max_by_key(|other| order(*other))
@@ -64,6 +64,12 @@ fn share_data(cause: &Finding, effect: &Finding) -> bool {
     };
     let used = effect.data();
     cause.data().into_iter().filter(can_link).any(|spoiled| used.iter().any(|datum| datum.overlaps(spoiled)))
+}
+
+/// A service relies on what Raft delivers. After a wrong message, its results prove nothing about its own code.
+fn misleads_service(cause: &Finding, effect: &Finding) -> bool {
+    let is_of_call = [Check::Answer, Check::Count].iter().any(|check| effect.rule == check.name());
+    cause.is_about(Applying) && (effect.is_about(Service) || is_of_call)
 }
 
 /// Returns whether both findings measure the same thing: all messages, the saved bytes, one wait, or the replies to clients.
@@ -118,6 +124,13 @@ mod tests {
         assert!(are_linked(&commit, lost(4)));
         assert!(!are_linked(&commit, lost(9)));
         assert!(!are_linked(&commit, Finding::new("one", vec![])));
+    }
+
+    #[test]
+    fn wrong_delivery_explains_the_results_of_a_service() {
+        let follows = |cause, rule| are_linked(&Finding::new(cause, vec![]), Finding::new(rule, vec![]));
+        assert_eq!(["stale read", "count", "one"].map(|rule| follows("apply order", rule)), [true, true, false]);
+        assert!(!follows("vote uniqueness", "stale read"));
     }
 
     #[test]
