@@ -6,6 +6,7 @@
 //! | `situations` | Brings a situation about, and waits for its instant |
 //! | `disturbances` | What happens then |
 //! | `last_rounds` | Fixed rounds at the end of a test of Raft, for rare branches of its duties |
+//! | `service_rounds` | The same for a key/value service |
 //! | `chains` | Rounds that block work across a snapshot and a restart |
 //! | `late_request` | Lets an earlier request of a clerk take the index at which it waits |
 //! | `reactions` | Stalls the code that reacts to an event |
@@ -18,6 +19,7 @@ mod late_request;
 mod moves;
 mod reactions;
 mod round;
+mod service_rounds;
 mod situations;
 
 use std::time::Duration;
@@ -77,9 +79,31 @@ impl Player {
 
     async fn play_last_rounds(&self, without: Option<Unwritten>) -> Outcome {
         // A majority must remain without one server.
-        if self.t.lab() != LabKind::Raft || !self.t.has_closing_phases() || self.t.servers().count() < 3 {
+        if !self.t.has_closing_phases() || self.t.servers().count() < 3 {
             return Ok(());
         }
+        match self.t.lab() {
+            LabKind::Raft => self.play_last_rounds_of_raft(without).await,
+            LabKind::KeyValue | LabKind::Replicated if without.is_none() => self.play_last_rounds_of_service().await,
+            _ => Ok(()),
+        }
+    }
+
+    async fn play_last_rounds_of_service(&self) -> Outcome {
+        if let Some(round) = Round::begin(self).await? {
+            round.give_next_call_the_same_index().await?;
+            self.check_service().await?;
+        }
+        if self.t.has_snapshots()
+            && let Some(round) = Round::begin(self).await?
+        {
+            round.retry_after_restore().await?;
+            self.check_service().await?;
+        }
+        Ok(())
+    }
+
+    async fn play_last_rounds_of_raft(&self, without: Option<Unwritten>) -> Outcome {
         let has_commands = without != Some(Unwritten::Commands);
         let has_snapshots = has_commands && self.t.has_snapshots();
         if let Some(round) = Round::begin(self).await? {
