@@ -40,10 +40,12 @@ class Bench:
     timeout: int
     # No planted mistake removes a lock, and the race detector doubles the time.
     rules: str = "all,-data-race"
+    fails_fast: bool = False
 
     def run(self, iterations: int = 1) -> list[Record] | None:
         """Returns raftlab's messages, or None if the solution does not compile or takes too long."""
         options = ["-n", str(iterations), "-j", "1", "--traces", "none", "--message-format", "json"]
+        options += ["--fail-fast"] if self.fails_fast else []
         command = [str(self.raftlab), "test", *self.tests, *options, "--rules", self.rules]
         timeout = self.timeout * iterations
         try:
@@ -90,7 +92,8 @@ class Bench:
 def possible_mistakes(module: Path, package: str) -> list[Record]:
     # Since 2025, the tester's server is in the package of Raft.
     skipped = TESTER_FILES | ({"server.go"} if package.startswith("raft") else set())
-    files = [file for file in sorted((module / package).glob("*.go")) if file.name not in skipped]
+    files = [file for folder in package.split(",") for file in sorted((module / folder).glob("*.go"))]
+    files = [file for file in files if file.name not in skipped]
     command = ["go", "run", "mistakes.go", "--", *(str(file) for file in files if not file.stem.endswith("_test"))]
     listed = subprocess.run(command, cwd=Path(__file__).parent, capture_output=True, check=True)
     return [one | {"file": str(Path(one["file"]).relative_to(module))} for one in json.loads(listed.stdout)]
@@ -113,11 +116,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("raftlab", type=Path)
     parser.add_argument("module", type=Path, help="the folder with go.mod")
-    parser.add_argument("package", help="such as raft1")
+    parser.add_argument("package", help="such as raft1; several are separated by commas")
     parser.add_argument("-n", type=int, default=40, help="the number of cases")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--tests", default=TESTS, help="separated by commas")
     parser.add_argument("--timeout", type=int, default=40, help="seconds for each case")
+    parser.add_argument("--fail-fast", action="store_true", help="end each case at its first failure")
     parser.add_argument("--again", type=Path, help="repeat the failed tests of the reported cases in this earlier output")
     parser.add_argument("--pairs", action="store_true", help="with --again, plant two of these mistakes at a time")
     options = parser.parse_args()
@@ -132,6 +136,7 @@ def main() -> None:
         else:
             bench.skip_own_errors()
             cases = [{"mistakes": [mistake]} for mistake in possible_mistakes(module, options.package)]
+        bench.fails_fast = options.fail_fast
         random.Random(options.seed).shuffle(cases)
         for case in cases[: options.n]:
             bench.rules = case.get("rules", bench.rules)
