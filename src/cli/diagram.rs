@@ -91,7 +91,7 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
         &single.replay,
         recording,
         &single.listing,
-        &diagnosis.locations,
+        &diagnosis,
     ))
 }
 

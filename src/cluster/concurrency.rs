@@ -8,7 +8,7 @@ use super::omissions::FaultKind;
 use super::stalls::{Stall, StallPlan, Stalling};
 use crate::base::{ClientId, Incarnation, Instant, ServerId};
 use crate::fact::internal::{Fact, race_in};
-use crate::trace::internal::{Event, Stack};
+use crate::trace::internal::{Crossing, Event, Stack};
 
 /// A rule about goroutines is broken.
 #[derive(Clone)]
@@ -33,8 +33,6 @@ pub(crate) enum Waiter {
     SenderOf(ClientId, &'static str),
     /// The handler of the call with this number.
     Handler(u64),
-    /// One that the tester has started on a server, to call `Submit`.
-    Submit,
 }
 
 /// Where a goroutine waits, and since when.
@@ -128,6 +126,15 @@ impl Concurrency {
             log::log!(target: Self::LOG_TARGET, level, "{}", cluster.describe(new.rule, &new.evidence));
         }
         all.push(new);
+    }
+
+    /// Reports a crossing of a server, or of the clerks.
+    pub(crate) fn show_crossing(&self, server: Option<Incarnation>, crossing: &Crossing) {
+        if let Some(server) = server {
+            return self.show(server, |server| Event::Crossed { server: Some(server), crossing });
+        }
+        let first = self.clusters.borrow().first().and_then(Weak::upgrade);
+        first.inspect(|cluster| cluster.trace.annotate(&Event::Crossed { server: None, crossing }));
     }
 
     /// Adds an event to the trace of a server's cluster. `event` gets the server with its number there.

@@ -113,6 +113,11 @@ impl LabKind {
         matches!(self, LabKind::Single | LabKind::Lock | LabKind::Replicated | LabKind::MovingShards)
     }
 
+    /// Returns whether the course fixes the interfaces between its layers, as it has done since 2025.
+    pub(crate) const fn has_contracts(self) -> bool {
+        self.has_versions() || matches!(self, LabKind::Machine)
+    }
+
     /// Returns whether it needs the student's Raft.
     pub(crate) const fn has_raft(self) -> bool {
         !matches!(self.layout(), Layout::OneServer)

@@ -91,7 +91,7 @@ pub use faults::{FaultGuard, Held, Paused, Tallied, Temporary};
 #[cfg(feature = "go")]
 pub(crate) use gob_snapshots::encode as encode_snapshot;
 pub(crate) use lab_kind::{LabKind, Layout};
-pub(crate) use message_field::{FieldValue, MessageField};
+pub(crate) use message_field::MessageField;
 pub(crate) use omissions::{FaultKind, Omissions};
 pub(crate) use recording::Recorded;
 pub(crate) use run_limit::RunLimit;

@@ -28,13 +28,21 @@ pub(super) struct DiagnosisBuilder<'a> {
     pub(super) found: Vec<Location>,
     /// Sentences about what the replay has shown.
     pub(super) notes: Vec<String>,
+    pub(super) story: Vec<String>,
     pub(super) step: Option<MissedDuty>,
 }
 
 impl<'a> DiagnosisBuilder<'a> {
     pub(super) fn finish(self) -> Diagnosis {
         let hint = self.step.as_ref().and_then(|step| step.duty.mistake()).map(str::to_owned);
-        Diagnosis { step: self.step, locations: self.found, notes: self.notes, hint, ..Diagnosis::UNKNOWN }
+        Diagnosis {
+            step: self.step,
+            locations: self.found,
+            notes: self.notes,
+            story: self.story,
+            hint,
+            ..Diagnosis::UNKNOWN
+        }
     }
 
     /// Notes a missed duty that is not proven: correct code can differ in ways that raftlab does not see.

@@ -89,7 +89,7 @@ impl Diagnoser<'_> {
             let is_mistake = diagnosis.unwritten.is_none() && finding.severity_in(&test.info).is_error();
             match loss_behind(run, finding) {
                 Some(loss) if is_mistake && self.can_matter(loss, &diagnosis, history) => {
-                    self.with_loss(diagnosis, loss, test)
+                    self.with_loss(diagnosis, loss, test, replayed.as_ref().ok().and_then(|all| all.service.as_ref()))
                 }
                 _ => diagnosis,
             }
@@ -109,6 +109,7 @@ impl Diagnoser<'_> {
         }
         // Only Go shows where the values of a panic or of a request come from.
         let has_value = finding.is_panic() || is_race_in_encoder(finding);
+        let has_value = has_value || unregistered_type_of_service(finding, test).is_some();
         self.is_go() && has_value || self.without_replay(finding, test).locations.is_empty()
     }
 
@@ -117,8 +118,14 @@ impl Diagnoser<'_> {
     }
 
     /// Puts the line first at which gob has lost a value.
-    fn with_loss(&self, mut diagnosis: Diagnosis, loss: &Finding, test: &Test) -> Diagnosis {
-        let of_loss = self.without_replay(loss, test);
+    fn with_loss(
+        &self,
+        mut diagnosis: Diagnosis,
+        loss: &Finding,
+        test: &Test,
+        service: Option<&ServiceRecord>,
+    ) -> Diagnosis {
+        let of_loss = self.read(loss, test, &History::default(), service);
         diagnosis.locations.splice(..0, of_loss.locations);
         // The later step can be correct, given the value that it has got. So it must not head the report.
         if let Some(step) = diagnosis.step.take() {
@@ -167,8 +174,13 @@ impl Diagnoser<'_> {
             service,
             found: vec![],
             notes: vec![],
+            story: vec![],
             step: None,
         };
+        if let Some(name) = unregistered_type_of_service(finding, test) {
+            let says = format!("this function started the server, and nothing had registered {name}");
+            builder.add_constructor(None, &says);
+        }
         if !finding.is_panic() {
             builder.show_named(finding);
         }
@@ -177,6 +189,9 @@ impl Diagnoser<'_> {
         }
         if builder.found.is_empty() && builder.step.is_none() {
             of_raft(&mut builder, finding, test, history);
+        } else if let Some(panic) = Panic::of(finding, history) {
+            builder.found.truncate(2);
+            builder.show_panic(&panic, finding);
         }
         let diagnosis = builder.finish();
         let hint = diagnosis.hint.clone().or_else(|| mistake_of_rule(finding, self.listing).map(str::to_owned));
@@ -206,6 +221,13 @@ impl Diagnoser<'_> {
         };
         Diagnosis { locations, unwritten: Some(piece), ..Diagnosis::UNKNOWN }
     }
+}
+
+/// Raft encodes the commands, but their types belong to the layer above it.
+fn unregistered_type_of_service<'f>(finding: &'f Finding, test: &Test) -> Option<&'f str> {
+    let Fact::TypeNotRegistered { name, .. } = finding.evidence.first()? else { return None };
+    let is_of_raft = name.trim_start_matches('*').starts_with("raft");
+    (test.lab().has_contracts() && !is_of_raft).then_some(name)
 }
 
 /// Adds the first wrong step, and then the lines at which it has become visible.

@@ -118,14 +118,24 @@ impl DiagnosisBuilder<'_> {
     fn add_unset_field(&mut self, panic: &Panic<'_>) -> Option<()> {
         // These are the words of Go's runtime.
         let is_nil = ["nil pointer", "nil map", "with length 0"].iter().any(|words| panic.reason.contains(words));
-        let accesses = &panic.step?.accesses;
-        let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
-        let reads_unset = accesses.iter().any(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user);
-        if !is_nil || !reads_unset {
+        if !is_nil {
             return None;
         }
-        let says = format!("this function has left a field at zero that {user} uses");
-        if user.is_in_raft() { self.declared("raft", "Make", &says) } else { self.add_constructor(user, &says) }
+        let says = |user: &SourcePlace| format!("this function has left a field at zero that {user} uses");
+        // A clerk gets its slice of servers from its caller.
+        let is_own = |user: &&SourcePlace| !panic.reason.contains("with length 0") && self.has_clerk_read_unset(user);
+        if let Some(user) = panic.stack.first().filter(is_own) {
+            // The course's tester calls these functions by their names.
+            let constructors = ["MakeClerk", "MakeLock", "MakeShardCtrler"];
+            return constructors.into_iter().find_map(|name| self.declared(&user.file, name, &says(user)));
+        }
+        let accesses = &panic.step?.accesses;
+        let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
+        accesses.iter().find(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user)?;
+        if user.is_in_raft() {
+            return self.declared("raft", "Make", &says(user));
+        }
+        self.add_constructor(Some(user.folder()), &says(user))
     }
 
     /// Adds a statement of the same step that has moved an index out of the log, if the `innermost` line reads the log.

@@ -161,7 +161,7 @@ impl<'a> Description<'a> {
     pub(crate) fn text(&self, detail: Detail, replay: &ReplayCommand) -> String {
         let lines = self.lines(detail, replay);
         match detail {
-            Detail::Lines(most) => lines.text_within(most),
+            Detail::Lines(most) => lines.text_within(most + self.diagnosis.story.len()),
             Detail::Full => lines.text(),
         }
     }

@@ -12,6 +12,8 @@ pub(crate) fn experiment_text(own: &TestSummary, reference: &TestSummary, replay
         "this does not tell where the mistake is"
     } else if reference.failed() > 0 {
         "a pass proves little, because the timing differs; there is still an error with that Raft, so fix it first"
+    } else if own.played - own.checks_met < 2 {
+        "one failure does not tell where the mistake is, because the timing differs; run this test more often"
     } else {
         "this points to your Raft, but is no proof: the timing differs, which can hide a mistake in the service"
     };

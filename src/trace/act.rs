@@ -96,6 +96,9 @@ pub(crate) enum Work {
     Request(u64),
     /// It has taken the command or the snapshot with this index from Raft.
     Entry(Index),
+    /// It makes the tester's call with this number. Each server and the clerks count their own.
+    #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only services in Go reveal it"))]
+    Call(u32),
 }
 
 impl Access {
@@ -114,6 +117,8 @@ pub(crate) enum Usage {
     ReadsMessage,
     Writes,
     Waits,
+    /// It ends a function of a service since 2025.
+    Returns,
 }
 
 /// A change of a number, a text or another single value in a service.
@@ -132,7 +137,7 @@ pub struct FieldChange {
     pub writer: Writer,
 }
 
-#[cfg(not(target_family = "wasm"))]
+#[cfg_attr(target_family = "wasm", allow(dead_code, reason = "a submission compares no fields"))]
 impl FieldChange {
     /// Maximum number of characters of a text.
     pub(crate) const TEXT: usize = 60;

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::Crossing;
 use super::act::Act;
 use super::{
     Answer, Description, Digest, Inspection, Invocation, LogChange, Progress, ReplyDescription, RpcKind, SavedState,
@@ -386,6 +387,9 @@ pub(crate) enum Event<'a> {
     /// A statement of the implementation has had an effect. Only for sinks that [want](super::stream::Sink::wants_acts) this, and not
     /// part of the digest.
     Executed { server: Incarnation, act: &'a Act },
+    /// A goroutine of a server, or of the clerks, passes an interface of a service. The same sinks get this.
+    #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only services in Go reveal it"))]
+    Crossed { server: Option<Incarnation>, crossing: &'a Crossing },
     /// A client calls a function of a service that only exists in Go, or this call returns.
     Invoked {
         client: ClientId,
@@ -507,6 +511,7 @@ impl Event<'_> {
             | Event::StallEnded { .. }
             | Event::Unread { .. }
             | Event::Unconfirmed { .. }
+            | Event::Crossed { .. }
             | Event::Executed { .. } => {}
         }
     }

@@ -77,6 +77,7 @@ impl Sink for Forward {
             | Event::StallEnded { .. }
             | Event::Unread { .. }
             | Event::Unconfirmed { .. }
+            | Event::Crossed { .. }
             | Event::Executed { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. }

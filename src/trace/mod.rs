@@ -23,6 +23,7 @@
 //! | `subject` | Whom an event is about |
 
 mod act;
+mod crossing;
 mod description;
 mod digest;
 mod event;
@@ -46,6 +47,10 @@ mod variables;
 pub use act::{Access, Argument, FieldChange, Heard, Writer};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use act::{Awaited, Blocked, Usage, Work};
+pub(crate) use crossing::Crossing;
+#[cfg(not(target_family = "wasm"))]
+#[cfg_attr(not(feature = "go"), allow(unused_imports, reason = "only services in Go reveal them"))]
+pub(crate) use crossing::{CrossingKind, FieldValue, Function, Values};
 pub use description::{Description, ReplyDescription, RpcKind};
 pub use digest::Digest;
 #[cfg(any(test, feature = "go"))]

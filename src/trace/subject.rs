@@ -59,6 +59,7 @@ impl Event<'_> {
             | Event::Executed { server, .. }
             | Event::SavedInspected { server, .. }
             | Event::ShardsShown { server, .. }
+            | Event::Crossed { server: Some(server), .. }
             | Event::Log { server: Some(server), .. }
             | Event::Client {
                 message: ClientMessage::Delivered(server) | ClientMessage::Answered { server, .. },
@@ -77,6 +78,7 @@ impl Event<'_> {
             | Event::Lost { .. }
             | Event::CallFailed { .. }
             | Event::Log { .. }
+            | Event::Crossed { .. }
             | Event::Began { .. }
             | Event::OwnService { .. }
             | Event::CalmChanged { .. }

@@ -412,6 +412,7 @@ impl<D: Destination> Sink for TextSink<D> {
             | Event::StallEnded { .. }
             | Event::Unread { .. }
             | Event::Unconfirmed { .. }
+            | Event::Crossed { .. }
             | Event::Executed { .. }
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. } => return,

@@ -145,7 +145,14 @@ impl Diagram {
         locations: &[Location],
     ) -> Diagram {
         let explanation = explanation.map(Explanation::own);
-        Diagram::of_recording(&result.own(), explanation.as_ref(), replay, recording, listing, locations)
+        Diagram::of_recording(
+            &result.own(),
+            explanation.as_ref(),
+            replay,
+            recording,
+            listing,
+            &Diagnosis::at(locations),
+        )
     }
 }
 

@@ -9,7 +9,7 @@ use super::step::{Accepted, Delivery, Input, Outputs, Rpc, Shown, State, Stateme
 use crate::base::{Command, Incarnation, Index, Instant};
 use crate::oracle::TermRuns;
 use crate::trace::internal::{
-    Act, ClientMessage, Effect, Event, Inspection, LogChange, Progress, Role, Variable, Variables,
+    Act, ClientMessage, Effect, Event, Inspection, LogChange, Progress, Role, Usage, Variable, Variables,
 };
 
 /// Maximum number of statements, and of accesses, of one step.
@@ -176,7 +176,9 @@ impl Server {
         }
         let Step { server, statements, accesses, .. } = self.step(at);
         match &act.effect {
-            Effect::Runs(path) if accesses.len() < CAPACITY => accesses.extend_from_slice(path),
+            Effect::Runs(path) if accesses.len() < CAPACITY => {
+                accesses.extend(path.iter().filter(|access| access.usage != Usage::Returns).cloned());
+            }
             Effect::Runs(_) | Effect::Sets(_) | Effect::Settles => {}
             _ if statements.len() < CAPACITY => {
                 statements.push(Statement { at, server: *server, act: act.clone(), shown: Shown::Nothing });

@@ -49,8 +49,6 @@ pub(super) struct Calls {
     pub(super) down: BTreeMap<ServerId, Instant>,
     /// The newest configuration that a controller has returned or begun with.
     pub(super) assignment: Option<Assignment>,
-    /// The last function of each controller that should have changed the configuration.
-    pub(super) last_change: BTreeMap<ClientId, &'static str>,
 }
 
 impl Attempts {
@@ -99,13 +97,10 @@ impl Sink for Calls {
             Event::OperationBegan { client, .. }
             | Event::ControllerCalled { client, .. }
             | Event::Invoked { client, answer: None, .. } => _ = self.attempts.insert(client, Attempts::default()),
-            Event::Invoked { client, invocation, answer: Some(answer) } => {
+            Event::Invoked { invocation, answer: Some(answer), .. } => {
                 answer.configuration.iter().for_each(|assignment| self.learn(assignment));
                 if let Invocation::InitConfig(first) = invocation {
                     self.learn(first);
-                }
-                if matches!(invocation, Invocation::InitController | Invocation::ChangeConfigTo(_)) {
-                    self.last_change.insert(client, invocation.name());
                 }
             }
             Event::Client { call, message } => {

@@ -22,10 +22,6 @@ impl DiagnosisBuilder<'_> {
             Fact::CallNotReturned { client, operation, key, called } => Some((*client, operation, key, *called)),
             _ => None,
         })?;
-        if record.lab == LabKind::Machine {
-            let submits = record.final_state.waits.iter().filter(|wait| wait.waiter == Waiter::Submit);
-            return self.waiting(submits.min_by_key(|wait| wait.since), called, "the call waits here");
-        }
         let operation = record.calls.attempts.get(&client)?;
         // What has only happened in the first half of the wait is over.
         let recently = called + end.since(called) / 2;
@@ -38,7 +34,9 @@ impl DiagnosisBuilder<'_> {
         };
         let since = since.unwrap_or(called);
 
-        self.missing_link(client, recently, end);
+        if !record.lab.has_contracts() {
+            self.missing_link(client, recently, end);
+        }
         if let Some(open) = blocked {
             let (name, server) = (open.call.name, open.call.to);
             let (number, named) = (open.call.number, record.name(&[server]));
@@ -78,7 +76,7 @@ impl ServiceRecord {
         self.final_state.waits.iter().find(|wait| wait.waiter == waiter)
     }
 
-    fn gid(&self, server: ServerId) -> Gid {
+    pub(super) fn gid(&self, server: ServerId) -> Gid {
         self.final_state.gids.get(server.number() / self.servers.max(1)).copied().unwrap_or_default()
     }
 

@@ -5,7 +5,8 @@ use std::fmt;
 
 use super::operations::{Operation, Operations, Reply};
 use crate::base::shortened;
-use crate::cluster::{Factory, FieldValue, MessageField};
+use crate::cluster::{Factory, MessageField};
+use crate::trace::FieldValue;
 
 /// Maximum number of characters that are shown.
 const SHOWN: usize = 110;
@@ -19,6 +20,8 @@ pub(super) struct Message {
     text: String,
     /// Like gob, this omits those that are zero.
     fields: Vec<MessageField>,
+    /// Its encoded form, if it carries the state of a shard.
+    bytes: Box<[u8]>,
 }
 
 /// Returns the content of a message as in a trace.
@@ -30,8 +33,37 @@ impl Message {
     /// A message that cannot be decoded counts as a single text.
     pub(super) fn of(content: &dyn fmt::Debug, bytes: &[u8], factory: &dyn Factory) -> Message {
         let text = shown(content);
-        let whole = || vec![MessageField { path: vec![], value: FieldValue::Text(text.clone()) }];
-        Message { fields: factory.fields_of(bytes).unwrap_or_else(whole), text }
+        let whole = || vec![MessageField { path: vec![], name: "".into(), value: FieldValue::Text(text.clone()) }];
+        let fields = factory.fields_of(bytes).unwrap_or_else(whole);
+        let has_state = fields.iter().any(|field| matches!(field.value, FieldValue::Bytes { .. }));
+        Message { fields, text, bytes: if has_state { bytes.into() } else { Box::default() } }
+    }
+
+    #[cfg(test)]
+    pub(super) fn with_fields(fields: &[(&str, FieldValue)]) -> Message {
+        let field = |(name, value): &(&str, FieldValue)| MessageField {
+            path: vec![],
+            name: (*name).into(),
+            value: value.clone(),
+        };
+        Message { text: shown(&fields), fields: fields.iter().map(field).collect(), bytes: Box::default() }
+    }
+
+    /// Returns the field with a name of the course's skeleton, unless it is zero.
+    pub(super) fn field(&self, name: &str) -> Option<&FieldValue> {
+        self.fields.iter().find(|field| *field.name == *name).map(|field| &field.value)
+    }
+
+    pub(super) fn other_fields(&self, names: &[&str]) -> Vec<&MessageField> {
+        self.fields.iter().filter(|field| !names.contains(&&*field.name)).collect()
+    }
+
+    pub(super) fn values(&self) -> impl Iterator<Item = &FieldValue> + Clone {
+        self.fields.iter().map(|field| &field.value)
+    }
+
+    pub(super) fn bytes(&self) -> &[u8] {
+        &self.bytes
     }
 
     pub(super) fn has_fields(&self) -> bool {
@@ -87,7 +119,7 @@ impl Operations {
             .map(|field| &*field.path)
             .collect();
         let is_status = |field: &&MessageField| {
-            !matches!(field.value, FieldValue::Number(_)) && !value_paths.contains(&*field.path)
+            matches!(field.value, FieldValue::Flag(_) | FieldValue::Text(_)) && !value_paths.contains(&*field.path)
         };
         let has_same_status =
             |success: &Message| success.fields.iter().filter(is_status).eq(message.fields.iter().filter(is_status));

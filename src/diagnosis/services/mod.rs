@@ -4,15 +4,19 @@
 //! |---|---|
 //! | `operations`, `messages` | Record the requests, entries and replies of each operation |
 //! | `paths` | Records the statements that have run for them |
+//! | `interfaces` | Records the calls between the layers of a service |
+//! | `contracts/` | Compares these with a model of each layer |
 //! | `calls` | Sums up what the clients have tried |
-//! | `hang`, `open_call` | Where a call waits, and the first link that it lacks |
-//! | `results` | Chooses what explains a wrong result |
-//! | `writes`, `write_faults` | The first write that has gone wrong, and its lines |
-//! | `reads` | Where a read has lost its value |
+//! | `hang`, `open_call` | Where a call waits, and up to 2024 the first link that it lacks |
+//! | `results` | Chooses what explains a finding |
+//! | `writes`, `write_faults` | Up to 2024: the first write that has gone wrong, and its lines |
+//! | `reads` | Up to 2024: where a read has lost its value |
 //! | `snapshots` | Snapshots that are not taken, not complete, or not restored |
 
 mod calls;
+pub(super) mod contracts;
 mod hang;
+mod interfaces;
 mod messages;
 mod open_call;
 mod operations;
@@ -26,8 +30,10 @@ mod write_faults;
 mod writes;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use self::calls::Calls;
+use self::interfaces::Interfaces;
 use self::operations::Operations;
 use self::paths::Paths;
 use crate::base::Instant;
@@ -36,6 +42,9 @@ use crate::fact::Terms;
 use crate::lab::Test;
 use crate::runner::internal::{FinalState, States};
 use crate::trace::internal::{Event, Sink};
+
+/// A handler that polls, or that stalls, has seen its result after this time.
+const WAKE_UP: Duration = Duration::from_millis(60);
 
 /// What a replay has shown of a service.
 pub(super) struct ServiceRecord {
@@ -47,6 +56,7 @@ pub(super) struct ServiceRecord {
     calls: Calls,
     operations: Operations,
     paths: Paths,
+    interfaces: Interfaces,
     states: States,
     pub(super) final_state: FinalState,
 }
@@ -55,25 +65,33 @@ impl ServiceRecord {
     /// Returns none for a test of Raft alone.
     pub(super) fn of(test: &Test, factory: &Arc<dyn Factory>) -> Option<ServiceRecord> {
         test.service()?;
+        // Up to 2024, the shard controller is another service than the test is about.
+        let skips_first_group = test.lab() == LabKind::Sharded;
         Some(ServiceRecord {
             lab: test.lab(),
             servers: test.servers,
             follows_entries: factory.terms() != Terms::Rust,
             calls: Calls::default(),
-            operations: Operations::new(test.servers, test.lab().has_groups(), factory.clone()),
-            paths: Paths::new(if test.lab().has_groups() { test.servers } else { 0 }),
+            operations: Operations::new(test.servers, skips_first_group, factory.clone()),
+            paths: Paths::new(if skips_first_group { test.servers } else { 0 }),
+            interfaces: Interfaces::default(),
             states: States::new(test.servers),
             final_state: FinalState::default(),
         })
+    }
+
+    fn has_raft(&self, group: usize) -> bool {
+        self.lab.has_raft() && (group > 0 || self.lab != LabKind::MovingShards)
     }
 }
 
 impl Sink for ServiceRecord {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         self.calls.event(at, event);
-        if self.lab.has_raft() {
+        if self.lab != LabKind::Single2024 {
             self.operations.event(at, event);
         }
+        self.interfaces.event(at, event);
         self.paths.event(at, event);
         self.states.event(at, event);
     }

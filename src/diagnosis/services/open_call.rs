@@ -1,18 +1,15 @@
 //! Finds the missing link of a call that does not return: it is submitted, applied, passed to its handler, and answered.
 
-use std::time::Duration;
-
+use super::WAKE_UP;
+use super::calls::Attempts;
 use super::operations::{Entry, Fate, Operation, Request};
 use super::write_faults::named;
-use crate::base::{ClientId, Incarnation, Index, Instant};
+use crate::base::{ClientId, Incarnation, Index, Instant, shard_of};
 use crate::cluster::Waiter;
 use crate::diagnosis::builder::DiagnosisBuilder;
-use crate::runner::Duty;
+use crate::runner::internal::{Change, Duty};
 use crate::sources::Line;
 use crate::trace::{Access, Usage, Work};
-
-/// A handler that polls, or that stalls, has seen its result after this time.
-const WAKE_UP: Duration = Duration::from_millis(60);
 
 impl DiagnosisBuilder<'_> {
     /// Describes the last request of an operation that has reached a leader, if that is still of interest after `recently`.
@@ -41,8 +38,13 @@ impl DiagnosisBuilder<'_> {
             let Entry { server, index, .. } = entry;
             self.notes.push(format!("{server} accepted {} at index {index}, but has not applied it", named(operation)));
         }
-        // A group must refuse the keys of shards that it does not have yet.
-        if !submitted.is_empty() || record.lab.has_groups() {
+        // A group must refuse a clerk that does not read the configuration again.
+        let has_queried = |attempts: &Attempts| {
+            attempts.tries.iter().any(|tries| tries.last >= recently && operations.group(tries.to) == 0)
+        };
+        if !submitted.is_empty()
+            || record.lab.has_groups() && !record.calls.attempts.get(&client).is_some_and(has_queried)
+        {
             return None;
         }
         let (request, reply) = operation.tries().rev().find_map(|request| {
@@ -54,8 +56,30 @@ impl DiagnosisBuilder<'_> {
         }
         self.notes.push(format!("{} leads, but answers {} without a new entry", reply.server, named(operation)));
         let handler = self.path_of(reply.server, Work::Request(request.call.number));
+        if record.lab.has_groups() {
+            self.add_last_write(&handler, reply.server, shard_of(&operation.key));
+        }
         self.add_last(&handler, Line::compares, reply.at, "the handler tested this before that reply");
         self.add_handler(&handler, reply.at, &format!("the handler answered {}", reply.message))
+    }
+
+    /// Adds the last change of a shard's field that a handler has read.
+    fn add_last_write(&mut self, handler: &[&Access], server: Incarnation, shard: usize) -> Option<()> {
+        let of_shard = format!("[{shard}]");
+        let was_read = |change: &&Change| {
+            let field = change.field.pattern.trim_end_matches("[]").rsplit('.').next().unwrap_or_default();
+            let is_of_shard = change.field.pattern.matches('[').count() == 1 && change.field.path.contains(&of_shard);
+            let mut lines = handler.iter().map(|access| &access.stack[0]);
+            change.server == server
+                && is_of_shard
+                && lines.any(|place| self.line_is(place, |line| line.names_field(field)))
+        };
+        let change = self.service?.states.changes.iter().rfind(was_read)?;
+        self.add(
+            &change.statement,
+            change.at,
+            &format!("{}, and the handler read that", change.fact().text(self.terms)),
+        )
     }
 
     fn after_apply(&mut self, operation: &Operation, request: &Request, entry: &Entry, end: Instant) -> Option<()> {

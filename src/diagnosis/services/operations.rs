@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::messages::Message;
 use crate::base::{ClientId, Command, ControllerRequest, Incarnation, Index, Instant, ServerId};
 use crate::cluster::Factory;
-use crate::trace::internal::{ClientCall, ClientMessage, Event, FieldChange, Invocation, Sink};
+use crate::trace::internal::{Answer, ClientCall, ClientMessage, Event, FieldChange, Invocation, Sink};
 
 /// Maximum number of requests. Nothing is recorded after the last one.
 const REQUESTS: usize = 200_000;
@@ -18,11 +18,14 @@ pub(super) struct Operation {
     pub(super) key: String,
     /// What it writes or has read, in the form of a field's value.
     pub(super) value: String,
-    /// Whether it must change the state. A Put that has returned an error need not.
+    /// Whether it must change the state.
     pub(super) is_write: bool,
     pub(super) called: Instant,
     pub(super) returned: Option<Instant>,
     pub(super) requests: Vec<Request>,
+    /// Only the services since 2025 have these two.
+    pub(super) invocation: Option<Invocation>,
+    pub(super) answer: Option<Answer>,
 }
 
 pub(super) struct Request {
@@ -31,6 +34,7 @@ pub(super) struct Request {
     pub(super) arguments: Message,
     /// The network can deliver it several times.
     pub(super) entries: Vec<Entry>,
+    arrived: Instant,
     pub(super) reply: Option<Reply>,
 }
 
@@ -38,12 +42,15 @@ pub(super) struct Request {
 pub(super) struct Entry {
     pub(super) server: Incarnation,
     pub(super) index: Index,
-    command: Command,
+    pub(super) command: Command,
 }
 
 pub(super) struct Reply {
     pub(super) server: Incarnation,
+    /// When its handler has begun and ended, and the number of earlier replies.
+    pub(super) began: Instant,
     pub(super) at: Instant,
+    pub(super) position: usize,
     pub(super) message: Message,
     pub(super) is_of_leader: bool,
     pub(super) delivered: Option<Instant>,
@@ -68,6 +75,7 @@ pub(super) struct Operations {
     open: BTreeMap<ClientId, usize>,
     /// The position of each call's operation, and its own position there.
     calls: BTreeMap<(ServerId, u64), (usize, usize)>,
+    replies: usize,
     /// The call whose command is about to be accepted.
     submitter: Option<u64>,
     /// When a goroutine other than a client's handler has called `Start`. It may have done so for a handler.
@@ -113,6 +121,7 @@ impl Operations {
             all: vec![],
             open: BTreeMap::new(),
             calls: BTreeMap::new(),
+            replies: 0,
             submitter: None,
             other_commands: BTreeSet::new(),
             submitting: BTreeSet::new(),
@@ -164,8 +173,16 @@ impl Operations {
         requests.iter().all(is_known)
     }
 
-    fn begin(&mut self, called: Instant, client: ClientId, name: &'static str, key: &str, written: Option<&str>) {
-        self.open.insert(client, self.all.len());
+    fn begin(
+        &mut self,
+        called: Instant,
+        client: ClientId,
+        name: &'static str,
+        key: &str,
+        written: Option<&str>,
+    ) -> &mut Operation {
+        let position = self.all.len();
+        self.open.insert(client, position);
         self.all.push(Operation {
             client,
             name,
@@ -175,17 +192,27 @@ impl Operations {
             called,
             returned: None,
             requests: vec![],
+            invocation: None,
+            answer: None,
         });
+        &mut self.all[position]
     }
 
-    fn end(&mut self, at: Instant, client: ClientId, read: &str, has_succeeded: bool) {
+    /// Since 2025, the models need all requests. A clerk can also send one from its constructor, or from another goroutine.
+    fn begin_without_call(&mut self, at: Instant, client: ClientId) -> Option<usize> {
+        self.all.first()?.invocation.as_ref()?;
+        self.begin(at, client, "", "", None);
+        self.open.remove(&client)
+    }
+
+    fn end(&mut self, at: Instant, client: ClientId, read: &str, answer: Option<&Answer>) {
         let Some(position) = self.open.remove(&client) else { return };
         let operation = &mut self.all[position];
         operation.returned = Some(at);
         if !operation.is_write {
             operation.value = FieldChange::text(read);
         }
-        operation.is_write &= has_succeeded;
+        operation.answer = answer.cloned();
     }
 
     fn request(&mut self, server: ServerId, number: u64) -> Option<&mut Request> {
@@ -196,18 +223,22 @@ impl Operations {
     fn message(&mut self, at: Instant, call: ClientCall, message: ClientMessage<'_>) -> Option<()> {
         match message {
             ClientMessage::Sent { args, bytes } if !self.has_groups || self.group(call.to) > 0 => {
-                let position = *self.open.get(&call.from)?;
+                let position = self.open.get(&call.from).copied().or_else(|| self.begin_without_call(at, call.from))?;
                 let requests = &mut self.all[position].requests;
                 self.calls.insert((call.to, call.number), (position, requests.len()));
                 let arguments = Message::of(args, bytes, &*self.factory);
-                requests.push(Request { call, sent: at, arguments, entries: vec![], reply: None });
+                requests.push(Request { call, sent: at, arguments, entries: vec![], arrived: at, reply: None });
             }
             ClientMessage::Answered { server, reply, bytes } => {
                 let message = Message::of(reply, bytes, &*self.factory);
                 let is_of_leader = !self.followers.contains(&server);
-                let reply = Reply { server, at, message, is_of_leader, delivered: None };
-                self.request(call.to, call.number)?.reply.get_or_insert(reply);
+                self.replies += 1;
+                let (position, request) = (self.replies, self.request(call.to, call.number)?);
+                let reply =
+                    Reply { server, began: request.arrived, at, position, message, is_of_leader, delivered: None };
+                request.reply.get_or_insert(reply);
             }
+            ClientMessage::Delivered(_) => self.request(call.to, call.number)?.arrived = at,
             ClientMessage::ReplyDelivered => self.request(call.to, call.number)?.reply.as_mut()?.delivered = Some(at),
             _ => {}
         }
@@ -234,15 +265,12 @@ impl Sink for Operations {
                 let is_write = !matches!(request, ControllerRequest::Query(_));
                 self.begin(at, client, request.name(), "", is_write.then_some(""));
             }
-            Event::Invoked { client, invocation: Invocation::Get(key), answer: None } => {
-                self.begin(at, client, "Get", key, None);
+            Event::Invoked { client, invocation, answer: None } => {
+                self.begin(at, client, invocation.name(), invocation.key(), None).invocation = Some(invocation.clone());
             }
-            Event::Invoked { client, invocation: Invocation::Put { key, value, .. }, answer: None } => {
-                self.begin(at, client, "Put", key, Some(value));
-            }
-            Event::OperationEnded { client, value, .. } => self.end(at, client, value.unwrap_or_default(), true),
-            Event::ControllerReturned { client, .. } => self.end(at, client, "", true),
-            Event::Invoked { client, answer: Some(answer), .. } => self.end(at, client, &answer.value, answer.is_ok()),
+            Event::OperationEnded { client, value, .. } => self.end(at, client, value.unwrap_or_default(), None),
+            Event::ControllerReturned { client, .. } => self.end(at, client, "", None),
+            Event::Invoked { client, answer, .. } => self.end(at, client, "", answer),
             Event::Client { call, message } => _ = self.message(at, call, message),
             Event::StateChanged { server, is_leader: true, .. } => _ = self.followers.remove(&server),
             Event::StateChanged { server, .. } => _ = self.followers.insert(server),

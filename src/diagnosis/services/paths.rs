@@ -7,21 +7,22 @@ use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::Waiter;
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::sources::Line;
-use crate::trace::internal::{Access, ClientMessage, Effect, Event, Sink, Stack, Work};
+use crate::trace::internal::{Access, ClientMessage, Crossing, CrossingKind, Effect, Event, Sink, Stack, Usage, Work};
 
 /// Maximum number of accesses. Work that begins after the last one has no path.
 const ACCESSES: usize = 1_000_000;
 
 #[derive(Default)]
 pub(super) struct Paths {
-    paths: BTreeMap<(Incarnation, Work), Vec<Access>>,
+    /// The clerks have no server.
+    paths: BTreeMap<(Option<Incarnation>, Work), Vec<Access>>,
     count: usize,
     /// The servers below this number only have the configuration, and another service than the test is about.
     first_server: usize,
     /// All statements that have run.
     pub(super) places: BTreeSet<SourcePlace>,
     /// The statement that takes messages from Raft.
-    taker: Stack,
+    pub(super) taker: Stack,
     /// If so, the service may collect several commands before it executes them.
     pub(super) has_several_takers: bool,
     /// The snapshots that Raft has given to a service, and the servers that have taken one.
@@ -34,15 +35,18 @@ impl Paths {
         Paths { first_server, ..Paths::default() }
     }
 
-    fn begin(&mut self, server: Incarnation, work: Work) {
+    fn begin(&mut self, server: Option<Incarnation>, work: Work) {
         if self.count < ACCESSES {
             self.count += 1;
             self.paths.entry((server, work)).or_default();
         }
     }
 
-    fn add(&mut self, server: Incarnation, access: &Access) {
-        self.places.insert(access.stack[0].clone());
+    fn add(&mut self, server: Option<Incarnation>, access: &Access) {
+        self.places.extend(server.map(|_| access.stack[0].clone()));
+        if let Some(work @ Work::Call(_)) = access.work.filter(|work| !self.paths.contains_key(&(server, *work))) {
+            self.begin(server, work);
+        }
         let Some(path) = access.work.and_then(|work| self.paths.get_mut(&(server, work))) else { return };
         // A loop only leaves its last round.
         match path.iter().position(|known| known.usage == access.usage && known.stack == access.stack) {
@@ -59,18 +63,21 @@ impl Sink for Paths {
     fn event(&mut self, _: Instant, event: &Event<'_>) {
         match *event {
             Event::Client { call, message: ClientMessage::Delivered(server) } => {
-                self.begin(server, Work::Request(call.number));
+                self.begin(Some(server), Work::Request(call.number));
             }
-            Event::Applied { server, index, .. } => self.begin(server, Work::Entry(index)),
+            Event::Applied { server, index, .. } => self.begin(Some(server), Work::Entry(index)),
             Event::SnapshotApplied { server, index, .. } => {
-                self.begin(server, Work::Entry(index));
+                self.begin(Some(server), Work::Entry(index));
                 self.installed.insert((server, index));
             }
             Event::SnapshotTaken { server, .. } => _ = self.compacted.insert(server),
+            Event::Crossed { crossing: Crossing { kind: CrossingKind::Runs(accesses), .. }, .. } => {
+                accesses.iter().for_each(|access| self.add(None, access));
+            }
             Event::Executed { server, act } if server.server.number() >= self.first_server => match &act.effect {
                 Effect::Runs(accesses) => {
                     let own = accesses.iter().filter(|access| !access.stack[0].is_in_raft());
-                    own.for_each(|access| self.add(server, access));
+                    own.for_each(|access| self.add(Some(server), access));
                 }
                 Effect::Applies(taker) if !taker.is_empty() => {
                     self.has_several_takers |= self.taker.first().is_some_and(|known| *known != taker[0]);
@@ -85,8 +92,8 @@ impl Sink for Paths {
 
 impl<'a> DiagnosisBuilder<'a> {
     /// Returns the accesses for a request or an entry in their order, without those of prints.
-    pub(super) fn path_of(&self, server: Incarnation, work: Work) -> Vec<&'a Access> {
-        let path = self.service.and_then(|record| record.paths.paths.get(&(server, work)));
+    pub(super) fn path_of(&self, server: impl Into<Option<Incarnation>>, work: Work) -> Vec<&'a Access> {
+        let path = self.service.and_then(|record| record.paths.paths.get(&(server.into(), work)));
         let matters = |access: &&Access| !access.stack.iter().any(|place| self.line_is(place, Line::is_incidental));
         path.into_iter().flatten().filter(matters).collect()
     }
@@ -121,9 +128,16 @@ impl<'a> DiagnosisBuilder<'a> {
         self.add(&self.service?.paths.taker, at, says)
     }
 
-    /// Adds the function that starts a server of the package with this place.
-    pub(in crate::diagnosis) fn add_constructor(&mut self, place: &SourcePlace, says: &str) -> Option<()> {
-        let names = ["StartKVServer", "StartServer", "StartServerShardGrp", "MakeRSM"];
-        names.into_iter().find_map(|name| self.declared(place.folder(), name, says))
+    /// Adds the function of a package that has started a server. Without a folder, it is that of the whole service.
+    pub(in crate::diagnosis) fn add_constructor(&mut self, folder: Option<&str>, says: &str) -> Option<()> {
+        let line = self.line(self.service?.interfaces.lives.values().find_map(|life| life.starter(folder))?)?;
+        self.add_place(&SourcePlace::new(line.file, line.owner.first), None, says)
+    }
+
+    /// Returns whether a clerk, a lock or a controller has read a field at this place that nothing had written.
+    pub(in crate::diagnosis) fn has_clerk_read_unset(&self, place: &SourcePlace) -> bool {
+        let paths = self.service.into_iter().flat_map(|record| &record.paths.paths);
+        let mut accesses = paths.filter(|((server, _), _)| server.is_none()).flat_map(|(_, path)| path);
+        accesses.any(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *place)
     }
 }

@@ -7,7 +7,7 @@ use crate::base::shard_of;
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::runner::internal::{Change, Duty};
 use crate::sources::Line;
-use crate::trace::{Access, Assignment, Usage, Work, Writer};
+use crate::trace::{Access, Usage, Work, Writer};
 
 impl<'a> DiagnosisBuilder<'a> {
     /// Adds nothing if the read has passed the log, and has returned what its server had.
@@ -46,8 +46,7 @@ impl<'a> DiagnosisBuilder<'a> {
         }
         let [new, old] = [server, owner].map(|life| record.name(&[life.server]));
         self.miss(Duty::MoveShard, format!("{new} answered {}, but had never got this key from {old}", named(read)));
-        let shard = if record.lab.has_versions() { Assignment::shard_of(&read.key) } else { shard_of(&read.key) };
-        let element = format!("[{shard}]");
+        let element = format!("[{}]", shard_of(&read.key));
         let is_of_shard = |change: &&Change| {
             let field = &change.field;
             let is_applied = change.server == server && field.writer == Writer::Applier && change.at <= reply.at;

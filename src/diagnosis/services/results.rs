@@ -48,6 +48,9 @@ impl<'a> DiagnosisBuilder<'a> {
             self.notes.push("no call hangs: each open one has only just begun, so the test is too slow".to_owned());
             return None;
         }
+        if self.broken_contract(finding, at).is_some() {
+            return Some(());
+        }
         self.hang(&finding.evidence, at);
         if !self.found.is_empty() {
             return Some(());
@@ -56,6 +59,9 @@ impl<'a> DiagnosisBuilder<'a> {
         | [Fact::GaveSnapshot { server, .. }, Fact::SnapshotsAreOff { .. }] = finding.evidence[..]
         {
             return self.snapshot_decision(server.server, at);
+        }
+        if matches!(finding.evidence[..], [Fact::StateTooLarge { .. }]) && self.service?.paths.compacted.is_empty() {
+            return self.snapshot_decision(self.service?.interfaces.lives.keys().next_back()?.server, at);
         }
         if finding.is_result_of_service() || finding.is_about(Subject::Applying) {
             self.wrong_state(finding, at);
@@ -72,9 +78,14 @@ impl<'a> DiagnosisBuilder<'a> {
             return None;
         }
         let record = self.service?;
-        // Since 2025, the groups do not store the configurations.
-        let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
-        let difference = record.states.first_difference(at).filter(|_| !finding.evidence.iter().any(is_query));
+        let difference = record.states.first_difference(at);
+        if record.lab.has_contracts() {
+            // The groups do not store the configurations.
+            let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
+            let explains =
+                |one: &Difference<'_>| one.after_snapshot().is_some() && !finding.evidence.iter().any(is_query);
+            return self.different_replicas(&difference.filter(explains)?);
+        }
         let operation = self.operation_of(finding, at);
         let history = operation.map(|operation| KeyHistory::new(record, &operation.key));
         let broken = history.as_ref().and_then(|history| history.first_break(at));
@@ -102,10 +113,7 @@ impl<'a> DiagnosisBuilder<'a> {
     /// Returns the last operation that the evidence names, or the one that has just returned, or else a write of its key.
     fn operation_of(&self, finding: &Finding, at: Instant) -> Option<&'a Operation> {
         let all = &self.service?.operations.all;
-        let cited = finding.evidence.iter().filter_map(|fact| match fact {
-            Fact::CallReturned { call, .. } => Some(call),
-            _ => fact.read_operation(),
-        });
+        let cited = finding.evidence.iter().filter_map(Fact::read_operation);
         if let Some(cited) = cited.max_by_key(|cited| cited.returned) {
             return all.iter().rfind(|own| own.client == cited.client && own.called == cited.called);
         }
@@ -182,43 +190,11 @@ impl<'a> DiagnosisBuilder<'a> {
                 let answer = self.statements().find(|statement| statement.shown == Shown::Result(*client));
                 self.statement(answer, "the handler answered without submitting a command")
             }
-            Fact::LockHeldTwice { .. } => {
-                self.declared("lock", "Acquire", "this function returned while another client held the lock")
+            Fact::CallReturned { call, .. } if self.service?.lab == LabKind::Single2024 => {
+                self.answered(call, &format!("the handler answered this {}", call.name))
             }
-            Fact::ReplyToOtherRequest {} => self.declared("rsm", "Submit", "this function returned that reply"),
-            Fact::CountsDiffer { counts, expected, .. } if counts.iter().min() > Some(expected) => {
-                self.declared("rsm", "Submit", "the tester has sent each request through this function")
-            }
-            Fact::RefusedPutTookEffect { .. } => self.refused_put(),
-            Fact::StageTooEarly { .. } | Fact::ChangeWithoutEffect { .. } => {
-                self.declared("shardctrler", "ChangeConfigTo", "the controller moves the shards in this function")
-            }
-            Fact::CallReturned { call, .. } if call.name == "Submit" => {
-                self.declared("rsm", "Submit", "this function returned that result")
-            }
-            Fact::CallReturned { call, .. } if call.name == "Query" => {
-                // A query only shows what the controller has done before.
-                if let Some(function) = self.service.and_then(|record| record.calls.last_change.get(&call.client)) {
-                    self.declared("shardctrler", function, "this function had returned before that query");
-                }
-                self.declared("shardctrler", "Query", "this function returned that result")
-            }
-            Fact::CallReturned { call, .. } => self.answered(call, &format!("the handler answered this {}", call.name)),
             _ => None,
         }
-    }
-
-    /// Adds the clerks through which a Put of this lab passes. Other labs have files and functions with the same names.
-    fn refused_put(&mut self) -> Option<()> {
-        let files: &[&str] = match self.service?.lab {
-            LabKind::MovingShards => &["shardkv1/client", "shardkv1/shardgrp/client"],
-            LabKind::Replicated => &["kvraft1/client"],
-            _ => &["kvsrv1/client"],
-        };
-        for file in files {
-            self.declared(file, "Put", "this function returned ErrVersion");
-        }
-        (!self.found.is_empty()).then_some(())
     }
 
     /// Adds the statements that have answered an operation and stored its key.
@@ -231,7 +207,7 @@ impl<'a> DiagnosisBuilder<'a> {
 
     fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Statement> {
         self.statements().find(|step| {
-            Some(step.at) <= operation.returned
+            (operation.called..=operation.returned.unwrap_or_default()).contains(&step.at)
                 && matches!(step.shown, Shown::Result(client) if client == operation.client)
         })
     }

@@ -39,6 +39,7 @@ impl Story {
             calls: Calls::default(),
             operations: Operations::new(1, true, Arc::new(Submission::raft(|_| unreachable!("no server runs")))),
             paths: Paths::new(1),
+            interfaces: Default::default(),
             states: States::new(1),
             final_state: FinalState::default(),
         };

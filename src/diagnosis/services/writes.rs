@@ -73,8 +73,8 @@ impl ServiceRecord {
             return Some(WriteFault::Refused(request, reply));
         }
         let identity = request.arguments.identity(operation);
-        // Versions repeat, reads need no IDs, and a follower answers without a look at them.
-        if identity.is_empty() || self.lab.has_versions() || !reply.is_of_leader || !operation.is_write {
+        // Reads need no IDs, and a follower answers without a look at them.
+        if identity.is_empty() || !reply.is_of_leader || !operation.is_write {
             return None;
         }
         let is_twin = |other: &&Operation| {

@@ -6,7 +6,7 @@
 //! | `steps` | The duties of a single step |
 //! | `links` | The links of an election and of a command |
 //!
-//! `services/tests.rs` has the duties of a service.
+//! `services/tests.rs` and `services/contracts/tests/` have the duties of a service.
 
 /// Defines a test for each row, and `DUTIES`. `$check` gets the duty, and the story as a function of whether it is wrong.
 macro_rules! stories {
@@ -46,6 +46,7 @@ pub(super) fn builder<'a>(steps: &'a [Arc<Step>], listing: &'a Listing) -> Diagn
         service: None,
         found: vec![],
         notes: vec![],
+        story: vec![],
         step: None,
     }
 }
@@ -81,6 +82,7 @@ fn every_duty_has_a_story() {
         steps::DUTIES,
         links::DUTIES,
         super::services::tests::DUTIES,
+        super::services::contracts::tests::DUTIES,
         &[Duty::IgnoreStaleReply, Duty::IgnoreOldSnapshot],
     ]
     .concat();

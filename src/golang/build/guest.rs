@@ -132,6 +132,7 @@ pub(super) const REWRITER: &[(&str, &str)] = embed![
     "rewriter/hooks.go",
     "rewriter/package.go",
     "rewriter/persister.go",
+    "rewriter/interfaces.go",
     "rewriter/prints.go",
     "rewriter/raft.go",
     "rewriter/rewriter.go",

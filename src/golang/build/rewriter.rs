@@ -53,6 +53,7 @@ pub(super) struct Hooks {
     pub(super) is_below_service: bool,
     pub(super) has_snapshots: bool,
     pub(super) is_controller: bool,
+    pub(super) has_interfaces: bool,
 }
 
 #[derive(Deserialize)]

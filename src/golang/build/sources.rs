@@ -135,10 +135,13 @@ fn packages(paths: &Paths<'_>, lab: LabKind) -> BTreeMap<PathBuf, Package> {
         }
         // The hooks import these two.
         if !folder.ends_with("labgob") && !folder.ends_with("labrpc") {
+            let is_of_course = ["shardcfg", "tester1", "kvtest1"].iter().any(|name| folder.ends_with(name));
+            let is_of_service = !is_of_course && !folder.starts_with(root.join(&solution.package));
             package.hooks = Some(Hooks {
                 is_below_service: lab != LabKind::Raft && folder == root.join(&solution.package),
                 has_snapshots: solution.has_snapshots(),
                 is_controller: solution.controller_folder().is_some_and(|name| folder.ends_with(name)),
+                has_interfaces: lab.has_contracts() && is_of_service,
             });
         }
     }

@@ -33,7 +33,7 @@ mod walk;
 
 pub(super) use fields::Catalogue;
 pub(super) use gob::commands::CommandTypes;
-pub(super) use gob::fields::{Scalar, fields_of};
+pub(super) use gob::fields::fields_of;
 pub(super) use gob::overhead::type_bytes;
 pub(super) use gob::text::text_of;
 pub(super) use infer::infer;
@@ -41,7 +41,7 @@ pub(super) use log::LogBase;
 pub use mapping::{Mapping, Unknown};
 pub(super) use message::{Facts, Messages, Place};
 pub(super) use state::{Layout, State, Watched, Whereabouts};
-pub(super) use walk::{Objects, Position};
+pub(super) use walk::{Arguments, Objects, Position};
 
 use crate::trace::Variables;
 

@@ -7,7 +7,7 @@ use super::types::{Shape, Type, Types};
 use super::value::{integer, pointer};
 use crate::base::shortened;
 use crate::golang::memory::slice;
-use crate::trace::FieldChange;
+use crate::trace::{FieldChange, FieldValue, Values};
 
 /// Maximum number of nested values, and of values in one walk.
 const DEPTH: usize = 24;
@@ -32,6 +32,17 @@ pub(in crate::golang) enum Leaf<'a> {
 }
 
 impl Leaf<'_> {
+    fn value(self) -> Option<FieldValue> {
+        Some(match self {
+            Leaf::Bool(flag) => FieldValue::Flag(flag),
+            Leaf::Signed(number) => FieldValue::Number(number),
+            Leaf::Unsigned(number) => FieldValue::Number(number.cast_signed()),
+            Leaf::Text(text) => FieldValue::text(&String::from_utf8_lossy(text)),
+            Leaf::Bytes(bytes) => FieldValue::bytes(bytes),
+            Leaf::Float(_) | Leaf::Channel | Leaf::Empty => return None,
+        })
+    }
+
     pub(in crate::golang) fn hash(self) -> u64 {
         let mut hasher = rustc_hash::FxHasher::default();
         match self {
@@ -122,6 +133,30 @@ impl Objects {
             walk.value(*kind, *address, visit);
         }
         (walk.steps <= VALUES).then_some(walk.steps)
+    }
+}
+
+/// Reads the arguments and the results of calls.
+#[derive(Default)]
+pub(in crate::golang) struct Arguments(Types);
+
+impl Arguments {
+    /// Maximum number of arguments, and of values that are read of each.
+    const COUNT: u32 = 4;
+    const SIZE: u64 = 400;
+
+    /// Returns the single values of each element of a `[]any`.
+    pub(in crate::golang) fn read(&mut self, memory: &[u8], module: &str, first: u32, count: u32) -> Vec<Values> {
+        module.clone_into(&mut self.0.module);
+        let any = Type { size: 16, is_direct: false, shape: Shape::Interface { has_methods: false } };
+        let mut read = |number: u32| {
+            let (types, steps) = (&mut self.0, VALUES - Arguments::SIZE);
+            let mut walk = Walk { memory, types, at: Position::default(), entered: vec![], steps };
+            let mut values = Vec::new();
+            walk.parts(&any, first.saturating_add(number * any.size), &mut |_, leaf| values.extend(leaf.value()));
+            values
+        };
+        (0..count.min(Arguments::COUNT)).map(&mut read).collect()
     }
 }
 

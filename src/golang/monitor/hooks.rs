@@ -97,7 +97,16 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         monitor.record_for_service(|service, symbols| service.mark(stack, symbols));
     })?;
     tells(linker, "applies_to", |monitor, stack| {
-        monitor.record_in_journal(|journal, _| journal.applies_to(stack.argument(0)))
+        monitor.record_in_journal(|journal, symbols| journal.applies_to(stack, symbols))
+    })?;
+    tells(linker, "performs", |monitor, stack| {
+        monitor.record_in_journal(|journal, _| journal.performs(stack.goroutine, stack.argument(0)))
+    })?;
+    tells(linker, "enters", |monitor, stack| {
+        monitor.record_in_journal(|journal, symbols| journal.enters(stack, symbols))
+    })?;
+    tells(linker, "leaves", |monitor, stack| {
+        monitor.record_in_journal(|journal, symbols| journal.interfaces.leaves(stack, &symbols.module))
     })?;
     tells(linker, "unregistered", Monitor::unregistered)?;
     tells(linker, "survives", Monitor::survives)?;

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::goroutine::{Id, Operation};
+use super::interfaces::Interfaces;
 use super::path::Accesses;
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
@@ -17,7 +18,8 @@ use crate::base::{Index, SourcePlace};
 use crate::golang::inspect::{Facts, Glass, Watched, Whereabouts};
 use crate::golang::memory::word;
 use crate::trace::internal::{
-    self as trace, Access, Act, Argument, Blocked, Effect, Heard, History, ReplyDescription, Usage, Variable, Work,
+    self as trace, Access, Act, Argument, Blocked, CrossingKind, Effect, Heard, History, ReplyDescription, Usage,
+    Variable, Work,
 };
 
 /// Number of hooks within which a write has happened. An assignment to a map reads its key first.
@@ -34,9 +36,13 @@ const CHANNEL: u32 = 96;
 const CAPACITY: usize = 1 << 20;
 
 /// The kinds of marks, as in `guest/raftlab/host/marks.go`. All others are treated alike.
+const CALLING: u32 = 0;
 const RETURNING: u32 = 2;
 pub(super) const DECODING: u32 = 3;
 pub(super) const TAKING: u32 = 4;
+const EXITING: u32 = 5;
+const STARTING: u32 = 6;
+const COMPACTING: u32 = 7;
 
 pub(in crate::golang) struct Journal {
     glass: Arc<Glass>,
@@ -65,6 +71,7 @@ pub(in crate::golang) struct Journal {
     has_restored: bool,
     path: Accesses,
     pub(in crate::golang) waits: Waits,
+    pub(in crate::golang) interfaces: Interfaces,
     /// The acts that the run does not have yet.
     pub(in crate::golang) acts: Vec<Act>,
 }
@@ -117,6 +124,7 @@ impl Journal {
             has_restored: false,
             path: Accesses::default(),
             waits: Waits::default(),
+            interfaces: Interfaces::default(),
             acts: vec![],
         }
     }
@@ -230,7 +238,18 @@ impl Journal {
     }
 
     pub(super) fn handles(&mut self, goroutine: Id, request: u32) {
-        self.goroutines.entry(goroutine).or_default().work = self.waits.handles(goroutine, request).map(Work::Request);
+        let work = self.waits.handles(goroutine, request).map(Work::Request);
+        self.goroutines.entry(goroutine).or_default().work = work;
+        self.interfaces.set_origin(goroutine, work);
+    }
+
+    pub(super) fn performs(&mut self, goroutine: Id, client: u32) {
+        self.goroutines.entry(goroutine).or_default().work = Some(self.interfaces.performs(goroutine, client));
+    }
+
+    pub(super) fn enters(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+        let places = self.places(stack, symbols);
+        self.interfaces.enters(stack, places, &symbols.module);
     }
 
     /// Adds the statements that have run since the last call to the acts.
@@ -280,24 +299,42 @@ impl Journal {
     }
 
     pub(super) fn mark(&mut self, stack: Stack<'_>, symbols: &Symbols) {
-        if stack.argument(0) == RETURNING {
-            self.goroutines.entry(stack.goroutine).or_default().returned = self.places(stack, symbols);
-        } else if stack.argument(0) != DECODING {
-            self.goroutines.entry(stack.goroutine).or_default().mark = self.places(stack, symbols);
-        } else if self.at.root == 0 && !std::mem::replace(&mut self.has_restored, true) {
-            let stack = self.places(stack, symbols);
-            self.acts.push(Act { effect: Effect::Restores, stack, history: History::default() });
+        let (goroutine, places) = (stack.goroutine, self.places(stack, symbols));
+        match stack.argument(0) {
+            RETURNING => self.goroutines.entry(goroutine).or_default().returned = places,
+            DECODING if self.at.root == 0 && !std::mem::replace(&mut self.has_restored, true) => {
+                self.acts.push(Act { effect: Effect::Restores, stack: places, history: History::default() });
+            }
+            DECODING => {}
+            EXITING => {
+                self.note_access(stack, &places, Usage::Returns, None);
+                self.interfaces.returns(goroutine, &places);
+            }
+            STARTING => self.interfaces.add(goroutine, CrossingKind::Starts, places),
+            COMPACTING => self.interfaces.add(goroutine, CrossingKind::Compacts, places),
+            kind => {
+                if kind == CALLING && matches!(self.interfaces.origin(goroutine), Some(Work::Call(_))) {
+                    self.interfaces.add(goroutine, CrossingKind::Sends, places.clone());
+                }
+                self.goroutines.entry(goroutine).or_default().mark = places;
+            }
         }
     }
 
-    pub(super) fn applies_to(&mut self, channel: u32) {
-        self.channel = channel;
+    pub(super) fn applies_to(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+        self.channel = stack.argument(0);
+        let places = self.places(stack, symbols);
+        self.interfaces.add(stack.goroutine, CrossingKind::MakesRaft, places);
     }
 
     /// Notes a `go` statement, which runs on the scheduler's stack. So the parent's stack comes with the next hook.
     pub(super) fn spawn(&mut self, parent: Id, child: Id) {
         let History { started, woke, waiter, .. } = self.history(parent);
-        self.goroutines.entry(child).or_default().history = History { started, woke, waiter, ..History::default() };
+        let (own, origin) = (self.goroutines.entry(child).or_default(), self.interfaces.origin(parent));
+        own.history = History { started, woke, waiter, ..History::default() };
+        // A controller can move each shard in its own goroutine.
+        own.work = origin.filter(|origin| matches!(origin, Work::Call(_)));
+        self.interfaces.set_origin(child, origin);
     }
 
     /// Notes the stack of the goroutine that has just started `child`.
@@ -311,6 +348,7 @@ impl Journal {
     pub(super) fn exit(&mut self, goroutine: Id) {
         self.goroutines.remove(&goroutine);
         self.waits.exit(goroutine);
+        self.interfaces.exit(goroutine);
     }
 
     /// Notes that a goroutine cannot go on, for whatever reason.
@@ -403,6 +441,7 @@ impl Journal {
 
     /// Notes that a goroutine has taken a message from the apply channel.
     pub(in crate::golang) fn applies(&mut self, goroutine: Id, index: Index) {
+        self.interfaces.takes(goroutine);
         let taker = self.goroutines.entry(goroutine).or_default();
         taker.work = self.path.has_room().then_some(Work::Entry(index));
         let taken = taker.mark.clone();

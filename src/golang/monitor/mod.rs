@@ -19,12 +19,14 @@
 //! | `journal` | which line writes, sends, saves and applies |
 //! | `path` | which statements a step runs |
 //! | `waits` | where clerks and handlers wait |
+//! | `interfaces` | what passes between the layers of a service |
 //! | `service` | which line changes which field of the service |
 
 mod clocks;
 mod computing;
 mod goroutine;
 pub(super) mod hooks;
+mod interfaces;
 mod journal;
 mod locks;
 mod misuse;
@@ -51,8 +53,7 @@ pub(super) use self::stack::Stack;
 use self::symbols::{LineId, Symbols};
 pub(super) use self::variables::{PackageVariables, WrittenByServers};
 use crate::base::{ClientId, Incarnation, Instant};
-use crate::cluster::StallPlan;
-use crate::cluster::{Wait, Waiter};
+use crate::cluster::{StallPlan, Wait};
 use crate::fact::internal::Fact;
 
 /// Maximum number of findings of an instance.
@@ -157,17 +158,9 @@ impl Monitor {
             .any(|goroutine| goroutine.wait.operation == goroutine::Operation::Send && goroutine.wait.line != 0)
     }
 
-    /// Returns where the goroutines of clerks, handlers and the oldest call of `Submit` wait, if there is a journal.
+    /// Returns where the goroutines of clerks and handlers wait, if there is a journal.
     pub(super) fn waits(&self) -> Vec<Wait> {
-        let Some(journal) = &self.journal else { return vec![] };
-        let submits = self.goroutines.iter().filter(|(_, goroutine)| {
-            goroutine.origin == 0
-                && goroutine.request.is_none()
-                && self.symbols.line(goroutine.wait.line).place.contains("rsm/")
-        });
-        let oldest = submits.map(|(id, goroutine)| (goroutine.born, *id)).min();
-        let submit = oldest.and_then(|(since, id)| Some(Wait { since, ..journal.waits.of(id, Waiter::Submit)? }));
-        journal.waits.all().into_iter().chain(submit).collect()
+        self.journal.as_ref().map(|journal| journal.waits.all()).unwrap_or_default()
     }
 
     /// Returns whether a rule is broken at these lines for the first time.

@@ -11,9 +11,8 @@ use super::journal::{DECODING, TAKING};
 use super::stack::Stack;
 use super::symbols::{LineId, Symbols};
 use crate::base::Index;
-use crate::golang::find::source::pattern;
 use crate::golang::inspect::{Objects, Position};
-use crate::trace::internal::{self as trace, Act, Effect, FieldChange, History, Writer};
+use crate::trace::internal::{self as trace, Act, Effect, FieldChange, Function, History, Writer};
 
 /// Maximum number of bytes of a write that are remembered, and of addresses between two readings.
 const BYTES: u32 = 256;
@@ -102,9 +101,10 @@ impl ServiceLog {
                 self.unreported += 1;
             }
             DECODING if self.writer(stack.goroutine) != Writer::Other => {
-                // The line itself is often in a function that decodes anything.
+                // The line itself can be in a function that decodes anything. Since 2025, the course fixes the one above it.
                 let mut callers = stack.addresses(symbols).flat_map(|address| symbols.lines_at(address));
-                let restores = |line: &LineId| pattern!("(?i)snap|restore").is_match(&symbols.line(*line).function);
+                let restores =
+                    |line: &LineId| symbols.line(*line).function.rsplit('.').next() == Some(Function::Restore.name());
                 self.decoder = callers.find(restores).unwrap_or(line);
             }
             _ => {}

@@ -28,6 +28,8 @@ pub(in crate::golang) struct Stack<'a> {
     pub(super) goroutine: Id,
     low: u32,
     high: u32,
+    /// The address of the runtime's struct for that goroutine.
+    running: u32,
 }
 
 /// A program can pass any address. Outside of its memory, everything is zero.
@@ -45,7 +47,13 @@ impl<'a> Stack<'a> {
         let running = word(memory, runtime.running, 0);
         let (low, high) = (word(memory, running, 0), word(memory, running, 8));
         let goroutine = if (low..high).contains(&pointer) { word(memory, running, runtime.id_offset) } else { 0 };
-        Stack { memory, pointer, goroutine, low, high }
+        Stack { memory, pointer, goroutine, low, high, running }
+    }
+
+    /// Returns whether the goroutine runs its deferred calls because of a panic.
+    pub(super) fn is_panicking(&self) -> bool {
+        // The field `_panic` follows the bounds of the stack and its two guards.
+        word(self.memory, self.running, 32) != 0
     }
 
     /// Returns the stack at the call of the caller, which must not have a frame.

@@ -61,7 +61,7 @@ impl Waits {
         }
     }
 
-    pub(super) fn of(&self, goroutine: Id, waiter: Waiter) -> Option<Wait> {
+    fn of(&self, goroutine: Id, waiter: Waiter) -> Option<Wait> {
         let (stack, since) = self.last.get(&goroutine)?.clone();
         Some(Wait { waiter, stack, since })
     }

@@ -120,6 +120,8 @@ pub(super) enum Deed {
     Printed(String),
     /// A statement has had an effect. Only a run with a journal has these.
     Executed(Box<crate::trace::internal::Act>),
+    /// A goroutine has passed an interface of a service. The same runs have these.
+    Crossed(Box<crate::trace::Crossing>),
 }
 
 /// A request to a server.

@@ -27,7 +27,7 @@ use crate::base::Instant;
 use crate::cluster::Concurrency;
 use crate::golang::inspect::Whereabouts;
 use crate::sim::{Notify, Place};
-use crate::trace::internal::{Act, Computed};
+use crate::trace::internal::{Act, Computed, Crossing};
 
 /// The program, which runs until all goroutines wait.
 type Fiber = Pin<Box<dyn Future<Output = wasmtime::Result<()>>>>;
@@ -153,6 +153,10 @@ impl Instance {
     /// Reports which statement has had an effect.
     pub(super) fn executed(&self, act: &Act) {
         self.reporter.executed(act);
+    }
+
+    pub(super) fn crossed(&self, crossing: &Crossing) {
+        self.reporter.crossed(crossing);
     }
 
     /// Returns how long the instance has computed or stalled up to now, and how far its clock is ahead.
@@ -288,6 +292,7 @@ impl Instance {
             match deed {
                 Deed::Printed(line) => log(line),
                 Deed::Executed(act) => self.executed(act),
+                Deed::Crossed(crossing) => self.crossed(crossing),
                 _ => {}
             }
         }

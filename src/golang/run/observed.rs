@@ -130,6 +130,7 @@ impl Mailbox {
     pub(super) fn pass_acts(&mut self) {
         if let Some(journal) = &mut self.monitor.journal {
             self.deeds.extend(journal.acts.drain(..).map(|act| Deed::Executed(Box::new(act))));
+            self.deeds.extend(journal.interfaces.crossings.drain(..).map(|one| Deed::Crossed(Box::new(one))));
         }
     }
 }

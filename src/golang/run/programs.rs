@@ -12,12 +12,11 @@ use super::messages::Outside;
 use crate::api::{Boot, Clerk, ClerkBoot, ControllerClerk, KvServer, Raft, ShardClerkBoot};
 use crate::cluster::library::{Env, Node, Offer};
 use crate::cluster::{
-    Factory, FieldValue, Implementation, LabKind, MakeNode, MakeServers, Maker, MessageField, ServerBoot,
-    TesterSettings,
+    Factory, Implementation, LabKind, MakeNode, MakeServers, Maker, MessageField, ServerBoot, TesterSettings,
 };
 use crate::fact::Terms;
 use crate::golang::build::settings::Settings;
-use crate::golang::inspect::{Glass, Mapping, Scalar, fields_of, type_bytes};
+use crate::golang::inspect::{Glass, Mapping, fields_of, type_bytes};
 use crate::golang::{Coverage, Solution};
 use crate::net::TypeMeter;
 use crate::sources::Listing;
@@ -136,13 +135,7 @@ impl Factory for Programs {
     }
 
     fn fields_of(&self, message: &[u8]) -> Option<Vec<MessageField>> {
-        let value_of = |scalar| match scalar {
-            Scalar::Flag(flag) => FieldValue::Flag(flag),
-            Scalar::Number(number) => FieldValue::Number(number),
-            Scalar::Text(text) => FieldValue::text(&text),
-        };
-        let fields = fields_of(message)?.into_iter();
-        Some(fields.map(|(path, scalar)| MessageField { path, value: value_of(scalar) }).collect())
+        fields_of(message)
     }
 
     fn predicts_go_test(&self) -> bool {

@@ -9,7 +9,7 @@ use crate::cluster::{Concurrency, Observation, Probe, Wait};
 use crate::fact::internal::Fact;
 use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
-use crate::trace::internal::{Act, Event};
+use crate::trace::internal::{Act, Crossing, CrossingKind, Effect, Event};
 
 pub(super) struct Reporter {
     guest: Guest,
@@ -65,7 +65,18 @@ impl Reporter {
     }
 
     pub(super) fn executed(&self, act: &Act) {
-        self.server.iter().for_each(|server| self.run.show(*server, |server| Event::Executed { server, act }));
+        match (self.server, &act.effect) {
+            (Some(server), _) => self.run.show(server, |server| Event::Executed { server, act }),
+            (None, Effect::Runs(path)) if !path.is_empty() => {
+                let kind = CrossingKind::Runs(path.clone());
+                self.crossed(&Crossing { kind, goroutine: 0, origin: None, stack: act.stack.clone() });
+            }
+            (None, _) => {}
+        }
+    }
+
+    pub(super) fn crossed(&self, crossing: &Crossing) {
+        self.run.show_crossing(self.server, crossing);
     }
 
     fn observation(&self, Found { rule, place, evidence }: Found) -> Observation {

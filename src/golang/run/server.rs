@@ -453,7 +453,8 @@ impl Server {
     /// Lets actions take effect. If there is a service, the rules must hear the state before they hear what the service
     /// has got from it. Saves that come first belong to this state, so the rules hear it after them.
     fn all_happen(self: &Rc<Server>, deeds: Vec<Deed>) {
-        let shows_nothing = |deed: &Deed| matches!(deed, Deed::Saved { .. } | Deed::Printed(_) | Deed::Executed(_));
+        let shows_nothing =
+            |deed: &Deed| matches!(deed, Deed::Saved { .. } | Deed::Printed(_) | Deed::Executed(_) | Deed::Crossed(_));
         let first = deeds.iter().take_while(|deed| shows_nothing(deed)).count();
         // A server that crashes while it saves does nothing after that.
         let mut deeds = deeds.into_iter().take_while(|_| self.boot.persister.is_alive());
@@ -494,6 +495,7 @@ impl Server {
             }
             Deed::Printed(line) => log(&line),
             Deed::Executed(act) => self.instance.executed(&act),
+            Deed::Crossed(crossing) => self.instance.crossed(&crossing),
             Deed::Ready => {
                 self.is_ready.set(true);
                 self.instance.guest.open().monitor.stalls.is_ready = true;

@@ -44,6 +44,9 @@ struct Failure {
     evidence: Vec<Evidence>,
     /// The source lines, the first wrong step first.
     locations: Vec<Location>,
+    /// What has happened to the shard that the failure is about.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    story: Vec<String>,
     /// The text that `raftlab replay` prints about the failure. Empty for a stored trace.
     block: String,
     /// The trace lines of the events that the evidence refers to.
@@ -109,19 +112,18 @@ impl About {
     pub(super) fn run(
         result: &RunResult,
         explanation: Option<&Explanation>,
-        locations: &[Location],
+        diagnosis: &Diagnosis,
         replay: &ReplayCommand,
         trace: &str,
     ) -> About {
-        let diagnosis = Diagnosis::at(locations);
-        let block = of_run(result, &diagnosis).map_or_else(String::new, |run| {
-            let mistakes = possible_mistakes(result, run.finding, &diagnosis);
+        let block = of_run(result, diagnosis).map_or_else(String::new, |run| {
+            let mistakes = possible_mistakes(result, run.finding, diagnosis);
             plain(&Description { explanation, mistakes, ..run }.text(Detail::Full, replay))
         });
         let lines = explanation.map_or_else(Vec::new, |explanation| explanation.cited.clone());
         let inevitable = explanation.and_then(|explanation| explanation.inevitable.as_ref()).map(NoReturn::of);
         let failure =
-            |finding| Failure { inevitable, ..Failure::of(finding, locations, block, lines, &result.wording.terms) };
+            |finding| Failure { inevitable, ..Failure::of(finding, diagnosis, block, lines, &result.wording.terms) };
         About {
             test: result.test.path(),
             title: result.test.title.clone(),
@@ -142,7 +144,7 @@ impl About {
     /// Replaces the failure by a mistake of the same run, which `block` describes.
     pub(super) fn showing(self, problem: &Problem<'_>, block: &str) -> About {
         let Symptom { result, finding, .. } = problem.lead();
-        let mut failure = Failure::of(finding, problem.locations(), block.to_owned(), vec![], &result.wording.terms);
+        let mut failure = Failure::of(finding, problem.diagnosis(), block.to_owned(), vec![], &result.wording.terms);
         // A trace only knows these for the run's outcome.
         if let Some(outcome) = self.failure.filter(|_| result.run.outcome.finding() == Some(finding)) {
             (failure.lines, failure.inevitable) = (outcome.lines, outcome.inevitable);
@@ -168,14 +170,15 @@ impl About {
             command: format!("{} show {}", program(), quoted(&path.display().to_string())),
             failure: failure.map(|(finding, lines)| Failure {
                 inevitable,
-                ..Failure::of(&finding, &[], String::new(), lines, &Terms::default())
+                ..Failure::of(&finding, &Diagnosis::UNKNOWN, String::new(), lines, &Terms::default())
             }),
         }
     }
 }
 
 impl Failure {
-    fn of(finding: &Finding, locations: &[Location], block: String, lines: Vec<String>, terms: &Terms) -> Failure {
+    fn of(finding: &Finding, diagnosis: &Diagnosis, block: String, lines: Vec<String>, terms: &Terms) -> Failure {
+        let locations = &diagnosis.locations;
         Failure {
             rule: plain(&finding.rule),
             title: Check::named(&finding.rule).map(Check::title),
@@ -183,7 +186,8 @@ impl Failure {
             began_us: beginning_of_hang(finding, locations),
             servers: finding.servers.iter().copied().map(ServerId::number).collect(),
             evidence: finding.evidence.iter().map(|fact| Evidence::of(fact, terms)).collect(),
-            locations: locations.to_vec(),
+            locations: locations.clone(),
+            story: diagnosis.story.iter().map(|line| plain(line)).collect(),
             block,
             lines,
             indices: References::in_facts(&finding.evidence).indices.into_iter().collect(),

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::about::About;
 use super::{Diagram, Recording, without_finding};
 use crate::report::ReplayCommand;
-use crate::runner::internal::{Location, PreparedRun, Run, RunResult, cited_lines, play};
+use crate::runner::internal::{Diagnosis, PreparedRun, Run, RunResult, cited_lines, play};
 use crate::sources::Listing;
 
 /// Maximum size of a drawing in bytes, unpacked.
@@ -43,7 +43,7 @@ impl Diagram {
     pub(crate) fn of_drawing(
         result: &RunResult,
         drawing: &[u8],
-        locations: &[Location],
+        diagnosis: &Diagnosis,
         replay: &ReplayCommand,
     ) -> Option<Diagram> {
         let mut unpacked = Vec::new();
@@ -51,7 +51,7 @@ impl Diagram {
         let Drawing { cited, trace, states, sources } = serde_json::from_slice(&unpacked).ok()?;
         // Students get this page, but not the grader's traces.
         let result = RunResult { trace: None, ..result.clone() };
-        let about = About::run(&result, None, locations, replay, &trace).citing(cited);
+        let about = About::run(&result, None, diagnosis, replay, &trace).citing(cited);
         Some(Diagram { about, trace: trace.into(), states: states.into(), sources: sources.into() })
     }
 }

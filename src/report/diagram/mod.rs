@@ -33,7 +33,7 @@ use self::states::States;
 use super::ReplayCommand;
 use crate::base::{Instant, in_order};
 use crate::diagnosis::Problem;
-use crate::runner::internal::{Explanation, Location, RunResult, is_finding_line};
+use crate::runner::internal::{Diagnosis, Explanation, RunResult, is_finding_line};
 use crate::sources::Listing;
 use crate::trace::internal::{Event, Sink, TextSink};
 
@@ -104,18 +104,18 @@ impl Sink for Recording {
 }
 
 impl Diagram {
-    /// Creates the diagram of a recorded run. It shows the lines of `listing` behind events, and the `locations` of the failure.
+    /// Creates the diagram of a recorded run. It shows the lines of `listing` behind events, and the `diagnosis` of the failure.
     pub(crate) fn of_recording(
         result: &RunResult,
         explanation: Option<&Explanation>,
         replay: &ReplayCommand,
         mut recording: Recording,
         listing: &Listing,
-        locations: &[Location],
+        diagnosis: &Diagnosis,
     ) -> Diagram {
         let trace = recording.trace.finish().ok().flatten().unwrap_or_default();
         let trace = without_finding(&trace);
-        let about = About::run(result, explanation, locations, replay, &String::from_utf8_lossy(&trace));
+        let about = About::run(result, explanation, diagnosis, replay, &String::from_utf8_lossy(&trace));
         Diagram { about, trace, states: recording.states.finish(), sources: recording.sources.finish(listing) }
     }
 

@@ -11,10 +11,11 @@ use super::piece::Piece;
 use crate::base::{Instant, Seed};
 use crate::runner::run::outcome::Finding;
 
-/// Maximum numbers of locations, of values and of notes.
+/// Maximum numbers of locations, of values, of notes, and of the lines of a story.
 const LOCATIONS: usize = 4;
 const VALUES: usize = 4;
 const NOTES: usize = 6;
+const STORY: usize = 8;
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(from = "Stored", into = "Stored")]
@@ -27,6 +28,8 @@ pub(crate) struct Diagnosis {
     pub(crate) locations: Vec<Location>,
     /// What else the replay has shown, for people.
     pub(crate) notes: Vec<String>,
+    /// A table of what has happened to one shard. It only makes sense as a whole.
+    pub(crate) story: Vec<String>,
     /// The entry of `labs/mistakes.toml` that belongs to the missed duty or the broken rule.
     pub(crate) hint: Option<String>,
     pub(crate) search: Search,
@@ -96,6 +99,7 @@ impl Diagnosis {
         unwritten: None,
         locations: Vec::new(),
         notes: Vec::new(),
+        story: Vec::new(),
         hint: None,
         search: Search::Complete,
         last_steps: Vec::new(),
@@ -115,10 +119,10 @@ impl Diagnosis {
         self.step.as_ref().and(self.locations.first()?.at)
     }
 
-    /// Returns the values of the wrong step, and then the notes.
+    /// Returns the values of the wrong step, the notes, and the story.
     pub(crate) fn details(&self) -> impl Iterator<Item = String> {
         let values = self.step.iter().flat_map(|step| &step.values).map(Values::to_string);
-        values.chain(self.notes.iter().cloned())
+        values.chain(self.notes.iter().chain(&self.story).cloned())
     }
 
     /// Returns the sentence about the wrong step, and then the details.
@@ -132,7 +136,8 @@ impl Diagnosis {
             *locations = locations.drain(..).take(LOCATIONS).map(Location::cleaned).collect();
         }
         self.notes.truncate(NOTES);
-        let mut texts: Vec<&mut String> = self.notes.iter_mut().chain(&mut self.hint).collect();
+        self.story.truncate(STORY);
+        let mut texts: Vec<&mut String> = self.notes.iter_mut().chain(&mut self.story).chain(&mut self.hint).collect();
         if let Some(MissedDuty { sentence, values, .. }) = &mut self.step {
             values.truncate(VALUES);
             texts.push(sentence);
@@ -158,6 +163,9 @@ struct Stored {
     last_steps: Vec<Location>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     notes: Vec<String>,
+    /// Number of last notes that are the story.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    story: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     duty: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -175,17 +183,20 @@ struct Stored {
 impl From<Diagnosis> for Stored {
     fn from(diagnosis: Diagnosis) -> Stored {
         let notes = diagnosis.why();
+        let story = Some(diagnosis.story.len()).filter(|lines| *lines > 0);
         let is_certain = diagnosis.is_proven();
         let Diagnosis { step, unwritten, locations, hint, search, last_steps, .. } = diagnosis;
         let duty = step.as_ref().map(|step| step.duty.name().to_owned());
         let values = step.map(|step| step.values).unwrap_or_default();
-        Stored { locations, last_steps, notes, duty, is_certain, values, hint, unwritten, search }
+        Stored { locations, last_steps, notes, story, duty, is_certain, values, hint, unwritten, search }
     }
 }
 
 impl From<Stored> for Diagnosis {
     fn from(stored: Stored) -> Diagnosis {
-        let Stored { locations, last_steps, mut notes, duty, is_certain, values, hint, unwritten, search } = stored;
+        let Stored { locations, last_steps, mut notes, story, duty, is_certain, values, hint, unwritten, search } =
+            stored;
+        let story = notes.split_off(notes.len().saturating_sub(story.unwrap_or(0)));
         let mut step = None;
         // The duty of a later release is unknown. Its notes still say everything.
         if let Some(duty) = duty.as_deref().and_then(Duty::named)
@@ -196,7 +207,7 @@ impl From<Stored> for Diagnosis {
             let certainty = if is_certain { Certainty::Proven } else { Certainty::Observed };
             step = Some(MissedDuty { duty, certainty, sentence, values });
         }
-        Diagnosis { step, unwritten, locations, notes, hint, search, last_steps }.cleaned()
+        Diagnosis { step, unwritten, locations, notes, story, hint, search, last_steps }.cleaned()
     }
 }
 
@@ -302,9 +313,13 @@ mod tests {
         let values = vec![Values::Seen { name: "request".to_owned(), value: "term 2".to_owned() }];
         let step =
             MissedDuty { duty: Duty::VoteOnce, certainty: Certainty::Proven, sentence: "S0 did".to_owned(), values };
-        let diagnosis = Diagnosis { step: Some(step), notes: vec!["then".to_owned()], ..Diagnosis::UNKNOWN };
+        let (notes, story) = (vec!["then".to_owned()], vec!["shard 1".to_owned()]);
+        let diagnosis = Diagnosis { step: Some(step), notes, story, ..Diagnosis::UNKNOWN };
         let json = serde_json::to_string(&diagnosis).expect("it can be written");
-        assert!(json.contains(r#""notes":["S0 did","  request   term 2","then"],"duty":"vote once""#), "{json}");
+        assert!(
+            json.contains(r#""notes":["S0 did","  request   term 2","then","shard 1"],"story":1,"duty":"vote once""#),
+            "{json}"
+        );
         assert_eq!(read(&json), diagnosis);
     }
 

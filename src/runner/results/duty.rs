@@ -270,6 +270,60 @@ duties! {
         MoveShard "move the shard": row("A group only serves a shard after it has got its keys.", "the handout").rules(&["stale read"]);
         ReturnValue "return the value": row("A read returns the value that the service has stored.", "§8").rules(&["stale read"]);
     }
+
+    "The state machine, since 2025" {
+        ExecuteEntry "execute the entry": row("Each submitted command that Raft delivers gets one call of `DoOp`.", "lab 4A");
+        RestoreSnapshot "restore the snapshot": row("`Restore` gets the saved snapshot at the start, and each one that Raft delivers.", "lab 4C");
+        MatchSnapshot "match the snapshot": row("A snapshot contains exactly the entries through its index.", "§7");
+        KeepState "keep the state": row("After `Restore`, a server answers as the one that made the snapshot.", "§7")
+            .rules(&["replica state"]);
+        RecogniseEntry "recognise the entry": row("`Submit` only succeeds if its own command is committed at its index.", "§8")
+            .rules(&["own reply"]).mistake("request-without-identity");
+        ReturnResult "return the result": row("While its server leads, `Submit` returns what `DoOp` has returned for its command.", "lab 4A")
+            .rules(&["own reply"]);
+        EndCall "end the call": row("`Submit` returns an error if its server does not lead, or no longer does.", "lab 4A")
+            .rules(&["open call"]);
+        EndCallAtShutdown "end the call at a shutdown": row("In 2025, `Submit` returns after its Raft is killed.", "lab 4A")
+            .mistake("submit-outlasts-kill");
+    }
+
+    "Keys and clerks, since 2025" {
+        FollowVersions "follow the versions":
+            row("A Put with the key's version stores its value and the next version. A Get returns the last of these.", "lab 2")
+            .rules(&["version order"]);
+        PassResultOn "pass the result on": row("A handler submits its request, and answers with the result.", "lab 4B");
+        SendArguments "send the arguments": row("A clerk's request contains the arguments of its call.", "lab 2");
+        FindServer "find the server": row("A clerk tries the other servers, and reads the configuration again.", "§8");
+        ReturnReply "return the reply": row("A clerk returns the first result that reaches it.", "lab 2");
+        SayMaybe "say ErrMaybe": row("A Put that may have written its key returns `ErrMaybe`, and not `ErrVersion`.", "lab 2")
+            .rules(&["version order"]).mistake("repeated-put-reported-as-refused");
+    }
+
+    "The lock, since 2025" {
+        TakeLock "take the lock": row("`Acquire` writes the key of a free lock, and then returns.", "lab 2").rules(&["lock owner"]);
+        ConfirmMaybe "confirm ErrMaybe": row("After `ErrMaybe`, `Acquire` finds out who has written the key.", "lab 2")
+            .rules(&["lock owner"]).mistake("maybe-taken-for-success");
+        RecogniseLock "recognise the lock": row("`Acquire` returns if a Put without a reply has taken the lock.", "lab 2")
+            .mistake("lock-not-recognised");
+        FreeLock "free the lock": row("`Release` writes the key, and then returns.", "lab 2");
+    }
+
+    "Moving a shard, since 2025" {
+        AnnounceChange "announce the change": row("A controller stores the next configuration before it moves a shard.", "lab 5B");
+        YieldToRival "yield to a rival": row("Only the first configuration with a number moves shards.", "lab 5C");
+        MoveInOrder "move in order": row("A shard is frozen, installed and deleted, in this order.", "lab 5A")
+            .rules(&["transfer order"]).mistake("shard-deleted-before-install");
+        DoStep "do the step": row("A group accepts the next step of a move, and a copy of the last one.", "lab 5A");
+        RefuseOldNumber "refuse an old number": row("A step with an old number changes nothing.", "lab 5B")
+            .mistake("old-transfer-accepted");
+        FreezeShard "freeze the shard": row("A group executes no Put for a frozen shard.", "lab 5A").mistake("frozen-shard-still-written");
+        CopyShard "copy the shard": row("The new group gets each key of the shard, with its version.", "lab 5A");
+        ServeShard "serve the shard": row("A group serves the shards that it has got, and no others.", "lab 5A");
+        DeleteShard "delete the shard": row("The old group forgets the keys of the shard.", "lab 5A");
+        PublishChange "publish the change":
+            row("A controller moves all shards and stores the configuration, so that `Query` returns it.", "lab 5A")
+            .rules(&["change effect"]);
+    }
 }
 
 impl Duty {

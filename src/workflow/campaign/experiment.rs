@@ -1,6 +1,6 @@
 //! Runs failed tests of services with the reference Raft, to tell a mistake in Raft from one in the service.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -39,11 +39,17 @@ pub(crate) struct Experiment<'a> {
 }
 
 impl<'a> Experiment<'a> {
-    /// Returns one for each service that has not passed its tests.
+    /// Returns one for each service that has failed tests for an unknown reason.
     pub(crate) fn all(plan: &Plan, summary: &'a Summary) -> Vec<Experiment<'a>> {
         let mut failed: BTreeMap<LabKind, Vec<FailedTest<'a>>> = BTreeMap::new();
-        for (Planned { test, .. }, own) in plan.selection.tests.iter().zip(&summary.tests) {
-            if test.lab() != LabKind::Raft && test.lab().has_raft() && own.checks_met < own.played {
+        // A broken contract names its layer, which other runs with another timing can only suggest.
+        let problems = summary.problems();
+        let known = problems.iter().filter(|problem| problem.diagnosis().step.is_some());
+        let explained: BTreeSet<usize> =
+            known.flat_map(|problem| problem.all_symptoms()).flat_map(|symptom| symptom.runs.keys().copied()).collect();
+        for (number, (Planned { test, .. }, own)) in plan.selection.tests.iter().zip(&summary.tests).enumerate() {
+            let is_open = own.checks_met < own.played && !explained.contains(&number);
+            if test.lab() != LabKind::Raft && test.lab().has_raft() && is_open {
                 failed.entry(test.lab()).or_default().push((test.clone(), own));
             }
         }

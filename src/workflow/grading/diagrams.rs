@@ -36,9 +36,9 @@ impl Artist for Diagrams {
 
     fn draw(&self, grade: &Grade, failure: &RunResult, drawing: &[u8], folder: &Path, name: &Path) {
         let details = &self.details[&grade.name];
-        let (replay, locations) = (at_home(grade, details), &grade.summary.diagnosis_of(failure).locations);
+        let (replay, diagnosis) = (at_home(grade, details), grade.summary.diagnosis_of(failure));
         // The grade is complete without a diagram.
-        let Some(page) = Diagram::of_drawing(failure, drawing, locations, &replay).map(|diagram| diagram.html()) else {
+        let Some(page) = Diagram::of_drawing(failure, drawing, diagnosis, &replay).map(|diagram| diagram.html()) else {
             return;
         };
         if let Err(error) = grade_files(folder).write(name, page.as_bytes()) {

@@ -18,10 +18,10 @@ func (p *parsedPackage) hooks(file *parsedFile, importPath string, countsClerks 
 	for _, declaration := range file.tree.Decls {
 		if declaration, isFunction := declaration.(*ast.FuncDecl); isFunction && declaration.Body != nil {
 			function := &function{FuncDecl: declaration, file: file}
-			if calls := p.saving(function) + p.callIn(function, countsClerks); calls != "" {
+			if calls := p.saving(function) + p.callIn(function, countsClerks) + p.crossing(function); calls != "" {
 				edits = append(append(edits, function.edits...), insert(function.Body.Lbrace+1, calls))
 			}
-			edits = append(edits, p.returns(function)...)
+			edits = slices.Concat(edits, p.exits(function), p.returns(function))
 		}
 	}
 	var loops []edit
@@ -133,15 +133,7 @@ func (p *parsedPackage) returns(f *function) []edit {
 	if !isHandler {
 		return nil
 	}
-	const call = ";" + observe + ".Return();"
-	edits := []edit{insert(f.Body.Rbrace, call)}
-	ast.Inspect(f.Body, func(node ast.Node) bool {
-		if _, isReturn := node.(*ast.ReturnStmt); isReturn {
-			edits = append(edits, insert(node.Pos(), call))
-		}
-		return true
-	})
-	return edits
+	return beforeEachExit(f, ";"+observe+".Return();")
 }
 
 // typesOf returns the type of each parameter or result.

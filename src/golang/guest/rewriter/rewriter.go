@@ -51,6 +51,8 @@ type Hooks struct {
 	IsBelowService bool
 	HasSnapshots   bool
 	IsController   bool
+	// HasInterfaces is set for the packages of a service since 2025.
+	HasInterfaces bool
 }
 
 // Response has the files of each package, in the order of the request.

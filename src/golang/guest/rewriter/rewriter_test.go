@@ -17,7 +17,10 @@ func files(text string) []File { return []File{{Name: "raft.go", Text: "package 
 
 // hooked returns code with its hooks, without spaces.
 func hooked(code string) string {
-	hooks := &Hooks{IsBelowService: true, HasSnapshots: true, IsController: true}
+	return hookedWith(&Hooks{IsBelowService: true, HasSnapshots: true, IsController: true}, code)
+}
+
+func hookedWith(hooks *Hooks, code string) string {
 	own := append(files(code), files("type ApplyMsg struct{}\ntype Raft struct{}\nfunc (*Raft) Start()")...)
 	response := rewritten(Package{Own: own, Persister: &File{Name: "p.go", Text: persister}, Hooks: hooks})
 	_, text, _ := strings.Cut(response.Packages[0][0].Built, "\n")
@@ -34,6 +37,19 @@ func TestCallsAreAdded(t *testing.T) {
 		"func (r *Raft) Snapshot(i int, b *B) {}":                    "func(r*Raft)Snapshot(iint,b*B){o.Snapshot(int(i),b);;o.Return();}",
 	} {
 		if got := hooked(code); got != want {
+			t.Errorf("%q becomes %q", code, got)
+		}
+	}
+}
+
+func TestInterfacesOfServicesGetCalls(t *testing.T) {
+	for code, want := range map[string]string{
+		"func (m *M) DoOp(any) any { return 1 }":       "func(m*M)DoOp(Nany)(Nany){o.Enters(0,N);defero.Leaves(&N);;o.Exits();return1}",
+		"func (m *M) Restore(b []byte) {}":             "func(m*M)Restore(b[]byte){o.Enters(2,b);defero.Leaves();;o.Exits();}",
+		"func (m *M) Get(key string) int { return 1 }": "func(m*M)Get(keystring)int{;o.Exits();return1}",
+		"func DoOp(a any) any { return a }":            "funcDoOp(aany)any{;o.Exits();returna}",
+	} {
+		if got := hookedWith(&Hooks{HasInterfaces: true}, code); got != want {
 			t.Errorf("%q becomes %q", code, got)
 		}
 	}

@@ -1,51 +1,45 @@
 //! Decodes the fields of a request or a reply, so that they can be compared.
 
-use super::{BOOL, DEPTH, FIELDS, INT, INTERFACE, STRING, Stream, Type, UINT};
-
-#[derive(PartialEq, Eq, Debug)]
-pub(crate) enum Scalar {
-    Flag(bool),
-    Number(i64),
-    Text(String),
-}
-
-/// A value, with the positions of the fields that lead to it.
-type Field = (Vec<usize>, Scalar);
+use super::{BOOL, BYTES, DEPTH, FIELDS, INT, INTERFACE, STRING, Stream, Type, UINT};
+use crate::cluster::MessageField;
+use crate::trace::FieldValue;
 
 /// Returns the fields of a stream's first value, without those that are zero. Returns none if the bytes are no such stream.
-pub(crate) fn fields_of(bytes: &[u8]) -> Option<Vec<Field>> {
+pub(crate) fn fields_of(bytes: &[u8]) -> Option<Vec<MessageField>> {
     let mut stream = Stream::new(bytes, "");
     stream.names = Some(Default::default());
     stream.unsigned()?;
     let id = stream.type_of_value()?;
     stream.begin_value(id)?;
     let mut fields = Vec::new();
-    stream.read_fields(id, &[], &mut fields)?;
+    stream.read_fields(id, &[], b"", &mut fields)?;
     Some(fields)
 }
 
 impl Stream<'_> {
-    fn read_fields(&mut self, id: i64, path: &[usize], all: &mut Vec<Field>) -> Option<()> {
+    fn read_fields(&mut self, id: i64, path: &[usize], name: &[u8], all: &mut Vec<MessageField>) -> Option<()> {
         if path.len() >= DEPTH || all.len() >= FIELDS {
             return None;
         }
         let value = match (id, self.types.get(&id).cloned().as_deref()) {
-            (BOOL, _) => Scalar::Flag(self.unsigned()? != 0),
-            (INT | UINT, _) => Scalar::Number(self.number(id)?),
-            (STRING, _) => Scalar::Text(String::from_utf8_lossy(self.bytes()?).into_owned()),
-            (INTERFACE, _) => return self.read_held(path, all),
+            (BOOL, _) => FieldValue::Flag(self.unsigned()? != 0),
+            (INT | UINT, _) => FieldValue::Number(self.number(id)?),
+            (STRING, _) => FieldValue::text(&String::from_utf8_lossy(self.bytes()?)),
+            (BYTES, _) => FieldValue::bytes(self.bytes()?),
+            (INTERFACE, _) => return self.read_held(path, name, all),
             (_, Some(Type::Struct { fields, .. })) => {
                 return self.each_field(|stream, place| {
-                    stream.read_fields(*fields.get(place)?, &[path, &[place]].concat(), all)
+                    let name = *stream.names.as_ref()?.get(&id)?.get(place)?;
+                    stream.read_fields(*fields.get(place)?, &[path, &[place]].concat(), name, all)
                 });
             }
             _ => return self.skip(id, path.len()),
         };
-        all.push((path.to_vec(), value));
+        all.push(MessageField { path: path.to_vec(), name: String::from_utf8_lossy(name).into(), value });
         Some(())
     }
 
-    fn read_held(&mut self, path: &[usize], all: &mut Vec<Field>) -> Option<()> {
+    fn read_held(&mut self, path: &[usize], name: &[u8], all: &mut Vec<MessageField>) -> Option<()> {
         // The name of its type is empty for nil.
         if self.bytes()?.is_empty() {
             return Some(());
@@ -54,7 +48,7 @@ impl Stream<'_> {
         // The length of the value comes first.
         self.unsigned()?;
         self.begin_value(held)?;
-        self.read_fields(held, &[path, &[0]].concat(), all)
+        self.read_fields(held, &[path, &[0]].concat(), name, all)
     }
 }
 
@@ -68,10 +62,9 @@ mod tests {
 
     #[test]
     fn single_values_are_decoded_and_lists_are_left_out() {
-        let number = |path: &[usize], value| vec![(path.to_vec(), Scalar::Number(value))];
-        assert_eq!(fields_of(&SAVED[..NUMBER]), Some(number(&[], 300)));
-        let fields = fields_of(&SAVED[NUMBER..]).expect("it can be read");
-        assert_eq!(fields, number(&fields[0].0, -5));
+        let named = |bytes| Some(fields_of(bytes)?.into_iter().map(|field| (field.name, field.value)).collect());
+        assert_eq!(named(&SAVED[..NUMBER]), Some(vec![("".into(), FieldValue::Number(300))]));
+        assert_eq!(named(&SAVED[NUMBER..]), Some(vec![("Base".into(), FieldValue::Number(-5))]));
         assert_eq!(fields_of(&SAVED[NUMBER..SAVED.len() - 2]), None);
     }
 }

@@ -113,6 +113,8 @@ impl Living for Clerks {
                     deployment.transferred(ClientId::new(client as u32), transfer(words), is_answered != 0);
                 }
                 Deed::Printed(line) => log(&line),
+                Deed::Executed(act) => self.instance.executed(&act),
+                Deed::Crossed(crossing) => self.instance.crossed(&crossing),
                 _ => {}
             }
         }

@@ -298,6 +298,7 @@
         byId("rule-at").onclick = () => page.toFailure();
         const sentences = failure.evidence.map(({ text }) => element("li", {}, ...linked(text.replaceAll("\n", " · "), page)));
         if (failure.locations.length) sentences.unshift(firstLocation(page));
+        if (failure.story) sentences.unshift(element("li", { id: "story" }, failure.story.join("\n")));
         if (failure.inevitable) sentences.push(pointOfNoReturn(page));
         byId("evidence").replaceChildren(...sentences, ...attemptedOrder(page));
         byId("block").textContent = failure.block;

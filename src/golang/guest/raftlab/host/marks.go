@@ -11,6 +11,9 @@ const (
 	Returning
 	Decoding
 	Taking
+	Exiting
+	Starting
+	Compacting
 )
 
 // Mark reports what the student's code is about to do.
@@ -18,6 +21,24 @@ const (
 //go:wasmimport gojs mark
 //go:noescape
 func Mark(kind uintptr)
+
+// Enters reports a call of a function in `rewriter/interfaces.go`.
+//
+//go:wasmimport gojs enters
+//go:noescape
+func Enters(function uintptr, arguments []any)
+
+// Leaves reports its end.
+//
+//go:wasmimport gojs leaves
+//go:noescape
+func Leaves(results []any)
+
+// Performs reports that this goroutine makes a call of the tester.
+//
+//go:wasmimport gojs performs
+//go:noescape
+func Performs(client uintptr)
 
 // AppliesTo reports the address of the apply channel.
 //

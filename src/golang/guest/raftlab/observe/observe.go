@@ -54,6 +54,15 @@ func Saved(withSnapshot bool) {
 // Return is called before a handler returns.
 func Return() { host.Mark(host.Returning) }
 
+// Exits is called before any function of a service returns.
+func Exits() { host.Mark(host.Exiting) }
+
+// Enters is called when a function of the course's interfaces begins.
+func Enters(function uintptr, arguments ...any) { host.Enters(function, arguments) }
+
+// Leaves is called when it has ended, with the addresses of its results.
+func Leaves(results ...any) { host.Leaves(results) }
+
 var (
 	makeClerk    func([]*labrpc.ClientEnd)
 	clerks       int

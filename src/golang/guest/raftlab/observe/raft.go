@@ -62,6 +62,7 @@ func Make(applied, result any) func() {
 // Started is called at the end of Start.
 func Started(started any, index, term *int, isLeader *bool) {
 	if *isLeader && *index >= 0 {
+		host.Mark(host.Starting)
 		host.Aside(func() { host.Accepted(*index, max(*term, 0), entered(*index, started)) })
 		host.StallAfterStart()
 	}
@@ -70,6 +71,7 @@ func Started(started any, index, term *int, isLeader *bool) {
 // Snapshot is called at the beginning of Snapshot.
 func Snapshot(index int, snapshot []byte) {
 	compacted = max(compacted, index)
+	host.Mark(host.Compacting)
 	host.Compacted(max(index, 0), snapshot)
 }
 

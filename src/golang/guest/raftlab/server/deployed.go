@@ -79,6 +79,7 @@ func perform(frame host.Frame, operate func(Call) Result) {
 		gob.Release()
 		result.Numbers = []int{host.LiveHeap()}
 	} else {
+		host.Performs(uintptr(call.Client))
 		result = operate(call)
 	}
 	tester.Pass()

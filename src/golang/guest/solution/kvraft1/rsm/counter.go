@@ -24,6 +24,13 @@ type Dec struct{}
 type raftlabEcho struct{ N int }
 type raftlabEchoRep struct{ N int }
 
+// The rewriter adds no calls to this file. These are its numbers for the functions.
+const (
+	raftlabDoOp = iota
+	raftlabSnapshot
+	raftlabRestore
+)
+
 type raftlabCounter struct {
 	mutex sync.Mutex
 	count int
@@ -65,8 +72,9 @@ func (c *raftlabCounter) Count() int {
 }
 
 // DoOp executes a request.
-func (c *raftlabCounter) DoOp(request any) any {
-	var reply any
+func (c *raftlabCounter) DoOp(request any) (reply any) {
+	host.Enters(raftlabDoOp, []any{request})
+	defer func() { host.Leaves([]any{reply}) }()
 	switch request := request.(type) {
 	case Inc:
 		c.mutex.Lock()
@@ -88,7 +96,9 @@ func (c *raftlabCounter) DoOp(request any) any {
 }
 
 // Snapshot returns the count.
-func (c *raftlabCounter) Snapshot() []byte {
+func (c *raftlabCounter) Snapshot() (snapshot []byte) {
+	host.Enters(raftlabSnapshot, nil)
+	defer func() { host.Leaves([]any{snapshot}) }()
 	var buffer bytes.Buffer
 	if err := labgob.NewEncoder(&buffer).Encode(c.Count()); err != nil {
 		panic(err)
@@ -98,6 +108,8 @@ func (c *raftlabCounter) Snapshot() []byte {
 
 // Restore replaces the count.
 func (c *raftlabCounter) Restore(snapshot []byte) {
+	host.Enters(raftlabRestore, []any{snapshot})
+	defer func() { host.Leaves(nil) }()
 	var count int
 	if err := labgob.NewDecoder(bytes.NewBuffer(snapshot)).Decode(&count); err != nil {
 		log.Panicf("Restore got %d bytes that Snapshot has not made: %v", len(snapshot), err)

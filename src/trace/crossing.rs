@@ -1,0 +1,99 @@
+//! What passes through the interfaces that the course has fixed since 2025. Like acts, this is only recorded if a sink asks for it.
+#![cfg_attr(not(feature = "go"), allow(dead_code, reason = "only services in Go reveal it"))]
+
+use std::hash::Hasher as _;
+use std::sync::Arc;
+
+use super::act::{Access, FieldChange, Stack, Work};
+
+/// A goroutine of a server or of the clerks passes an interface.
+#[derive(Clone, Debug)]
+pub(crate) struct Crossing {
+    pub(crate) kind: CrossingKind,
+    pub(crate) goroutine: u32,
+    /// The request or the call of the tester for which this goroutine was started, directly or not.
+    pub(crate) origin: Option<Work>,
+    /// The statement. For a function that ends, this is its `return`, and empty if it panics.
+    pub(crate) stack: Stack,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum CrossingKind {
+    Enters {
+        function: Function,
+        arguments: Vec<Values>,
+        /// Whether this goroutine takes Raft's messages.
+        is_taker: bool,
+    },
+    /// The innermost function that it has entered ends with these results.
+    Leaves(Vec<Values>),
+    /// It begins a call of the tester for this client.
+    Performs(u32),
+    MakesRaft,
+    /// These three precede the events of a request, an accepted command and a snapshot.
+    Sends,
+    Starts,
+    Compacts,
+    /// The clerks have run these statements. Those of servers are acts.
+    Runs(Arc<[Access]>),
+}
+
+/// A function of the course's skeleton. `guest/rewriter/interfaces.go` has the same order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Function {
+    DoOp,
+    Snapshot,
+    Restore,
+    Submit,
+    Get,
+    Put,
+    FreezeShard,
+    InstallShard,
+    DeleteShard,
+}
+
+impl Function {
+    pub(crate) const ALL: [Function; 9] = {
+        use Function::*;
+        [DoOp, Snapshot, Restore, Submit, Get, Put, FreezeShard, InstallShard, DeleteShard]
+    };
+
+    pub(crate) const fn name(self) -> &'static str {
+        ["DoOp", "Snapshot", "Restore", "Submit", "Get", "Put", "FreezeShard", "InstallShard", "DeleteShard"]
+            [self as usize]
+    }
+}
+
+impl std::fmt::Display for Function {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+/// All single values in an argument or a result.
+pub(crate) type Values = Vec<FieldValue>;
+
+/// A single value in a message, an argument or a result.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum FieldValue {
+    Flag(bool),
+    Number(i64),
+    /// In the form of a [`FieldChange`], so that it can be compared with the values that a service stores.
+    Text(String),
+    Bytes {
+        size: usize,
+        hash: u64,
+    },
+}
+
+impl FieldValue {
+    pub(crate) fn text(text: &str) -> FieldValue {
+        FieldValue::Text(FieldChange::text(text))
+    }
+
+    pub(crate) fn bytes(bytes: &[u8]) -> FieldValue {
+        let mut hasher = rustc_hash::FxHasher::default();
+        hasher.write(bytes);
+        FieldValue::Bytes { size: bytes.len(), hash: hasher.finish() }
+    }
+}
