@@ -55,6 +55,14 @@ fn tester_of_2025_counts_a_late_command_for_the_restarted_server() {
     ended.says(1, &["ms after Kill; this edition's tester counts that for the restarted server"]);
 }
 
+#[test]
+fn call_that_outlasts_a_shutdown_has_its_line() {
+    let solution = of_2025().with("raft1/raft.go", "\tdefer close(rf.applyCh)\n", "");
+    let ended = solution.run(&[&["test", "4A/rsm-shutdown"], &ONCE[..]].concat());
+    let line = "--> kvraft1/rsm/rsm.go:76, in Submit";
+    ended.says(1, &[line, "a call of Submit has not returned since", "submit-outlasts-kill"]);
+}
+
 /// Of the tests whose clients work without a pause for long, these have the most kinds of faults.
 #[test]
 fn reference_passes() {

@@ -33,7 +33,7 @@ mod walk;
 
 pub(super) use fields::Catalogue;
 pub(super) use gob::commands::CommandTypes;
-pub(super) use gob::fields::fields_of;
+pub(super) use gob::fields::{Scalar, fields_of};
 pub(super) use gob::overhead::type_bytes;
 pub(super) use gob::text::text_of;
 pub(super) use infer::infer;

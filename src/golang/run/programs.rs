@@ -16,10 +16,11 @@ use crate::cluster::{
 };
 use crate::fact::Terms;
 use crate::golang::build::settings::Settings;
-use crate::golang::inspect::{Glass, Mapping, fields_of, type_bytes};
+use crate::golang::inspect::{Glass, Mapping, Scalar, fields_of, type_bytes};
 use crate::golang::{Coverage, Solution};
 use crate::net::TypeMeter;
 use crate::sources::Listing;
+use crate::trace::FieldValue;
 
 /// The programs of a solution in Go, one for each lab. Clones share them, and the last one frees them.
 #[derive(Clone)]
@@ -135,7 +136,15 @@ impl Factory for Programs {
     }
 
     fn fields_of(&self, message: &[u8]) -> Option<Vec<MessageField>> {
-        fields_of(message)
+        let value_of = |scalar| match scalar {
+            Scalar::Flag(flag) => FieldValue::Flag(flag),
+            Scalar::Number(number) => FieldValue::Number(number),
+            Scalar::Text(text) => FieldValue::text(&text),
+            Scalar::Bytes(bytes) => FieldValue::bytes(&bytes),
+        };
+        let field =
+            |(path, name, scalar): (_, String, _)| MessageField { path, name: name.into(), value: value_of(scalar) };
+        Some(fields_of(message)?.into_iter().map(field).collect())
     }
 
     fn predicts_go_test(&self) -> bool {

@@ -1,11 +1,20 @@
 //! Decodes the fields of a request or a reply, so that they can be compared.
 
 use super::{BOOL, BYTES, DEPTH, FIELDS, INT, INTERFACE, STRING, Stream, Type, UINT};
-use crate::cluster::MessageField;
-use crate::trace::FieldValue;
+
+#[derive(PartialEq, Debug)]
+pub(crate) enum Scalar {
+    Flag(bool),
+    Number(i64),
+    Text(String),
+    Bytes(Vec<u8>),
+}
+
+/// The position of a field in its struct after those of the structs around it, its name, and its value.
+pub(crate) type Field = (Vec<usize>, String, Scalar);
 
 /// Returns the fields of a stream's first value, without those that are zero. Returns none if the bytes are no such stream.
-pub(crate) fn fields_of(bytes: &[u8]) -> Option<Vec<MessageField>> {
+pub(crate) fn fields_of(bytes: &[u8]) -> Option<Vec<Field>> {
     let mut stream = Stream::new(bytes, "");
     stream.names = Some(Default::default());
     stream.unsigned()?;
@@ -17,15 +26,15 @@ pub(crate) fn fields_of(bytes: &[u8]) -> Option<Vec<MessageField>> {
 }
 
 impl Stream<'_> {
-    fn read_fields(&mut self, id: i64, path: &[usize], name: &[u8], all: &mut Vec<MessageField>) -> Option<()> {
+    fn read_fields(&mut self, id: i64, path: &[usize], name: &[u8], all: &mut Vec<Field>) -> Option<()> {
         if path.len() >= DEPTH || all.len() >= FIELDS {
             return None;
         }
         let value = match (id, self.types.get(&id).cloned().as_deref()) {
-            (BOOL, _) => FieldValue::Flag(self.unsigned()? != 0),
-            (INT | UINT, _) => FieldValue::Number(self.number(id)?),
-            (STRING, _) => FieldValue::text(&String::from_utf8_lossy(self.bytes()?)),
-            (BYTES, _) => FieldValue::bytes(self.bytes()?),
+            (BOOL, _) => Scalar::Flag(self.unsigned()? != 0),
+            (INT | UINT, _) => Scalar::Number(self.number(id)?),
+            (STRING, _) => Scalar::Text(String::from_utf8_lossy(self.bytes()?).into()),
+            (BYTES, _) => Scalar::Bytes(self.bytes()?.to_vec()),
             (INTERFACE, _) => return self.read_held(path, name, all),
             (_, Some(Type::Struct { fields, .. })) => {
                 return self.each_field(|stream, place| {
@@ -35,11 +44,11 @@ impl Stream<'_> {
             }
             _ => return self.skip(id, path.len()),
         };
-        all.push(MessageField { path: path.to_vec(), name: String::from_utf8_lossy(name).into(), value });
+        all.push((path.to_vec(), String::from_utf8_lossy(name).into(), value));
         Some(())
     }
 
-    fn read_held(&mut self, path: &[usize], name: &[u8], all: &mut Vec<MessageField>) -> Option<()> {
+    fn read_held(&mut self, path: &[usize], name: &[u8], all: &mut Vec<Field>) -> Option<()> {
         // The name of its type is empty for nil.
         if self.bytes()?.is_empty() {
             return Some(());
@@ -62,9 +71,9 @@ mod tests {
 
     #[test]
     fn single_values_are_decoded_and_lists_are_left_out() {
-        let named = |bytes| Some(fields_of(bytes)?.into_iter().map(|field| (field.name, field.value)).collect());
-        assert_eq!(named(&SAVED[..NUMBER]), Some(vec![("".into(), FieldValue::Number(300))]));
-        assert_eq!(named(&SAVED[NUMBER..]), Some(vec![("Base".into(), FieldValue::Number(-5))]));
+        let named = |bytes| Some(fields_of(bytes)?.into_iter().map(|(_, name, value)| (name, value)).collect());
+        assert_eq!(named(&SAVED[..NUMBER]), Some(vec![("".into(), Scalar::Number(300))]));
+        assert_eq!(named(&SAVED[NUMBER..]), Some(vec![("Base".into(), Scalar::Number(-5))]));
         assert_eq!(fields_of(&SAVED[NUMBER..SAVED.len() - 2]), None);
     }
 }
