@@ -95,9 +95,7 @@ impl<'a> DiagnosisBuilder<'a> {
     pub(super) fn path_of(&self, server: impl Into<Option<Incarnation>>, work: Work) -> Vec<&'a Access> {
         let path = self.service.and_then(|record| record.paths.paths.get(&(server.into(), work)));
         let matters = |access: &&Access| !access.stack.iter().any(|place| self.line_is(place, Line::is_incidental));
-        // An empty function counts as one that only prints.
-        let is_last_exit = |access: &&Access| access.usage == Usage::Returns && access.stack.len() == 1;
-        path.into_iter().flatten().filter(|access| matters(access) || is_last_exit(access)).collect()
+        path.into_iter().flatten().filter(matters).collect()
     }
 
     /// Adds the last line of a path that passes a test.

@@ -266,6 +266,11 @@ impl<'b, 'a> Contracts<'b, 'a> {
         let story =
             shard.or_else(|| change.moving_shards().next()).map(|shard| self.story(change, shard)).unwrap_or_default();
         let breach = Breach::new(at, Duty::PublishChange, sentence);
+        if operation.requests.is_empty() {
+            // Go compiles an empty function into its caller, so only the course's name leads to it.
+            let function = self.builder.listing.declared("shardctrler", operation.name);
+            return breach.line(function.as_ref(), "this function sent no request").story(story);
+        }
         let missing = shard
             .and_then(|shard| Some((shard, STEPS.into_iter().find(|step| self.step(change, shard, *step).is_none())?)));
         let Some((shard, step)) = missing else {
@@ -306,8 +311,8 @@ impl<'b, 'a> Contracts<'b, 'a> {
             .story(story)
     }
 
-    /// Returns the outermost function on the way to the last request whose callee has given it a result. Those above it could
-    /// not know that anything was missing.
+    /// Returns the outermost function on the way to the last request whose callee has given it a result. Those above it
+    /// could not know that anything was missing.
     fn last_decider(&self, exchanges: &[&Exchange<'a>]) -> Option<super::places::FunctionId<'a>> {
         let last = exchanges.iter().rfind(|exchange| exchange.is_move()).or(exchanges.last())?;
         let stack = self.in_own_package(&last.sender);

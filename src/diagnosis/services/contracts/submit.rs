@@ -159,7 +159,7 @@ impl<'a> Contracts<'_, 'a> {
         let sentence = format!("{server} was shut down at {crashed}, and a call of Submit has not returned since");
         let breach =
             Breach::new(crashed, Duty::EndCallAtShutdown, sentence).line(wait, "the call waited here at that time");
-        let breach = breach.line(self.record.paths.taker.first(), "this loop only ends when Raft closes the channel");
+        let breach = breach.line(self.record.paths.taker.first(), "the service takes the messages of Raft here");
         self.has_fact(is_cited).then_some(breach)
     }
 
