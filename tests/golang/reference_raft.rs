@@ -14,7 +14,8 @@ fn with_mistake_in_service() -> Solution {
 fn mistake_in_service_stays_and_results_are_kept_apart() {
     let solution = with_mistake_in_service();
     let checked = solution.run(&["check", TEST, "--fail-fast", "--out", "own"]);
-    checked.says(1, &["also fails with a correct Raft (3 of 3)", "--reference-raft 4A/kv-one-key --seed"]);
+    checked.says(1, &["was executed twice"]);
+    assert!(!checked.stderr.contains("correct Raft"), "a known step needs no experiment: {}", checked.stderr);
 
     let tested = solution.run(&["test", "3A", TEST, FLAG, "-n", "1", "--out", "other"]);
     tested.says(1, &["leaves out the tests of Raft alone", "on the reference Raft", "kvraft/server.go"]);
@@ -24,6 +25,13 @@ fn mistake_in_service_stays_and_results_are_kept_apart() {
     solution.run(&["compare", "own", "other"]).says(2, &["--reference-raft is off in own and on in other"]);
     solution.run(&["test", "--failed=own", FLAG]).says(2, &["it ran without --reference-raft"]);
     solution.run(&["test", "3A", FLAG]).says(2, &["tests Raft alone"]);
+}
+
+#[test]
+fn failure_without_a_known_step_is_tried_with_the_reference() {
+    let solution = Solution::new().with_services().with("kvraft/server.go", "value.(string)", "value.(error).Error()");
+    let checked = solution.run(&["check", TEST, "--fail-fast"]);
+    checked.says(1, &["also fails with a correct Raft (3 of 3)", "--reference-raft 4A/kv-one-key --seed"]);
 }
 
 #[test]

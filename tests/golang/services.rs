@@ -58,8 +58,8 @@ fn tester_of_2025_counts_a_late_command_for_the_restarted_server() {
 #[test]
 fn call_that_outlasts_a_shutdown_has_its_line() {
     let solution = of_2025().with("raft1/raft.go", "\tdefer close(rf.applyCh)\n", "");
-    let ended = solution.run(&[&["test", "4A/rsm-shutdown"], &ONCE[..]].concat());
-    let line = "--> kvraft1/rsm/rsm.go:76, in Submit";
+    let ended = solution.run(&[&["test", "4A/rsm-restart-submit"], &ONCE[..]].concat());
+    let line = "--> kvraft1/rsm/rsm.go:75, in Submit";
     ended.says(1, &[line, "a call of Submit has not returned since", "submit-outlasts-kill"]);
 }
 
