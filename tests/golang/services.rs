@@ -131,6 +131,8 @@ fn steps_use_the_service_with_versions() {
 fn diagram_opens_at_the_failure() {
     let solution = with_bug("deletes-before-install");
     let drawn = solution.run(&["view", "5A/shards-join", "--iteration", "1", "--stop-at-error", "--out", "page.html"]);
+    let page = std::fs::read_to_string(solution.0.path("page.html")).expect("it is written");
+    assert!(page.contains(r#""story":["shard 0, configuration 2: from group 1 to group 2""#));
     let found =
         opens_at_the_failure(&solution.0, &drawn, "transfer order", "before any group had answered its Install");
     let Some(found) = found else { return };
