@@ -111,8 +111,9 @@ impl Diagnoser<'_> {
         let (sender, receiver) = mpsc::channel();
         let has_wrong_state =
             |finding: &&Finding| finding.is_result_of_service() || finding.is_about(Subject::Applying);
-        let needs_fields =
-            test.lab().has_contracts() || test.service().is_some() && findings.iter().any(has_wrong_state);
+        // The status of a shard also explains a call that is refused for ever.
+        let always_needs_fields = test.lab().has_contracts() || test.lab().has_groups();
+        let needs_fields = always_needs_fields || test.service().is_some() && findings.iter().any(has_wrong_state);
         let config = self.config.with_fields(if needs_fields { FIELD_BUDGET } else { 0 }).with_step_watch(None);
         let (test, beat, digest) = (test.clone(), pulse.clone(), run.digest);
         let end = Instant::START + run.figures.virtual_time;

@@ -1,8 +1,10 @@
 //! Finds the missing link of a call that does not return: it is submitted, applied, passed to its handler, and answered.
 
+use std::collections::BTreeSet;
+
 use super::WAKE_UP;
 use super::calls::Attempts;
-use super::operations::{Entry, Fate, Operation, Request};
+use super::operations::{Entry, Fate, Operation, Reply, Request};
 use super::write_faults::named;
 use crate::base::{ClientId, Incarnation, Index, Instant, shard_of};
 use crate::cluster::Waiter;
@@ -47,17 +49,24 @@ impl DiagnosisBuilder<'_> {
         {
             return None;
         }
+        // A clerk asks no other server if a follower says that the group is wrong.
+        let asked: BTreeSet<_> = operation.tries().filter(|one| one.sent >= recently).map(|one| one.call.to).collect();
+        let is_final = |reply: &Reply| reply.is_of_leader || record.lab.has_groups() && asked.len() == 1;
         let (request, reply) = operation.tries().rev().find_map(|request| {
-            let reply = request.reply.as_ref().filter(|reply| reply.is_of_leader && reply.at >= recently)?;
+            let reply = request.reply.as_ref().filter(|reply| is_final(reply) && reply.at >= recently)?;
             operations.knows_entries(std::slice::from_ref(request), reply.at).then_some((request, reply))
         })?;
         if record.operations.means_success(operation, reply) == Some(true) {
             return None;
         }
-        self.notes.push(format!("{} leads, but answers {} without a new entry", reply.server, named(operation)));
+        let leads = if reply.is_of_leader { " leads, but" } else { "" };
+        self.notes.push(format!("{}{leads} answers {} without a new entry", reply.server, named(operation)));
         let handler = self.path_of(reply.server, Work::Request(request.call.number));
-        if record.lab.has_groups() {
-            self.add_last_write(&handler, reply.server, shard_of(&operation.key));
+        let has_write =
+            record.lab.has_groups() && self.add_last_write(&handler, reply.server, shard_of(&operation.key)).is_some();
+        // Otherwise, a follower may only have said that it does not lead.
+        if !reply.is_of_leader && !has_write {
+            return None;
         }
         self.add_last(&handler, Line::compares, reply.at, "the handler tested this before that reply");
         self.add_handler(&handler, reply.at, &format!("the handler answered {}", reply.message))
