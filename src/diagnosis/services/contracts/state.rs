@@ -38,7 +38,9 @@ impl<'b, 'a> Contracts<'b, 'a> {
         }
         let index = shard.set_by.and_then(|step| step.executed).map_or(0, |(_, index)| index);
         let what = format!("the status of shard {}", exchange.shard());
-        if let Some(breach) = self.lost_by_snapshot((server, at), index, &what, |_| false) {
+        // A snapshot can only have lost a status that the group has followed before.
+        let has_been_followed = if is_refused { shard.was_served } else { self.has_been_refused(execution) };
+        if has_been_followed && let Some(breach) = self.lost_by_snapshot((server, at), index, &what, |_| false) {
             return Some(breach);
         }
         let Some(step) = shard.set_by else {
@@ -70,6 +72,18 @@ impl<'b, 'a> Contracts<'b, 'a> {
             format!("{group} executed {}, but raftlab saw no field record more than its number", step.named());
         (!is_refused && statuses?.is_empty())
             .then(|| self.executed(Breach::new(done, Duty::ServeShard, sentence), step))
+    }
+
+    /// Returns whether a group has refused an earlier request of this kind, while its shard had the same status.
+    fn has_been_refused(&self, execution: &Execution<'b, 'a>) -> bool {
+        let situation = |one: &Execution<'b, 'a>| {
+            let step = one.shard.and_then(|shard| shard.set_by).map(Exchange::id);
+            (one.exchange.group, one.exchange.shard(), one.exchange.function, step)
+        };
+        let mut earlier = self.model.executions.iter().take_while(|other| !std::ptr::eq(*other, execution));
+        earlier.any(|other| {
+            situation(other) == situation(execution) && other.exchange.observed() == Some(Outcome::Refused)
+        })
     }
 
     /// Returns the step in which the last value of a key has not reached the server that has answered.

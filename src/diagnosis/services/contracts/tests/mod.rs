@@ -295,6 +295,18 @@ fn write_without_a_known_request_ends_the_comparison() {
 }
 
 #[test]
+fn snapshot_only_loses_a_status_that_has_had_an_effect() {
+    for (was_refused, duty) in [(true, Duty::KeepState), (false, Duty::FreezeShard)] {
+        let (mut story, request) = (Story::of(MovingShards), put("k", "b", 1));
+        story.changes().does(FreezeShard).by(1).writes();
+        story.when(was_refused, |story| story.asks(Put, &request, &error("ErrWrongGroup")));
+        story.takes_snapshot(9, b"9").calls(Restore, vec![FieldValue::bytes(b"9")], vec![]);
+        let step = story.asks(Put, &request, &error("OK")).diagnosis().step;
+        assert_eq!(step.map(|step| step.duty), Some(duty));
+    }
+}
+
+#[test]
 fn story_tells_each_stage_of_the_shard() {
     let mut story = Story::of(MovingShards);
     story.has_installed().sets(&STORED).publishes().reads().waits().at(2);
