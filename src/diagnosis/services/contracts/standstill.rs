@@ -194,8 +194,10 @@ impl<'b, 'a> Contracts<'b, 'a> {
         let published =
             self.model.effects().rfind(|write| Some(write.key()) == self.published_key() && write.group.is_none())?;
         let (change, since) = (self.change(published.request.arguments.configuration()?), published.executed?.0);
-        let Some(change) = change.filter(|change| change.new.shards[shard] != gid) else { return self.left_open() };
-        let (client, number, owner) = (exchange.operation.client, change.new.number, change.new.shards[shard]);
+        let Some(change) = change.filter(|change| change.new.shards.get(shard) != Some(&gid)) else {
+            return self.left_open();
+        };
+        let (client, number, owner) = (exchange.operation.client, change.new.number, change.new.shards.get(shard)?);
         let sentence = format!(
             "{client} keeps sending {} to group {gid}, but configuration {number} has given shard {shard} to group {owner} since {since}",
             exchange.named()
