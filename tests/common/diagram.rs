@@ -14,6 +14,8 @@ const USER: &str = r##"<script>
     // The page stores the instant in its address a moment after each change.
     const pause = () => new Promise(resolve => setTimeout(resolve, 200));
     while (!raftlab.ready) await pause();
+    // A busy browser lets virtual time pass without drawing a frame. So this script gets none, and draws when it needs to.
+    window.requestAnimationFrame = () => 0;
     const { page, byId } = raftlab;
     const { trace, filters, diagram } = page;
     const press = (key, target = document.body) =>
@@ -60,6 +62,7 @@ const USER: &str = r##"<script>
 
     // A click on a server's row of the diagram. Browsers only capture real pointers.
     diagram.canvas.setPointerCapture = () => {};
+    page.draw();
     const { rows, xOf, left, width } = diagram.latest;
     const isOnServer = event => trace.lanes[event] >= 0 && trace.lanes[event] < trace.servers;
     const isVisible = event => isOnServer(event) && xOf(event) > left && xOf(event) < width;
