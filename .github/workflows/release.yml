@@ -34,17 +34,17 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component llvm-tools --target ${{ matrix.target }}
       - if: contains(matrix.target, 'musl')
         run: sudo apt-get update && sudo apt-get install -y musl-tools
-      - if: ${{ !matrix.unprofiled }}
-        run: ci/build.sh ${{ matrix.target }} --features grade
-      # This platform cannot be relied on to record a profile.
-      - if: matrix.unprofiled
-        run: cargo build --locked --release --target ${{ matrix.target }} --features grade
       - id: pinned
         run: sed -n 's/^go\([0-9.]*\) .*/go=\1/p' ci/digests.txt >>"$GITHUB_OUTPUT"
       - uses: actions/setup-go@v7
         with:
           go-version: ${{ steps.pinned.outputs.go }}
           cache: false
+      - if: ${{ !matrix.unprofiled }}
+        run: ci/build.sh ${{ matrix.target }} --features grade
+      # This platform cannot be relied on to record a profile.
+      - if: matrix.unprofiled
+        run: cargo build --locked --release --target ${{ matrix.target }} --features grade
       # A platform that plays other runs than the pinned ones uploads nothing, so nothing of it is published.
       - run: |
           program=target/${{ matrix.target }}/release/raftlab
