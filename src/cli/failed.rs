@@ -84,7 +84,10 @@ impl Last {
         if args.names.is_empty() {
             args.names = manifest.tests.iter().map(|test| test.info.path()).collect();
         }
-        let iterations = manifest.tests.iter().map(|test| test.iterations).max().flatten();
+        // A check can have played iterations beyond its number of runs.
+        let highest = self.failures.iter().map(|(_, iteration)| *iteration).max().unwrap_or_default();
+        let iterations =
+            manifest.tests.iter().map(|test| test.iterations).max().flatten().map(|runs| runs.max(highest));
         if args.iterations.is_none() && !args.until_failure {
             (args.iterations, args.until_failure) = (iterations, iterations.is_none());
         }
@@ -121,6 +124,9 @@ impl Last {
                     before.info.path()
                 );
                 return Err(self.refused(&why));
+            }
+            if *iteration == 0 {
+                return Err(self.refused("one of them has the seed of another campaign; `raftlab check` repeats it"));
             }
             if iterations.is_some_and(|iterations| iterations < *iteration) {
                 let path = before.info.path();

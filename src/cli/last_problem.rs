@@ -41,6 +41,7 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(S
     }
     let result = &problem.lead().result;
     args.seed = Some(result.seed);
+    args.end_hangs |= result.run.findings().any(Finding::is_ended_hang);
     output::note(&format!(
         "problem {number} of {} in {folder}: `{} --seed {}`",
         problems.len(),

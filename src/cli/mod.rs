@@ -40,6 +40,7 @@ mod new;
 mod replay;
 mod report;
 mod resolve;
+mod revisit;
 mod show;
 mod shrink;
 mod single_run;

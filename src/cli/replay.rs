@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 use std::fs::File;
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal as _, Write as _};
 use std::rc::Rc;
 
 use super::args::{ColorChoice, ReplayArgs};
@@ -12,7 +12,7 @@ use crate::api::install_logger;
 use crate::base::Instant;
 use crate::cluster::Figures;
 use crate::report::{Fields, Page, Prints, ReplayCommand, View, run_text, terminal_width};
-use crate::runner::internal::{Explanation, Outcome, RunResult, Summary, Symptom};
+use crate::runner::internal::{Diagnosis, Excerpt, Explanation, Outcome, RunResult, Summary, Symptom};
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;
@@ -29,6 +29,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     let whole_trace = args.out.as_deref().filter(|path| is_whole && path.is_file() && !path.is_symlink());
     install_logger();
     let shows_fields = args.until.is_some() || !args.field.is_empty();
+    let is_short = shows_excerpt(args)?;
     let play = |sink| {
         let given_up = single.clone();
         let config =
@@ -38,10 +39,24 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         played.play(sink, move |run| {
             let result = given_up.result(run);
             tell(&result, &summary_of(&result), None, &given_up.replay);
+            if is_short {
+                output::say("--all shows the trace up to there");
+            }
             std::process::exit(Exit::Failed as i32);
         })
     };
-    let (mut run, written) = if shows_fields {
+    // Only a first play and its diagnosis tell which lines matter.
+    let first = is_short.then(|| single.result(play(Rc::new(RefCell::new(Prints::new(None, 0))))));
+    let diagnosed = first.as_ref().map(|result| single.diagnose(result));
+    let excerpt =
+        diagnosed.as_ref().zip(first.as_ref()).and_then(|(summary, result)| excerpt_of(&single, summary, result));
+    let (mut run, written) = if let Some(excerpt) = excerpt {
+        let sink = Rc::new(RefCell::new(excerpt));
+        let run = play(sink.clone());
+        let written = Destination::write(&mut output, sink.borrow().text().as_bytes()).and_then(|()| output.close());
+        output::say("These events lead to the problem. --all shows the whole trace, with heartbeats and your prints.");
+        (run, written)
+    } else if shows_fields {
         let fields = Fields::new(args.field.clone(), args.until);
         let sink = Rc::new(RefCell::new(Insides { scene: args.until.map(Scene::at), fields }));
         let run = play(sink.clone());
@@ -79,7 +94,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
     let result = single.result(run);
     single.warn_if_changed(&result.run);
     let wanted = single.wanted(&result.run);
-    let summary = single.diagnose(&result);
+    let summary = diagnosed.filter(|_| first.as_ref() == Some(&result)).unwrap_or_else(|| single.diagnose(&result));
     let explanation = if wanted.is_some() { None } else { single.explain(&result.run, summary.diagnosis_of(&result)) };
     let inevitable = explanation.as_ref().and_then(|explanation| explanation.inevitable.as_ref());
     if let (Some(inevitable), Some(trace)) = (inevitable, whole_trace) {
@@ -98,6 +113,22 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         return Ok(Exit::Trouble);
     }
     Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
+}
+
+/// Returns whether a person reads the trace, and has not chosen its lines.
+fn shows_excerpt(args: &ReplayArgs) -> Result<bool, Failed> {
+    let asks_for_more =
+        args.all || args.states || args.until.is_some() || args.prints.is_some() || !args.field.is_empty();
+    Ok(io::stdout().is_terminal()
+        && args.out.is_none()
+        && !asks_for_more
+        && view::resolve(&args.view, false)?.is_plain())
+}
+
+/// Returns what collects the lines for the problem that the user has asked for, or else for the run's failure.
+fn excerpt_of(single: &SingleRun, summary: &Summary, result: &RunResult) -> Option<Excerpt> {
+    let finding = single.wanted(&result.run).or(result.run.outcome.finding())?;
+    Excerpt::of(finding, summary.locations.diagnosis(result.seed, finding).and_then(Diagnosis::wrong_at))
 }
 
 /// What `--until` and `--field` show instead of the trace.

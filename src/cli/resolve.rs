@@ -16,7 +16,7 @@ use crate::report::{Outline, ReplayCommand, count};
 use crate::runner::StoreError;
 use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
 use crate::workflow::campaign::plan::{
-    Budget, Output, Plan, SEED, Schedule, Screen, Selection, Storage, cores, fresh_seed,
+    Budget, Caching, GoingBack, Output, Plan, SEED, Schedule, Screen, Selection, Storage, cores, fresh_seed,
 };
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
@@ -31,6 +31,9 @@ const ITERATIONS: u64 = 100;
 /// Turns arguments into a plan. `own` is the implementation that this program was built with.
 pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> {
     check_stdout(&args)?;
+    if args.confirm && !args.is_check {
+        return Err(Failed::usage("--confirm is an option of `raftlab check`"));
+    }
     args.lab.take_files(&mut args.names);
     args.names = super::spelling::split_lists(&args.names);
     let last = args.failed.clone().map(|folder| Last::find(folder.as_deref())).transpose()?;
@@ -107,6 +110,11 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         budget: if args.is_check { Budget::EqualWork { skips_later_parts } } else { Budget::Iterations },
         first,
         suspected,
+        going_back: args.is_check.then_some(GoingBack {
+            limit: args.iterations,
+            may_end_early: !args.no_fail_fast && !args.confirm,
+            only_confirms: args.confirm,
+        }),
         until_new: args.until_new,
         slice,
         jobs,
@@ -115,6 +123,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         max_failures: args.max_fail.or((args.fail_fast || args.until_failure).then_some(1)),
         time_budget: args.time_budget,
         patience: args.stuck_after,
+        is_watching: false,
     };
     let storage = Storage {
         traces: TraceOptions { keep, folder, budget: args.trace_budget },
@@ -123,6 +132,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         keeps_results: keep != Keep::Nothing || args.out.is_some(),
         has_default_folder: args.out.is_none(),
         resume: args.resume,
+        caching: caching(&args),
     };
     let output = Output {
         title,
@@ -142,7 +152,19 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     };
     let labs = subject.labs(&args.lab);
     let selection = Selection { labs, rules, tests, added, arguments, solution_options, options };
-    Ok(Plan { subject, selection, schedule, storage, output })
+    Ok(Plan { subject, selection, schedule, storage, output, cache: None })
+}
+
+fn caching(args: &TestArgs) -> Caching {
+    // Coverage and the check of determinism need the runs themselves, and nobody asks for a random seed again.
+    let needs_runs = args.coverage.is_some() || args.check_determinism;
+    if !args.is_check || needs_runs || matches!(args.seed, Some(SeedChoice::Random)) {
+        Caching::Off
+    } else if args.no_cache {
+        Caching::Replaces
+    } else {
+        Caching::Reuses
+    }
 }
 
 /// Refuses whatever is in the way of the campaign's files. A solution in Go takes seconds to compile, so this comes before.

@@ -83,6 +83,7 @@ impl SingleRun {
         let mut single = SingleRun {
             config: RunConfig::new(subject.implementation.clone(), args.rules.into())
                 .in_year(subject.labs(&args.lab))
+                .ending_hangs(args.end_hangs)
                 .with_step_watch(Some(crate::diagnosis::step_watch)),
             seed,
             iteration,

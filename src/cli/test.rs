@@ -7,20 +7,24 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use super::shrink::{Destination, FailedRun, shrink_to};
-use super::{report, until_new};
+use super::{report, revisit, until_new};
+use crate::diagnosis::{Changed, Recheck};
 use crate::gate::{Comparison, Verdict};
+use crate::lab::Test;
 use crate::report::internal::{
     Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, terminal_width,
     vet_text, wrap,
 };
 use crate::runner::internal::{
-    Diagnosis, Effort, Explanation, Listener, Locations, RunResult, Summary, Symptom, explain, play, write_whole,
+    Diagnosis, Effort, Explanation, Listener, Locations, Opening, RunResult, Summary, Symptom, Work, explain, play,
+    write_whole,
 };
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::locate::{EarlyLines, diagnose};
 use crate::workflow::campaign::plan::{Plan, Screen};
 use crate::workflow::campaign::results::Results;
-use crate::workflow::campaign::steps::{Campaign, Finished};
+use crate::workflow::campaign::revisit::Revisit;
+use crate::workflow::campaign::steps::{Campaign, Finished, Start};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::runs;
 use crate::workflow::output;
@@ -38,8 +42,8 @@ const SOON: f64 = 3.0;
 const SHORT_CHECK: Duration = Duration::from_secs(8);
 
 pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
-    let (campaign, progress, results) = Campaign::open(plan)?;
-    let mut reporter = Reporter::new(&campaign, results, progress.played());
+    let (campaign, Start { progress, results, recheck, revisit }) = Campaign::open(plan)?;
+    let mut reporter = Reporter::new(&campaign, results, progress.played(), recheck, revisit);
     reporter.show_plan();
 
     let mut finished = campaign.run(progress, reporter.human.bar(), &mut reporter)?;
@@ -48,7 +52,7 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     reporter.store(|results| results.add_locations(&finished.summary));
 
     reporter.show_findings(&mut finished);
-    if reporter.shows_details && campaign.known.is_none() {
+    if reporter.shows_details && campaign.known.is_none() && !campaign.plan.output.quiet {
         reporter.show_fixes(&finished.summary);
     }
     if campaign.plan.output.shrinks {
@@ -63,7 +67,8 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     if let Screen::Answer(outline) = &campaign.plan.output.screen
         && !campaign.plan.output.quiet
     {
-        super::answer::show(&campaign, outline, &finished);
+        let changes = reporter.changes(&finished.summary);
+        super::answer::show(&campaign, outline, &finished, changes, reporter.has_only_gone_back());
     }
     match finished.failed_build {
         Some(failed) => Err(failed),
@@ -124,6 +129,8 @@ fn shrink_groups(campaign: &Campaign, summary: &Summary) {
 struct Reporter<'a> {
     campaign: &'a Campaign,
     results: Results,
+    recheck: Recheck,
+    revisit: Option<Revisit>,
     /// Number of runs that an earlier command has stored.
     before: u64,
     /// Whether all problems and the statistics are shown. `check` has its last screen instead.
@@ -145,7 +152,13 @@ struct Reporter<'a> {
 }
 
 impl<'a> Reporter<'a> {
-    fn new(campaign: &'a Campaign, results: Results, before: u64) -> Reporter<'a> {
+    fn new(
+        campaign: &'a Campaign,
+        results: Results,
+        before: u64,
+        recheck: Recheck,
+        revisit: Option<Revisit>,
+    ) -> Reporter<'a> {
         let plan = &campaign.plan;
         let runs = plan.runs().map(|runs| runs - before);
         let mut human =
@@ -170,6 +183,8 @@ impl<'a> Reporter<'a> {
         Reporter {
             campaign,
             results,
+            recheck,
+            revisit,
             before,
             shows_details,
             early: (plan.is_followed() && !plan.schedule.verdict_only).then(EarlyLines::default),
@@ -203,6 +218,21 @@ impl<'a> Reporter<'a> {
         if let Some(note) = estimate::note(plan, self.before) {
             self.human.begin(&note);
         }
+        if let Some(revisit) = &self.revisit {
+            self.human.begin(&revisit::announcement(revisit, plan));
+        }
+    }
+
+    fn has_only_gone_back(&self) -> bool {
+        self.revisit.as_ref().is_some_and(Revisit::ends_check)
+    }
+
+    /// Returns what has become of the problems of earlier campaigns.
+    fn changes<'b>(&'b self, summary: &'b Summary) -> Vec<Changed<'b>> {
+        let previous = self.campaign.earlier.as_ref().and_then(|earlier| earlier.previous.as_ref());
+        let mut changes = self.recheck.changes(previous, summary);
+        changes.retain(|one| self.revisit.as_ref().is_none_or(|revisit| revisit.is_worth_telling(one.change)));
+        changes
     }
 
     fn show_findings(&mut self, Finished { summary, elapsed, coverage, .. }: &mut Finished) {
@@ -223,7 +253,8 @@ impl<'a> Reporter<'a> {
         if let (Some(file), Some((profile, text))) = (&plan.output.coverage, coverage) {
             self.add_coverage(file, profile, text);
         }
-        if !plan.schedule.verdict_only && summary.failed() > 0 && !self.campaign.is_interrupted() {
+        let is_in_a_hurry = self.campaign.is_interrupted() || self.has_only_gone_back();
+        if !plan.schedule.verdict_only && summary.failed() > 0 && !is_in_a_hurry {
             self.add_vet(summary);
         }
         if plan.output.quiet {
@@ -293,11 +324,9 @@ impl<'a> Reporter<'a> {
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.full_name()));
     }
 
-    /// Shows what has become of the mistakes of the previous campaign. This is only a help, so a damaged one is no error.
     fn show_fixes(&self, summary: &Summary) {
-        let Some(previous) = &self.campaign.previous else { return };
-        let Ok(before) = previous.read_progress() else { return };
-        let text = fixes_text(&previous.folder, &before.summary, summary, self.campaign.plan.selection.rules.watching);
+        let Some(earlier) = &self.campaign.earlier else { return };
+        let text = fixes_text(&earlier.folder, &self.changes(summary));
         text.lines().for_each(|line| self.human.line(line));
     }
 
@@ -377,6 +406,11 @@ impl Listener for Reporter<'_> {
         if let Some(json) = &mut self.json {
             json.write_run(result);
         }
+        self.recheck.add(summary.place_of(result), result);
+        // Each round of going back ends with a search for lines.
+        if self.human.is_going_back {
+            return;
+        }
         let Campaign { plan, interrupted, known, .. } = self.campaign;
         let Some(early) = &mut self.early else { return };
         if early.add(plan, result, summary, interrupted)
@@ -394,6 +428,31 @@ impl Listener for Reporter<'_> {
 
     fn has_found_failure(&self) -> bool {
         self.has_found_new
+    }
+
+    fn opening(&mut self, summary: &Summary, spent: Work) -> Opening {
+        let Some(revisit) = &mut self.revisit else { return Opening::GoOn };
+        // The tests of a lab that does not compile would be asked for again and again.
+        if self.campaign.plan.subject.failed_build().is_some() {
+            revisit.give_up();
+        }
+        // The identity of a problem depends on its diagnosis.
+        let mut summary = summary.clone();
+        let known = self.early.as_ref().map(|early| early.found.clone()).unwrap_or_default();
+        self.campaign.locate(&mut summary, known);
+        if let Some(early) = &mut self.early {
+            early.found = summary.locations.clone();
+        }
+        let opening = revisit::next_runs(revisit, &mut self.recheck, &summary, spent, &self.human);
+        self.human.is_going_back = revisit.waiting() > 0;
+        if !self.human.is_going_back {
+            self.campaign.store_open_problems(&self.recheck.problems, Some(revisit));
+        }
+        opening
+    }
+
+    fn put_off(&mut self, test: &Test) {
+        self.human.begin(&format!("put off {}, because a run takes far longer than usual", test.path()));
     }
 
     fn planned(&mut self, summary: &Summary) {

@@ -282,6 +282,11 @@ impl Cluster {
         self.record(|| Action::Network { reliable, reordering });
     }
 
+    /// Returns the group of the tester's tasks.
+    pub(crate) fn tester_group(&self) -> crate::sim::GroupId {
+        self.group
+    }
+
     /// Returns the failure of a test that has not ended after `limit`, the time limit of the lab (§2.14).
     pub fn out_of_time(&self, limit: Duration) -> Failure {
         let mut evidence = vec![Fact::TestNotEnded { limit }];

@@ -32,6 +32,7 @@ limits! {
     Steps: "limit steps", "A run reached a limit: steps";
     Tasks: "limit tasks", "Goroutines or tasks start faster than they end";
     Messages: "limit messages", "A server sends requests without a pause";
+    Hang: "limit hang", "A call does not return, and nothing new happens";
     Memory: "limit memory", "A run reached a limit: memory";
     Environment: "limit environment", "A run reached a limit: environment";
     LinearizabilitySearch: "limit linearizability_search", "A run reached a limit: linearizability search";

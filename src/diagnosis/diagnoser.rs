@@ -49,6 +49,23 @@ fn is_after_kill(finding: &Finding) -> bool {
     finding.evidence.iter().any(|fact| matches!(fact, Fact::AppliedAfterKill { .. }))
 }
 
+/// Moves a finding about a hang to an instant soon after its start. A replay of the rest would take long, and show nothing new.
+fn at_start_of_hang(finding: &Finding) -> Finding {
+    let mut oldest_call = finding.at.unwrap_or_default();
+    let mut hang = None;
+    for fact in &finding.evidence {
+        match *fact {
+            Fact::CallNotReturned { called, .. } => oldest_call = oldest_call.min(called),
+            Fact::NothingNew { since, time } => hang = Some((since, time)),
+            _ => {}
+        }
+    }
+    let Some((since, time)) = hang else { return finding.clone() };
+    // What is repeated in the second half of a call explains it. So that half must belong to the hang.
+    let at = since + (time / 2).max(since.since(oldest_call.min(since)));
+    Finding { at: finding.at.map(|end| end.min(at)), ..finding.clone() }
+}
+
 impl Diagnoser<'_> {
     pub(crate) fn failure(&self, test: &Arc<Test>, seed: Seed, run: &Run) -> Diagnosis {
         let Some(own) = run.outcome.finding() else { return Diagnosis::UNKNOWN };
@@ -64,6 +81,8 @@ impl Diagnoser<'_> {
         findings: &[&Finding],
         gives_up: &dyn Fn() -> bool,
     ) -> Vec<Diagnosis> {
+        let shortened: Vec<Finding> = findings.iter().map(|finding| at_start_of_hang(finding)).collect();
+        let findings: Vec<&Finding> = shortened.iter().collect();
         let wanted: Vec<&Finding> =
             findings.iter().copied().filter(|finding| self.needs_replay(finding, test, run)).collect();
         let replayed =

@@ -34,10 +34,6 @@ impl<'a> Problem<'a> {
         &self.diagnosis().locations
     }
 
-    pub(crate) fn id(&self) -> ProblemId<'a> {
-        ProblemId::with(&self.lead().finding, self.diagnosis())
-    }
-
     pub(super) fn ids(&self) -> impl Iterator<Item = ProblemId<'a>> {
         self.symptoms.iter().map(|(symptom, diagnosis)| ProblemId::with(&symptom.finding, diagnosis))
     }

@@ -923,4 +923,8 @@ facts! {
         => "{server} has just started, but not as a follower";
     ResignedInOwnTerm { at: Instant, term: Term }
         => "at {at} it is a follower, but still in term {term}: only a higher term ends a leadership";
+    NothingNew { since: Instant, time: Duration }
+        => "for at least {time:?} after {since}, no call has returned, the tester has only waited, and no answer has been new";
+    HangEndedRun {}
+        => "raftlab has ended the run here; `raftlab test` without a search lets it go on to the test's verdict";
 }

@@ -30,19 +30,26 @@ pub(super) fn result_line(result: &RunResult, summary: &Summary) -> Option<Strin
     } else {
         line += &test.path();
     }
-    if *iteration > 1 {
-        line += &format!(" in run {iteration}");
+    match iteration {
+        0 => line += " with the seed of an earlier campaign",
+        1 => {}
+        _ => line += &format!(" in run {iteration}"),
     }
     if run.checks_met == Some(true) && !run.outcome.passed() {
         line += ", with an error";
     }
-    Some(line)
+    Some(line + cache_mark(sums.cached == sums.played))
+}
+
+/// Marks results as `go test` does.
+pub(super) fn cache_mark(is_cached: bool) -> &'static str {
+    if is_cached { " (cached)" } else { "" }
 }
 
 /// Returns the course's verdict if this run has completed the first pass.
 pub(super) fn first_pass_line(result: &RunResult, summary: &Summary) -> Option<String> {
     let course: Vec<_> = summary.tests.iter().filter(|test| test.test.is_of_course()).collect();
-    if !result.test.is_of_course() || result.iteration > 1 || course.iter().any(|test| test.played == 0) {
+    if !result.test.is_of_course() || result.iteration != 1 || course.iter().any(|test| !test.has_first_run) {
         return None;
     }
     let passed = course.iter().filter(|test| test.checks_met == test.played).count();

@@ -5,17 +5,32 @@ use std::path::Path;
 use colored::Colorize as _;
 
 use super::failure::some_of;
-use super::problems::name;
+use super::headline::name_of_finding;
+use super::plain::line;
+use super::problems::name_with_function;
 use super::units::count;
-use crate::diagnosis::{Change, changes};
-use crate::oracle::RuleSet;
-use crate::runner::internal::Summary;
+use crate::diagnosis::{Change, Changed};
+use crate::fact::Terms;
 
 /// Maximum number of mistakes that a line names.
 const NAMED: usize = 6;
 
-/// Compares the mistakes of a campaign with those of the earlier one in `folder`. Returns an empty text if neither has any.
-pub(crate) fn fixes_text(folder: &Path, before: &Summary, now: &Summary, rules: RuleSet) -> String {
+/// Says what has become of an earlier problem, as soon as a check knows it.
+pub(crate) fn settled_line(&Changed { change, finding, diagnosis }: &Changed<'_>, terms: &Terms) -> String {
+    let name = line(&name_of_finding(finding, diagnosis, terms));
+    match change {
+        Change::Gone { runs } => format!("{} {name} (not in {})", "Fixed:".green().bold(), count(runs, "new run")),
+        Change::Unconfirmed { runs, needed } => {
+            format!("{} {name} ({runs} of the {needed} new runs that confirm a fix)", "Not seen:".yellow().bold())
+        }
+        Change::NotReached => format!("{} {name} (no run got that far)", "Not checked:".yellow().bold()),
+        Change::Unchecked => format!("{} {name} (its rule has not watched)", "Not checked:".yellow().bold()),
+        Change::StillThere | Change::Back | Change::New => format!("{} {name}", "Still there:".red().bold()),
+    }
+}
+
+/// Lists the changes since the campaign in `folder`. Returns an empty text if there are none.
+pub(crate) fn fixes_text(folder: &Path, changes: &[Changed<'_>]) -> String {
     let mut rows = [
         ("gone".green(), vec![]),
         ("not seen".normal(), vec![]),
@@ -23,8 +38,8 @@ pub(crate) fn fixes_text(folder: &Path, before: &Summary, now: &Summary, rules: 
         ("still there".yellow(), vec![]),
         ("new".red(), vec![]),
     ];
-    for (change, problem) in changes(before, now, rules) {
-        let name = name(&problem);
+    for &Changed { change, finding, diagnosis } in changes {
+        let name = name_with_function(finding, diagnosis);
         let (row, text) = match change {
             Change::Gone { runs } => (0, format!("{name} (95 % confidence after {})", count(runs, "run"))),
             Change::Unconfirmed { runs, needed } => {
@@ -32,7 +47,7 @@ pub(crate) fn fixes_text(folder: &Path, before: &Summary, now: &Summary, rules: 
             }
             Change::NotReached => (2, format!("{name} (no run got that far)")),
             Change::Unchecked => (2, name),
-            Change::StillThere => (3, name),
+            Change::StillThere | Change::Back => (3, name),
             Change::New => (4, name),
         };
         rows[row].1.push(text);

@@ -4,8 +4,9 @@
 use super::plain::rule_name;
 use crate::cluster::{Check, RunLimit};
 use crate::diagnosis::Problem;
+use crate::fact::Terms;
 use crate::fact::internal::Fact;
-use crate::runner::internal::{Diagnosis, ProblemId, Symptom};
+use crate::runner::internal::{Diagnosis, Finding, ProblemId, Symptom};
 
 /// What has happened if a rule is broken: in a few words for lists, and in a sentence.
 #[rustfmt::skip]
@@ -122,18 +123,19 @@ pub(super) fn short_name(problem: &Problem<'_>) -> String {
 }
 
 pub(super) fn name_of_symptom(symptom: &Symptom, diagnosis: &Diagnosis) -> String {
-    let Symptom { result, finding, .. } = symptom;
+    name_of_finding(&symptom.finding, diagnosis, &symptom.result.wording.terms)
+}
+
+pub(super) fn name_of_finding(finding: &Finding, diagnosis: &Diagnosis, terms: &Terms) -> String {
     if let Some(piece) = diagnosis.unwritten {
         return format!("missing code for {}", piece.name());
     }
     let title = match finding.evidence.first() {
         // These checks fail for several reasons, such as a wrong index from `Start`.
-        Some(fact) if matches!(Check::named(&finding.rule), Some(Check::RpcCount | Check::Start)) => {
-            fact.text(&result.wording.terms)
-        }
+        Some(fact) if matches!(Check::named(&finding.rule), Some(Check::RpcCount | Check::Start)) => fact.text(terms),
         _ => title(&finding.rule),
     };
-    let variable = symptom.variable().map(|variable| format!(" on {variable}"));
+    let variable = finding.variable().map(|variable| format!(" on {variable}"));
     let function = ProblemId::with(finding, diagnosis).functions().next().map(|function| format!(" in {function}"));
     title + &variable.unwrap_or_default() + &function.unwrap_or_default()
 }

@@ -18,7 +18,7 @@ use super::problems::{full_text, short_text, vet_text};
 use super::replay::{program, quoted};
 use super::row::Row;
 use super::units::{count, seconds};
-use super::verdict::{course_failures, note, rates, verdict, verdicts};
+use super::verdict::{course_failures, note, rates, unfinished_runs, verdict, verdicts};
 use crate::oracle::RuleSet;
 use crate::runner::internal::{Diagnosis, Explanation, RunResult, Summary, Symptom, TestSummary, TraceFolder};
 
@@ -47,6 +47,8 @@ pub struct Human {
     tested: Option<String>,
     /// Whether results appear as they come.
     is_checklist: bool,
+    /// Whether the check is going back to earlier problems, and may end there.
+    pub(crate) is_going_back: bool,
 }
 
 impl Human {
@@ -73,6 +75,7 @@ impl Human {
             failed: 0,
             tested: None,
             is_checklist: false,
+            is_going_back: false,
         }
     }
 
@@ -135,7 +138,8 @@ impl Human {
             });
         }
         if self.is_checklist {
-            let lines = [result_line(result, summary), first_pass_line(result, summary)];
+            let lines =
+                [result_line(result, summary), first_pass_line(result, summary).filter(|_| !self.is_going_back)];
             lines.iter().flatten().for_each(|line| self.begin(line));
         }
         self.log_progress();
@@ -195,6 +199,7 @@ impl Human {
         let is_crowded = !self.verbose && summary.tests.len() > FEW_ROWS && has_many_problems;
         let rows = if is_crowded { short_table(summary) } else { full_table(summary) };
         let mut lines = vec![rows, String::new(), coloured_verdict(summary, time)];
+        lines.extend(unfinished_runs(summary));
         // These count runs, so they would hide that a check has not reached all its tests.
         if !self.is_checklist || summary.tests.iter().all(|test| test.played > 0) {
             lines.extend(verdicts(summary));

@@ -82,7 +82,7 @@ pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};
 pub(crate) use experiment::{experiment_line, experiment_text};
 pub(crate) use fields::Fields;
-pub(crate) use fixes::fixes_text;
+pub(crate) use fixes::{fixes_text, settled_line};
 pub use formats::json::Json;
 #[cfg(feature = "grade")]
 pub use grades::ClassroomContext;

@@ -12,7 +12,7 @@ use super::units::count;
 use crate::diagnosis::Problem;
 use crate::diagnosis::possible_mistakes;
 use crate::oracle::{Rank, properties};
-use crate::runner::internal::{Explanation, Location, Summary, Symptom};
+use crate::runner::internal::{Diagnosis, Explanation, Finding, Location, ProblemId, Summary, Symptom};
 
 /// Maximum numbers of mistakes that are described, and of those that get one line.
 const DESCRIBED: usize = 5;
@@ -163,10 +163,15 @@ fn rules_of<'a>(symptoms: impl Iterator<Item = &'a Symptom>, problem: &Problem<'
 
 /// Names a mistake without its line, which can move: the rule, the variable of a race, and the function.
 pub(super) fn name(problem: &Problem<'_>) -> String {
-    let variable = problem.lead().variable().map(|variable| format!(" on {variable}"));
-    let first = problem.locations().first().map(|first| &*first.function).filter(|function| !function.is_empty());
-    let function = problem.id().functions().next().or(first).map(|function| format!(" in {function}"));
-    problem.lead().finding.rule.clone() + &variable.unwrap_or_default() + &function.unwrap_or_default()
+    name_with_function(&problem.lead().finding, problem.diagnosis())
+}
+
+pub(super) fn name_with_function(finding: &Finding, diagnosis: &Diagnosis) -> String {
+    let variable = finding.variable().map(|variable| format!(" on {variable}"));
+    let first = diagnosis.locations.first().map(|first| &*first.function).filter(|function| !function.is_empty());
+    let function = ProblemId::with(finding, diagnosis).functions().next().or(first);
+    let function = function.map(|function| format!(" in {function}"));
+    finding.rule.clone() + &variable.unwrap_or_default() + &function.unwrap_or_default()
 }
 
 /// Describes a mistake in one line.

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::base::{Seed, Shell};
-use crate::runner::internal::{Outcome, RunResult};
+use crate::runner::internal::{Finding, Outcome, RunResult};
 
 /// The parts that the commands for all runs share.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ impl ReplayCommand {
     /// Returns the command that repeats a run with the same outcome.
     pub(crate) fn of_run(&self, result: &RunResult) -> String {
         let is_nondeterministic = matches!(result.run.outcome, Outcome::Nondeterministic(_));
-        self.of_seed(&result.test.path(), result.seed, is_nondeterministic)
+        self.of_seed(&result.test.path(), result.seed, is_nondeterministic) + hang_option(result)
     }
 
     /// Returns the command that repeats the run of a test with this seed.
@@ -41,12 +41,16 @@ impl ReplayCommand {
 
     /// Returns the command that draws a run as a diagram.
     pub(crate) fn view_of_run(&self, result: &RunResult) -> String {
-        self.subcommand("view", &result.test.path(), result.seed)
+        self.subcommand("view", &result.test.path(), result.seed) + hang_option(result)
     }
 
     fn subcommand(&self, name: &str, test: &str, seed: Seed) -> String {
         format!("{} {name}{} {test} --seed {seed}", self.program, self.options)
     }
+}
+
+fn hang_option(result: &RunResult) -> &'static str {
+    if result.run.findings().any(Finding::is_ended_hang) { " --end-hangs" } else { "" }
 }
 
 /// Returns what the user typed to start this program.

@@ -167,3 +167,20 @@ fn told(test: &TestSummary) -> String {
     let seen = test.checks_failed() as f64 / test.played as f64;
     format!("{} {} seen, at most {}", test.test.path(), percent(seen), percent(bound(test).unwrap_or(1.0)))
 }
+
+/// Names the runs that Ctrl-C has stopped. One of them may have been about to fail.
+pub(super) fn unfinished_runs(summary: &Summary) -> Vec<String> {
+    /// With many workers, the others are only counted.
+    const NAMED: usize = 3;
+    let mut runs = summary.unfinished.clone();
+    runs.sort_by_key(|run| std::cmp::Reverse(run.reached));
+    let mut lines = Vec::new();
+    for run in runs.iter().take(NAMED) {
+        let (test, seconds) = (summary.tests[run.test].test.path(), run.reached.as_micros() as f64 / 1e6);
+        lines.push(format!("Unfinished after {seconds:.1} s of virtual time: {test} --seed {}", run.seed));
+    }
+    if runs.len() > NAMED {
+        lines.push(format!("Also unfinished: {}", count((runs.len() - NAMED) as u64, "other run")));
+    }
+    lines
+}

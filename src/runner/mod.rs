@@ -51,11 +51,14 @@ pub use run::run_result::Patience;
 pub(crate) use run::step_watch::StepWatch;
 pub use run::suspects::Suspects;
 pub use run::traces::{Keep, Recorded, Recording, TraceFolder, TraceOptions, lines_of};
+pub(crate) use scheduling::budget::{Work, usual_work};
+pub(crate) use scheduling::cache::Cache;
 pub use scheduling::child::{end_group, wait};
 pub use scheduling::engine::Worker;
 pub use scheduling::schedule::{Next, Order, Schedule, Todo};
 pub use scheduling::session::Controls;
-pub(crate) use scheduling::session::{Builder, Options, run_with};
+pub(crate) use scheduling::session::{Builder, Opening, Options};
+pub(crate) use scheduling::start::run_with;
 pub use scheduling::stop::Stop;
 pub use scheduling::stopwatch::Stopwatch;
 pub use scheduling::watch::Watch;
@@ -63,6 +66,8 @@ pub(crate) use shrink::FewerFaults;
 pub use shrink::{Effort, Milestone, Obstacle, Story};
 pub use slice::Slice;
 pub use storage::files::write_whole;
+#[cfg(feature = "go")]
+pub(crate) use storage::manifest::this_program;
 pub use storage::manifest::{Manifest, TestPlan};
 pub use storage::merge::Contradiction;
 pub(crate) use storage::record::Gives;
@@ -80,7 +85,7 @@ pub use crate::compat::runner::*;
 /// This module with the harness's own types instead of their released views.
 pub(crate) mod internal {
     pub(crate) use super::campaign::RunResult;
-    pub(crate) use super::explain::{Explanation, Later, explain};
+    pub(crate) use super::explain::{Excerpt, Explanation, Later, explain};
     pub(crate) use super::replicas::difference::Difference;
     pub(crate) use super::replicas::state::{Change, States};
     pub(crate) use super::results::groups::BrokenRule;

@@ -518,7 +518,7 @@ impl Core {
             self.over(Limit::VirtualTime, "the run".into());
             return false;
         }
-        if self.pulse.as_ref().is_some_and(|pulse| pulse.is_cancelled()) {
+        if self.pulse.as_ref().is_some_and(|pulse| pulse.must_stop()) {
             self.end(End::Stopped);
             return false;
         }

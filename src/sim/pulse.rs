@@ -17,6 +17,8 @@ pub struct Pulse {
     now: AtomicU64,
     /// Number of WebAssembly instructions of a solution in Go.
     instructions: AtomicU64,
+    /// A simulation with more instructions than this stops.
+    allowance: AtomicU64,
     /// A rule is evaluating, and no code of the simulation runs.
     judged: AtomicBool,
     /// Nobody needs the results of the simulations any more.
@@ -73,6 +75,7 @@ impl Default for Pulse {
             steps: AtomicU64::default(),
             now: AtomicU64::default(),
             instructions: AtomicU64::default(),
+            allowance: AtomicU64::new(u64::MAX),
             judged: AtomicBool::default(),
             cancelled: AtomicBool::default(),
             group: AtomicU32::new(NOBODY),
@@ -125,6 +128,15 @@ impl Pulse {
 
     pub(crate) fn is_cancelled(&self) -> bool {
         self.cancelled.load(Ordering::Relaxed)
+    }
+
+    /// Stops each simulation at the next instant after it has counted more instructions than this. Its result means nothing.
+    pub(crate) fn set_allowance(&self, instructions: u64) {
+        self.allowance.store(instructions, Ordering::Relaxed);
+    }
+
+    pub(super) fn must_stop(&self) -> bool {
+        self.is_cancelled() || self.instructions() > self.allowance.load(Ordering::Relaxed)
     }
 
     /// Resets the progress for the next simulation.

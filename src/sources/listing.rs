@@ -10,6 +10,7 @@ use super::line::Line;
 use super::syntax::{Declaration, LineSyntax, Syntax};
 use super::{Source, rust_syntax};
 use crate::base::SourcePlace;
+use crate::trace::Digest;
 
 /// What is known of a line outside of all functions.
 static NOTHING: LazyLock<(LineSyntax, Declaration)> = LazyLock::new(Default::default);
@@ -61,6 +62,17 @@ impl Listing {
     ) -> Listing {
         let file = |(name, text, code, syntax)| (name, Arc::new(File { text, code, syntax: OnceLock::from(syntax) }));
         Listing { folder: in_repository(folder), root: folder.to_owned(), files: files.map(file).collect() }
+    }
+
+    /// Returns a hash of its folder and its files.
+    pub(crate) fn digest(&self) -> Digest {
+        let mut digest = Digest::EMPTY;
+        digest.bytes(format!("{:?}", (&self.folder, &self.root)).as_bytes());
+        for (name, file) in &self.files {
+            digest.bytes(name.as_bytes());
+            digest.bytes(file.text.as_bytes());
+        }
+        digest
     }
 
     /// Creates the listing of a Rust package in `folder`.

@@ -2,6 +2,7 @@
 #![cfg(feature = "go")]
 
 mod adapters;
+mod cached;
 #[path = "../common/mod.rs"]
 mod common;
 mod concurrency;
@@ -9,7 +10,9 @@ mod courses;
 mod coverage;
 mod duties;
 mod explained;
+mod going_back;
 mod habits;
+mod hangs;
 mod home;
 mod library;
 mod lines;

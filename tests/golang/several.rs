@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{Ended, Solution, reference};
 
 impl Solution {
-    fn with_gallery_bug(self, name: &str) -> Solution {
+    pub(super) fn with_gallery_bug(self, name: &str) -> Solution {
         self.with_bug(&std::fs::read_to_string(reference().join(format!("bugs/{name}.patch"))).expect("it is there"))
     }
 }

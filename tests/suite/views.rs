@@ -199,6 +199,30 @@ mod colours {
         assert_eq!(replayed(&bench, &["--color", "never"]), trace);
     }
 
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn terminal_gets_the_events_that_lead_to_the_problem() {
+        let bench = Bench::impostor("forgets-votes");
+        if bench.shell("script -qec true /dev/null").code != Some(0) {
+            skip("there is no `script` to make a terminal with");
+            return;
+        }
+        bench.run(&["test", "2C/figure8", "-n", "1"]).says(1, &[]);
+        let is_event = |line: &&str| line.get(3..4) == Some(".") && line.starts_with('0');
+        let on_terminal = |options: &str| {
+            let ended = bench.shell(&format!("NO_COLOR=1 script -qec '$PROGRAM replay {options}' /dev/null"));
+            ended.text().replace('\r', "")
+        };
+        let redirected = bench.run(&["replay"]);
+        let all: Vec<&str> = redirected.text().lines().filter(is_event).collect();
+        let short = on_terminal("");
+        let shown: Vec<&str> = short.lines().filter(is_event).collect();
+        assert!((10..60).contains(&shown.len()) && all.len() > 500, "{short}");
+        assert!(shown.iter().all(|line| all.contains(line)) && shown.is_sorted_by_key(|line| &line[..10]), "{short}");
+        assert!(short.contains("\n…\n") && short.contains("--all shows the whole trace"), "{short}");
+        assert_eq!(on_terminal("--all").lines().filter(is_event).count(), all.len());
+    }
+
     /// Only a terminal has colours and a width by default. `script` creates one.
     #[test]
     #[cfg(target_os = "linux")]

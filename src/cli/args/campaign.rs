@@ -41,6 +41,14 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, value_name = "DIR", num_args = 0..=1, require_equals = true, conflicts_with = "resume", help_heading = "Tests and runs")]
     pub(in crate::cli) failed: Option<Option<PathBuf>>,
 
+    /// Only go back to earlier problems, until each is seen again or counts as fixed, however long that takes.
+    #[arg(long, hide = true, help_heading = "Tests and runs")]
+    pub(in crate::cli) confirm: bool,
+
+    /// Play every run, even if its result is in the cache.
+    #[arg(long, hide = true, help_heading = "Tests and runs")]
+    pub(in crate::cli) no_cache: bool,
+
     /// Repeat every run to check that it only depends on the seed. Without this option, raftlab checks the first run of
     /// each test, unless it is an expensive one in Go.
     #[arg(long, help_heading = "Tests and runs")]
@@ -168,6 +176,8 @@ pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
             option.help("Add all of raftlab's own tests that apply to these parts, even the expensive ones")
         }
         "time_budget" => option.help("Start no new runs after this time, for example 10m"),
+        "no_fail_fast" => option.help("Run all tests, even if the first problem of the last check is still there"),
+        "confirm" | "no_cache" => option.hide(false),
         "failed" | "until_failure" | "until_new" | "resume" | "partition" | "baseline" | "allow_known"
         | "save_baseline" | "gate" => option.hide(true),
         _ => option,

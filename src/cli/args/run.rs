@@ -24,6 +24,10 @@ pub(in crate::cli) struct RunArgs {
     #[command(flatten)]
     pub(in crate::cli) rules: RulesArgs,
 
+    /// End the run when nothing has been new for a long time, as `raftlab check` does.
+    #[arg(long)]
+    pub(in crate::cli) end_hangs: bool,
+
     /// Abort a run if one of its steps takes longer than this in real time.
     #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(in crate::cli) stuck_after: std::time::Duration,
@@ -59,6 +63,10 @@ pub(in crate::cli) struct ReplayArgs {
     /// Run it twice and compare the results.
     #[arg(long)]
     pub(in crate::cli) check_determinism: bool,
+
+    /// Show the whole trace. Without this, a terminal only shows the events that lead to the problem.
+    #[arg(long)]
+    pub(in crate::cli) all: bool,
 
     /// Write the trace to this file instead of stdout.
     #[arg(short, long, value_name = "FILE")]

@@ -267,7 +267,7 @@ view! {
     same: test, planned, played, passed, checks_met, cut_short, virtual_time, cpu, rpcs, bytes, rpcs_per_run,
         bytes_per_run, ops, reelections, runs_with_errors, digest, not_applicable;
     viewed: failures;
-    others: early_ends = Default::default();
+    others: cached = 0, has_first_run = false;
 }
 
 impl TestSummary {

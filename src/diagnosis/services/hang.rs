@@ -51,6 +51,9 @@ impl DiagnosisBuilder<'_> {
             self.waiting(record.wait(Waiter::Sender(client)), since, &format!("the clerk of {client} {verb}"));
         }
         self.notes.extend(record.retries(client, operation, recently));
+        if evidence.iter().any(|fact| matches!(fact, Fact::NothingNew { .. })) && !operation.tries.is_empty() {
+            self.notes.push(format!("these requests are counted up to {end}"));
+        }
         self.notes.extend(record.shard_of(name, key));
         if !is_silent && blocked.is_none() && since < recently {
             self.notes.push(format!("no answer has been new since {since}"));

@@ -83,7 +83,7 @@ impl SolutionFiles {
     }
 
     /// Notes that a run depends on a part of the copy.
-    pub(in crate::golang) fn note(&self, used: FileUse) {
+    pub(crate) fn note(&self, used: FileUse) {
         let mut uses = self.uses.lock().unwrap_or_else(PoisonError::into_inner);
         // Servers can make up names without end.
         let used = if uses.len() < USES_MAX { used } else { FileUse::Everything };

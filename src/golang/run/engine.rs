@@ -20,6 +20,7 @@ use crate::golang::monitor::symbols::Code;
 use crate::golang::optimise::detector::SWITCH;
 use crate::lab::Year;
 use crate::sources::Listing;
+use crate::trace::Digest;
 
 /// Memory from which Go collects garbage all the time, in bytes.
 const SCARCE: usize = MEMORY / 4 * 3;
@@ -44,6 +45,8 @@ pub(in crate::golang) struct Program {
     pub(super) code: Arc<Code>,
     /// Whether each server has its own package variables outside of raftlab, too.
     pub(super) has_processes: bool,
+    /// A hash of its sources, whose text findings can quote, and of how its edition runs it.
+    pub(super) fingerprint: Digest,
 }
 
 impl Program {
@@ -75,7 +78,10 @@ impl Program {
             Some((module, measurement)) => (module, Some(Arc::new(measurement))),
             None => (std::fs::read(&compiled.file)?, None),
         };
+        let mut fingerprint = listing.digest();
+        fingerprint.bytes(format!("{:?}", (part, solution.year(), solution.has_processes())).as_bytes());
         Ok(Program {
+            fingerprint,
             part,
             snapshot_format: solution.year().and_then(Year::snapshot_format),
             has_processes: solution.has_processes(),

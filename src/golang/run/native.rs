@@ -1,10 +1,10 @@
 //! Compiles WebAssembly to native code, and caches the result.
 //!
 //! Winch compiles several times as fast as Cranelift, but its code is slower. So a program starts with Winch's code, and
-//! gets Cranelift's when it has run long enough. Both count the same instructions, so a run does not depend on the choice.
+//! gets Cranelift's when a campaign plans enough runs, or has played them. Both count the same instructions, so a run does not depend on the choice.
 
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use wasmtime::{
@@ -30,6 +30,12 @@ pub(super) const MEMORY: usize = 1 << 30;
 /// Cranelift needs.
 const WORTH_OPTIMISING: u64 = 20_000_000_000;
 
+/// Time of planned runs in Winch's code, in nanoseconds, from which Cranelift's saves more than it costs.
+const WORTH_PLANNING: u64 = 18_000_000_000;
+
+/// Cranelift compiles one program at a time. It uses all cores anyway, and needs much memory.
+static OPTIMISING: Mutex<()> = Mutex::new(());
+
 /// Chooses `winch` or `cranelift` for all runs. A short grading sets `quick`: Winch, if it supports the processor.
 const VARIABLE: &str = "RAFTLAB_COMPILER";
 
@@ -51,6 +57,8 @@ pub(super) struct Native {
     /// What Cranelift has yet to compile.
     postponed: Mutex<Option<Source>>,
     instructions: AtomicU64,
+    /// Whether Cranelift is compiling for planned runs.
+    is_awaited: AtomicBool,
 }
 
 impl Native {
@@ -73,7 +81,8 @@ impl Native {
             },
             other => wasmtime::bail!("{VARIABLE} is `{other}`; use `winch` or `cranelift`, or remove it"),
         };
-        Ok(Arc::new(Native { code: Mutex::new(code), postponed: Mutex::new(postponed), instructions: 0.into() }))
+        let (code, postponed) = (Mutex::new(code), Mutex::new(postponed));
+        Ok(Arc::new(Native { code, postponed, instructions: 0.into(), is_awaited: false.into() }))
     }
 
     /// Returns the code for a new instance.
@@ -83,18 +92,45 @@ impl Native {
 
     /// Counts the instructions of an instance that has ended. Starts Cranelift if it is time.
     pub(super) fn count(self: &Arc<Native>, instructions: u64) {
-        if self.instructions.fetch_add(instructions, Ordering::Relaxed) + instructions < WORTH_OPTIMISING {
-            return;
+        if self.instructions.fetch_add(instructions, Ordering::Relaxed) + instructions >= WORTH_OPTIMISING {
+            self.optimise(false);
         }
+    }
+
+    /// Starts Cranelift if runs of so many nanoseconds pay for it. Otherwise, it only starts if they take much longer.
+    pub(super) fn expect(self: &Arc<Native>, time: u64) {
+        self.instructions.store(0, Ordering::Relaxed);
+        if time >= WORTH_PLANNING {
+            self.optimise(true);
+        }
+    }
+
+    pub(super) fn is_awaited(&self) -> bool {
+        self.is_awaited.load(Ordering::Relaxed)
+    }
+
+    /// If any of this fails, the runs only stay slower.
+    fn optimise(self: &Arc<Native>, is_awaited: bool) {
         let Some(source) = self.postponed.lock().unwrap_or_else(PoisonError::into_inner).take() else { return };
-        let native = self.clone();
-        // If any of this fails, the runs only stay slower.
+        self.is_awaited.store(is_awaited, Ordering::Relaxed);
+        let compiling = Compiling(self.clone());
         let _ = std::thread::Builder::new().spawn(move || {
+            let compiling = compiling;
+            let _turn = OPTIMISING.lock().unwrap_or_else(PoisonError::into_inner);
             if let Ok(code) = source.compile(Strategy::Cranelift) {
-                *native.code.lock().unwrap_or_else(PoisonError::into_inner) = code;
+                *compiling.0.code.lock().unwrap_or_else(PoisonError::into_inner) = code;
                 source.write_marker();
             }
         });
+    }
+}
+
+/// Ends the wait for Cranelift, even if its thread panics or does not start.
+struct Compiling(Arc<Native>);
+
+impl Drop for Compiling {
+    fn drop(&mut self) {
+        self.0.is_awaited.store(false, Ordering::Relaxed);
     }
 }
 

@@ -74,6 +74,21 @@ impl Programs {
         coverage
     }
 
+    /// Returns a text that changes with all that decides the runs of a loaded lab, apart from its compiled code.
+    pub(crate) fn fingerprint(&self, lab: LabKind) -> String {
+        self.get(lab).fingerprint.to_string()
+    }
+
+    /// Learns that runs of a lab will take about so many nanoseconds in the code that compiles quickly.
+    pub(crate) fn expect(&self, lab: LabKind, time: u64) {
+        self.loaded().get(&lab).inspect(|program| program.native.expect(time));
+    }
+
+    /// Returns whether that has started a compiler, which has not finished.
+    pub(crate) fn is_optimising(&self, lab: LabKind) -> bool {
+        self.loaded().get(&lab).is_some_and(|program| program.native.is_awaited())
+    }
+
     /// Returns which field raftlab takes for each variable of the paper.
     pub(crate) fn mappings(&self, lab: LabKind) -> Vec<Mapping> {
         self.get(lab).glass.mappings.clone()

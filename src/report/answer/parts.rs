@@ -7,6 +7,7 @@ use colored::{Color, Colorize as _};
 use crate::diagnosis::Problem;
 use crate::lab::TestInfo;
 use crate::oracle::Stage;
+use crate::report::checklist::cache_mark;
 use crate::report::plain::line;
 use crate::report::units::count;
 use crate::report::wrap::wrap;
@@ -28,8 +29,8 @@ pub(crate) struct Outline {
 
 #[derive(PartialEq)]
 enum State {
-    /// With the number of its tests.
-    Passed(usize),
+    /// With the number of its tests, and whether all their results come from the cache.
+    Passed(usize, bool),
     Unwritten,
     /// These have the text of their row.
     NotRun(String),
@@ -50,7 +51,8 @@ impl Outline {
         for part in &parts {
             let state = self.state(part, summary, problems);
             match (groups.last_mut().filter(|_| parts.len() > FEW_ROWS), state) {
-                (Some((names, State::Passed(sum))), State::Passed(tests)) => {
+                (Some((names, State::Passed(sum, were_cached))), State::Passed(tests, is_cached)) => {
+                    *were_cached &= is_cached;
                     names.push(part);
                     *sum += tests;
                 }
@@ -64,7 +66,7 @@ impl Outline {
         let indent = labels.iter().map(|label| label.chars().count() + 2).max().unwrap_or_default();
         let row = |(label, (_, state)): (&String, (_, State))| {
             let (text, colour) = match state {
-                State::Passed(tests) => (passing(tests, tests), Color::Green),
+                State::Passed(tests, is_cached) => (passing(tests, tests) + cache_mark(is_cached), Color::Green),
                 State::Unwritten => ("not written yet".to_owned(), Color::Yellow),
                 State::NotRun(text) | State::Open(text) => (text, Color::Yellow),
                 State::Failed(text) => (text, Color::Red),
@@ -106,8 +108,9 @@ impl Outline {
         let lacks_code =
             problems.iter().any(|problem| problem.is_unwritten() && problem.lead().result.test.part == part);
         let has_errors = played.iter().any(|test| test.failed() > 0);
+        let is_cached = played.iter().all(|test| test.cached == test.played);
         if failing.is_empty() && !lacks_code && !has_errors && played.len() == places.len() && not_started == 0 {
-            return State::Passed(places.len());
+            return State::Passed(places.len(), is_cached);
         }
         let mut texts = vec![passing(played.len() - failing.len(), places.len() + not_started)];
         if let Some(test) = failing.first() {
@@ -123,7 +126,8 @@ impl Outline {
         if not_started > 0 {
             texts.push(format!("the code for {not_started} is not written yet"));
         }
-        if failing.is_empty() { State::Open(texts.join("; ")) } else { State::Failed(texts.join("; ")) }
+        let text = texts.join("; ") + cache_mark(is_cached);
+        if failing.is_empty() { State::Open(text) } else { State::Failed(text) }
     }
 }
 

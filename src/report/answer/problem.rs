@@ -61,7 +61,7 @@ impl Page {
             lines.add_wrapped(evidence(&description, &locations), self.width, LABEL_WIDTH);
             lines.add_wrapped(meaning(problem, summary), self.width, 2);
         }
-        lines.text_within(rows + problem.diagnosis().story.len())
+        lines.text_within(rows.saturating_add(problem.diagnosis().story.len()))
     }
 
     fn seen_from_here(&self, location: &Location) -> Location {

@@ -4,13 +4,14 @@ use colored::Colorize as _;
 
 use super::parts::Outline;
 use super::problem::Page;
-use crate::diagnosis::{Change, Problem, changes};
+use crate::diagnosis::{Change, Changed, Problem};
 use crate::oracle::{Rank, RuleSet, rules};
 use crate::report::ReplayCommand;
 use crate::report::blindness::partly_blind_rules;
-use crate::report::headline::short_name;
+use crate::report::headline::{name_of_finding, short_name};
 use crate::report::replay::{program, quoted};
 use crate::report::units::count;
+use crate::report::verdict::unfinished_runs;
 use crate::report::wrap::wrap;
 use crate::runner::internal::Summary;
 
@@ -25,8 +26,10 @@ pub(crate) struct Answer<'a> {
     pub(crate) page: Page,
     pub(crate) outline: &'a Outline,
     pub(crate) summary: &'a Summary,
-    /// The last campaign of the same solution.
-    pub(crate) previous: Option<&'a Summary>,
+    /// What has become of earlier problems, and which ones are new.
+    pub(crate) changes: Vec<Changed<'a>>,
+    /// Says why the check has only gone back to earlier problems, if it has. It then knows nothing about the parts.
+    pub(crate) early_end: Option<&'static str>,
     pub(crate) rules: RuleSet,
     pub(crate) is_interrupted: bool,
     /// Further sentences about the results.
@@ -41,9 +44,13 @@ pub(crate) struct Answer<'a> {
 impl Answer<'_> {
     pub(crate) fn text(&self) -> String {
         let problems = self.summary.problems();
-        let mut top = self.outline.rows(self.summary, &problems, self.page.width);
+        let mut top = match self.early_end {
+            Some(reason) => vec![wrap(reason, self.page.width, 2)],
+            None => self.outline.rows(self.summary, &problems, self.page.width),
+        };
         if self.is_interrupted {
             top.insert(0, "Interrupted. These are the results so far:".yellow().to_string());
+            top.extend(unfinished_runs(self.summary).iter().map(|line| wrap(line, self.page.width, 2)));
         }
         let notes = self.notes(&problems).iter().map(|note| wrap(note, self.page.width, 2)).collect();
         let mut blocks: Vec<String> = [top, notes, self.commands(&problems)].map(|rows| rows.join("\n")).into();
@@ -84,6 +91,8 @@ impl Answer<'_> {
 
     fn has_passed(&self, problems: &[Problem<'_>]) -> bool {
         self.summary.failed() == 0
+            && self.early_end.is_none()
+            && self.summary.unfinished.is_empty()
             && !problems.iter().any(|problem| problem.is_unwritten() || problem.is_error_later)
             && self.summary.tests.iter().all(|test| test.played > 0)
     }
@@ -94,14 +103,14 @@ impl Answer<'_> {
     }
 
     fn fixes(&self) -> Vec<String> {
-        let changes = self.previous.map(|before| changes(before, self.summary, self.rules)).unwrap_or_default();
         let line = |title: &str, is_meant: fn(&Change) -> bool| {
-            let names =
-                problem_names(changes.iter().filter(|(change, _)| is_meant(change)).map(|(_, problem)| problem));
+            let meant = self.changes.iter().filter(|one| is_meant(&one.change));
+            let names = first_names(meant.map(|one| name_of_finding(one.finding, one.diagnosis, &self.summary.terms)));
             (!names.is_empty()).then(|| format!("{title} {names}"))
         };
         let lines = [
             line("Fixed since the last check:", |change| matches!(change, Change::Gone { .. })),
+            line("Seemed fixed, but later runs show it, perhaps for another reason:", |change| *change == Change::Back),
             line("Not seen this time, which can be luck:", |change| matches!(change, Change::Unconfirmed { .. })),
             line("Not checked, because no run got that far:", |change| *change == Change::NotReached),
             line("New since the last check:", |change| *change == Change::New),
@@ -143,9 +152,15 @@ impl Answer<'_> {
         let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
         let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
         let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();
+        if self.solution_options.is_some()
+            && self.changes.iter().any(|one| matches!(one.change, Change::Unconfirmed { .. }))
+        {
+            rows.push(format!("To confirm the fix: {} --confirm", command("check", self.selection)));
+        }
         // Rare errors can wait until each test passes at least sometimes.
         if self.summary.tests.iter().all(|test| test.checks_met > 0 || test.played > 0 && test.test.is_x_test())
             && !problems.iter().any(Problem::is_unwritten)
+            && self.early_end.is_none()
         {
             rows.push(format!("To search longer: {} --until-new --seed random", command("test", self.selection)));
         }
@@ -160,7 +175,11 @@ fn command(name: &str, arguments: &[String]) -> String {
 
 /// Names the first few problems in one line.
 pub(crate) fn problem_names<'a>(problems: impl Iterator<Item = &'a Problem<'a>>) -> String {
-    let mut names: Vec<String> = problems.map(short_name).collect();
+    first_names(problems.map(short_name))
+}
+
+fn first_names(names: impl Iterator<Item = String>) -> String {
+    let mut names: Vec<String> = names.collect();
     if names.len() > NAMED {
         names.splice(NAMED.., ["…".to_owned()]);
     }

@@ -168,14 +168,6 @@ impl Witness {
         Witness { until: at, references, scene, ..Witness::default() }
     }
 
-    /// Returns whether the evidence refers to an event.
-    fn is_cited(&self, at: Instant, event: &Event<'_>) -> bool {
-        let References { instants, calls, servers, .. } = &self.references;
-        let takes_part = matches!(event.subject(), Subject::Server(server) if servers.contains(&server));
-        let is_call = event.call().is_some_and(|call| calls.contains(&call));
-        self.cited.len() < CITED && (is_call || (takes_part && instants.contains(&at)))
-    }
-
     fn explanation(self, finding: &Finding, otherwise: Option<String>) -> Explanation {
         let takes_part = |server: &ServerId| finding.servers.is_empty() || finding.servers.contains(server);
         let servers = self.servers.iter().filter(|(server, _)| takes_part(server));
@@ -193,7 +185,7 @@ impl Sink for Witness {
             return;
         }
         let (subject, is_heartbeat) = (event.subject(), self.heartbeats.is_about_one(event));
-        let is_cited = self.is_cited(at, event);
+        let is_cited = self.cited.len() < CITED && is_cited(&self.references, at, event);
         if is_heartbeat && !is_cited {
             if let Subject::Server(server) = subject {
                 self.servers.of(server).heartbeats += 1;
@@ -214,16 +206,27 @@ impl Sink for Witness {
     }
 }
 
+/// Returns whether the evidence refers to an event.
+pub(super) fn is_cited(
+    References { instants, calls, servers, .. }: &References,
+    at: Instant,
+    event: &Event<'_>,
+) -> bool {
+    let takes_part = matches!(event.subject(), Subject::Server(server) if servers.contains(&server));
+    let is_call = event.call().is_some_and(|call| calls.contains(&call));
+    is_call || (takes_part && instants.contains(&at))
+}
+
 /// Recognises events about heartbeats. A heartbeat is a request without entries. All later events of the same call
 /// belong to it.
 #[derive(Default)]
-struct Heartbeats {
+pub(super) struct Heartbeats {
     /// Heartbeats in flight.
     calls: BTreeSet<u64>,
 }
 
 impl Heartbeats {
-    fn is_about_one(&mut self, event: &Event<'_>) -> bool {
+    pub(super) fn is_about_one(&mut self, event: &Event<'_>) -> bool {
         let Some(call) = event.call() else { return false };
         match *event {
             Event::RequestSent { description: Description::AppendEntries { entries: 0, .. }, .. } => {

@@ -3,8 +3,10 @@
 //! | File | Contents |
 //! |---|---|
 //! | `explanation` | The trace lines and the states around a failure |
+//! | `excerpt` | The lines of a trace that lead to a finding |
 //! | `inevitable` | Finds the event after which a run had to fail |
 
+mod excerpt;
 mod explanation;
 mod inevitable;
 
@@ -12,6 +14,7 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
+pub(crate) use excerpt::Excerpt;
 pub use explanation::LastLines;
 #[cfg(feature = "grade")]
 pub(crate) use explanation::cited_lines;

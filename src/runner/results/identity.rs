@@ -69,10 +69,16 @@ impl<'a> ProblemId<'a> {
     }
 
     fn has_same_demand(self, other: ProblemId<'_>) -> bool {
+        // A check ends the run that `test` plays to its time limit.
+        let is_hang =
+            |id: ProblemId<'_>| id.finding.evidence.iter().any(|fact| matches!(fact, Fact::NothingNew { .. }));
+        if is_hang(self) && is_hang(other) && self.finding.is_ended_hang() != other.finding.is_ended_hang() {
+            return true;
+        }
         self.finding.rule == other.finding.rule && self.finding.missed_duty() == other.finding.missed_duty()
     }
 
-    fn unwritten(self) -> Option<Piece> {
+    pub(crate) fn unwritten(self) -> Option<Piece> {
         self.diagnosis.unwritten
     }
 

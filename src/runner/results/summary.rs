@@ -42,9 +42,20 @@ pub(crate) struct Summary {
     pub(crate) symptoms: Symptoms,
     /// The tests that `raftlab check` has left out, by their index.
     pub(crate) skipped: BTreeMap<usize, Skip>,
+    /// The runs that Ctrl-C has stopped.
+    pub(crate) unfinished: Vec<UnfinishedRun>,
     /// How the runs earn points, if they are those of a graded submission.
     #[cfg(feature = "grade")]
     pub(crate) scoring: Option<crate::runner::Scoring>,
+}
+
+/// A run without a result.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct UnfinishedRun {
+    /// The index of its test.
+    pub(crate) test: usize,
+    pub(crate) seed: Seed,
+    pub(crate) reached: Instant,
 }
 
 /// Why a test gets no run.
@@ -68,8 +79,10 @@ pub(crate) struct TestSummary {
     pub(crate) checks_met: u64,
     /// Number of runs that ended before the result of the test's own checks was known.
     pub(crate) cut_short: u64,
-    /// For the other runs that did not come to a standstill, their lengths in milliseconds.
-    pub(crate) early_ends: Histogram,
+    /// Number of runs whose results come from the cache.
+    pub(crate) cached: u64,
+    /// Whether iteration 1 has been played. A check can begin with others.
+    pub(crate) has_first_run: bool,
     /// The failures with the lowest iterations, in order.
     pub(crate) failures: Vec<RunResult>,
     pub(crate) virtual_time: Duration,
@@ -106,6 +119,7 @@ impl Summary {
             locations: Locations::default(),
             symptoms: Symptoms::default(),
             skipped: BTreeMap::new(),
+            unfinished: Vec::new(),
             #[cfg(feature = "grade")]
             scoring: None,
         }
@@ -269,7 +283,8 @@ impl TestSummary {
             passed: 0,
             checks_met: 0,
             cut_short: 0,
-            early_ends: Histogram::default(),
+            cached: 0,
+            has_first_run: false,
             failures: Vec::new(),
             virtual_time: Duration::ZERO,
             cpu: Duration::ZERO,
@@ -292,9 +307,7 @@ impl TestSummary {
             Some(met) => self.checks_met += u64::from(met),
             None => self.cut_short += 1,
         }
-        if run.checks_met != Some(true) && !run.findings().any(Finding::is_standstill) {
-            self.early_ends.add(run.figures.virtual_time.as_millis() as u64);
-        }
+        self.has_first_run |= result.iteration == 1;
         let is_error =
             |finding: &Finding| severity(&finding.rule).is_some() && finding.severity_in(&result.test).is_error();
         self.runs_with_errors += u64::from(run.findings().any(is_error));
@@ -328,12 +341,6 @@ impl TestSummary {
     /// Returns the number of runs that did not pass.
     pub(crate) fn failed(&self) -> u64 {
         self.played - self.passed
-    }
-
-    /// Returns the number of runs that have got as far as one with a finding at this instant.
-    pub(crate) fn runs_reaching(&self, at: Instant) -> u64 {
-        let longer = self.early_ends.counts().filter(|(millis, _)| Instant::from_millis(*millis) > at);
-        self.checks_met + longer.map(|(_, runs)| runs).sum::<u64>()
     }
 
     /// Returns the number of runs in which the test's own checks failed, regardless of the rules.

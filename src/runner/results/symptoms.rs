@@ -37,6 +37,8 @@ pub(crate) struct Symptom {
     pub(crate) runs: BTreeMap<usize, u64>,
     /// The last instant at which it has occurred in each of these tests.
     pub(crate) latest: BTreeMap<usize, Instant>,
+    /// The lowest iteration with it in each of them.
+    pub(crate) iterations: BTreeMap<usize, u64>,
     /// The tests of the course with a run whose failure it was, or has led to.
     pub(crate) failed_tests: BTreeSet<usize>,
     /// The number of runs in which it can follow from a finding of another kind.
@@ -221,6 +223,7 @@ impl Symptoms {
                 rank: kind.rank,
                 runs: BTreeMap::new(),
                 latest: BTreeMap::new(),
+                iterations: BTreeMap::new(),
                 failed_tests: BTreeSet::new(),
                 parents: BTreeMap::new(),
                 clarity: clarity(),
@@ -253,6 +256,8 @@ impl Symptoms {
             *symptom.runs.entry(test).or_default() += 1;
             let latest = symptom.latest.entry(test).or_default();
             *latest = finding.at.unwrap_or_default().max(*latest);
+            let lowest = symptom.iterations.entry(test).or_insert(u64::MAX);
+            *lowest = result.iteration.min(*lowest);
             if behind_failure.contains(&place) {
                 symptom.failed_tests.insert(test);
             }
@@ -266,10 +271,7 @@ impl Symptoms {
 impl Symptom {
     /// Returns the variable of a data race.
     pub(crate) fn variable(&self) -> Option<&str> {
-        match self.finding.evidence.first() {
-            Some(Fact::DataRace { variable }) => Some(variable),
-            _ => None,
-        }
+        self.finding.variable()
     }
 
     /// Returns the number of runs with this symptom.

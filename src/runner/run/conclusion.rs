@@ -122,10 +122,21 @@ impl RunParts {
         if let Some(storm) = of_goroutines.or_else(|| self.storm.as_ref()?.borrow_mut().found.take()) {
             return Some(Outcome::OverLimit(storm));
         }
-        match ended {
-            Err(panic) => Some(self.panicked(&panic)),
-            Ok(end) => self.ended(test, end),
+        match (ended, self.nothing_new().filter(|_| self.ends_hangs)) {
+            (Err(panic), _) => Some(self.panicked(&panic)),
+            (Ok(End::Stopped), Some(hang)) => {
+                let calls = self.deployment.first().unfinished_operations();
+                let finding = self.finding(RunLimit::Hang.name(), None, [vec![hang], calls].concat());
+                let mut outcome = self.or_deadlock(Outcome::OverLimit, finding);
+                outcome.finding_mut()?.evidence.push(Fact::HangEndedRun {});
+                Some(outcome)
+            }
+            (Ok(end), _) => self.ended(test, end),
         }
+    }
+
+    fn nothing_new(&self) -> Option<Fact> {
+        self.hang.as_ref()?.borrow().found.clone()
     }
 
     /// Returns the first violation of each rule. Each group of a sharded service has its own rules.
@@ -200,8 +211,9 @@ impl RunParts {
                 Err(failure) => self.or_deadlock(Outcome::Failed, self.failed(failure)),
             },
             End::OverLimit(Limit::VirtualTime, _) => {
-                let failure = self.members()[0].cluster.out_of_time(test.time_limit);
-                self.or_deadlock(Outcome::Failed, self.failed(&failure))
+                let mut finding = self.failed(&self.members()[0].cluster.out_of_time(test.time_limit));
+                finding.evidence.extend(self.nothing_new());
+                self.or_deadlock(Outcome::Failed, finding)
             }
             End::Deadlocked => {
                 let finding = self.deadlocked(test);

@@ -19,6 +19,8 @@ pub struct RunConfig {
     pub(super) has_machines: bool,
     /// Whether a run in Go ends at a storm of requests or goroutines, although its test might still pass.
     pub(super) ends_storms: bool,
+    /// The same for a run in which nothing has been new for a long time.
+    pub(super) ends_hangs: bool,
     /// Compares the steps of some runs with Raft's duties.
     pub(super) step_watch: Option<MakeStepWatch>,
     /// The labs of the user's year, if that is known.
@@ -32,7 +34,30 @@ impl RunConfig {
         let has_machines = factory.predicts_go_test();
         // Without rules, the user only asks for the course's verdict.
         let ends_storms = has_machines && !rules.watching.is_empty();
-        RunConfig { has_machines, ends_storms, factory, rules, field_budget: 0, step_watch: None, labs: None }
+        RunConfig {
+            has_machines,
+            ends_storms,
+            ends_hangs: false,
+            factory,
+            rules,
+            field_budget: 0,
+            step_watch: None,
+            labs: None,
+        }
+    }
+
+    /// Sets whether hangs end a run, where storms do.
+    pub(crate) fn ending_hangs(self, ends_hangs: bool) -> RunConfig {
+        RunConfig { ends_hangs: ends_hangs && self.ends_storms, ..self }
+    }
+
+    /// Returns a text that changes with everything here that can change a result, apart from the programs.
+    #[cfg(feature = "go")]
+    pub(crate) fn settings(&self) -> String {
+        let RunConfig { factory, rules, field_budget, has_machines, ends_storms, ends_hangs, step_watch, labs } = self;
+        let of_factory = (factory.tester(), factory.profile(), factory.offer(), factory.has_snapshots());
+        let own = (rules, field_budget, has_machines, ends_storms, ends_hangs, step_watch.is_some(), labs);
+        format!("{of_factory:?} {own:?}")
     }
 
     pub(crate) fn in_year(self, labs: Services) -> RunConfig {

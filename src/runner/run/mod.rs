@@ -12,6 +12,7 @@
 //! | `member` | the clusters of a run, each with its rules |
 //! | `referee` | ends a run when a rule is broken, or notes it in the trace |
 //! | `storm` | ends a run whose servers send requests without a pause |
+//! | `hang` | notices that the calls of clients will not return |
 //! | `verdict` | the course's verdict on a run, and its outcome |
 //! | `outcome` | how a run can end |
 //! | `panics` | catches panics of an implementation |
@@ -33,6 +34,7 @@ pub(super) mod data;
 pub(super) mod determinism;
 pub(super) mod finding_line;
 pub(super) mod goroutines;
+mod hang;
 pub(super) mod links;
 pub(super) mod machine;
 pub(super) mod member;

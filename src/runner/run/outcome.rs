@@ -39,7 +39,7 @@ pub(crate) enum Outcome {
 }
 
 /// Describes a problem of a run.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Finding {
     /// The broken rule or the failed check.
     pub(crate) rule: String,
@@ -53,6 +53,7 @@ pub(crate) struct Finding {
     /// For a panic in Go, the function with the statement that has failed.
     pub(crate) function: Option<String>,
     /// The circumstances, or none if they are unknown.
+    #[serde(skip)]
     pub(crate) circumstances: Option<Circumstances>,
 }
 
@@ -96,6 +97,7 @@ impl Finding {
             Some(Demand::Size) => subject == Subject::Sizes,
             Some(Demand::Progress) => subject == Subject::Progress,
             Some(Demand::Result) => false,
+            None if self.rule == RunLimit::Hang.name() => subject == Subject::Progress,
             None => self.rule == RunLimit::Messages.name() && subject == Subject::Traffic,
         }
     }
@@ -116,6 +118,11 @@ impl Finding {
         self.rule == DEADLOCK || self.is_about(Subject::Progress) && self.severity().is_error()
     }
 
+    /// Returns whether raftlab has ended the run because nothing was new.
+    pub(crate) fn is_ended_hang(&self) -> bool {
+        self.evidence.contains(&Fact::HangEndedRun {})
+    }
+
     pub(crate) fn is_request_storm(&self) -> bool {
         matches!(self.evidence.first(), Some(Fact::RequestStorm { .. }))
     }
@@ -128,6 +135,14 @@ impl Finding {
     pub(crate) fn missed_duty(&self) -> Option<&str> {
         match self.evidence.first() {
             Some(Fact::MissedDuty { duty, .. }) => Some(duty),
+            _ => None,
+        }
+    }
+
+    /// Returns the variable of a data race.
+    pub(crate) fn variable(&self) -> Option<&str> {
+        match self.evidence.first() {
+            Some(Fact::DataRace { variable }) => Some(variable),
             _ => None,
         }
     }

@@ -1,9 +1,10 @@
 //! Builds a run: its groups of servers, the rules that check them, and its tester.
 
 use std::cell::{OnceCell, RefCell};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use super::config::RunConfig;
+use super::hang::{HangWatch, Surroundings};
 use super::member::Member;
 use super::referee::{Referee, Rules};
 use super::step_watch::StepWatch;
@@ -16,7 +17,7 @@ use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
 use crate::oracle::linearizability::internal::CourseHistory;
 use crate::runner::replicas::{self, state::States};
 use crate::scenario::{Tester, Variant};
-use crate::sim::Sim;
+use crate::sim::{GroupId, Sim};
 use crate::trace::internal::{Disturbed, Forward, Sink, Trace, Wants};
 
 type Listener = Rc<RefCell<dyn Sink>>;
@@ -34,6 +35,10 @@ pub(super) struct RunParts {
     /// The calls that the course's model with versions judges, if the test has that check.
     pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
     pub(super) storm: Option<Rc<RefCell<RequestStorm>>>,
+    pub(super) hang: Option<Rc<RefCell<HangWatch>>>,
+    pub(super) ends_hangs: bool,
+    /// The group of the task that plays the test's script.
+    pub(super) script_group: Rc<OnceCell<GroupId>>,
     pub(super) step_watch: Option<Rc<RefCell<dyn StepWatch>>>,
     tester: Tester,
     /// The result of the test's script.
@@ -76,6 +81,14 @@ impl RunParts {
         let mut listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
         listeners.extend(storm.clone().map(|storm| storm as Listener));
+        let (members, script_group) = (Rc::new(RefCell::new(Vec::new())), Rc::<OnceCell<GroupId>>::default());
+        let ends_hangs = config.ends_hangs;
+        let hang = (config.factory.predicts_go_test() && lab != LabKind::Raft).then(|| {
+            let (sim, script_group, members) = (sim.clone(), script_group.clone(), Rc::downgrade(&members));
+            let tasks = TesterTasks { sim, script_group, members, ends_hangs };
+            Rc::new(RefCell::new(HangWatch::new(test, Box::new(tasks))))
+        });
+        listeners.extend(hang.clone().map(|hang| hang as Listener));
         let step_watch = config.step_watch_of(test, seed).map(|make| make(test, config));
         listeners.extend(step_watch.clone().map(|watch| watch as Listener));
         let history = (lab.is_go_only() && test.checks_history()).then(Rc::<RefCell<CourseHistory>>::default);
@@ -96,7 +109,6 @@ impl RunParts {
         };
         let shared_trace = if let Output::Shared(trace, _) = &output { Some(trace.clone()) } else { None };
 
-        let members = Rc::new(RefCell::new(Vec::new()));
         let config = config.with_rules(checked);
         let builder = GroupBuilder { sim: sim.clone(), clock, output, wants, test: test.clone(), config, streams };
         let known = Rc::downgrade(&members);
@@ -115,6 +127,9 @@ impl RunParts {
             replicas,
             history,
             storm,
+            hang,
+            ends_hangs,
+            script_group,
             step_watch,
             tester,
             verdict: Rc::default(),
@@ -143,6 +158,29 @@ impl RunParts {
         let verdict = self.verdict.clone();
         async move {
             let _ = verdict.set(steps.await);
+        }
+    }
+}
+
+/// The tester, as the watch for hangs sees it.
+struct TesterTasks {
+    sim: Sim,
+    script_group: Rc<OnceCell<GroupId>>,
+    members: Weak<RefCell<Vec<Rc<Member>>>>,
+    ends_hangs: bool,
+}
+
+impl Surroundings for TesterTasks {
+    fn tester_sleeps(&self) -> bool {
+        let members = self.members.upgrade().map(|members| members.borrow().clone()).unwrap_or_default();
+        let mut groups =
+            members.iter().map(|member| member.cluster.tester_group()).chain(self.script_group.get().copied());
+        groups.any(|group| self.sim.sleeps(group))
+    }
+
+    fn found_hang(&self) {
+        if self.ends_hangs {
+            self.sim.stop();
         }
     }
 }

@@ -148,7 +148,8 @@ fn perform(
         sim.shared::<Concurrency>().stalls.may_share_machine();
     }
 
-    let ended = panics::catch(|| simulation.run(sim.group("scenario"), parts.scenario(test, variation.records)));
+    let script_group = *parts.script_group.get_or_init(|| sim.group("scenario"));
+    let ended = panics::catch(|| simulation.run(script_group, parts.scenario(test, variation.records)));
     let Panic { lacks, callers, .. } = ended.as_ref().err().cloned().unwrap_or_default();
     let mut run = conclude(&parts, test, ended, pulse.as_deref());
     if let Some(lacks) = lacks {

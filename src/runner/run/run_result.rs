@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::blocked;
 use super::outcome::{Finding, Outcome};
-use crate::base::Profile;
+use crate::base::{Instant, Profile};
 use crate::cluster::Figures;
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Judged, Measured, Shown};
@@ -52,6 +52,12 @@ impl Run {
     /// Returns all findings, that of the outcome first.
     pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.outcome.finding().into_iter().chain(&self.also)
+    }
+
+    /// Returns whether it has got as far as a run with a finding at this instant.
+    pub(crate) fn has_reached(&self, at: Instant) -> bool {
+        let is_longer = Instant::START + self.figures.virtual_time > at;
+        self.checks_met == Some(true) || is_longer && !self.findings().any(Finding::is_standstill)
     }
 
     /// Returns the same run with one of its findings as the outcome.

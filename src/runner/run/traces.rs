@@ -129,29 +129,29 @@ impl TraceFolder {
         self.options.keep != Keep::Nothing && !self.broken.load(Ordering::Relaxed)
     }
 
-    /// Stores a run's trace, and returns its path.
+    /// Stores a run's trace, which is in zstd's format, and returns its path.
     pub(in crate::runner) fn store(
         &self,
         test: &TestInfo,
         iteration: u64,
         seed: Seed,
         passed: bool,
-        trace: Recorded,
+        trace: Vec<u8>,
     ) -> io::Result<PathBuf> {
         let folder = self.options.folder.join(&test.name);
         let is_compressed = passed && self.compresses;
         let ending = if is_compressed { COMPRESSED } else { PLAIN };
         let path = folder.join(format!("{iteration:06}-{seed}.{ending}"));
-        let stored = trace.compressed().and_then(|bytes| {
+        let write = || -> io::Result<(Option<u64>, u64)> {
             // The file can exist already. If raftlab is killed before it has written a result, the run is played
             // again.
             let before = fs::metadata(&path).ok().map(|file| file.len());
-            let bytes = if is_compressed { bytes } else { zstd::decode_all(bytes.as_slice())? };
+            let bytes = if is_compressed { trace } else { zstd::decode_all(trace.as_slice())? };
             fs::create_dir_all(&folder)?;
             write_whole(&path, &bytes)?;
             Ok((before, bytes.len() as u64))
-        });
-        match stored {
+        };
+        match write() {
             Ok((before, size)) => {
                 self.used.fetch_add(size, Ordering::Relaxed);
                 self.used.fetch_sub(before.unwrap_or(0), Ordering::Relaxed);

@@ -4,6 +4,7 @@ use std::sync::{Mutex, PoisonError};
 
 use super::schedule::Next;
 use super::watch::Watch;
+use crate::base::Instant;
 use crate::runner::run::determinism::Pulse;
 use crate::runner::run::run_result::{Patience, Run};
 
@@ -59,9 +60,16 @@ impl Board {
         self.places.iter().all(|place| matches!(*place.lock(), State::Gone | State::Stuck))
     }
 
-    /// Stops all runs in this process.
-    pub(in crate::runner) fn cancel(&self) {
-        self.places.iter().for_each(|place| place.pulse.cancel());
+    /// Stops all runs in this process. Returns each with the instant that it has reached.
+    pub(in crate::runner) fn cancel(&self) -> Vec<(Next, Instant)> {
+        let mut unfinished = Vec::new();
+        for place in &self.places {
+            if let State::Playing(next, _) = *place.lock() {
+                unfinished.push((next, place.pulse.beat().now));
+            }
+            place.pulse.cancel();
+        }
+        unfinished
     }
 
     /// Aborts every run of which a step exceeds `patience`. Returns their results.

@@ -6,8 +6,7 @@
 //! Work is counted, not timed. The runs are planned in rounds, each from the work of all earlier ones. So a campaign plays the
 //! same runs on every machine, and with any number of workers.
 
-use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::cluster::Check;
@@ -44,8 +43,32 @@ const ENOUGH_FAILURES: u64 = 3;
 const HURRY: Work = 16;
 const HURRY_OF_OTHERS: Work = 4;
 
-/// No test waits for one with more events than this, whose run can take a minute.
-const LONG_TEST: u64 = 200_000;
+/// No test waits for one with more events than this, whose run takes seconds.
+const LONG_TEST: u64 = 50_000;
+
+/// The work of the reference in Go for each event, with all that belongs to it.
+const USUAL_EVENT: Work = 25_000;
+
+/// A run is put off once its instructions exceed this multiple of its usual work, and this much more.
+const EXCESS: u64 = 5;
+const LEAST_ALLOWANCE: u64 = 5_000_000_000;
+
+/// The instructions that a run may take before it is put off, by the index of its test. Other tests have no limit.
+pub(super) type Allowances = BTreeMap<usize, u64>;
+
+/// Runs that are played together.
+pub(super) struct Round {
+    /// Each is the index of a test, and an iteration.
+    pub(super) runs: BTreeSet<(usize, u64)>,
+    pub(super) allowances: Allowances,
+    /// Whether the first runs of the tests that give the course's verdict are over.
+    pub(super) spends_shares: bool,
+}
+
+/// Returns the work of a run of the reference in Go.
+pub(crate) fn usual_work(test: &Test) -> Work {
+    test.prospect().events * USUAL_EVENT
+}
 
 /// Returns the work of a run in which a solution in Go has executed this many instructions.
 pub(in crate::runner) fn work(run: &Run, instructions: u64) -> Work {
@@ -67,7 +90,11 @@ struct Account {
     is_added: bool,
     /// Maximum number of runs.
     limit: u64,
+    /// Number of planned runs, and of those that have been counted.
     runs: u64,
+    finished: u64,
+    /// The iterations that have been put off. The test gets no others meanwhile.
+    put_off: BTreeSet<u64>,
     spent: Work,
     /// The numbers of runs that have not passed the test's own checks, by the rule or check of their outcome.
     failures: BTreeMap<String, u64>,
@@ -93,6 +120,8 @@ impl Budget {
             is_added: is_added(test),
             limit: iterations.unwrap_or(u64::MAX),
             runs: 0,
+            finished: 0,
+            put_off: BTreeSet::new(),
             spent: 0,
             failures: BTreeMap::new(),
             has_worked: false,
@@ -106,6 +135,7 @@ impl Budget {
     /// Counts a run of the campaign's `test`-th test.
     pub(super) fn count(&mut self, test: usize, run: &Run, work: Work) {
         let account = &mut self.accounts[test];
+        account.finished += 1;
         account.spent = account.spent.saturating_add(work);
         match run.outcome.finding().filter(|_| run.checks_met != Some(true)) {
             Some(failure) => {
@@ -117,38 +147,83 @@ impl Budget {
         }
     }
 
+    /// Notes that a run has exceeded its allowance.
+    pub(super) fn put_off(&mut self, test: usize, iteration: u64) {
+        self.accounts[test].put_off.insert(iteration);
+    }
+
     /// Takes back the runs of a test whose lab does not compile.
     pub(super) fn withdraw(&mut self, test: usize) {
         self.accounts[test].runs = 0;
         self.accounts[test].skip = Some(Skip::NotCompiled);
     }
 
-    /// Returns the number of runs in all rounds so far.
-    pub(super) fn runs(&self) -> u64 {
-        self.accounts.iter().map(|account| account.runs).sum()
+    /// Returns the number of a test's runs in all rounds so far.
+    pub(super) fn planned(&self, test: usize) -> u64 {
+        self.accounts[test].runs
+    }
+
+    /// Returns the number of runs in all rounds so far, without those that are put off.
+    pub(super) fn due(&self) -> u64 {
+        self.accounts.iter().map(|account| account.runs - account.put_off.len() as u64).sum()
+    }
+
+    /// Estimates the work of a test's runs that have not been counted yet.
+    pub(super) fn work_left(&self, test: usize) -> Work {
+        let account = &self.accounts[test];
+        let finished = account.finished;
+        if account.skip.is_some() || account.failures.values().any(|alike| *alike >= ENOUGH_FAILURES) {
+            return 0;
+        }
+        let each = account.spent.checked_div(finished).unwrap_or(usual_work(&account.test)).max(1);
+        let runs = (self.share_of(test) / each).clamp(1, account.limit.max(1));
+        runs.saturating_sub(finished).saturating_mul(each)
     }
 
     pub(super) fn skipped(&self) -> BTreeMap<usize, Skip> {
         self.accounts.iter().enumerate().filter_map(|(test, account)| Some((test, account.skip?))).collect()
     }
 
-    /// Returns the iterations of each test in the next round, or none if all shares are used up. Call it when all runs of the
-    /// last round are counted.
-    pub(super) fn next_round(&mut self) -> Option<Vec<RangeInclusive<u64>>> {
-        let tests = 0..self.accounts.len();
-        for test in tests.clone() {
+    /// Returns the next round, or none if all shares are used up. Call it when all runs of the last round are counted.
+    pub(super) fn next_round(&mut self) -> Option<Round> {
+        for test in 0..self.accounts.len() {
             self.accounts[test].skip = self.accounts[test].skip.or_else(|| self.obstacle(test));
         }
-        let mut more: Vec<u64> = tests.clone().map(|test| self.runs_for_verdict(test)).collect();
-        if more.iter().all(|runs| *runs == 0) {
-            more = tests.map(|test| self.accounts[test].more(self.share_of(test))).collect();
+        let for_verdict = self.plan(Budget::runs_for_verdict);
+        // Other tests wait for such a verdict.
+        let for_verdict =
+            for_verdict.or_else(|| self.resume(|account| comes_first(&account.test) && !account.has_worked));
+        if for_verdict.is_some() {
+            return for_verdict;
         }
-        let mut round = Vec::new();
-        for (account, more) in self.accounts.iter_mut().zip(more) {
-            round.push(account.runs + 1..=account.runs + more);
-            account.runs += more;
+        let round = self
+            .plan(|budget, test| u64::from(budget.accounts[test].runs == 0 && budget.accounts[test].skip.is_none()))
+            .or_else(|| self.plan(|budget, test| budget.accounts[test].more(budget.share_of(test))))
+            .or_else(|| self.resume(|_| true))?;
+        Some(Round { spends_shares: true, ..round })
+    }
+
+    /// Plans as many further runs of each test as `more` says. Returns none if there are none.
+    fn plan(&mut self, more: impl Fn(&Budget, usize) -> u64) -> Option<Round> {
+        let mut round = Round { runs: BTreeSet::new(), allowances: Allowances::new(), spends_shares: false };
+        for (test, account) in self.accounts.iter().enumerate().filter(|(_, account)| account.put_off.is_empty()) {
+            round.runs.extend((1..=more(self, test)).map(|number| (test, account.runs + number)));
+            // A single test has nothing to wait for.
+            if self.accounts.len() > 1 {
+                round.allowances.insert(test, account.allowance());
+            }
         }
-        round.iter().any(|iterations| !iterations.is_empty()).then_some(round)
+        round.runs.iter().for_each(|(test, _)| self.accounts[*test].runs += 1);
+        (!round.runs.is_empty()).then_some(round)
+    }
+
+    /// Returns the runs that the `chosen` tests have put off, without a limit.
+    fn resume(&mut self, chosen: impl Fn(&Account) -> bool) -> Option<Round> {
+        let mut runs = BTreeSet::new();
+        for (test, account) in self.accounts.iter_mut().enumerate().filter(|(_, account)| chosen(account)) {
+            runs.extend(std::mem::take(&mut account.put_off).into_iter().map(|iteration| (test, iteration)));
+        }
+        (!runs.is_empty()).then_some(Round { runs, allowances: Allowances::new(), spends_shares: false })
     }
 
     /// Returns why the foundations of a test make its runs pointless.
@@ -206,14 +281,24 @@ impl Budget {
     }
 }
 
+pub(super) fn is_expensive(test: &Test) -> bool {
+    test.prospect().events > LONG_TEST
+}
+
 fn comes_first(test: &Test) -> bool {
-    test.info.is_of_course() && test.prospect().events <= LONG_TEST
+    test.info.is_of_course() && !is_expensive(test)
 }
 
 impl Account {
     /// A run that is stuck has spent everything. It keeps its worker, so it is not tried again.
     fn always_fails(&self) -> bool {
-        !self.has_worked && (self.runs >= ENOUGH_FAILURES.min(self.limit) || self.spent == Work::MAX)
+        !self.has_worked && (self.finished >= ENOUGH_FAILURES.min(self.limit) || self.spent == Work::MAX)
+    }
+
+    /// Returns the instructions that its next runs may take.
+    fn allowance(&self) -> u64 {
+        let each = self.spent.checked_div(self.runs).unwrap_or_default().max(usual_work(&self.test));
+        each.saturating_mul(EXCESS).saturating_add(LEAST_ALLOWANCE)
     }
 
     /// Returns the work of the whole runs that fit into a share.
@@ -260,12 +345,11 @@ mod tests {
     fn rounds(budget: &mut Budget, play: impl Fn(usize, u64) -> (Work, Option<&'static str>)) -> Vec<Vec<u64>> {
         let mut all = Vec::new();
         while let Some(round) = budget.next_round() {
-            all.push(round.iter().map(|iterations| *iterations.end()).collect());
-            for (test, iterations) in round.into_iter().enumerate() {
-                for (work, check) in iterations.map(|iteration| play(test, iteration)) {
-                    let outcome = check.map_or(Outcome::Passed, |check| Outcome::Failed(Finding::new(check, vec![])));
-                    budget.count(test, &Run { checks_met: Some(check.is_none()), ..Run::without_end(outcome) }, work);
-                }
+            all.push((0..budget.accounts.len()).map(|test| budget.planned(test)).collect());
+            for (test, iteration) in round.runs {
+                let (work, check) = play(test, iteration);
+                let outcome = check.map_or(Outcome::Passed, |check| Outcome::Failed(Finding::new(check, vec![])));
+                budget.count(test, &Run { checks_met: Some(check.is_none()), ..Run::without_end(outcome) }, work);
             }
         }
         all
@@ -287,6 +371,36 @@ mod tests {
         assert!(last[2] > last[3] && (49..=50).contains(&(last[2] + last[3])), "{last:?}");
         let failed = rounds(&mut budget(&names, false), |test, _| (20, (test == 0).then_some("one")));
         assert_eq!(failed[failed.len() - 1], [3, 3, 0, 0]);
+    }
+
+    /// Returns the runs of each round. The first run of the first test exceeds any allowance.
+    fn with_long_run(mut budget: Budget) -> Vec<Vec<(usize, u64)>> {
+        let mut all = Vec::new();
+        while let Some(round) = budget.next_round() {
+            for &(test, iteration) in &round.runs {
+                if (test, iteration) == (0, 1) && round.allowances.contains_key(&0) {
+                    budget.put_off(test, iteration);
+                } else {
+                    budget.count(test, &Run { checks_met: Some(true), ..Run::without_end(Outcome::Passed) }, 500);
+                }
+            }
+            all.push(Vec::from_iter(round.runs));
+        }
+        all
+    }
+
+    #[test]
+    fn long_run_waits_for_others_but_not_for_those_that_build_on_it() {
+        let played = with_long_run(budget(&["rejoin", "backup", "persist1"], true));
+        assert_eq!(played[..3], [vec![(0, 1), (1, 1)], vec![(0, 1)], vec![(2, 1)]]);
+        let played = with_long_run(budget(&["pauses", "backup"], false));
+        assert_eq!(played[..4], [[(1, 1)], [(0, 1)], [(1, 2)], [(0, 1)]]);
+    }
+
+    #[test]
+    fn expensive_test_of_the_course_has_its_first_run_with_the_x_tests() {
+        let played = rounds(&mut budget(&["kv-speed", "kv-restarts", "kv-swarm"], false), |_, _| (100, None));
+        assert_eq!(played[..2], [[1, 0, 0], [1, 1, 1]]);
     }
 
     #[test]

@@ -2,7 +2,10 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `session` | plays the runs of a campaign in this process |
+//! | `start` | plays a campaign |
+//! | `rounds` | plays a check |
+//! | `session` | plays their runs in this process |
+//! | `cache` | keeps the results of runs |
 //! | `engine` | plays items on all cores, also for `raftlab grade` and `raftlab bugs` |
 //! | `schedule`, `search` | choose the next item |
 //! | `budget` | gives each test an equal share of work |
@@ -14,11 +17,14 @@
 
 pub(super) mod board;
 pub(super) mod budget;
+pub(super) mod cache;
 pub(super) mod child;
 pub(super) mod engine;
+mod rounds;
 pub(super) mod schedule;
 pub(super) mod search;
 pub(super) mod session;
+pub(super) mod start;
 pub(super) mod stop;
 pub(super) mod stopwatch;
 pub(super) mod watch;

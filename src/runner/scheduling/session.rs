@@ -1,32 +1,35 @@
 //! Plays the runs of a campaign in this process.
 #![expect(clippy::disallowed_types, reason = "a campaign measures real time, which no run sees")]
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use super::budget::{self, Budget, Work};
+use super::budget::{self, Allowances, Work};
+use super::cache::{Cache, Cost, FinishedRun, Key};
 use super::engine::{Event, Worker, Workers};
 use super::schedule::{Next, Order, Schedule, Todo};
 use super::search::Claim;
 use super::stop::Stop;
-use crate::api::install_logger;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::runner::campaign::{CampaignSpec, Planned, RunResult};
 use crate::runner::ending::Ending;
-use crate::runner::results::summary::Summary;
-use crate::runner::run::attempt::{Played, PreparedRun};
+use crate::runner::results::summary::{Summary, UnfinishedRun};
+use crate::runner::run::attempt::{self, PreparedRun};
 use crate::runner::run::run_result::Run;
 use crate::runner::run::suspects::Suspects;
-use crate::runner::run::traces::TraceFolder;
+use crate::runner::run::traces::{Recorded, TraceFolder};
 use crate::runner::storage::progress::Progress;
 
 /// Number of instructions from which a first run is not repeated. A solution in Go has no way to depend on more than the seed,
 /// so this check is only worth a little time there. One in Rust counts no instructions.
 const EXPENSIVE: u64 = 50_000_000;
+
+/// How often a worker looks whether the faster code is ready.
+const LOOK_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Compiles the parts of an implementation while a campaign runs.
 pub(crate) trait Builder: Send + Sync {
@@ -36,6 +39,10 @@ pub(crate) trait Builder: Send + Sync {
     fn build(&self, test: &Test) -> bool;
     /// Returns whether that has failed.
     fn is_broken(&self, test: &Test) -> bool;
+    /// Learns how much work is left for some tests. It compiles their programs to faster code if that pays.
+    fn expect(&self, work: &[(&Test, Work)]);
+    /// Returns whether it is doing this for a test.
+    fn is_optimising(&self, test: &Test) -> bool;
 }
 
 /// How a campaign is played.
@@ -49,6 +56,10 @@ pub(crate) struct Options {
     pub(crate) added: Vec<String>,
     /// None if everything is compiled.
     pub(crate) builder: Option<Arc<dyn Builder>>,
+    /// None if each run is played.
+    pub(crate) cache: Option<Arc<dyn Cache>>,
+    /// The seed of iteration 0, by the index of its test. That iteration repeats a run of a campaign with another seed.
+    pub(crate) foreign_seeds: BTreeMap<usize, Seed>,
 }
 
 /// Things that a campaign shares with its surroundings.
@@ -59,6 +70,15 @@ pub struct Controls {
     pub traces: Arc<TraceFolder>,
 }
 
+/// What a check does before its own rounds.
+pub(crate) enum Opening {
+    /// It plays these iterations of the test with this index, and asks again.
+    Play(usize, Vec<u64>),
+    GoOn,
+    /// It plays nothing else.
+    End,
+}
+
 /// Receives the events of a campaign, in the thread that has started it.
 pub(crate) trait Listener {
     /// A run has finished.
@@ -66,8 +86,14 @@ pub(crate) trait Listener {
     /// All runs that had to be played first have finished. `played` is their number, and `failed` of them did not
     /// pass.
     fn first_finished(&mut self, _played: u64, _failed: u64) {}
+    /// A campaign with a budget of work is about to begin. The runs of its opening have cost so much work.
+    fn opening(&mut self, _summary: &Summary, _spent: Work) -> Opening {
+        Opening::GoOn
+    }
     /// A campaign with a budget of work has planned more runs. The summary has the new numbers.
     fn planned(&mut self, _summary: &Summary) {}
+    /// A run of such a campaign takes so long that it waits for others.
+    fn put_off(&mut self, _test: &Test) {}
     /// A trace could not be stored. No more traces will be written.
     fn trace_failed(&mut self, error: &io::Error);
     /// Returns whether the runs so far have shown the failure that the campaign searches.
@@ -78,79 +104,51 @@ pub(crate) trait Listener {
     fn tick(&mut self) {}
 }
 
-/// What a worker reports: the result of a run, its work, and why its trace could not be stored.
-type Report = Box<(RunResult, Work, Option<io::Error>)>;
+/// What a worker reports.
+enum Report {
+    Finished { result: Box<RunResult>, work: Work, is_cached: bool, trace_error: Option<io::Error> },
+    PutOff,
+}
 
-/// Plays the runs of a campaign that `progress` lacks, and reports them to `listener`. Returns the summary of all
-/// runs.
-///
-/// Runs that come first are all played before any other run starts. If one of them fails, no other run is played.
-///
-/// # Errors
-/// If the worker threads cannot be started.
-pub(crate) fn run_with(
-    campaign: CampaignSpec,
-    mut progress: Progress,
-    controls: Controls,
-    Options { has_budget, skips_later_parts, added, builder }: Options,
-    listener: &mut dyn Listener,
-) -> io::Result<Summary> {
-    install_logger();
-    let (first, mut done, suspected) = (progress.take_first(), progress.take_done(), progress.take_suspected());
-    let (mut summary, repeats_first) = (progress.summary, progress.repeats_first);
-    let deadline = campaign.time_budget.and_then(|budget| Instant::now().checked_add(budget));
-    let stop = Stop::new(&controls.interrupted, deadline).after_failures(campaign.max_failures, summary.failed());
-    let session = Arc::new(Session {
-        campaign,
-        traces: controls.traces,
-        stop,
-        suspects: Suspects::default(),
-        repeats_first,
-        has_budget,
-        builder,
-    });
-    if has_budget {
-        let budget = Budget::new(&session.campaign.tests, skips_later_parts, &added);
-        session.perform_in_rounds(budget, &mut summary, listener)?;
-        return Ok(summary);
-    }
-    let runs: u64 = first.iter().map(|iterations| iterations.len() as u64).sum();
-    if runs > 0 {
-        let before = summary.played();
-        let todo = first.iter().cloned().map(|iterations| Box::new(iterations.into_iter()) as Todo);
-        session.perform(Schedule::new(Order::InTurn, todo), None, &mut summary, listener)?;
-        let (played, failed) = (summary.played() - before, summary.failed());
-        if played == runs {
-            listener.first_finished(played, failed);
-        }
-        if failed > 0 {
-            // Other runs are left, so the ending is `Stuck`. But all first runs were played, and the campaign ends
-            // because some of them failed.
-            if played == runs && summary.ending == Some(Ending::Stuck) {
-                summary.ending = Some(Ending::Failures);
-            }
-            return Ok(summary);
-        }
-        done.iter_mut().zip(first).for_each(|(done, mut first)| done.append(&mut first));
-    }
-    session.perform(session.rest(done, suspected), None, &mut summary, listener)?;
-    Ok(summary)
+/// What has become of a run.
+pub(super) enum Played<'a> {
+    Finished(&'a Run, Work),
+    /// It has exceeded its allowance, and has no result yet.
+    PutOff,
 }
 
 /// What all workers share.
-struct Session {
-    campaign: CampaignSpec,
+pub(super) struct Session {
+    pub(super) campaign: CampaignSpec,
+    pub(super) options: Options,
+    pub(super) stop: Stop,
     traces: Arc<TraceFolder>,
-    stop: Stop,
     suspects: Suspects,
     repeats_first: bool,
-    has_budget: bool,
-    builder: Option<Arc<dyn Builder>>,
 }
 
 impl Session {
+    /// `progress` has the runs of earlier sessions.
+    pub(super) fn new(
+        campaign: CampaignSpec,
+        progress: &Progress,
+        controls: Controls,
+        options: Options,
+    ) -> Arc<Session> {
+        let deadline = campaign.time_budget.and_then(|budget| Instant::now().checked_add(budget));
+        let stop = Stop::new(&controls.interrupted, deadline);
+        Arc::new(Session {
+            stop: stop.after_failures(campaign.max_failures, progress.summary.failed()),
+            campaign,
+            options,
+            traces: controls.traces,
+            suspects: Suspects::default(),
+            repeats_first: progress.repeats_first,
+        })
+    }
+
     /// Returns the planned iterations that are not done. A search begins with the `suspected` ones among them.
-    fn rest(&self, done: Vec<BTreeSet<u64>>, suspected: Vec<BTreeSet<u64>>) -> Schedule {
+    pub(super) fn rest(&self, done: Vec<BTreeSet<u64>>, suspected: Vec<BTreeSet<u64>>) -> Schedule {
         let (campaign, mut claims) = (&self.campaign, vec![]);
         let todo = |((planned, mut done), mut suspected): ((&Planned, BTreeSet<u64>), BTreeSet<u64>)| {
             let planned_range = 1..=planned.iterations.unwrap_or(u64::MAX);
@@ -168,7 +166,7 @@ impl Session {
     }
 
     fn is_built(&self, test: &Test) -> bool {
-        self.builder.as_ref().is_none_or(|builder| builder.is_built(test))
+        self.options.builder.as_ref().is_none_or(|builder| builder.is_built(test))
     }
 
     /// Returns the claim of a test in a search. `earlier` of its runs have failed in the campaign before.
@@ -182,136 +180,169 @@ impl Session {
         claim.unbuilt(of_lab.map(|other| other.prospect().weight).sum())
     }
 
-    /// Plays the rounds of a [`Budget`], each in the order of the parts, and there with the cheapest test first.
-    fn perform_in_rounds(
-        self: &Arc<Session>,
-        mut budget: Budget,
-        summary: &mut Summary,
-        listener: &mut dyn Listener,
-    ) -> io::Result<()> {
-        let tests = &self.campaign.tests;
-        let order: Vec<_> =
-            tests.iter().map(|Planned { test, .. }| (&test.info.part, test.prospect().events)).collect();
-        let ranks: Vec<u64> =
-            order.iter().map(|own| order.iter().filter(|other| *other < own).count() as u64).collect();
-        while let Some(round) = budget.next_round() {
-            // A test that waits for a later round is still planned.
-            for (test, iterations) in summary.tests.iter_mut().zip(&round) {
-                test.planned = Some((*iterations.end()).max(1));
-            }
-            listener.planned(summary);
-            let schedule = Schedule::ranked(round.into_iter().map(|iterations| Box::new(iterations) as Todo), &ranks);
-            self.perform(schedule, Some(&mut budget), summary, listener)?;
-            // Ctrl-C also ends Go's compiler, which is no error of the solution.
-            if let Some(builder) = self.builder.as_ref().filter(|_| self.stop.reason() != Some(Ending::Interrupted)) {
-                (0..tests.len())
-                    .filter(|test| builder.is_broken(&tests[*test].test))
-                    .for_each(|test| budget.withdraw(test));
-            }
-            if summary.played() < budget.runs() {
-                break;
-            }
-        }
-        summary.skipped = budget.skipped();
-        if summary.played() == budget.runs() && !summary.has_all() {
-            summary.ending = Some(Ending::Failures);
-        }
-        Ok(())
-    }
-
-    /// Plays the runs of a schedule, until every worker has left or is stuck.
-    fn perform(
+    /// Plays the runs of a schedule, until every worker has left or is stuck. `each` hears of a run before the listener.
+    pub(super) fn perform(
         self: &Arc<Session>,
         schedule: Schedule,
-        mut budget: Option<&mut Budget>,
+        allowances: Allowances,
         summary: &mut Summary,
         listener: &mut dyn Listener,
+        each: &mut dyn FnMut(Next, Played<'_>),
     ) -> io::Result<()> {
         let CampaignSpec { jobs, patience, .. } = self.campaign;
         let session = self.clone();
-        let play = move |next, (): &mut (), worker: &Worker<'_, Report>| session.play(next, worker);
-        let mut finish = |result: &RunResult, work: Work, listener: &mut dyn Listener| {
-            if let Some(budget) = &mut budget {
-                budget.count(summary.place_of(result), &result.run, work);
-            }
-            summary.add(result);
-            listener.run_finished(result, summary);
-            if listener.has_found_failure() {
-                self.stop.end_with_failure();
-            }
+        let play = move |next: Next, (): &mut (), worker: &Worker<'_, (Next, Report)>| {
+            session.play(next, allowances.get(&next.list).copied().unwrap_or(u64::MAX), worker)
         };
-        let mut trace_failed = false;
+        let (mut trace_failed, mut unfinished) = (false, None);
         let mut workers = Workers::start(jobs, schedule, &self.stop, play)?.with_patience(patience);
         while let Some(event) = workers.next() {
             // One run in Go can take minutes.
             if self.stop.reason() == Some(Ending::Interrupted) {
-                workers.cancel();
+                unfinished.get_or_insert_with(|| workers.cancel());
             }
-            match event {
-                Event::Report(report) => {
-                    let (result, work, trace_error) = *report;
+            let (next, result, work) = match event {
+                Event::Report((next, Report::Finished { result, work, is_cached, trace_error })) => {
                     if let Some(error) = trace_error.filter(|_| !trace_failed) {
                         trace_failed = true;
                         listener.trace_failed(&error);
                     }
-                    finish(&result, work, listener);
+                    summary.tests[next.list].cached += u64::from(is_cached);
+                    (next, *result, work)
                 }
-                Event::Stuck(next, run) => finish(&self.result(next, *run, patience), Work::MAX, listener),
-                Event::Idle => listener.tick(),
+                Event::Report((next, Report::PutOff)) => {
+                    each(next, Played::PutOff);
+                    listener.put_off(&self.campaign.tests[next.list].test);
+                    continue;
+                }
+                Event::Stuck(next, run) => (next, self.counted(self.result(next, *run, patience)), Work::MAX),
+                Event::Idle => {
+                    listener.tick();
+                    continue;
+                }
+            };
+            unfinished.iter_mut().for_each(|runs| runs.retain(|(other, _)| *other != next));
+            each(next, Played::Finished(&result.run, work));
+            summary.add(&result);
+            listener.run_finished(&result, summary);
+            if listener.has_found_failure() {
+                self.stop.end_with_failure();
             }
+        }
+        for (next, reached) in unfinished.unwrap_or_default() {
+            summary.unfinished.push(UnfinishedRun { test: next.list, seed: self.seed_of(next), reached });
         }
         let ending = || self.stop.reason().unwrap_or(Ending::Stuck);
         summary.ending = Some(if summary.has_all() { Ending::Complete } else { ending() });
         Ok(())
     }
 
-    /// Plays a run in a worker. Returns false if nobody needs its result.
-    fn play(&self, next: Next, worker: &Worker<'_, Report>) -> bool {
+    /// Gets the result of a run in a worker, unless it needs more instructions than its `allowance`. Returns false if the worker
+    /// is no longer needed.
+    fn play(&self, next: Next, allowance: u64, worker: &Worker<'_, (Next, Report)>) -> bool {
         let test = &self.campaign.tests[next.list].test;
-        if let Some(builder) = self.builder.as_ref().filter(|builder| !builder.is_built(test)) {
-            // On a thread outside of the workers' pool, the compilers can use all cores.
-            let build = || std::thread::scope(|scope| scope.spawn(|| builder.build(test)).join());
-            if !worker.unwatched(next, build).unwrap_or_else(|panic| std::panic::resume_unwind(panic)) {
-                // A check still gives the other labs their verdicts.
-                if !self.has_budget {
-                    self.stop.end_with_failure();
-                }
-                return worker.finish();
+        if !self.build(next, worker) {
+            // A check still gives the other labs their verdicts.
+            if !self.options.has_budget {
+                self.stop.end_with_failure();
             }
+            return worker.finish();
         }
-        let seed = self.seed_of(next);
-        let attempt =
-            PreparedRun { test, config: &self.campaign.config, seed, pulse: worker.pulse(), suspects: &self.suspects };
         // Most code that depends on more than the seed shows this in its first run.
         let is_checked = self.repeats_first && next.item == 1;
-        let twice = || self.campaign.check_determinism || is_checked && attempt.pulse.instructions() < EXPENSIVE;
-        let normal = attempt.play_twice_if(self.traces.recording(), twice);
-        // A run on the slow machine costs about as much again.
-        let machines = 1 + Work::from(normal.run.slow_seed(test, seed).is_some());
-        let comparison = if self.campaign.config.step_watch_of(test, seed).is_some() { budget::COMPARISON } else { 0 };
-        let work = (machines + comparison) * budget::work(&normal.run, attempt.pulse.instructions());
-        let (seed, Played { run, cpu, trace: recorded, mut error }) =
-            attempt.play_slow(normal, self.traces.recording());
-        if attempt.pulse.is_cancelled() {
+        let key = Key { iteration: next.item, seed: self.seed_of(next), is_checked };
+        let (cache, recording) = (self.options.cache.as_deref(), self.traces.recording());
+        let cached =
+            cache.and_then(|cache| FinishedRun::read(cache, test, key, recording, self.campaign.config.wording()));
+        let (is_cached, mut trace_error) = (cached.is_some(), None);
+        let finished = cached.or_else(|| self.play_anew(next, key, allowance, worker, &mut trace_error));
+        if worker.pulse().is_cancelled() {
             return false;
         }
-        worker.counted(next, run.events);
-        let (mut trace, passed) = (None, run.outcome.passed());
-        match recorded.map(|recorded| self.traces.store(&test.info, next.item, seed, passed, recorded)) {
-            Some(Ok(path)) => trace = Some(path),
-            Some(Err(wrong)) => error = Some(wrong),
+        let Some(finished) = finished.filter(|finished| finished.cost.instructions <= allowance) else {
+            return !worker.finish() || worker.report((next, Report::PutOff));
+        };
+        if let Some(cache) = cache.filter(|_| !is_cached) {
+            finished.write(cache, test, key);
+        }
+        let FinishedRun { mut result, cost, trace } = finished;
+        worker.counted(next, result.run.events);
+        let passed = result.run.outcome.passed();
+        match trace.map(|trace| self.traces.store(&test.info, next.item, result.seed, passed, trace)) {
+            Some(Ok(path)) => result.trace = Some(path),
+            Some(Err(error)) => trace_error = Some(error),
             None => self.traces.note_unrecorded(passed),
         }
         // If the run was aborted, its result has been reported already.
-        !worker.finish()
-            || worker.report(Box::new((RunResult { seed, trace, ..self.result(next, run, cpu) }, work, error)))
+        if !worker.finish() {
+            return true;
+        }
+        let result = Box::new(self.counted(result));
+        worker.report((next, Report::Finished { result, work: cost.work, is_cached, trace_error }))
     }
 
-    /// Returns the result of a run without a trace. Counts it if it failed.
-    fn result(&self, next: Next, run: Run, cpu: Duration) -> RunResult {
-        if !run.outcome.passed() {
+    /// Waits until the program of a run is ready. Returns false if it does not compile.
+    fn build(&self, next: Next, worker: &Worker<'_, (Next, Report)>) -> bool {
+        let test = &self.campaign.tests[next.list].test;
+        let Some(builder) = &self.options.builder else { return true };
+        if builder.is_built(test) && !builder.is_optimising(test) {
+            return true;
+        }
+        worker.unwatched(next, || {
+            // On a thread outside of the workers' pool, the compilers can use all cores.
+            let built = std::thread::scope(|scope| scope.spawn(|| builder.build(test)).join());
+            // Runs in the slower code would take the cores from the compiler.
+            while builder.is_optimising(test) && self.stop.reason().is_none() {
+                std::thread::sleep(LOOK_INTERVAL);
+            }
+            built.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })
+    }
+
+    /// Plays a run, and its repetitions. Returns none if it exceeds its allowance.
+    fn play_anew(
+        &self,
+        next: Next,
+        Key { seed, is_checked, .. }: Key,
+        allowance: u64,
+        worker: &Worker<'_, (Next, Report)>,
+        trace_error: &mut Option<io::Error>,
+    ) -> Option<FinishedRun> {
+        let (test, config) = (&self.campaign.tests[next.list].test, &self.campaign.config);
+        let attempt = PreparedRun { test, config, seed, pulse: worker.pulse(), suspects: &self.suspects };
+        let twice = || self.campaign.check_determinism || is_checked && attempt.pulse.instructions() < EXPENSIVE;
+        let recording = self.traces.recording();
+        attempt.pulse.set_allowance(allowance);
+        let normal = attempt.play_twice_if(recording, twice);
+        attempt.pulse.set_allowance(u64::MAX);
+        let instructions = attempt.pulse.instructions();
+        if instructions > allowance {
+            return None;
+        }
+        // A run on the slow machine costs about as much again.
+        let machines = 1 + Work::from(normal.run.slow_seed(test, seed).is_some());
+        let comparison = if config.step_watch_of(test, seed).is_some() { budget::COMPARISON } else { 0 };
+        let work = (machines + comparison) * budget::work(&normal.run, instructions);
+        let (seed, attempt::Played { run, cpu, trace, error }) = attempt.play_slow(normal, recording);
+        *trace_error = error;
+        let trace = trace.map(Recorded::compressed).transpose().unwrap_or_else(|error| {
+            *trace_error = Some(error);
+            None
+        });
+        let result = RunResult { seed, ..self.result(next, run, cpu) };
+        Some(FinishedRun { result, cost: Cost { work, instructions }, trace })
+    }
+
+    /// Counts a run if it has failed.
+    fn counted(&self, result: RunResult) -> RunResult {
+        if !result.run.outcome.passed() {
             self.stop.count_failure();
         }
+        result
+    }
+
+    /// Returns the result of a run without a trace.
+    fn result(&self, next: Next, run: Run, cpu: Duration) -> RunResult {
         let test = self.campaign.tests[next.list].test.info.clone();
         RunResult {
             test,
@@ -325,6 +356,9 @@ impl Session {
     }
 
     fn seed_of(&self, next: Next) -> Seed {
-        self.campaign.tests[next.list].test.info.seed_of_run(self.campaign.seed, next.item)
+        match self.options.foreign_seeds.get(&next.list) {
+            Some(seed) if next.item == 0 => *seed,
+            _ => self.campaign.tests[next.list].test.info.seed_of_run(self.campaign.seed, next.item),
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::{self, Read as _};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use serde::{Deserialize, Serialize};
 
@@ -221,8 +221,13 @@ impl Manifest {
     }
 }
 
-/// Returns the digest of the running program's file.
-fn this_program() -> io::Result<Digest> {
+/// Returns the digest of the running program's file, if that can be read.
+pub(crate) fn this_program() -> Option<Digest> {
+    static DIGEST: OnceLock<Option<Digest>> = OnceLock::new();
+    *DIGEST.get_or_init(|| read_this_program().ok())
+}
+
+fn read_this_program() -> io::Result<Digest> {
     // Read the file in chunks. A program with debug information is larger than everything else that a campaign keeps
     // in memory.
     let mut file = File::open(std::env::current_exe()?)?;

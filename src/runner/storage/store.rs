@@ -430,9 +430,16 @@ impl StoredCampaign {
     /// # Errors
     /// If the results cannot be read, or a complete line is not a valid result.
     pub(crate) fn read_progress(&self) -> Result<Progress, StoreError> {
+        self.read_progress_with(|_, _| ())
+    }
+
+    /// Like [`StoredCampaign::read_progress`], but also calls `each` with every run and the index of its test.
+    pub(crate) fn read_progress_with(&self, mut each: impl FnMut(usize, &RunResult)) -> Result<Progress, StoreError> {
         let mut progress = Progress::planned(&self.manifest);
         self.read_runs(|result| {
-            progress.add(&result);
+            if progress.add(&result) {
+                each(progress.summary.place_of(&result), &result);
+            }
         })?;
         progress.summary.set_locations(self.locations());
         Ok(progress)

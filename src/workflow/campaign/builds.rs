@@ -9,7 +9,7 @@ use crate::cluster::LabKind;
 use crate::golang::files::SolutionFiles;
 use crate::golang::{Loaded, Loader, Prepared, Programs, Solution};
 use crate::lab::Test;
-use crate::runner::Builder;
+use crate::runner::{Builder, Work};
 use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
 use crate::workflow::output;
@@ -57,22 +57,49 @@ impl Builds {
 
     /// Returns a text that changes with the programs. Compiles those for which their sources do not tell.
     pub(crate) fn digest(&self) -> String {
+        self.digests(&Vec::from_iter(self.parts.keys().copied())).join(" ")
+    }
+
+    /// Returns the parts of [`Builds::digest`] that belong to these programs.
+    pub(super) fn digests(&self, targets: &[LabKind]) -> Vec<String> {
         let mut digests = Vec::new();
-        for (target, part) in &self.parts {
+        for (target, part) in self.parts.iter().filter(|(target, _)| targets.contains(target)) {
             let of_sources = part.prepared.as_ref().ok().and_then(|prepared| open(prepared).digest());
             digests.extend(of_sources.or_else(|| self.load(*target).ok()));
         }
-        digests.join(" ")
+        digests
+    }
+
+    /// Returns a text that changes with the compiled programs of a test, and with their sources. None unless they are loaded.
+    pub(super) fn fingerprint(&self, test: &Test) -> Option<String> {
+        let mut text = String::new();
+        for target in test.lab().programs() {
+            let code = self.parts.get(&target)?.loaded.get()?.as_ref().ok()?;
+            text += &format!("{code} {} ", self.programs.fingerprint(target));
+        }
+        Some(text)
     }
 
     pub(super) fn used_files(&self) -> UsedFiles {
+        self.files_used_by(&Vec::from_iter(self.parts.keys().copied()))
+    }
+
+    pub(super) fn files_used_by(&self, targets: &[LabKind]) -> UsedFiles {
         let mut all = UsedFiles::default();
-        for (target, part) in &self.parts {
+        for (target, part) in self.parts.iter().filter(|(target, _)| targets.contains(target)) {
             for (used, answer) in part.files.uses() {
                 all.add(target.name(), &used, &answer);
             }
         }
         all
+    }
+
+    /// Notes that the campaign depends on these files, although no server of this process has read them.
+    pub(super) fn note_uses(&self, files: &UsedFiles) {
+        for (program, used, _) in files.iter() {
+            let parts = self.parts.iter().filter(|(target, _)| target.name() == program);
+            parts.for_each(|(_, part)| part.files.note(used.clone()));
+        }
     }
 
     pub(super) fn changed_file(&self, earlier: &UsedFiles) -> Option<String> {
@@ -156,6 +183,19 @@ impl Builder for Builds {
 
     fn is_broken(&self, test: &Test) -> bool {
         test.lab().programs().iter().filter_map(|target| self.parts.get(target)?.loaded.get()).any(Result::is_err)
+    }
+
+    fn expect(&self, work: &[(&Test, Work)]) {
+        let mut sums: BTreeMap<LabKind, Work> = BTreeMap::new();
+        for (test, work) in work.iter().filter(|(test, _)| self.is_built(test)) {
+            let sum = sums.entry(test.lab()).or_default();
+            *sum = sum.saturating_add(*work);
+        }
+        sums.into_iter().for_each(|(lab, work)| self.programs.expect(lab, work));
+    }
+
+    fn is_optimising(&self, test: &Test) -> bool {
+        self.programs.is_optimising(test.lab())
     }
 }
 

@@ -11,8 +11,8 @@ use super::subject::Subject;
 use crate::cluster::LabKind;
 use crate::lab::Test;
 use crate::runner::internal::{
-    CampaignSpec, Controls, Keep, Listener, Options, Planned, Progress, RunConfig, RunResult, Summary, TestSummary,
-    TraceFolder, TraceOptions, run_with,
+    CampaignSpec, Controls, Keep, Listener, Options, Planned, Progress, RunResult, Summary, TestSummary, TraceFolder,
+    TraceOptions, run_with,
 };
 use crate::workflow::error::Failed;
 use crate::workflow::options::SubjectArgs;
@@ -81,8 +81,7 @@ impl<'a> Experiment<'a> {
         let plan = &campaign.plan;
         let spec = CampaignSpec {
             tests: vec![Planned { test: test.clone(), iterations: Some(runs_for(own)) }],
-            config: RunConfig::new(self.subject.implementation.clone(), plan.selection.rules)
-                .in_year(plan.selection.labs),
+            config: plan.config_of(&self.subject),
             max_failures: None,
             time_budget: Some(TIME),
             ..plan.campaign()
@@ -91,7 +90,8 @@ impl<'a> Experiment<'a> {
         progress.repeats_first = false;
         let traces = TraceFolder::create(TraceOptions { keep: Keep::Nothing, ..plan.storage.traces.clone() })?;
         let controls = Controls { interrupted: campaign.interrupted.clone(), traces: Arc::new(traces) };
-        Ok(run_with(spec, progress, controls, Options::default(), &mut Silent)?.tests.swap_remove(0))
+        let options = Options { cache: plan.cache_of(&self.subject), ..Options::default() };
+        Ok(run_with(spec, progress, controls, options, &mut Silent)?.tests.swap_remove(0))
     }
 }
 

@@ -83,9 +83,36 @@ fn lines_in_plan(plan: &Plan, examples: &[Example<'_>], interrupted: &AtomicBool
     let noticed = OnceLock::new();
     let gives_up = || interrupted.load(Ordering::Relaxed) && noticed.get_or_init(Instant::now).elapsed() >= GRACE;
     let config = &plan.config();
-    let locator = Diagnoser { config, listing: &plan.subject.listing(), patience: plan.schedule.patience, pulse: None };
+    let listing = &plan.subject.listing();
+    let locator = Diagnoser { config, listing, patience: plan.schedule.patience, pulse: None };
     let tests: Vec<Arc<Test>> = plan.selection.tests.iter().map(|planned| planned.test.clone()).collect();
-    lines_of(locator, &tests, examples, &gives_up)
+    let Some(cache) = &plan.cache else { return lines_of(locator, &tests, examples, &gives_up) };
+
+    // A diagnosis can quote the sources of any lab.
+    let sources = listing.digest();
+    let entry = |&(result, finding): &Example<'_>| {
+        let test = tests.iter().find(|test| test.info == result.test)?;
+        Some((test, format!("diagnosis {sources} {} {finding:?}", result.seed)))
+    };
+    let (mut found, mut missing) = (Locations::default(), Vec::new());
+    for example @ (result, finding) in examples {
+        let bytes = entry(example).and_then(|(test, name)| cache.read(test, &name));
+        match bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok()) {
+            Some(diagnosis) => found.add_diagnosis(result.seed, finding, diagnosis),
+            None => missing.push(*example),
+        }
+    }
+    found.extend(lines_of(locator, &tests, &missing, &gives_up));
+    for example @ (result, finding) in
+        missing.iter().filter(|(result, finding)| found.has_searched(result.seed, finding))
+    {
+        if let (Some((test, name)), Ok(bytes)) =
+            (entry(example), serde_json::to_vec(&found.diagnosis(result.seed, finding)))
+        {
+            cache.write(test, &name, &bytes);
+        }
+    }
+    found
 }
 
 /// Plays the run of each example at most once.

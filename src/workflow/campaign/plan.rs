@@ -13,7 +13,7 @@ use crate::base::Seed;
 use crate::diagnosis::step_watch;
 use crate::lab::{Services, Test};
 use crate::report::{Outline, ReplayCommand};
-use crate::runner::{CampaignSpec, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
+use crate::runner::{Cache, CampaignSpec, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::{history, runs};
 use crate::workflow::options::{GateArgs, Reports};
@@ -30,6 +30,8 @@ pub(crate) struct Plan {
     pub(crate) schedule: Schedule,
     pub(crate) storage: Storage,
     pub(crate) output: Output,
+    /// None if no result is kept for later campaigns, and until the campaign is opened.
+    pub(crate) cache: Option<Arc<dyn Cache>>,
 }
 
 /// What a campaign tests.
@@ -56,6 +58,8 @@ pub(crate) struct Schedule {
     pub(crate) first: Vec<(usize, u64)>,
     /// Runs with which a search begins, in the same form.
     pub(crate) suspected: Vec<(usize, u64)>,
+    /// None unless it begins with the problems of earlier campaigns.
+    pub(crate) going_back: Option<GoingBack>,
     /// Whether the campaign ends at an error that the last one did not have.
     pub(crate) until_new: bool,
     pub(crate) slice: Slice,
@@ -66,6 +70,27 @@ pub(crate) struct Schedule {
     pub(crate) max_failures: Option<u64>,
     pub(crate) time_budget: Option<Duration>,
     pub(crate) patience: Duration,
+    /// Whether it is a part of a round of `watch`, whose campaigns must all judge a run alike.
+    pub(crate) is_watching: bool,
+}
+
+/// How a check goes back to earlier problems.
+#[derive(Clone, Copy)]
+pub(crate) struct GoingBack {
+    /// The highest iteration, if the user has set one.
+    pub(crate) limit: Option<u64>,
+    /// Whether the check ends if the first problem is still there.
+    pub(crate) may_end_early: bool,
+    /// Whether it does nothing else, however long that takes.
+    pub(crate) only_confirms: bool,
+}
+
+/// What a campaign does with the results in the cache.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Caching {
+    Off,
+    Replaces,
+    Reuses,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -89,6 +114,7 @@ pub(crate) struct Storage {
     /// Whether raftlab chooses that folder.
     pub(crate) has_default_folder: bool,
     pub(crate) resume: bool,
+    pub(crate) caching: Caching,
 }
 
 /// What it shows, and which reports it writes.
@@ -137,18 +163,29 @@ impl Output {
 
 impl Plan {
     pub(crate) fn config(&self) -> RunConfig {
-        let config =
-            RunConfig::new(self.subject.implementation.clone(), self.selection.rules).in_year(self.selection.labs);
-        config.with_step_watch(self.compares_steps().then_some(step_watch))
+        self.config_of(&self.subject)
     }
 
-    /// A campaign with a number of runs has to be fast, and a baseline has to contain all findings of its runs.
-    fn compares_steps(&self) -> bool {
-        let Schedule { time_budget, until_new, .. } = self.schedule;
+    /// Returns the same settings for another implementation.
+    pub(super) fn config_of(&self, subject: &Subject) -> RunConfig {
+        let config = RunConfig::new(subject.implementation.clone(), self.selection.rules).in_year(self.selection.labs);
+        let compares_steps = self.selection.rules.compare_all_steps() || self.looks_for_problems();
+        config.with_step_watch(compares_steps.then_some(step_watch)).ending_hangs(self.looks_for_problems())
+    }
+
+    /// Returns whether this is a check or a search. A campaign with a number of runs has to be fast and to give the course's
+    /// verdicts, and a baseline has to contain all findings of its runs.
+    fn looks_for_problems(&self) -> bool {
+        let Schedule { time_budget, until_new, is_watching, .. } = self.schedule;
         let has_no_end = self.selection.tests.iter().any(|planned| planned.iterations.is_none());
-        let is_search = until_new || has_no_end || time_budget.is_some();
+        let is_search = is_watching || until_new || has_no_end || time_budget.is_some();
         let has_baseline = self.output.gate.baseline.is_some() || self.output.gate.save_baseline.is_some();
-        self.selection.rules.compare_all_steps() || (is_search || !self.schedule.has_fixed_runs()) && !has_baseline
+        (is_search || !self.schedule.has_fixed_runs()) && !has_baseline
+    }
+
+    pub(super) fn cache_of(&self, subject: &Subject) -> Option<Arc<dyn Cache>> {
+        let caching = Some(self.storage.caching).filter(|caching| *caching != Caching::Off)?;
+        subject.cache(&self.config_of(subject), self.schedule.seed, caching == Caching::Replaces)
     }
 
     pub(crate) fn campaign(&self) -> CampaignSpec {
@@ -180,6 +217,8 @@ impl Plan {
             skips_later_parts: self.schedule.budget == Budget::EqualWork { skips_later_parts: true },
             added: self.selection.added.clone(),
             builder: self.subject.builder(bar),
+            cache: self.cache.clone(),
+            ..Options::default()
         }
     }
 

@@ -15,13 +15,14 @@ use super::deviations;
 #[cfg(feature = "go")]
 use super::go_version::choose;
 use super::solution::solution;
+use crate::base::Seed;
 use crate::cluster::library::Offer;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
 #[cfg(feature = "go")]
 use crate::golang::{Loader, Programs, Toolchain, Trouble};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
-use crate::runner::{Builder, Location, StoredCampaign};
+use crate::runner::{Builder, Cache, Location, RunConfig, StoredCampaign};
 use crate::sources::{Listing, Package, UsedFiles};
 use crate::workflow::error::Failed;
 #[cfg(feature = "go")]
@@ -454,6 +455,14 @@ impl Subject {
         None
     }
 
+    pub(crate) fn cache(&self, _: &RunConfig, _: Seed, _: bool) -> Option<Arc<dyn Cache>> {
+        None
+    }
+
+    pub(super) fn has_program_of(&self, _: &Test, _: &str) -> Option<bool> {
+        None
+    }
+
     pub(crate) fn used_files(&self) -> UsedFiles {
         UsedFiles::default()
     }
@@ -515,6 +524,17 @@ impl Subject {
             let _ = builds.progress.set(progress);
         }
         Some(builds)
+    }
+
+    /// Returns the cache for the results of a campaign. With `is_fresh`, it is only written. There is none for Rust, whose code can
+    /// read anything.
+    pub(crate) fn cache(&self, config: &RunConfig, seed: Seed, is_fresh: bool) -> Option<Arc<dyn Cache>> {
+        Some(Arc::new(super::cached::CachedResults::new(self.builds.clone()?, config, seed, is_fresh)?))
+    }
+
+    /// Returns whether a test of a solution in Go has the same programs as in a campaign with this `earlier` program.
+    pub(super) fn has_program_of(&self, test: &Test, earlier: &str) -> Option<bool> {
+        Some(self.builds.as_ref()?.digests(&test.lab().programs()).iter().all(|hash| earlier.contains(hash)))
     }
 
     /// Returns the error of the first lab that has not compiled.

@@ -4,7 +4,7 @@
 //!
 //! | Entry | Contents | How raftlab knows it |
 //! |---|---|---|
-//! | `HASH/` | The builds of one solution in Go | The mark of `owned` |
+//! | `HASH/` | The builds of one solution in Go, or the results of one of its programs | The mark of `owned` |
 //! | `VERSION/` | The compiled libraries for grading | The same |
 //! | `raftlab-native/` | Native code, with notes about it. Each of its files is an entry. | The same |
 //! | `HASH.campaigns` | The recent campaigns of a solution | Its content |
@@ -51,7 +51,8 @@ pub(crate) fn users_folder() -> Option<PathBuf> {
 /// Keeps other commands from removing a folder of the cache. Dropping it shrinks the cache to its limit.
 pub(crate) struct Lease {
     cache: PathBuf,
-    limit: u64,
+    /// None if another lease shrinks the cache.
+    limit: Option<u64>,
     in_use: Option<File>,
     began: SystemTime,
 }
@@ -59,11 +60,16 @@ pub(crate) struct Lease {
 impl Lease {
     /// Begins to use a folder that lies directly in the cache.
     pub(crate) fn take(entry: &Path) -> Result<Lease, Failed> {
-        let limit = match std::env::var(LIMIT).unwrap_or_default().as_str() {
-            "" => DEFAULT_LIMIT,
-            text => parse_size(text).map_err(|error| Failed::usage(format!("{LIMIT} is `{text}`: {error}")))?,
-        };
-        Lease::with_limit(entry, limit).map_err(|error| Failed::usage(format!("{error}, with {CACHE}")))
+        Lease::with_limit(entry, limit()?).map_err(|error| Failed::usage(format!("{error}, with {CACHE}")))
+    }
+
+    /// Begins to use a further folder, while the command has a lease for its build. Returns none if it cannot be used.
+    pub(crate) fn beside_build(entry: &Path) -> Option<Lease> {
+        let cache = entry.parent().filter(|_| limit().is_ok_and(|limit| limit > 0))?.to_owned();
+        let (in_use, began) = (mark_in_use(&cache, entry).ok()?, SystemTime::now());
+        // The other lease can end first.
+        let _ = in_use.set_modified(began);
+        Some(Lease { cache, limit: None, in_use: Some(in_use), began })
     }
 
     /// Only fails if something is in the way.
@@ -76,7 +82,7 @@ impl Lease {
             // The build reports a cache that cannot be written, and some file systems have no locks.
             Err(_) => None,
         };
-        Ok(Lease { cache, limit, in_use, began })
+        Ok(Lease { cache, limit: Some(limit), in_use, began })
     }
 }
 
@@ -88,7 +94,16 @@ impl Drop for Lease {
             let _ = file.unlock();
         }
         // The next command probably needs the same build, however large it is. A limit of 0 asks for no cache at all.
-        evict(&self.cache, self.limit, (self.limit > 0).then_some(self.began), false);
+        if let Some(limit) = self.limit {
+            evict(&self.cache, limit, (limit > 0).then_some(self.began), false);
+        }
+    }
+}
+
+fn limit() -> Result<u64, Failed> {
+    match std::env::var(LIMIT).unwrap_or_default().as_str() {
+        "" => Ok(DEFAULT_LIMIT),
+        text => parse_size(text).map_err(|error| Failed::usage(format!("{LIMIT} is `{text}`: {error}"))),
     }
 }
 

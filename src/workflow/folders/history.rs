@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use super::runs::RUNS;
 use super::{cache, entries, is_hash, is_regular};
 use crate::owned::{self, InTheWay};
-use crate::runner::{MANIFEST, Manifest, StoredCampaign, TestPlan};
+use crate::runner::{MANIFEST, Manifest, StoredCampaign};
 use crate::trace::Digest;
 
 /// The file of a campaign that identifies its solution.
@@ -22,14 +22,6 @@ const RECENT: usize = 20;
 /// Returns the campaign in `folder` that was started or finished last. Returns none if there is none.
 pub(crate) fn newest_campaign(folder: &Path) -> Option<PathBuf> {
     campaigns_in(folder).pop()
-}
-
-/// Returns the newest of the [`earlier_campaigns`] that has run one of the same tests.
-pub(crate) fn previous_campaign(folder: &Path, sources: Option<&Path>, manifest: &Manifest) -> Option<StoredCampaign> {
-    let is_planned = |test: &TestPlan| manifest.tests.iter().any(|own| own.info.path() == test.info.path());
-    // Other slices are parts of the same campaign.
-    earlier_campaigns(folder, sources, manifest)
-        .find(|other| other.manifest.slice == manifest.slice && other.manifest.tests.iter().any(is_planned))
 }
 
 /// Returns the recent campaigns with the same implementation, the newest first. `folder` is that of the new campaign, and

@@ -8,7 +8,7 @@ use crossbeam::channel::{self, Receiver, Sender};
 use serde::{Deserialize, Serialize};
 use tempfile::TempDir;
 
-use crate::base::Seed;
+use crate::diagnosis::Sighting;
 use crate::report::watch::{Status, Symptom};
 use crate::runner::end_group;
 use crate::sources::UsedFiles;
@@ -35,13 +35,8 @@ pub(crate) struct Task {
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Known {
     pub(crate) symptom: Symptom,
-    /// The seed of the campaign, and the iteration that has failed last.
-    pub(crate) seed: Seed,
-    pub(crate) iteration: u64,
-    /// How often it has been seen in runs with new seeds.
-    pub(crate) failed: u64,
-    pub(crate) played: u64,
-    /// Whether a round has had the time to measure this rate, and to try shrinking.
+    pub(crate) sighting: Sighting,
+    /// Whether a round has had the time to measure its rate, and to try shrinking.
     pub(super) is_studied: bool,
     pub(crate) shrunk: Option<PathBuf>,
 }

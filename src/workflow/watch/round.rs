@@ -8,12 +8,13 @@ use std::time::{Duration, Instant};
 
 use super::process::{Known, Task};
 use crate::base::Seed;
+use crate::diagnosis::Sighting;
 use crate::lab::Test;
 use crate::report::internal::{Origin, Page, ReplayCommand, scenario_file};
 use crate::report::watch::{Activity, Status, Symptom};
 use crate::runner::internal::{
     CampaignSpec, Controls, Effort, Listener, Locations, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
-    run_with, runs_to_confirm, shrink, story, write_whole,
+    run_with, shrink, story, write_whole,
 };
 use crate::trace::Digest;
 use crate::workflow::campaign::locate::diagnose;
@@ -57,7 +58,8 @@ struct Round {
     seeds: u64,
 }
 
-pub(crate) fn play(plan: Plan, task: Task) -> Result<Exit, Failed> {
+pub(crate) fn play(mut plan: Plan, task: Task) -> Result<Exit, Failed> {
+    plan.schedule.is_watching = true;
     let tests = plan.selection.tests.clone();
     let mut round = Round { budget: plan.schedule.budget, plan, tests, task, status: Status::default(), seeds: 0 };
     round.play()?;
@@ -122,8 +124,8 @@ impl Round {
     /// Plays the seed that has failed last.
     fn repeat(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
         self.prepare(self.test_of(&known.symptom), Some(0));
-        self.plan.schedule.seed = known.seed;
-        self.until_failure(Some(known.iteration), |_| Activity::Repeating(known.symptom.clone()))
+        self.plan.schedule.seed = known.sighting.seed;
+        self.until_failure(Some(known.sighting.iteration), |_| Activity::Repeating(known.symptom.clone()))
     }
 
     /// Plays the shrunk test, if there is one, and shows its failure. Only the same problem counts, because its steps name
@@ -153,7 +155,7 @@ impl Round {
 
     /// Plays enough new seeds for the rate of a failure. It is fixed if they all pass.
     fn confirm(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
-        let needed = runs_to_confirm(known.failed, known.played);
+        let needed = known.sighting.needed();
         self.prepare(self.test_of(&known.symptom), Some(needed));
         let count = |summary: &Summary| Activity::Confirming {
             symptom: known.symptom.clone(),
@@ -172,14 +174,18 @@ impl Round {
     /// Shows a failure, and learns what the next rounds need to confirm its fix.
     fn pursue(&mut self, Failure { result, summary, is_fresh }: Failure) -> Result<(), Failed> {
         let symptom = Symptom::of(&result).expect("the run has failed");
-        let (seed, iteration) = (self.plan.schedule.seed, result.iteration);
         let is_same = |known: &mut Known| known.symptom.test == symptom.test && known.symptom.has_ended(&result);
         let earlier = self.task.failures.extract_if(.., is_same).last();
         let passed = if is_fresh { summary.tests[summary.place_of(&result)].passed } else { 0 };
-        let new = Known { symptom, seed, iteration, failed: 1, played: passed + 1, is_studied: false, shrunk: None };
-        // A failure that has come back during its confirmation may have become rarer.
-        let known = earlier
-            .map_or(new.clone(), |earlier| if is_fresh { Known { shrunk: earlier.shrunk, ..new } } else { earlier });
+        let mut sighting = Sighting::of_run(&result, self.plan.schedule.seed, passed);
+        let known = match earlier {
+            Some(earlier) if !is_fresh => earlier,
+            Some(earlier) => {
+                sighting.keep_safer_rate(&earlier.sighting);
+                Known { symptom, sighting, is_studied: false, shrunk: earlier.shrunk }
+            }
+            None => Known { symptom, sighting, is_studied: false, shrunk: None },
+        };
         self.task.failures.insert(0, known);
         let forgotten = self.task.failures.split_off(KNOWN.min(self.task.failures.len()));
         forgotten.iter().flat_map(|known| &known.shrunk).for_each(|file| _ = std::fs::remove_file(file));
@@ -201,9 +207,9 @@ impl Round {
         self.campaign(None, |round, result, _| {
             let known = &mut round.task.failures[0];
             let is_alike = known.symptom.has_ended(result);
-            known.failed += u64::from(is_alike);
-            known.played += u64::from(is_alike || result.run.outcome.passed());
-            let goes_on = known.failed < ENOUGH && began.elapsed() < STUDY_TIME;
+            known.sighting.failed += u64::from(is_alike);
+            known.sighting.played += u64::from(is_alike || result.run.outcome.passed());
+            let goes_on = known.sighting.failed < ENOUGH && began.elapsed() < STUDY_TIME;
             round.tell(Activity::Studying);
             goes_on
         })
@@ -231,11 +237,11 @@ impl Round {
         self.status.cause = Some(page.first_problem(&summary, &self.plan.output.replay));
     }
 
-    fn wait(&mut self, &Known { failed, played, ref shrunk, .. }: &Known) {
+    fn wait(&mut self, Known { sighting, shrunk, .. }: &Known) {
         self.tell(Activity::Waiting {
-            failed,
-            played,
-            needed: runs_to_confirm(failed, played),
+            failed: sighting.failed,
+            played: sighting.played,
+            needed: sighting.needed(),
             is_shrunk: shrunk.is_some(),
         });
     }

@@ -1,0 +1,300 @@
+//! Notices that the calls of a service's clients will not return. Playing such a run to its time limit can take minutes.
+//!
+//! A correct solution can wait for a long timeout, and raftlab cannot see that. So the less a run shows that nobody waits
+//! for anything, the longer nothing must be new.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher as _;
+use std::time::Duration;
+
+use rustc_hash::{FxBuildHasher, FxHashSet};
+
+use crate::base::{ClientId, Instant, ServerId};
+use crate::fact::internal::Fact;
+use crate::lab::Test;
+use crate::trace::internal::{ClientCall, ClientMessage, Deployed, Event, Loss, Sink};
+
+/// How long nothing must be new if leaders execute and refuse the requests of all clients. Since 2025, a server does nothing
+/// by itself that could change its answer.
+const REFUSED: Duration = Duration::from_secs(5);
+
+/// The same if all clients get answers, and if some get none. These grow with a time limit above the course's.
+const ANSWERED: Duration = Duration::from_secs(30);
+const SILENT: Duration = Duration::from_secs(60);
+const USUAL_LIMIT: Duration = Duration::from_secs(120);
+
+/// A client that has had no answer for so long may wait for a timeout. The same goes for a call that takes so long to fail.
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// Number of applied entries which show that requests are executed.
+const EXECUTED: u64 = 30;
+
+/// Maximum number of different answers that are remembered.
+const ANSWERS: usize = 1_000;
+
+/// What the watch needs from its run.
+pub(super) trait Surroundings {
+    /// Returns whether a timer will wake the tester. It may then end a fault, or give its own verdict.
+    fn tester_sleeps(&self) -> bool;
+    fn found_hang(&self);
+}
+
+/// When any server has last answered a client, and when a server with a Raft has.
+#[derive(Clone, Copy)]
+struct LastAnswers {
+    of_any: Instant,
+    of_group: Instant,
+}
+
+pub(super) struct HangWatch {
+    surroundings: Box<dyn Surroundings>,
+    has_passive_servers: bool,
+    group_size: usize,
+    time_limit: Duration,
+    /// Whether S0 works without Raft.
+    has_single_server: bool,
+    /// For each server with a Raft, whether it leads.
+    leads: BTreeMap<ServerId, bool>,
+    /// The clients with an open call.
+    open: BTreeMap<ClientId, LastAnswers>,
+    /// When something was last new.
+    since: Instant,
+    /// The hashes of the answers since a call has last begun or returned, and the groups that have given them.
+    answers: FxHashSet<u64>,
+    answering_groups: BTreeSet<usize>,
+    applied: u64,
+    next_look: Instant,
+    /// None unless the run hangs now.
+    pub(super) found: Option<Fact>,
+}
+
+impl HangWatch {
+    pub(super) fn new(test: &Test, surroundings: Box<dyn Surroundings>) -> HangWatch {
+        HangWatch {
+            surroundings,
+            has_passive_servers: test.lab().has_contracts(),
+            group_size: test.servers.max(1),
+            time_limit: test.time_limit,
+            has_single_server: false,
+            leads: BTreeMap::new(),
+            open: BTreeMap::new(),
+            since: Instant::START,
+            answers: FxHashSet::default(),
+            answering_groups: BTreeSet::new(),
+            applied: 0,
+            next_look: Instant::START,
+            found: None,
+        }
+    }
+
+    fn is_new(&mut self, at: Instant) {
+        self.since = self.since.max(at);
+        self.applied = 0;
+        self.found = None;
+    }
+
+    /// After such an event, the same answers mean something else.
+    fn changes(&mut self, at: Instant) {
+        self.answers.clear();
+        self.answering_groups.clear();
+        self.is_new(at);
+    }
+
+    fn call(&mut self, at: Instant, client: ClientId, is_open: bool) {
+        if is_open {
+            self.open.insert(client, LastAnswers { of_any: at, of_group: at });
+        } else {
+            self.open.remove(&client);
+        }
+        self.changes(at);
+    }
+
+    fn answered(&mut self, at: Instant, call: ClientCall, bytes: &[u8]) {
+        let has_raft = self.has_raft(call.to);
+        if let Some(last) = self.open.get_mut(&call.from) {
+            *last = LastAnswers { of_any: at, of_group: if has_raft { at } else { last.of_group } };
+        }
+        self.answering_groups.insert(call.to.number() / self.group_size);
+        if self.answers.len() >= ANSWERS {
+            self.answers.clear();
+        }
+        if self.answers.insert(FxBuildHasher.hash_one((call.from.number(), call.to.number(), call.name, bytes))) {
+            self.is_new(at);
+        }
+    }
+
+    fn has_raft(&self, server: ServerId) -> bool {
+        !self.has_single_server || server.number() > 0
+    }
+
+    /// Returns whether a group that answers has a Raft, but no leader.
+    fn awaits_election(&self) -> bool {
+        self.answering_groups.iter().any(|group| {
+            let mut members = self.leads.iter().filter(|(server, _)| server.number() / self.group_size == *group);
+            members.clone().next().is_some() && !members.any(|(_, leads)| *leads)
+        })
+    }
+
+    /// Returns how long nothing must be new.
+    fn patience(&self, at: Instant) -> Duration {
+        let all_get_answers = self.open.values().all(|last| at.since(last.of_any) <= PAUSE);
+        // A controller that only reads the configuration may wait until the lease of another one ends.
+        let all_ask_groups = self.open.values().all(|last| at.since(last.of_group) <= PAUSE);
+        if all_ask_groups && self.has_passive_servers && self.applied >= EXECUTED && !self.awaits_election() {
+            return REFUSED;
+        }
+        let factor = self.time_limit.as_secs().div_ceil(USUAL_LIMIT.as_secs()).max(1);
+        let time = if all_get_answers { ANSWERED } else { SILENT };
+        time.saturating_mul(u32::try_from(factor).unwrap_or(u32::MAX))
+    }
+
+    fn look(&mut self, at: Instant) {
+        if at < self.next_look || at < self.since + PAUSE || self.open.is_empty() || self.found.is_some() {
+            return;
+        }
+        self.next_look = at + PAUSE / 2;
+        if self.surroundings.tester_sleeps() {
+            return self.is_new(at);
+        }
+        let time = self.patience(at);
+        if at.since(self.since) >= time {
+            self.found = Some(Fact::NothingNew { since: self.since, time });
+            self.surroundings.found_hang();
+        }
+    }
+}
+
+impl Sink for HangWatch {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
+        match *event {
+            Event::OperationBegan { client, .. } | Event::ControllerCalled { client, .. } => {
+                self.call(at, client, true)
+            }
+            Event::OperationEnded { client, .. } | Event::ControllerReturned { client, .. } => {
+                self.call(at, client, false);
+            }
+            Event::Invoked { client, answer, .. } => self.call(at, client, answer.is_none()),
+            Event::Client { call, message: ClientMessage::Answered { bytes, .. } } => self.answered(at, call, bytes),
+            Event::Client { message: ClientMessage::Lost(Loss::Unreachable { until }), .. } if until > at + PAUSE => {
+                self.is_new(until);
+            }
+            Event::Applied { .. } => self.applied += 1,
+            Event::Deployed(Deployed::SingleServer) => self.has_single_server = true,
+            Event::StateChanged { server, .. } if !self.has_raft(server.server) => {}
+            Event::StateChanged { server, is_leader, .. } => {
+                self.leads.insert(server.server, is_leader);
+                self.changes(at);
+            }
+            Event::Crashed { server } => {
+                self.leads.entry(server.server).and_modify(|leads| *leads = false);
+                self.changes(at);
+            }
+            Event::Started { .. }
+            | Event::Connected { .. }
+            | Event::Disconnected { .. }
+            | Event::CalmChanged { .. }
+            | Event::Fault { .. } => self.changes(at),
+            // A task sends these, so the timers of the simulator can be read.
+            Event::RequestSent { .. } | Event::Client { message: ClientMessage::Sent { .. }, .. } => self.look(at),
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::{Command, Incarnation};
+    use crate::lab::{Edition, Lab, Services};
+    use crate::trace::Invocation;
+
+    struct Tester {
+        sleeps: bool,
+    }
+
+    impl Surroundings for Tester {
+        fn tester_sleeps(&self) -> bool {
+            self.sleeps
+        }
+
+        fn found_hang(&self) {}
+    }
+
+    /// Two clients ask S0 ten times a second.
+    #[derive(Clone, Copy)]
+    struct Story {
+        services: Services,
+        tester_sleeps: bool,
+        has_leader: bool,
+        executes: bool,
+        has_raft: bool,
+        answered_clients: u32,
+        /// Number of rounds with the same answer.
+        same_answers: u64,
+    }
+
+    const REFUSAL: Story = Story {
+        services: Services::Since2025,
+        tester_sleeps: false,
+        has_leader: true,
+        executes: true,
+        has_raft: true,
+        answered_clients: 2,
+        same_answers: u64::MAX,
+    };
+
+    /// Returns the second in which the story counts as a hang.
+    fn hang(story: Story) -> Option<u64> {
+        let lab = Lab::built_in(Edition::From2024, story.services);
+        let test = lab.tests().find(|test| test.info.name == "kv-basic").expect("there is such a test");
+        let mut watch = HangWatch::new(test, Box::new(Tester { sleeps: story.tester_sleeps }));
+        let server = Incarnation { server: ServerId::new(0), life: 1 };
+        if !story.has_raft {
+            watch.event(Instant::START, &Event::Deployed(Deployed::SingleServer));
+        }
+        watch.event(Instant::START, &Event::StateChanged { server, term: 1, is_leader: story.has_leader });
+        let invocation = &Invocation::Acquire("l".into());
+        for client in [0, 1].map(ClientId::new) {
+            watch.event(Instant::START, &Event::Invoked { client, invocation, answer: None });
+        }
+        for round in 0..1_200 {
+            let at = Instant::from_millis(100 * round);
+            for client in 0..2 {
+                let call = ClientCall { number: round, name: "Get", from: ClientId::new(client), to: server.server };
+                watch.event(at, &Event::Client { call, message: ClientMessage::Sent { args: &(), bytes: &[] } });
+                if story.executes {
+                    watch.event(at, &Event::Applied { server, index: round, command: &Command::integer(1) });
+                }
+                if client < story.answered_clients {
+                    let bytes = &(round / story.same_answers).to_le_bytes();
+                    let message = ClientMessage::Answered { server, reply: &(), bytes };
+                    watch.event(at, &Event::Client { call, message });
+                }
+            }
+            if watch.found.is_some() {
+                return Some(round / 10);
+            }
+        }
+        None
+    }
+
+    #[test]
+    fn leader_that_keeps_refusing_ends_the_run_soon() {
+        assert_eq!(hang(REFUSAL), Some(5));
+    }
+
+    #[test]
+    fn whatever_may_wait_for_a_timeout_gets_longer() {
+        assert_eq!(hang(Story { has_leader: false, ..REFUSAL }), Some(30));
+        assert_eq!(hang(Story { executes: false, ..REFUSAL }), Some(30));
+        assert_eq!(hang(Story { has_raft: false, ..REFUSAL }), Some(30));
+        assert_eq!(hang(Story { services: Services::Of2024, ..REFUSAL }), Some(30));
+        assert_eq!(hang(Story { answered_clients: 1, ..REFUSAL }), Some(60));
+    }
+
+    #[test]
+    fn new_answers_and_a_tester_that_will_act_are_no_hang() {
+        assert_eq!(hang(Story { same_answers: 40, ..REFUSAL }), None);
+        assert_eq!(hang(Story { tester_sleeps: true, ..REFUSAL }), None);
+    }
+}

@@ -1,0 +1,93 @@
+//! Keeps the results of runs, so that a later campaign with the same program need not play them again.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::budget::Work;
+use crate::base::Seed;
+use crate::cluster::RunLimit;
+use crate::lab::{Test, Wording};
+use crate::runner::campaign::RunResult;
+use crate::runner::run::outcome::Outcome;
+use crate::runner::run::traces::Recording;
+use crate::runner::storage::record::Record;
+
+/// Bytes that only depend on a test, its program and the settings of a campaign. An error only costs time, so none is reported.
+pub(crate) trait Cache: Send + Sync {
+    /// Returns what was written under this name, unless it is damaged or anything has changed.
+    fn read(&self, test: &Test, name: &str) -> Option<Vec<u8>>;
+    fn write(&self, test: &Test, name: &str, bytes: &[u8]);
+}
+
+/// All that a worker knows of a finished run.
+pub(super) struct FinishedRun {
+    /// It names no trace yet.
+    pub(super) result: RunResult,
+    pub(super) cost: Cost,
+    /// In zstd's format.
+    pub(super) trace: Option<Vec<u8>>,
+}
+
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Cost {
+    pub(super) work: Work,
+    /// Those of the run on the normal machine, which decide whether it is put off.
+    pub(super) instructions: u64,
+}
+
+/// Which run of a test an entry has.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Key {
+    pub(super) iteration: u64,
+    pub(super) seed: Seed,
+    /// Whether it was played twice, if that is cheap.
+    pub(super) is_checked: bool,
+}
+
+impl Key {
+    fn name(self) -> String {
+        format!("run {} {} {}", self.iteration, self.seed, self.is_checked)
+    }
+}
+
+impl FinishedRun {
+    /// Returns none if the cache lacks the run, or the trace that `recording` asks for.
+    pub(super) fn read(
+        cache: &dyn Cache,
+        test: &Arc<Test>,
+        key: Key,
+        recording: Recording,
+        wording: Wording,
+    ) -> Option<FinishedRun> {
+        let bytes = cache.read(test, &key.name())?;
+        let line_end = bytes.iter().position(|byte| *byte == b'\n')?;
+        let (record, cost): (Record, Cost) = serde_json::from_slice(&bytes[..line_end]).ok()?;
+        let result = record.result(test.info.clone(), Path::new(""), wording)?;
+        let needs_trace = match recording {
+            Recording::All => true,
+            Recording::Failed => !result.run.outcome.passed(),
+            Recording::Nothing => false,
+        };
+        let trace = &bytes[line_end + 1..];
+        if needs_trace && trace.is_empty() {
+            return None;
+        }
+        Some(FinishedRun { result, cost, trace: needs_trace.then(|| trace.to_vec()) })
+    }
+
+    pub(super) fn write(&self, cache: &dyn Cache, test: &Test, key: Key) {
+        // These can depend on the machine.
+        let run = &self.result.run;
+        if matches!(run.outcome, Outcome::Nondeterministic(_))
+            || run.findings().any(|finding| finding.rule == RunLimit::Memory.name())
+        {
+            return;
+        }
+        let Ok(mut bytes) = serde_json::to_vec(&(Record::of(&self.result), self.cost)) else { return };
+        bytes.push(b'\n');
+        bytes.extend_from_slice(self.trace.as_deref().unwrap_or_default());
+        cache.write(test, &key.name(), &bytes);
+    }
+}

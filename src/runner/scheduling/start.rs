@@ -1,0 +1,80 @@
+//! Plays a campaign from its beginning, or from where it has stopped.
+
+use std::io;
+
+use super::budget::{self, Allowances, Budget};
+use super::rounds;
+use super::schedule::{Order, Schedule, Todo};
+use super::session::{Controls, Listener, Options, Session};
+use crate::api::install_logger;
+use crate::runner::campaign::CampaignSpec;
+use crate::runner::ending::Ending;
+use crate::runner::results::summary::Summary;
+use crate::runner::storage::progress::Progress;
+
+/// Plays the runs of a campaign that `progress` lacks, and reports them to `listener`. Returns the summary of all
+/// runs.
+///
+/// Runs that come first are all played before any other run starts. If one of them fails, no other run is played.
+///
+/// # Errors
+/// If the worker threads cannot be started.
+pub(crate) fn run_with(
+    campaign: CampaignSpec,
+    mut progress: Progress,
+    controls: Controls,
+    options: Options,
+    listener: &mut dyn Listener,
+) -> io::Result<Summary> {
+    install_logger();
+    let session = Session::new(campaign, &progress, controls, options);
+    let (first, mut done, suspected) = (progress.take_first(), progress.take_done(), progress.take_suspected());
+    let mut summary = progress.summary;
+    if session.options.has_budget {
+        let budget = Budget::new(&session.campaign.tests, session.options.skips_later_parts, &session.options.added);
+        rounds::play(&session, budget, &mut summary, listener)?;
+        return Ok(summary);
+    }
+    let runs: u64 = first.iter().map(|iterations| iterations.len() as u64).sum();
+    if runs > 0 {
+        let before = summary.played();
+        let todo = first.iter().cloned().map(|iterations| Box::new(iterations.into_iter()) as Todo);
+        session.perform(
+            Schedule::new(Order::InTurn, todo),
+            Allowances::new(),
+            &mut summary,
+            listener,
+            &mut |_, _| (),
+        )?;
+        let (played, failed) = (summary.played() - before, summary.failed());
+        if played == runs {
+            listener.first_finished(played, failed);
+        }
+        if failed > 0 {
+            // Other runs are left, so the ending is `Stuck`. But all first runs were played, and the campaign ends
+            // because some of them failed.
+            if played == runs && summary.ending == Some(Ending::Stuck) {
+                summary.ending = Some(Ending::Failures);
+            }
+            return Ok(summary);
+        }
+        done.iter_mut().zip(first).for_each(|(done, mut first)| done.append(&mut first));
+    }
+    expect_work(&session, &summary);
+    session.perform(session.rest(done, suspected), Allowances::new(), &mut summary, listener, &mut |_, _| ())?;
+    Ok(summary)
+}
+
+/// Tells the builder how much work is left, unless the campaign can end at any run.
+fn expect_work(session: &Session, summary: &Summary) {
+    let Some(builder) = &session.options.builder else { return };
+    if session.campaign.is_search() || session.campaign.max_failures.is_some() {
+        return;
+    }
+    let mut work = Vec::new();
+    for (planned, sums) in session.campaign.tests.iter().zip(&summary.tests) {
+        let left = sums.planned.unwrap_or_default().saturating_sub(sums.played);
+        work.push((&*planned.test, left.saturating_mul(budget::usual_work(&planned.test))));
+    }
+    builder.expect(&work);
+}
