@@ -108,7 +108,7 @@ fn adjustment_is_shown_and_survives_regrades_and_merges() {
     // raftlab cannot grade these three.
     adjust("--student poepat --set-score 7.5 --reason oral").says(3, &["loesam is not graded"]);
     adjust("--student loesam --set-score 0 --reason none").says(3, &["moekim is not graded"]);
-    adjust("--student moekim --set-score 1 --reason none").says(0, &[]);
+    adjust("--student moekim --set-score 1 --reason none").says(0, &["moekim: had no score, now 1 ("]);
     assert_eq!(gradescope_sum(&school, "poepat"), 7.5);
     let feedback = school.text("grades/poepat/feedback.md");
     assert!(feedback.contains("7.5 of 15 points") && !feedback.contains("no score yet"), "{feedback}");

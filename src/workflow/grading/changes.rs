@@ -9,7 +9,11 @@ use crate::lab::Points;
 
 /// The grades as they were when the command began, by the name of the submission.
 #[derive(Default)]
-pub(crate) struct Changes(BTreeMap<String, Before>);
+pub(crate) struct Changes {
+    scored: BTreeMap<String, Before>,
+    /// The adjustments of the grades without a final score.
+    unscored: BTreeMap<String, Option<Adjustment>>,
+}
 
 struct Before {
     score: Points,
@@ -39,19 +43,23 @@ impl Changes {
         // A command that was killed can have replaced a hand-in without finishing its new grade.
         let replaced = || Before::of(&Grade::open(&earlier_grades::newest(folder)?).ok()?.0, true);
         let is_unfinished = grade.not_graded().is_none();
-        let before = Before::of(grade, false).or_else(|| is_unfinished.then(replaced)?);
-        self.0.extend(before.map(|before| (grade.name.clone(), before)));
+        if let Some(before) = Before::of(grade, false).or_else(|| is_unfinished.then(replaced)?) {
+            self.scored.insert(grade.name.clone(), before);
+        } else {
+            self.unscored.insert(grade.name.clone(), grade.adjustment.clone());
+        }
     }
 
     /// Reads the grades of a folder that a merge will replace. That keeps them itself.
     pub(super) fn before_merge(folder: &ClassFolder) -> Changes {
         let grades = folder.graded().into_iter().filter_map(|name| Grade::open(&folder.path.join(name)).ok());
-        Changes(grades.filter_map(|(grade, _)| Some((grade.name.clone(), Before::of(&grade, true)?))).collect())
+        let scored = grades.filter_map(|(grade, _)| Some((grade.name.clone(), Before::of(&grade, true)?))).collect();
+        Changes { scored, unscored: BTreeMap::new() }
     }
 
     /// Keeps the stored grade if this one is about to replace it with another score.
     pub(super) fn keep(&mut self, grade: &Grade, folder: &Path) -> io::Result<()> {
-        let Some(before) = self.0.get_mut(&grade.name) else { return Ok(()) };
+        let Some(before) = self.scored.get_mut(&grade.name) else { return Ok(()) };
         // The grading itself has kept the grade of another hand-in.
         if !before.is_kept && before.program == grade.manifest.program && before.has_other_score(grade) {
             earlier_grades::keep_scores(folder)?;
@@ -62,7 +70,11 @@ impl Changes {
 
     /// Says how a grade has changed, if it has. It does so once.
     pub(super) fn take_text(&mut self, grade: &Grade, folder: &Path) -> Option<String> {
-        let before = self.0.remove(&grade.name)?;
+        let Some(before) = self.scored.remove(&grade.name) else {
+            let earlier = self.unscored.remove(&grade.name)?;
+            let adjustment = grade.adjustment.as_ref().filter(|_| grade.adjustment != earlier)?;
+            return Some(format!("{}: had no score, now {} ({adjustment})", grade.name, grade.final_score()?));
+        };
         let is_replaced = before.program != grade.manifest.program;
         if !is_replaced && !before.has_other_score(grade) {
             return None;
