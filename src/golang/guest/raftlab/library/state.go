@@ -57,14 +57,28 @@ func (env *Env) Watch(variables Variables) {
 }
 
 // Field returns the address of a field, which can be private. It follows a path of names from a pointer to a struct.
+// In a map, a name is a key as fmt prints it. Go gives the elements of a map no address, so they must be pointers.
 func Field[T any](object any, path ...string) *T {
 	value := reflect.ValueOf(object)
 	for _, name := range path {
-		if value = reflect.Indirect(value).FieldByName(name); !value.IsValid() {
+		if value = member(reflect.Indirect(value), name); !value.IsValid() {
 			panic(fmt.Sprintf("%T has no field %v", object, path))
 		}
 	}
 	return reflect.NewAt(value.Type(), value.Addr().UnsafePointer()).Interface().(*T)
+}
+
+// member returns a field of a struct or an element of a map, or else the zero Value.
+func member(value reflect.Value, name string) reflect.Value {
+	if value.Kind() != reflect.Map {
+		return value.FieldByName(name)
+	}
+	for elements := value.MapRange(); elements.Next(); {
+		if fmt.Sprint(elements.Key()) == name {
+			return elements.Value()
+		}
+	}
+	return reflect.Value{}
 }
 
 func bit(value bool) uint64 {
