@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs raftlab's own checks.
+# Runs the checks that come after `cargo test`.
 #
-#   ci/check.sh           The tests that only need Rust, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
+#   ci/check.sh           The unit tests with all features, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
 #   ci/check.sh --full    Nearly all other tests, the cases in tests/cases, and the lints. ci/tools.sh fetches what they need.
 #   ci/check.sh --slow    The slowest tests and cases, the oldest Go, the lints of the adapters in Rust, and the build of the package.
 #                         ci/night.sh runs this.
@@ -74,12 +74,7 @@ like_tests() {
 
 build() { cargo test --locked --features grade --no-run --quiet "$@"; }
 
-# `cargo test` would build the named examples as tests, and not as the programs that the tests start.
-build_quick() {
-    build --test suite --test golang --test grade
-    cargo build --locked --features grade --quiet --example impostors --example variants
-}
-
+# `cargo test` would build the examples as tests, and not as the programs that the tests start.
 build_all() {
     build --test '*'
     cargo build --locked --features grade --quiet --examples
@@ -90,21 +85,19 @@ unit_tests=(--lib --config profile.dev.package.raftlab.opt-level=0)
 
 quick() {
     step "Go, and the programs of the tests"
-    build_quick &
+    build --test golang --test grade &
     command -v go >/dev/null || PATH=$(ci/go.sh 1.27 "${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools")/bin:$PATH
     wait $!
 
-    step "tests that only need Rust"
-    # Much of this build uses one core. The suite needs the lock of cargo's folder for a moment.
-    { sleep 5; build "${unit_tests[@]}"; } &
-    tests --test suite --
-    wait $!
-    tests "${unit_tests[@]}" -- --include-ignored
-    cargo test --locked --features grade --doc
-
     step "solutions in Go"
+    # Much of this build uses one core. The tests need the lock of cargo's folder for a moment.
+    { sleep 5; build "${unit_tests[@]}"; } &
     tests --test golang --test grade -- --exact "${first[@]}" | tee "$work/go"
     expect_passes "$work/go" ${#first[@]}
+    wait $!
+
+    step "unit tests with all features"
+    tests "${unit_tests[@]}" -- --include-ignored
 }
 
 # The lints, the documentation and the package have the same features, so that they share the libraries.

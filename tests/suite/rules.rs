@@ -8,8 +8,9 @@ use crate::common::expected::{Expected, expect};
 
 /// Creates a test for each entry.
 macro_rules! broken {
-    ($($name:ident: $expected:expr,)*) => {
+    ($($(#[$mark:meta])* $name:ident: $expected:expr,)*) => {
         $(#[test]
+        $(#[$mark])*
         fn $name() {
             expect($expected);
         })*
@@ -260,6 +261,7 @@ broken! {
         evidence: "S7.1 of group 101 serves shard 4 since",
     },
 
+    #[ignore = "slow: ci/check.sh --full runs it"]
     missing_shard_data_is_reported: Expected {
         rule: "shard progress",
         impostor: "shards-hides-arrivals",
@@ -269,6 +271,7 @@ broken! {
         evidence: "of group 101 awaits the data of shard",
     },
 
+    #[ignore = "slow: ci/check.sh --full runs it"]
     unneeded_shard_data_is_reported: Expected {
         rule: "shard deletion",
         impostor: "shards-keeps-all",
