@@ -40,7 +40,7 @@ case "$*" in
     slow) exec ci/check.sh --slow ;;
     platforms | fuzz) exec "ci/$1.sh" ;;
     libraries)
-        # With changes of membership, the libraries have known findings; see docs/libraries.md.
+        # With changes of membership, the libraries have known findings; see their README.md.
         play=(test 2A 2B 2C 2D 2X L/swarm-1 L/transfers L/swarm-reads L/changes -n 50 --check-determinism --traces none)
         cargo run --release --manifest-path labs/libraries/raft-rs/Cargo.toml -- "${play[@]}"
         # openraft is known to break this rule; see its README.md.

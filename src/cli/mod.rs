@@ -13,6 +13,7 @@
 //! | `view` | Options for viewing traces as text |
 //! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |
 //! | `trace_files` | Stored traces and their names |
+//! | `manual` | Tests that generate the reference pages of the manual |
 //!
 //! Each of the other files and folders contains the subcommand of the same name.
 
@@ -35,6 +36,8 @@ mod grade;
 mod grep;
 mod last_problem;
 mod list;
+#[cfg(test)]
+mod manual;
 mod merge;
 mod new;
 mod replay;

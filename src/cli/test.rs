@@ -109,7 +109,7 @@ fn prints_before(plan: &Plan, Symptom { result, finding, .. }: &Symptom, most: u
     prints.borrow().text(&result.test.path())
 }
 
-/// Writes the smallest test for each cause, until the user interrupts the search.
+/// Writes the smallest test for each of the first problems, until the user interrupts the search.
 fn shrink_groups(campaign: &Campaign, summary: &Summary) {
     let Campaign { plan, interrupted, .. } = campaign;
     let folder = if plan.storage.keeps_results { &plan.storage.traces.folder } else { Path::new("") };

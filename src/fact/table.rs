@@ -480,7 +480,7 @@ facts! {
     NoLaterLeader { term: Term, looks: usize }
         => "the tester asked {looks} times, and no server was the leader of a term after {term}";
     BackgroundNotEnded { time: Duration }
-        => "the steps in the background have not ended {time:?} later";
+        => "the test steps in the background have not ended {time:?} later";
     InStep { line: usize, step: String }
         => "the test was at line {line} of its file: {step}";
     WrongIndex { index: Index, expected_index: Index }
@@ -707,10 +707,10 @@ facts! {
     CallsInFlight { count: usize, place: String }
         => "{count} calls in flight were made at {place}";
     StepTooLong { seconds: u64, is_processor_time: bool }
-        => "one step of the run took more than {seconds} s of {} time, so the run was aborted: look for {endless}",
+        => "the code ran for more than {seconds} s of {} time without waiting, so the run was aborted: look for {endless}",
             if *is_processor_time { "processor" } else { "real" };
     AtWork { who: Option<String>, spawned: Option<String>, steps: u64 }
-        => "{} was running, {}, after {steps} steps", who.as_deref().unwrap_or("raftlab itself"),
+        => "{} was running, {}, after {steps} polls", who.as_deref().unwrap_or("raftlab itself"),
             spawned.as_ref().map_or_else(|| format!("in a call from outside of any {task}"),
                 |place| format!("in the {task} spawned at {place}"));
 

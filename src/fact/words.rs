@@ -150,7 +150,7 @@ pub(super) fn limit(name: &str) -> &'static str {
     match name {
         "virtual_time" => "the run did not end within its virtual time",
         "polls_per_instant" => "a task spins: it is polled again and again while virtual time stands still",
-        "steps" => "the run takes more steps than any correct run",
+        "steps" => "tasks are polled more often than in any correct run",
         "tasks" => "tasks pile up: they are spawned faster than they end",
         "messages" => "RPCs pile up: they are sent faster than they are answered",
         "memory" => "out of memory: a server in Go gets at most 1 GiB; do goroutines or copies of the log pile up?",

@@ -7,7 +7,7 @@ use crate::fact::Terms;
 pub struct Rule {
     /// The rule's name, as in [`Violation::rule`](super::Violation::rule).
     pub name: &'static str,
-    /// What the rule requires, in full sentences. `docs/rules.md` uses the same text.
+    /// What the rule requires, in full sentences. `docs/reference/rules.md` uses the same text.
     pub says: &'static str,
     /// Where the rule comes from, such as a section of the Raft paper.
     pub source: &'static str,

@@ -121,7 +121,7 @@ pub(crate) struct GradeArgs {
     #[arg(long)]
     pub(crate) resume: bool,
 
-    /// Abort a run if one of its steps takes more processor time than this.
+    /// Abort a run if its code uses this much processor time without waiting for anything.
     #[arg(long, default_value = "10s", value_name = "TIME", value_parser = parse_patience)]
     pub(crate) stuck_after: std::time::Duration,
 

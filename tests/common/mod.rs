@@ -4,6 +4,7 @@
 pub(crate) mod browser;
 pub(crate) mod diagram;
 pub(crate) mod expected;
+pub(crate) mod guide;
 pub(crate) mod junit;
 pub(crate) mod slowdowns;
 #[cfg(unix)]

@@ -74,7 +74,7 @@ fn hashicorp_passes_without_late_messages_and_stalls_in_its_own_code() {
 #[test]
 fn adapter_in_the_manual_passes() {
     let Some(etcd) = debian("etcd") else { return };
-    let manual = std::fs::read_to_string(root().join("docs/libraries.md")).expect("it is text");
+    let manual = std::fs::read_to_string(root().join("docs/libraries/README.md")).expect("it is text");
     let code = manual.split("```go\n").nth(1).and_then(|rest| rest.split("```").next()).expect("it has Go");
     let settings = std::fs::read_to_string(etcd.0.path("src/raftlab.toml")).expect("it is text");
     let path = settings.split('"').nth(1).expect("it names the library");
@@ -83,6 +83,24 @@ fn adapter_in_the_manual_passes() {
     }
     etcd.0.write("src/adapter.go", &code.replace("go.etcd.io/raft/v3", path));
     once(&etcd, "3B/rejoin 3C/persist2 3D/snapshot-init 3X/crash-at-saves --strict").says(0, &["4 runs passed"]);
+    assert_eq!(crate::manual::follow(&manual, &etcd), 4);
+}
+
+#[test]
+fn adapter_reaches_fields_in_maps_and_its_own_sockets() {
+    let bench = Bench::new();
+    bench.run(&["new", "--adapter", "src"]).says(0, &[]);
+    let probe = r#"type peer struct{ match uint64 }
+        server := &struct{ peers map[uint64]*peer }{map[uint64]*peer{1: {5}, 2: {7}}}
+        listener, _ := net.Listen("tcp", "127.0.0.1:7000")
+        go func() { in, _ := listener.Accept(); in.Write([]byte("hello")); in.Close() }()
+        out, _ := net.Dial("tcp", "127.0.0.1:7000")
+        text, _ := io.ReadAll(out)
+        panic(fmt.Sprint(string(text), " ", *library.Field[uint64](server, "peers", "2", "match")))"#;
+    let adapter = Solution(bench)
+        .with("adapter.go", r#"import "raftlab/library""#, r#"import ("fmt"; "io"; "net"; "raftlab/library")"#)
+        .with("adapter.go", "n.restore()", probe);
+    once(&adapter, "3A/initial-election --verdict-only").says(1, &["hello 7"]);
 }
 
 #[test]

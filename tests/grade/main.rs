@@ -16,6 +16,7 @@ mod fairness;
 mod go_class;
 mod go_slices;
 mod interrupted;
+mod manual;
 mod ownership;
 mod reports;
 mod rules;

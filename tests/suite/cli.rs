@@ -126,12 +126,9 @@ mod usage {
     fn lists_show_every_test_with_its_names_and_points() {
         let ended = Bench::new().run(&["list"]);
         ended.says(0, &[]);
-        let page = include_str!("../../docs/rules.md");
         for test in Lab::course(Edition::To2023).tests() {
-            let (path, name) = (test.path(), &test.info.name);
+            let path = test.path();
             assert!(ended.text().contains(&format!("\n  {path} ")), "{path} is not in:\n{}", ended.text());
-            let is_described = test.info.is_of_course() || page.contains(&format!("`{name}`"));
-            assert!(is_described, "docs/rules.md, `Tests beyond the course`, does not describe `{name}`");
         }
         assert!(is_match(r"2C/figure8-unreliable +TestFigure8Unreliable2C +\d+").expect("valid").eval(ended.text()));
     }
@@ -142,38 +139,6 @@ mod usage {
         ended.says(0, &[]);
         for rule in raftlab::oracle::rules() {
             assert!(ended.text().contains(rule.name), "{} is not in:\n{}", rule.name, ended.text());
-        }
-    }
-
-    /// With `UPDATE_DOCS=1`, this writes the tables.
-    #[test]
-    fn tables_of_rules_in_the_docs_are_up_to_date() {
-        use raftlab::oracle::{Needs, OF_GOB, OF_GOROUTINES, Rule, rules};
-
-        const HEAD: &str = "| Rule | Requirement | Source |\n|---|---|---|\n";
-        let is_of_go = |rule: &Rule| OF_GOROUTINES.contains(rule) || OF_GOB.contains(rule);
-        let needing = |needs| rules().filter(|rule| rule.needs == needs && !is_of_go(rule)).collect::<Vec<_>>();
-        let tables =
-            [Needs::Nothing, Needs::Shards, Needs::Descriptions, Needs::Inspection, Needs::SavedState].map(needing);
-        let tables = [&tables[..], &[OF_GOROUTINES.to_vec(), OF_GOB.to_vec()]].concat();
-
-        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/rules.md");
-        let page = std::fs::read_to_string(&file).expect("the page is there");
-        let sections: Vec<&str> = page.split(HEAD).collect();
-        assert_eq!(sections.len(), tables.len() + 1);
-        let mut wanted = sections[0].to_owned();
-        for (table, section) in tables.iter().zip(&sections[1..]) {
-            wanted += HEAD;
-            for Rule { name, says, source, severity, .. } in table {
-                let mark = if severity.is_error() { "" } else { "*" };
-                wanted += &format!("| {mark}{name}{mark} | {says} | {} |\n", source.replace("Raft paper, ", ""));
-            }
-            wanted += &section[section.find("\n\n").expect("text follows each table") + 1..];
-        }
-        if std::env::var_os("UPDATE_DOCS").is_some() {
-            std::fs::write(&file, &wanted).expect("the page can be written");
-        } else {
-            assert!(page == wanted, "run this test with UPDATE_DOCS=1 to update docs/rules.md");
         }
     }
 

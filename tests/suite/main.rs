@@ -41,6 +41,7 @@ mod kv;
 mod layers;
 mod libraries;
 mod likely;
+mod manual;
 mod outcomes;
 mod ownership;
 mod package;

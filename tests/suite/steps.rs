@@ -261,7 +261,7 @@ fn mistakes_are_shown_with_file_line_and_column() {
     bench.run(&["test", "mine.toml", "own", "-n", "1"]).says(0, &["1 run passed"]);
 }
 
-/// A scenario in Rust, as in `docs/rust.md`.
+/// A scenario in Rust, as in `docs/reference/rust.md`.
 async fn mine(t: Tester) -> Step {
     for _ in 0..t.parameter("rounds") {
         let leader = t.check_one_leader().await?;

@@ -37,6 +37,9 @@ struct Crate {
 impl Crate {
     fn new(name: &'static str, options: &[&str]) -> Crate {
         let bench = Bench::new();
+        // Optimising raftlab would take minutes, and these runs are short.
+        fs::create_dir(bench.path(".cargo")).expect("it is new");
+        bench.write(".cargo/config.toml", "profile.release.package.raftlab.opt-level = 0");
         let arguments = [&["new", name, "--raftlab", ROOT], options].concat();
         bench.run(&arguments).says(0, &[&format!("crate `{name}`"), &format!("cd {name}"), "test 2A"]);
         Crate { bench, name }
@@ -103,7 +106,7 @@ fn new_crate_says_what_to_write_first() {
     let source = fs::read_to_string(student.bench.path("my-raft/src/raft/state.rs")).expect("it is there");
     assert_eq!(source.lines().nth(line - 1).map(str::trim), Some("todo!("));
     assert_eq!(ended.stderr.matches("not written yet").count(), 1, "it is only reported once:\n{}", ended.stderr);
-    for readme in [student.bench.path("my-raft/README.md"), Path::new(ROOT).join("README.md")] {
+    for readme in [student.bench.path("my-raft/README.md"), Path::new(ROOT).join("docs/students/rust.md")] {
         shows_what_is_printed(&fs::read_to_string(readme).expect("it is there"), &ended.stderr);
     }
     let again = student.raftlab("replay 2A/initial-election --iteration 1");

@@ -1,4 +1,4 @@
-// Package adapter runs a Raft library under raftlab. raftlab's docs/libraries.md describes the interface.
+// Package adapter runs a Raft library under raftlab. raftlab's docs/reference/adapters.md describes the interface.
 package adapter
 
 import "raftlab/library"

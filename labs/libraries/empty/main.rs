@@ -1,4 +1,4 @@
-//! Runs a Raft library under raftlab. raftlab's docs/libraries.md describes the interface.
+//! Runs a Raft library under raftlab. raftlab's docs/reference/adapters.md describes the interface.
 
 use std::process::ExitCode;
 use std::time::Duration;

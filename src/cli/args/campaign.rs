@@ -20,7 +20,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(short = 'k', long = "filter", value_name = "REGEX", help_heading = "Tests and runs")]
     pub(in crate::cli) filter: Option<String>,
 
-    /// Add raftlab's own tests that only use what these parts know, such as those of 3X without crashes for 3B.
+    /// Add raftlab's own tests that need nothing of later parts. For 3B, these are the tests of 3X without crashes.
     #[arg(long, help_heading = "Tests and runs")]
     pub(in crate::cli) with_x_tests: bool,
 
@@ -96,12 +96,12 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
     pub(in crate::cli) time_budget: Option<std::time::Duration>,
 
-    /// Abort a run if one of its steps takes longer than this in real time.
+    /// Abort a run if its code runs for this long in real time without waiting for anything.
     #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration, help_heading = "When to stop")]
     pub(in crate::cli) stuck_after: std::time::Duration,
 
-    /// At the end, search the smallest test that fails like the shortest failure of each cause, for up to a minute per
-    /// cause. Write these tests to the folder with the results.
+    /// At the end, shrink one run of each of the first five problems to a small test. Each gets up to a minute. The tests go
+    /// to the folder with the results.
     #[arg(long, help_heading = "Traces and results")]
     pub(in crate::cli) shrink: bool,
 

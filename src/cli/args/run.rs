@@ -28,7 +28,7 @@ pub(in crate::cli) struct RunArgs {
     #[arg(long)]
     pub(in crate::cli) end_hangs: bool,
 
-    /// Abort a run if one of its steps takes longer than this in real time.
+    /// Abort a run if its code runs for this long in real time without waiting for anything.
     #[arg(long, default_value = "30s", value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(in crate::cli) stuck_after: std::time::Duration,
 

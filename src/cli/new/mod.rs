@@ -59,7 +59,7 @@ fn next_steps(args: &NewArgs, name: &str, raftlab: &Raftlab, files: u64) -> Stri
             "It depends on {used}. To use another folder with raftlab's sources, make it with --raftlab PATH.\n"
         ));
     }
-    let guide = if args.adapter.is_some() { "raftlab's docs/libraries.md" } else { "README.md" };
+    let guide = if args.adapter.is_some() { "raftlab's docs/libraries/README.md" } else { "README.md" };
     text.push_str(&format!(
         "The first build takes some minutes: raftlab and its libraries are compiled once. {guide} describes the next \
          steps."

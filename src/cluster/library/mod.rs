@@ -1,4 +1,4 @@
-//! The interface for Raft libraries. `docs/libraries.md` is its manual.
+//! The interface for Raft libraries. `docs/reference/adapters.md` is its manual.
 //!
 //! An adapter implements [`Node`], and connects its library to the network, the store and the state machine in an [`Env`].
 //! [`cli::main_of_library`](crate::cli::main_of_library) gives it the command line. Adapters in Go reach the same [`Env`].

@@ -1,4 +1,4 @@
-//! What each kind of step of a server or a clerk has to do. `docs/duties.md` is made from this table.
+//! What each kind of step of a server or a clerk has to do. `docs/reference/duties.md` is made from this table.
 
 use crate::oracle::Stage::{self, Elections, Log, Persistence, Snapshots};
 
@@ -358,7 +358,7 @@ mod tests {
     /// With `UPDATE_DOCS=1`, this writes the tables.
     #[test]
     fn docs_list_all_duties() {
-        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/duties.md");
+        let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/duties.md");
         let page = std::fs::read_to_string(&file).expect("the page is there");
         let mut wanted = page.split(FIRST_HEADING).next().expect("it has an introduction").to_owned();
         for (step, duties, others) in STEPS {
@@ -369,7 +369,7 @@ mod tests {
         if std::env::var_os("UPDATE_DOCS").is_some() {
             std::fs::write(&file, &wanted).expect("the page can be written");
         } else {
-            assert!(page == wanted, "run this test with UPDATE_DOCS=1 to update docs/duties.md");
+            assert!(page == wanted, "run this test with UPDATE_DOCS=1 to update docs/reference/duties.md");
         }
     }
 }

@@ -326,7 +326,9 @@ fn keep_applicable(tests: &mut Vec<Arc<Test>>, offer: &Offer) -> Result<(), Fail
     for (missing, paths) in paths {
         let text = format!("not applicable without {missing}: {}", paths.join(" "));
         if tests.is_empty() {
-            return Err(Failed::usage(format!("{text}; docs/libraries.md says how a library's adapter declares that")));
+            return Err(Failed::usage(format!(
+                "{text}; docs/reference/adapters.md says how a library's adapter declares that"
+            )));
         }
         crate::workflow::output::say(&text);
     }

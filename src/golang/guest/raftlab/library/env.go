@@ -1,4 +1,4 @@
-// Package library connects a Raft library to raftlab. Adapters import it as "raftlab/library". docs/libraries.md is its manual.
+// Package library connects a Raft library to raftlab. Adapters import it as "raftlab/library". docs/reference/adapters.md is its manual.
 //
 // Any goroutine may call any function. None of them orders goroutines for the race detector, except Env.Do.
 package library

@@ -1,0 +1,120 @@
+//! The links, the commands and the size of the manual. `tests/golang/manual.rs` and `tests/grade/manual.rs` follow its guides.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use regex::Regex;
+
+use crate::common::Bench;
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Returns the text files at these paths and below them.
+fn texts(paths: &[&str]) -> Vec<(PathBuf, String)> {
+    let mut waiting: Vec<PathBuf> = paths.iter().map(|path| root().join(path)).collect();
+    let mut found = Vec::new();
+    while let Some(path) = waiting.pop() {
+        if !path.is_dir() {
+            found.extend(fs::read_to_string(&path).ok().map(|text| (path, text)));
+        } else if !["target", "stored", "raftlab-runs"].iter().any(|name| path.ends_with(name)) {
+            waiting.extend(fs::read_dir(path).expect("it is a folder").flatten().map(|entry| entry.path()));
+        }
+    }
+    found
+}
+
+fn pages(paths: &[&str]) -> Vec<(PathBuf, String)> {
+    let mut pages = texts(paths);
+    pages.retain(|(path, _)| path.extension().is_some_and(|extension| extension == "md"));
+    pages
+}
+
+fn all_pages() -> Vec<(PathBuf, String)> {
+    pages(&["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs", "labs", "ci", "tests"])
+}
+
+/// Returns the anchors that GitHub gives to the headings of a page.
+fn anchors(page: &str) -> BTreeSet<String> {
+    let mut anchors = BTreeSet::new();
+    for text in page.split("```").step_by(2) {
+        for heading in text.lines().filter(|line| line.starts_with('#')) {
+            let mut title = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+            title.retain(|letter| letter.is_alphanumeric() || "-_".contains(letter));
+            anchors.insert(title);
+        }
+    }
+    anchors
+}
+
+fn leads_somewhere(file: &Path, anchor: Option<&str>) -> bool {
+    match anchor {
+        None => file.exists(),
+        Some(anchor) => fs::read_to_string(file).is_ok_and(|page| anchors(&page).contains(anchor)),
+    }
+}
+
+#[test]
+fn links_lead_to_a_file_and_its_heading() {
+    let link = Regex::new(r"\]\(([\w./-]*)(?:#([^)]+))?\)").expect("it is a pattern");
+    let code = Regex::new(r"(?s)```.*?```|`[^`\n]*`").expect("it is a pattern");
+    let (mut links, mut broken) = (0, Vec::new());
+    for (path, page) in all_pages() {
+        for found in link.captures_iter(&code.replace_all(&page, "")) {
+            let file = if found[1].is_empty() { path.clone() } else { path.with_file_name("").join(&found[1]) };
+            if !leads_somewhere(&file, found.get(2).map(|anchor| anchor.as_str())) {
+                broken.push(format!("{}: {}", path.display(), &found[0]));
+            }
+            links += 1;
+        }
+    }
+    assert!(broken.is_empty() && links > 200, "of {links} links, these are broken: {broken:#?}");
+}
+
+#[test]
+fn messages_and_comments_name_pages_that_exist() {
+    let page = Regex::new(r#"[\s"`(](docs/[\w/-]+(?:\.md)?)(?:#([\w-]+))?"#).expect("it is a pattern");
+    let (mut names, mut missing) = (0, Vec::new());
+    for (path, text) in
+        texts(&["src", "labs", "ci", "benches", "tests", ".github", "ARCHITECTURE.md", "CONTRIBUTING.md"])
+    {
+        for found in page.captures_iter(&text) {
+            if !leads_somewhere(&root().join(&found[1]), found.get(2).map(|anchor| anchor.as_str())) {
+                missing.push(format!("{}: {}", path.display(), &found[0]));
+            }
+            names += 1;
+        }
+    }
+    assert!(missing.is_empty() && names > 10, "of {names} pages, these are missing: {missing:#?}");
+}
+
+/// This also covers the commands that take too long for the tests of the guides.
+#[test]
+fn commands_only_use_options_that_exist() {
+    let command = Regex::new(r"(?m)(?:^    (?:\$ )?|`)raftlab ([a-z]+) ([^`#|\n]*)").expect("it is a pattern");
+    let option = Regex::new(r"--[a-z][a-z-]+").expect("it is a pattern");
+    let mut used = BTreeSet::new();
+    for (_, page) in pages(&["README.md", "docs"]) {
+        for found in command.captures_iter(&page) {
+            used.extend(option.find_iter(&found[2]).map(|name| (found[1].to_owned(), name.as_str().to_owned())));
+        }
+    }
+    assert!(used.len() > 50, "{used:?}");
+    let bench = Bench::new();
+    for (command, name) in used {
+        let help = bench.run(&[&command, "--help"]);
+        let exists = option.find_iter(help.text()).any(|known| known.as_str() == name);
+        assert!(exists, "the manual has `raftlab {command} {name}`");
+    }
+}
+
+#[test]
+fn readme_and_guides_stay_short() {
+    let lines = include_str!("../../README.md").lines().count();
+    assert!(lines < 120, "the README has {lines} lines");
+    let guides = pages(&["docs/students", "docs/teachers", "docs/libraries"]);
+    let words: usize = guides.iter().map(|(_, page)| page.split_whitespace().count()).sum();
+    assert!((1..=9_000).contains(&words), "the guides have {words} words: move details to the reference");
+}
