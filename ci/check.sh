@@ -34,6 +34,8 @@ slowest=(
     adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
     both_compilers_play_the_same_runs
     concurrency::shrinking_names_the_stall_that_matters
+    duties::check_of_a_part_gives_each_branch_an_occasion
+    hangs::test_goes_on_to_the_time_limit
     hundreds_of_goroutines_may_poll
     library::one_process_tests_twenty_solutions
     planted_bugs_are_caught
@@ -45,6 +47,7 @@ slowest=(
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
     variants::patient_clerk
+    variants::pulls_shards
     variants::pushes_shards
     variants::stops_shards_early
     variants::waits_for_controller
