@@ -46,6 +46,7 @@ slowest=(
     fairness::repairing_a_mistake_never_lowers_the_score
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
+    student::solution_passes_and_its_readme_commands_work
     variants::patient_clerk
     variants::pulls_shards
     variants::pushes_shards

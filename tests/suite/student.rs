@@ -37,12 +37,16 @@ struct Crate {
 impl Crate {
     fn new(name: &'static str, options: &[&str]) -> Crate {
         let bench = Bench::new();
-        // Optimising raftlab would take minutes, and these runs are short.
-        fs::create_dir(bench.path(".cargo")).expect("it is new");
-        bench.write(".cargo/config.toml", "profile.release.package.raftlab.opt-level = 0");
         let arguments = [&["new", name, "--raftlab", ROOT], options].concat();
         bench.run(&arguments).says(0, &[&format!("crate `{name}`"), &format!("cd {name}"), "test 2A"]);
         Crate { bench, name }
+    }
+
+    /// Saves the minutes in which cargo would optimise raftlab. This only pays if the runs are few and short.
+    fn unoptimised(self) -> Crate {
+        fs::create_dir(self.bench.path(".cargo")).expect("it is new");
+        self.bench.write(".cargo/config.toml", "profile.release.package.raftlab.opt-level = 0");
+        self
     }
 
     /// Runs a shell command in the crate's folder. There is no timeout, because the first command builds raftlab.
@@ -92,7 +96,7 @@ impl Crate {
 #[test]
 #[ignore = "builds a crate: ci/check.sh --full runs it"]
 fn new_crate_says_what_to_write_first() {
-    let student = Crate::new("my-raft", &[]);
+    let student = Crate::new("my-raft", &[]).unoptimised();
     student.is_tidy();
     locks_what_raftlab_locks(&student);
     let tests = student.types("cargo test --quiet --release");
@@ -195,7 +199,7 @@ fn every_command_works(student: &Crate) {
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --full runs it"]
+#[ignore = "builds a crate: ci/check.sh --slow runs it"]
 fn solution_passes_and_its_readme_commands_work() {
     let solution = Crate::new("solution", &["--solution"]);
     solution.is_tidy();
@@ -206,7 +210,7 @@ fn solution_passes_and_its_readme_commands_work() {
 #[test]
 #[ignore = "builds a crate: ci/check.sh --full runs it"]
 fn submission_for_an_earlier_release_passes() {
-    let student = Crate::new("earlier", &[]);
+    let student = Crate::new("earlier", &[]).unoptimised();
     fs::remove_dir_all(student.bench.path("earlier/src")).expect("it is there");
     common::copy_all(&Path::new(ROOT).join("tests/stored/submission"), &student.bench.path("earlier"));
     student.raftlab("test 2D kv-one-key 4A shards-static -n 1 --traces none").says(0, &["12 runs passed"]);
