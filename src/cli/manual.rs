@@ -2,18 +2,15 @@
 //!
 //! Each test fails if its page is out of date. With `UPDATE_DOCS=1`, it writes the page instead.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use clap::{Arg, Command, CommandFactory as _};
-
-use super::args::Args;
 use crate::fact::Terms;
 use crate::lab::{Change, Edition, Lab, Part, Services, Wording, Year};
 use crate::oracle::{Needs, OF_GOB, OF_GOROUTINES, Rule, rules};
 
-const MARK: &str = "<!-- The rest of this page is generated: UPDATE_DOCS=1 cargo test --lib manual -->\n";
+const MARK: &str =
+    "<!-- The rest of this page is generated: UPDATE_DOCS=1 cargo test --features grade --lib manual -->\n";
 
 /// Compares a page with what `renew` makes of it.
 fn check_page(name: &str, renew: impl FnOnce(&str) -> String) {
@@ -38,47 +35,6 @@ fn check_end_of_page(name: &str, generated: &str) {
 fn first_sentence(text: &str) -> String {
     let end = text.find(". ").unwrap_or(text.len());
     format!("{}.", text[..end].trim_end_matches('.'))
-}
-
-fn line_of(option: &Arg) -> String {
-    let help = option.get_help().expect("each option has a help text").to_string();
-    let short = option.get_short().map(|letter| format!("`-{letter}`, ")).unwrap_or_default();
-    format!("- {short}`{option}`: {}\n", first_sentence(&help))
-}
-
-/// Returns the options of a command, each with its line.
-fn options_of(command: &Command) -> Vec<(&Arg, String)> {
-    let is_listed = |option: &&Arg| !option.is_hide_set() && !option.is_global_set() && option.get_id() != "help";
-    command.get_arguments().filter(is_listed).map(|option| (option, line_of(option))).collect()
-}
-
-#[test]
-fn commands_are_up_to_date() {
-    let mut program = Args::command();
-    program.build();
-    // `bugs` is for raftlab's authors, and has its own page in `labs/bugs`.
-    let is_listed = |command: &&Command| !["help", "bugs"].contains(&command.get_name());
-    let mut commands: Vec<&Command> = program.get_subcommands().filter(is_listed).collect();
-    // An option is only described at the first command that has it.
-    commands.sort_by_key(|command| command.get_name() != "test");
-    let mut described: BTreeMap<String, &str> = BTreeMap::new();
-    let mut text = String::new();
-    for command in commands {
-        let (name, about) = (command.get_name(), command.get_about().expect("each command has a help text"));
-        let _ = write!(text, "\n## raftlab {name}\n\n{about}.\n\n");
-        let mut shared: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-        for (option, line) in options_of(command) {
-            let first = *described.entry(line.clone()).or_insert(name);
-            match option.get_long().filter(|_| first != name) {
-                Some(long) => shared.entry(first).or_default().push(format!("`--{long}`")),
-                None => text += &line,
-            }
-        }
-        for (first, options) in shared {
-            let _ = writeln!(text, "- As for [`{first}`](#raftlab-{first}): {}.", options.join(", "));
-        }
-    }
-    check_end_of_page("commands.md", &text);
 }
 
 #[test]
@@ -146,4 +102,56 @@ fn tables_of_rules_are_up_to_date() {
         }
         wanted
     });
+}
+
+/// Other builds lack some options of `raftlab grade`.
+#[cfg(all(unix, feature = "grade"))]
+mod commands {
+    use std::collections::BTreeMap;
+
+    use clap::{Arg, Command, CommandFactory as _};
+
+    use super::*;
+    use crate::cli::args::Args;
+
+    fn line_of(option: &Arg) -> String {
+        let help = option.get_help().expect("each option has a help text").to_string();
+        let short = option.get_short().map(|letter| format!("`-{letter}`, ")).unwrap_or_default();
+        format!("- {short}`{option}`: {}\n", first_sentence(&help))
+    }
+
+    /// Returns the options of a command, each with its line.
+    fn options_of(command: &Command) -> Vec<(&Arg, String)> {
+        let is_listed = |option: &&Arg| !option.is_hide_set() && !option.is_global_set() && option.get_id() != "help";
+        command.get_arguments().filter(is_listed).map(|option| (option, line_of(option))).collect()
+    }
+
+    #[test]
+    fn are_up_to_date() {
+        let mut program = Args::command();
+        program.build();
+        // `bugs` is for raftlab's authors, and has its own page in `labs/bugs`.
+        let is_listed = |command: &&Command| !["help", "bugs"].contains(&command.get_name());
+        let mut commands: Vec<&Command> = program.get_subcommands().filter(is_listed).collect();
+        // An option is only described at the first command that has it.
+        commands.sort_by_key(|command| command.get_name() != "test");
+        let mut described: BTreeMap<String, &str> = BTreeMap::new();
+        let mut text = String::new();
+        for command in commands {
+            let (name, about) = (command.get_name(), command.get_about().expect("each command has a help text"));
+            let _ = write!(text, "\n## raftlab {name}\n\n{about}.\n\n");
+            let mut shared: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+            for (option, line) in options_of(command) {
+                let first = *described.entry(line.clone()).or_insert(name);
+                match option.get_long().filter(|_| first != name) {
+                    Some(long) => shared.entry(first).or_default().push(format!("`--{long}`")),
+                    None => text += &line,
+                }
+            }
+            for (first, options) in shared {
+                let _ = writeln!(text, "- As for [`{first}`](#raftlab-{first}): {}.", options.join(", "));
+            }
+        }
+        check_end_of_page("commands.md", &text);
+    }
 }
