@@ -53,7 +53,7 @@ pub(super) fn first_pass_line(result: &RunResult, summary: &Summary) -> Option<S
         return None;
     }
     let passed = course.iter().filter(|test| test.checks_met == test.played).count();
-    let verdict = format!("{passed} of {} passed at the first try", count(course.len() as u64, "course test"));
+    let verdict = format!("{passed} of {} passed so far", count(course.len() as u64, "course test"));
     let rest = if course.len() < summary.tests.len() { " and raftlab's own tests" } else { "" };
     Some(format!("\n{}.\nMore runs{rest} follow; Ctrl-C shows the results so far", verdict.bold()))
 }

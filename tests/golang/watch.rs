@@ -27,7 +27,7 @@ fn lab_is_compiled_when_its_first_test_is_due() {
     let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-n", "2"]);
     ended.says(2, &["passed  TestInitialElection3A", "does not compile", "kvraft/server.go:"]);
     ended.says(2, &["1 of 1 test passes", "not run, because the code does not compile"]);
-    assert!(!ended.stderr.contains("course tests passed at the first try"), "{}", ended.stderr);
+    assert!(!ended.stderr.contains("course tests passed so far"), "{}", ended.stderr);
 
     let solution = solution.with("raft/replication.go", WINS, FORGETS_VOTE);
     let ended =
