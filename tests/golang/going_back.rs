@@ -69,7 +69,9 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
             .run(&["check", TEST, "-n", "3"])
             .says(0, &["Not seen: the code panicked in Make (3 of the ", &command]);
     }
-    solution.run(&["check", TEST, "--confirm"]).says(0, &["Fixed: the code panicked in Make"]);
+    solution
+        .run(&["check", TEST, "--confirm"])
+        .says(0, &["Fixed: the code panicked in Make", "only gone back to the earlier"]);
 }
 
 #[test]
