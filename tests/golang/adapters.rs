@@ -104,6 +104,30 @@ fn adapter_reaches_fields_in_maps_and_its_own_sockets() {
 }
 
 #[test]
+fn adapter_and_its_library_share_the_registered_types_of_gob() {
+    let bench = Bench::new();
+    bench.run(&["new", "--adapter", "src"]).says(0, &[]);
+    let library = r#"package wire
+        import ("encoding/gob"; "io")
+        type Join struct{ ID int }
+        func init() { gob.Register(Join{}) }
+        func Encode(value any) error { return gob.NewEncoder(io.Discard).Encode(&value) }"#;
+    std::fs::create_dir(bench.path("src/wire")).expect("it can be made");
+    bench.write("src/wire/wire.go", library);
+    let probe = r#"type Leave struct{ ID int }
+        gob.Register(Leave{})
+        var join any = wire.Join{ID: 1}
+        panic(fmt.Sprint("errors: ", gob.NewEncoder(io.Discard).Encode(&join), wire.Encode(Leave{2})))"#;
+    let imports = r#"import ("adapter/wire"; "encoding/gob"; "fmt"; "io"; "raftlab/library")"#;
+    let adapter = Solution(bench).with("adapter.go", r#"import "raftlab/library""#, imports).with(
+        "adapter.go",
+        "n.restore()",
+        probe,
+    );
+    once(&adapter, "3A/initial-election --verdict-only").says(1, &["errors: <nil> <nil>"]);
+}
+
+#[test]
 fn tinykv_runs_without_an_adapter() {
     once(&tinykv(), "3A/re-election 3B/rejoin 3C/persist1 --strict").says(0, &["(TinyKV", "3 runs passed"]);
     let wrong = tinykv().with("raft/raft.go", "&Progress{Next:", "&Progress{Match: r.RaftLog.last().Index, Next:");

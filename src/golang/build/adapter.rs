@@ -11,6 +11,8 @@ use crate::golang::find::adapter::IMPORT;
 use crate::golang::find::interface::TINYKV;
 use crate::golang::find::source::{is_test, sources};
 
+const GOB: &str = "encoding/gob";
+
 impl Sources {
     /// Collects the packages of the user's module that the adapter needs.
     pub(super) fn of_adapter(paths: &Paths<'_>) -> Sources {
@@ -36,8 +38,6 @@ impl Sources {
                 for import in &source.imports {
                     let replacement = match import.as_str() {
                         IMPORT => "library",
-                        // Go's own needs most of a run's time to encode messages.
-                        "encoding/gob" if folder == adapter => "gob",
                         "github.com/golang/protobuf/proto"
                             if *paths.solution.interface == TINYKV && folder.ends_with("eraftpb") =>
                         {
@@ -54,6 +54,10 @@ impl Sources {
                     };
                     let replacement = paths.import(&paths.guest().join(replacement));
                     built = built.replacen(&format!("\"{import}\""), &format!("\"{replacement}\""), 1);
+                }
+                if folder == adapter && source.imports.iter().any(|import| import == GOB) {
+                    let faster = format!("\"{}\"", paths.import(&paths.guest().join("gob")));
+                    all.with_faster_gob.push((file.clone(), built.replacen(&format!("\"{GOB}\""), &faster, 1)));
                 }
                 all.files.insert(paths.import(&file)[paths.module.len() + 1..].to_owned(), source.text);
                 all.overlay.put(file, built);
@@ -77,5 +81,24 @@ impl Sources {
             }
         }
         is_found
+    }
+
+    /// Gives the adapter raftlab's gob, because Go's needs most of a run's time to encode messages. The two do not share
+    /// their registered types, so the adapter keeps Go's if other code in the program uses that.
+    pub(super) fn choose_gob(&mut self, adapter: &str, imported: &[Package]) {
+        let uses_gob = |package: &Package| {
+            let imports = |path: &str| package.imports.iter().any(|import| import == path);
+            // Some codecs only import `net/rpc` for its interfaces.
+            let is_own = self.packages.contains(&package.import_path);
+            let has_own_rpcs = is_own && imports("net/rpc");
+            has_own_rpcs || imports(GOB) && package.import_path != adapter
+        };
+        let is_shared = imported.iter().filter(|package| !package.standard).any(uses_gob);
+        let files = std::mem::take(&mut self.with_faster_gob);
+        if !is_shared {
+            for (file, text) in files {
+                self.overlay.put(file, text);
+            }
+        }
     }
 }

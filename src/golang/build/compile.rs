@@ -284,9 +284,9 @@ impl Build {
         Ok(all)
     }
 
-    /// Adds the libraries that count as the user's own code to the sources.
+    /// Adds the libraries that count as the user's own code to the sources, and chooses the adapter's gob.
     fn adopt_libraries(&mut self) -> Result<(), Trouble> {
-        if self.own.is_empty() {
+        if self.own.is_empty() && self.sources.with_faster_gob.is_empty() {
             return Ok(());
         }
         let mut list = self.for_wasm(self.in_module("list"), &mut self.sources.overlay.clone())?;
@@ -300,6 +300,8 @@ impl Build {
         let adopted = imported.iter().filter(|package| self.sources.packages.contains(&package.import_path));
         let libraries = adopted.filter_map(|package| package.module.as_ref()).filter(|module| !module.main);
         self.origins = libraries.map(list::Module::origin).collect();
+        let adapter = Paths::of(&self.solution, &self.go.root).import(&self.solution.root.join(&self.solution.package));
+        self.sources.choose_gob(&adapter, &imported);
         Ok(())
     }
 

@@ -33,6 +33,8 @@ pub(super) struct Sources {
     pub(super) borrowed: Vec<Borrowed>,
     /// Whether the student's code can ask for the flags of `go test`.
     pub(super) may_read_flags: bool,
+    /// The files of an adapter that import gob, with their text if they use raftlab's.
+    pub(super) with_faster_gob: Vec<(PathBuf, String)>,
 }
 
 impl Sources {
