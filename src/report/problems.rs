@@ -117,11 +117,13 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
 
 /// Says why a mistake has its place in the order.
 fn reason(problem: &Problem<'_>) -> &'static str {
-    let is_rule = properties(&problem.lead().finding.rule).is_some();
+    // A failed check has the same rank as a rule of safety, and passes it on to its cause.
+    let is_rule = |symptom: &Symptom| properties(&symptom.finding.rule).is_some();
+    let breaks_safety = problem.all_symptoms().any(|symptom| is_rule(symptom) && symptom.rank == Rank::Safety);
     match problem.rank {
         _ if problem.unwritten.is_some() => "not written yet",
         Rank::CourseFailure => "fails a course test",
-        Rank::Safety if is_rule => "can lose data",
+        Rank::Safety if is_rule(problem.lead()) && breaks_safety => "can lose data",
         Rank::Safety => "fails a test",
         Rank::Race => "race",
         Rank::Limit => "breaks a limit",

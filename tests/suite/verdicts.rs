@@ -29,6 +29,20 @@ fn broken_rules_are_listed_by_severity() {
 }
 
 #[test]
+fn only_a_rule_of_safety_is_said_to_lose_data() {
+    let first_problem = |impostor, test| {
+        let bench = Bench::impostor(impostor);
+        bench.run(&["test", test, "-n", "1", "--markdown", "report.md"]).says(1, &[]);
+        let report = std::fs::read_to_string(bench.path("report.md")).expect("it is text");
+        report.lines().find(|line| line.starts_with("1. ")).expect("it lists problems").to_owned()
+    };
+    let slow = first_problem("shelves-commands", "2X/swarm-log");
+    assert!(slow.starts_with("1. catch-up (fails a test)"), "{slow}");
+    let wrong = first_problem("beats-beside-another", "2X/quiet-minute");
+    assert!(wrong.starts_with("1. election safety (can lose data)"), "{wrong}");
+}
+
+#[test]
 fn warnings_only_fail_runs_in_strict_mode() {
     let (ended, run) = play("repeats-snapshot", &[]);
     ended.says(0, &["WARNING", "snapshot traffic", "course tests: 1/1 passed"]);
