@@ -24,7 +24,7 @@ pub(crate) fn settled_line(&Changed { change, finding, diagnosis }: &Changed<'_>
             format!("{} {name} ({runs} of the {needed} new runs that confirm a fix)", "Not seen:".yellow().bold())
         }
         Change::NotReached => format!("{} {name} (no run got that far)", "Not checked:".yellow().bold()),
-        Change::Unchecked => format!("{} {name} (its rule has not watched)", "Not checked:".yellow().bold()),
+        Change::Unchecked => format!("{} {name} (its rule was off or blind)", "Not checked:".yellow().bold()),
         Change::StillThere | Change::Back | Change::New => format!("{} {name}", "Still there:".red().bold()),
     }
 }

@@ -184,3 +184,28 @@ pub(super) fn unfinished_runs(summary: &Summary) -> Vec<String> {
     }
     lines
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::{Instant, Seed};
+    use crate::lab::{Edition, Lab};
+    use crate::runner::internal::UnfinishedRun;
+
+    #[test]
+    fn longest_unfinished_runs_are_named_and_the_others_counted() {
+        let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
+        let mut summary = Summary::new(Seed(1), std::iter::once((test, None)));
+        for seconds in [2, 5, 1, 4, 3] {
+            let reached = Instant::from_millis(seconds * 1000);
+            summary.unfinished.push(UnfinishedRun { test: 0, seed: Seed(seconds), reached });
+        }
+        let expected = [
+            "Unfinished after 5.0 s of virtual time: 2A/initial-election --seed 0x0000000000000005",
+            "Unfinished after 4.0 s of virtual time: 2A/initial-election --seed 0x0000000000000004",
+            "Unfinished after 3.0 s of virtual time: 2A/initial-election --seed 0x0000000000000003",
+            "Also unfinished: 2 other runs",
+        ];
+        assert_eq!(unfinished_runs(&summary), expected);
+    }
+}

@@ -89,6 +89,8 @@ pub(crate) mod internal {
     pub(crate) use super::replicas::difference::Difference;
     pub(crate) use super::replicas::state::{Change, States};
     pub(crate) use super::results::groups::BrokenRule;
+    #[cfg(test)]
+    pub(crate) use super::results::summary::UnfinishedRun;
     pub(crate) use super::results::summary::{Summary, TestSummary};
     pub(crate) use super::results::symptoms::{Group, Kind};
     pub(crate) use super::run::attempt::Played;

@@ -38,6 +38,9 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first() {
     }
     solution.run(&["replay", "--out", "trace.log"]).says(1, &["problem 1 of 1"]);
 
+    let without_rule = solution.run(&["check", CHECK[1], "-n", "2", "--rules", "all,-heartbeat-rate"]);
+    without_rule.says(0, &["Not checked: too many heartbeats (its rule was off or blind)"]);
+
     // A campaign of other tests does not forget it.
     let solution = with_interval(solution, 50, 100);
     solution.run(&["check", "3C/persist3", "-n", "1"]).says(0, &[]);
@@ -61,6 +64,7 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
     solution.run(&["test", TEST, "-n", "40", "--seed", "7"]).says(1, &["rare"]);
     let repeated = solution.run(&["check", TEST, "--fail-fast", "-j", "1"]);
     repeated.says(1, &["with the seed of an earlier campaign", "fails 1 of 1 run"]);
+    solution.run(&["test", "--failed"]).says(2, &["one of them has the seed of another campaign"]);
 
     let solution = solution.with("raft/raft.go", "panic(\"rare\")", "");
     let command = format!("check {TEST} --confirm");

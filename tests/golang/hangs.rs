@@ -75,3 +75,17 @@ fn ctrl_c_names_the_unfinished_run() {
     assert_eq!(child.wait().expect("it ends").code(), Some(130));
     assert!(text.contains("s of virtual time: 5A/shards-join --seed 0x"), "{text}");
 }
+
+#[test]
+fn run_that_takes_far_longer_than_usual_is_put_off_and_still_gets_its_verdict() {
+    let computes = "go func() {
+        sum := 0
+        for i := 0; i < 60_000_000 && len(peers) == 7; i++ { sum += i ^ me }
+        println(sum)
+    }()
+    go rf.apply()";
+    let solution = Solution::new().with("raft/raft.go", "go rf.apply()", computes);
+    let ended = solution.run(&["check", "3A/initial-election", "3A/many-elections", "-n", "1", "--rules", "none"]);
+    ended.says(0, &["put off 3A/many-elections, because a run takes far longer than usual", "2 of 2 tests pass"]);
+    assert!(!ended.stderr.contains("put off 3A/initial-election"), "{}", ended.stderr);
+}

@@ -5,6 +5,7 @@ use colored::Colorize as _;
 use super::parts::Outline;
 use super::problem::Page;
 use crate::diagnosis::{Change, Changed, Problem};
+use crate::fact::Terms;
 use crate::oracle::{Rank, RuleSet, rules};
 use crate::report::ReplayCommand;
 use crate::report::blindness::partly_blind_rules;
@@ -75,7 +76,7 @@ impl Answer<'_> {
             };
             notes.push(format!("{}: {}", count(others.len() as u64, kind), problem_names(others.iter())));
         }
-        notes.extend(self.fixes());
+        notes.extend(changes_since_last_check(&self.changes, &self.summary.terms));
         // Rules cannot watch what is not written.
         if !problems.iter().any(Problem::is_unwritten) {
             notes.extend(self.blindness());
@@ -100,22 +101,6 @@ impl Answer<'_> {
     fn confidence(&self) -> String {
         let fewest = self.summary.tests.iter().map(|test| test.played).min().unwrap_or_default();
         format!("No errors. Each test has had at least {}, so a rare failure may remain.", count(fewest, "run"))
-    }
-
-    fn fixes(&self) -> Vec<String> {
-        let line = |title: &str, is_meant: fn(&Change) -> bool| {
-            let meant = self.changes.iter().filter(|one| is_meant(&one.change));
-            let names = first_names(meant.map(|one| name_of_finding(one.finding, one.diagnosis, &self.summary.terms)));
-            (!names.is_empty()).then(|| format!("{title} {names}"))
-        };
-        let lines = [
-            line("Fixed since the last check:", |change| matches!(change, Change::Gone { .. })),
-            line("Seemed fixed, but later runs show it, perhaps for another reason:", |change| *change == Change::Back),
-            line("Not seen this time, which can be luck:", |change| matches!(change, Change::Unconfirmed { .. })),
-            line("Not checked, because no run got that far:", |change| *change == Change::NotReached),
-            line("New since the last check:", |change| *change == Change::New),
-        ];
-        lines.into_iter().flatten().collect()
     }
 
     fn blindness(&self) -> Option<String> {
@@ -178,10 +163,45 @@ pub(crate) fn problem_names<'a>(problems: impl Iterator<Item = &'a Problem<'a>>)
     first_names(problems.map(short_name))
 }
 
+/// Returns a line for each kind of change that has a problem.
+fn changes_since_last_check(changes: &[Changed<'_>], terms: &Terms) -> Vec<String> {
+    let line = |title: &str, is_meant: fn(&Change) -> bool| {
+        let meant = changes.iter().filter(|one| is_meant(&one.change));
+        let names = first_names(meant.map(|one| name_of_finding(one.finding, one.diagnosis, terms)));
+        (!names.is_empty()).then(|| format!("{title} {names}"))
+    };
+    let lines = [
+        line("Fixed since the last check:", |change| matches!(change, Change::Gone { .. })),
+        line("Seemed fixed, but later runs show it, perhaps for another reason:", |change| *change == Change::Back),
+        line("Not seen this time, which can be luck:", |change| matches!(change, Change::Unconfirmed { .. })),
+        line("Not checked, because no run got that far:", |change| *change == Change::NotReached),
+        line("New since the last check:", |change| *change == Change::New),
+    ];
+    lines.into_iter().flatten().collect()
+}
+
 fn first_names(names: impl Iterator<Item = String>) -> String {
     let mut names: Vec<String> = names.collect();
     if names.len() > NAMED {
         names.splice(NAMED.., ["…".to_owned()]);
     }
     names.join("; ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runner::internal::{Diagnosis, Finding};
+
+    #[test]
+    fn problem_that_has_come_back_is_neither_fixed_nor_new() {
+        let (finding, diagnosis) = (Finding::new("heartbeat rate", vec![]), Diagnosis::UNKNOWN);
+        let lines = |change| {
+            changes_since_last_check(&[Changed { change, finding: &finding, diagnosis: &diagnosis }], &Terms::Rust)
+        };
+        let expected = "Seemed fixed, but later runs show it, perhaps for another reason: too many heartbeats";
+        assert_eq!(lines(Change::Back), [expected]);
+        assert_eq!(lines(Change::Gone { runs: 30 }), ["Fixed since the last check: too many heartbeats"]);
+        assert!(lines(Change::StillThere).is_empty());
+    }
 }
