@@ -5,7 +5,7 @@
 #
 # All stages use the same version of Debian, so that the program finds its C library.
 ARG DEBIAN=trixie
-# With another version of Go, the same seeds play other runs.
+# With another version of Go, the same seeds give other runs.
 ARG GO=1.27.3
 
 FROM golang:$GO-$DEBIAN AS go

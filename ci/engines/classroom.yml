@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal
       - run: cargo build --release
-      # Play every part, even if an earlier one has failed.
+      # Run every part, even if an earlier one has failed.
       - name: 2A
         run: cargo run --release --quiet -- test 2A -n 100 --traces failed --github
       - name: 2B

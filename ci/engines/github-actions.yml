@@ -46,7 +46,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         if: vars.RAFTLAB
-      # With another version of Go, the same seeds play other runs.
+      # With another version of Go, the same seeds give other runs.
       - uses: actions/setup-go@v7
         if: vars.RAFTLAB
         with:

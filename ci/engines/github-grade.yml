@@ -28,7 +28,7 @@ jobs:
         with:
           repository: ${{ vars.RAFTLAB }}
           path: raftlab
-      # With another version of Go, the same seeds play other runs.
+      # With another version of Go, the same seeds give other runs.
       - uses: actions/setup-go@v7
         with:
           go-version: 1.27.3

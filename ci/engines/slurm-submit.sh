@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Submits a campaign, or the grading of a class, to Slurm: a job array that plays it in slices, and a job that merges them.
+# Submits a campaign, or the grading of a class, to Slurm: a job array that runs it in slices, and a job that merges them.
 #
 #   ci/engines/slurm-submit.sh night 64 all -n 2000 --traces failed
 #   ci/engines/slurm-submit.sh lab3 16 grade submissions.zip --edition 2024 --test 3C
@@ -15,7 +15,7 @@
 #
 # Set Slurm's options in its variables: SBATCH_PARTITION, SBATCH_ACCOUNT, SBATCH_TIMELIMIT, …
 # If tasks took too long, or were killed more often than Slurm retries, run the same command again to
-# continue. Always submit the whole array: a single task of `--array=3` would play the whole
+# continue. Always submit the whole array: a single task of `--array=3` would run the whole
 # campaign.
 set -euo pipefail
 

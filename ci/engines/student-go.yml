@@ -22,7 +22,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
-      # With another version of Go, the same seeds play other runs.
+      # With another version of Go, the same seeds give other runs.
       - uses: actions/setup-go@v7
         with:
           go-version: 1.27.3

@@ -7,7 +7,7 @@
 # LAB       the lab file; the default is the one in this script's folder
 # SKELETON  the course's repository, if students hand in single files in Go
 # SECRET    the source of secret seeds; created if it does not exist. Keep it: with another secret, the same
-#           submission plays other runs, and can get another grade
+#           submission gets other runs, and can get another grade
 set -euo pipefail
 
 if [ $# -ne 1 ]; then

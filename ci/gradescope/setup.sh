@@ -3,7 +3,7 @@
 # Go, Rust and raftlab, and prepares both languages, so that submissions do not have to wait for this.
 #
 # AUTOGRADER  the folder into which Gradescope unpacks the archive
-# GO          the version of Go; with another one, the same seeds play other runs
+# GO          the version of Go; with another one, the same seeds give other runs
 # RUST        the toolchain that compiles raftlab and the submissions
 # BIN         the folder for programs
 set -euo pipefail

@@ -172,7 +172,7 @@ impl Last {
 
     fn refused(&self, why: &str) -> Failed {
         let folder = self.campaign.folder.display();
-        Failed::usage(format!("cannot play the failures in {folder} first: {why}"))
+        Failed::usage(format!("cannot repeat the failures in {folder} first: {why}"))
     }
 
     /// Returns a note for the user. `first` is the number of earlier failures that are played first.
@@ -182,8 +182,8 @@ impl Last {
         match first {
             _ if failed == 0 => format!("nothing failed in {folder}"),
             0 => format!("{what}, but none of them is selected"),
-            first if first == failed => format!("{what}; playing them first"),
-            first => format!("{what}; playing the selected ones first: {first}"),
+            first if first == failed => format!("{what}; repeating them first"),
+            first => format!("{what}; repeating the selected ones first: {first}"),
         }
     }
 }

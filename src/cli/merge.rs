@@ -43,7 +43,7 @@ fn say_what_is_wrong(merged: &Merged) -> Exit {
         ));
     }
     if merged.doubled > 0 {
-        output::warning(&format!("{} runs were played twice, with the same result", merged.doubled));
+        output::warning(&format!("{} runs were done twice, with the same result", merged.doubled));
     }
     merged.missing.iter().for_each(|text| output::error(text));
     let whole = merged.missing.is_empty() && merged.contradictions.is_empty() && !merged.summary.is_incomplete();

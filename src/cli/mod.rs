@@ -150,7 +150,7 @@ fn dispatch(args: Args, own: Own<'_>, bugs: Option<Bugs>) -> Result<Exit, Failed
         Command::Grade(_) => Err(Failed::not_built_in("grade")),
         #[cfg(not(unix))]
         Command::Grade(_) => {
-            Err(Failed::usage("`grade` plays submissions in processes that it confines, which only works on Unix"))
+            Err(Failed::usage("`grade` runs submissions in processes that it confines, which only works on Unix"))
         }
         Command::Merge(args) => merge::run(&args),
         Command::Report(args) => report::run(&args),

@@ -213,7 +213,7 @@ impl<'a> Reporter<'a> {
         }
         if self.before > 0 {
             let of = plan.runs().map_or_else(String::new, |runs| format!(" of {runs}"));
-            self.human.begin(&format!("{}{of} runs were played before", self.before));
+            self.human.begin(&format!("{}{of} runs were done before", self.before));
         }
         if let Some(note) = estimate::note(plan, self.before) {
             self.human.begin(&note);

@@ -795,7 +795,7 @@ facts! {
         => "{} was aborted after {seconds} s of {} time", words::run(*during_run),
             if *is_processor_time { "processor" } else { "real" };
     InvalidAnswer { problem: String }
-        => "the process that played the run did not send a valid answer: {problem}";
+        => "the process of this run did not send a valid answer: {problem}";
     NeverPlayed {}
         => "the submission failed before its first run";
     ProcessorTimeSpent { limit: String }

@@ -468,7 +468,7 @@ fn remark_on_certainty(comparison: &mut Comparison, thresholds: &Thresholds) {
         };
         comparison.remarks.push(format!("too few runs differ to {what} ({most} at most); use more --iterations"));
     } else if comparison.rows().any(|(_, row)| row.is_suspect) {
-        let remark = "to find out whether a change of a single test is chance, play both sides with more --iterations";
+        let remark = "to find out whether a change of a single test is chance, run both sides with more --iterations";
         comparison.remarks.push(remark.to_owned());
     }
 }

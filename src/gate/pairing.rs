@@ -89,15 +89,15 @@ pub fn check(baseline: &Manifest, campaign: &Manifest, names: [&str; 2]) -> Resu
         return differ(Manifest::REFERENCE_RAFT, before, now, "use the same Raft in both");
     }
     if baseline.seed != campaign.seed {
-        let remedy = format!("runs with other seeds are different runs: play with --seed {}", baseline.seed);
+        let remedy = format!("runs with other seeds are different runs: use --seed {}", baseline.seed);
         return differ("the seed", &baseline.seed, &campaign.seed, &remedy);
     }
     let (before, now) = (baseline.failing_rules(), campaign.failing_rules());
     if before != now {
-        return differ("--rules", before, now, &format!("play with --rules {before}"));
+        return differ("--rules", before, now, &format!("use --rules {before}"));
     }
     if common(baseline, campaign).is_empty() {
-        return differ("what is played", &parts(baseline), &parts(campaign), remedy(baseline, campaign));
+        return differ("the selection of tests", &parts(baseline), &parts(campaign), remedy(baseline, campaign));
     }
     let changed = changed_tests(baseline, campaign);
     if !changed.is_empty() && baseline.is_of_same_release(campaign) && baseline.raftlab != SHARED_VERSION {
@@ -138,7 +138,7 @@ fn remedy(baseline: &Manifest, campaign: &Manifest) -> &'static str {
     if campaign.tests.iter().any(is_there) {
         "the same tests have other numbers: use the baseline's --edition"
     } else {
-        "they have no test in common: play tests of the baseline"
+        "they have no test in common: run tests of the baseline"
     }
 }
 
@@ -147,7 +147,7 @@ fn remarks(baseline: &Manifest, campaign: &Manifest, [there, here]: [&str; 2]) -
     if baseline.raftlab != campaign.raftlab {
         let (one, other) = (&baseline.raftlab, &campaign.raftlab);
         remarks.push(format!(
-            "{there} is from raftlab {one}, and {here} from {other}: the same seeds may play different runs"
+            "{there} is from raftlab {one}, and {here} from {other}: the same seeds may give different runs"
         ));
     }
     let lacks = |own: &Manifest, other: &Manifest| -> Vec<String> {
@@ -198,7 +198,7 @@ pub(super) fn pair<'a>(
                 "it was stopped".to_owned()
             }
             (0, _) => continue,
-            (missing, _) => format!("{missing} of its runs were not played"),
+            (missing, _) => format!("{missing} of its runs are missing"),
         };
         return Err(Incomparable(format!(
             "cannot compare: {name} is incomplete: {lack}; `raftlab test --resume` finishes a campaign"

@@ -47,7 +47,7 @@ pub(super) fn partly_blind_rules(summary: &Summary, chosen: RuleSet) -> Vec<Stri
         let (names, shares): (Vec<&str>, Vec<f64>) = rules.into_iter().unzip();
         let rules = if names.len() <= NAMED { names.join(", ") } else { format!("{} rules about state", names.len()) };
         let most = percent(shares.into_iter().fold(0.001, f64::max));
-        lines.push(format!("{rules} could not watch up to {most} of the time: {reason}"));
+        lines.push(format!("{rules} could not check up to {most} of the time: {reason}"));
     }
     if summary.measured.unread_appends > 0 {
         let requests = count(summary.measured.unread_appends, "AppendEntries request");

@@ -209,7 +209,7 @@ impl<'a> Description<'a> {
         let Diagnosis { search, last_steps, .. } = self.diagnosis;
         let reason = match search {
             Search::GivenUp => "not found, because the search was given up; the command below searches again",
-            Search::OtherRun => "not found, because the run was different when it was played again",
+            Search::OtherRun => "not found, because the run was different when it was repeated",
             Search::Complete if last_steps.is_empty() => return,
             Search::Complete => "no statement is known to be wrong; these were the last steps",
         };

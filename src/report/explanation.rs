@@ -22,7 +22,7 @@ pub(super) fn explanation_text(
     if let Some(outcome) = otherwise {
         let _ = writeln!(
             text,
-            "  {} when played again, this run was different and ended as {outcome}: something other than the seed \
+            "  {} when repeated, this run was different and ended as {outcome}: something other than the seed \
              affects it (--check-determinism tells more). The following is about the second time",
             "note".yellow().bold()
         );
@@ -71,7 +71,7 @@ fn played_on(later: &Later, terms: &Terms) -> String {
     };
     let findings: String =
         later.findings.iter().filter(|finding| !finding.is_race()).map(|finding| beside(finding, terms)).collect();
-    format!("  {} {checks}\n{findings}", "played on,".cyan())
+    format!("  {} {checks}\n{findings}", "if the run goes on,".cyan())
 }
 
 fn section<'a>(text: &mut String, title: &str, lines: impl Iterator<Item = &'a str>) {
@@ -122,7 +122,7 @@ mod tests {
         let expected = "  inevitable since 000.000000\n    one\n  in the trace\n    two\n  servers at 000.005000\n    S0.0  not started yet\n    \
                         S1.1  unknown    cut off  applied 0\n  last of S1\n    one\n    … and 3 lines about heartbeats\n";
         assert!(text.ends_with(expected), "{text}");
-        assert!(text.starts_with("  note when played again"), "{text}");
+        assert!(text.starts_with("  note when repeated"), "{text}");
     }
 
     fn finding() -> Finding {

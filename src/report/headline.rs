@@ -95,7 +95,7 @@ const ENDINGS: &[(&str, &str)] = &[
     ("not started", "The submission lacks what a test needs"),
     ("not written yet", "The code is not written yet"),
     ("state not shown", "The servers do not show their state"),
-    ("determinism", "The same seed played two different runs"),
+    ("determinism", "The same seed gave two different runs"),
 ];
 
 /// Returns a title for the findings with this name, which is that of no rule.

@@ -239,8 +239,8 @@ impl Human {
 fn pace(played: u64, before: u64, elapsed: Duration) -> String {
     match (before, played - before) {
         (0, _) => format!(" in {} s", seconds(elapsed)),
-        (_, 0) => " (all played before)".to_owned(),
-        (before, now) => format!(" ({before} played before, {now} in {} s)", seconds(elapsed)),
+        (_, 0) => " (all done before)".to_owned(),
+        (before, now) => format!(" ({before} done before, {now} in {} s)", seconds(elapsed)),
     }
 }
 

@@ -59,7 +59,7 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
 /// Returns one line for each reason why rules were not checked.
 pub(super) fn disabled_rules(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     if chosen.is_empty() || summary.played() > 0 && !summary.shown.is_watched() && summary.failed() < summary.played() {
-        return vec!["no rule was watched (--rules none)".to_owned()];
+        return vec!["no rule was checked (--rules none)".to_owned()];
     }
     let mut lines = Vec::new();
     let off: Vec<&str> = rules().map(|rule| rule.name).filter(|name| !chosen.has(name)).collect();

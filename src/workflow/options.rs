@@ -100,7 +100,7 @@ pub(crate) fn parse_year(text: &str) -> Result<Year, String> {
 /// Which rules are checked, and what happens if a run breaks one.
 #[derive(clap::Args, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct RulesArgs {
-    /// Rules that watch, in addition to the checks of each test: `all` (the default), `course` for the course's requirements,
+    /// Rules to check, in addition to the checks of each test: `all` (the default), `course` for the course's requirements,
     /// `none`, or names from `raftlab list --rules`. A `-` removes a rule: all,-heartbeat-rate.
     #[arg(long = "rules", value_name = "RULE,…", allow_hyphen_values = true)]
     watching: Option<RuleSet>,

@@ -206,7 +206,7 @@ fn the_tester_of_2021_does_not_read_saved_snapshots() {
         .with_file("raft/test_test.go", "package raft\n\nfunc TestSnapshotBasic2D() {}\n")
         .with("raft/persist.go", "Bytes(), rf.snapshot)", "Bytes(), append([]byte(\"v1\"), rf.snapshot...))")
         .with("raft/persist.go", "ReadSnapshot()", "ReadSnapshot()[2:]");
-    solution.test("2D").says(0, &["only played by name: 2D/snapshot-all-crash 2D/snapshot-init", "course tests: 5/5"]);
+    solution.test("2D").says(0, &["only run by name: 2D/snapshot-all-crash 2D/snapshot-init", "course tests: 5/5"]);
     solution.test("snapshot-basic snapshot-init").says(0, &["course tests: 1/1 passed · other tests: 1/1 passed"]);
     let later = solution.with("raft/test_test.go", "Basic", "AllCrash");
     later.test("snapshot-install-crash").says(1, &["restore snapshot"]);

@@ -104,9 +104,9 @@ fn different_gradings_are_not_mixed() {
     school.graded(&format!("{how} -n 2")).says(3, &["no sources"]);
     school.graded(&format!("{how} -n 2")).says(2, &["already contains grades", "continue with --resume"]);
     for (other, difference) in [
-        ("-n 3", "is played 3 times here"),
+        ("-n 3", "is run 3 times here"),
         ("-n 2 --seed 7", "the seed"),
-        ("-n 2 --test 2A/re-election", "they play other tests"),
+        ("-n 2 --test 2A/re-election", "they have other tests"),
     ] {
         school.graded(&format!("{how} {other} --resume")).says(2, &["raftlab-grades/alice", difference]);
     }

@@ -99,7 +99,7 @@ fn interrupted_grading_can_be_resumed() {
     let graded = school.submission("raftlab-grades", "unlucky");
     assert_eq!((&graded["state"], &graded["ending"]), (&"partial".into(), &"interrupted".into()));
     let page = school.text("raftlab-grades/unlucky/grade.md");
-    assert!(page.contains("have not been played yet") || page.contains("| open |"), "{page}");
+    assert!(page.contains("have not been run yet") || page.contains("| open |"), "{page}");
     school.graded(&format!("unlucky {HOW} -j 3 --resume")).says(0, &[]);
     assert_same_files(&below("unlucky/", whole()), &school.kept("raftlab-grades/unlucky"));
 }

@@ -56,7 +56,7 @@ mod resume {
         let fifth = lines.lines().take(4).map(|line| line.len() + 1).sum::<usize>() + 20;
         bench.write("out/results.jsonl", &lines[..fifth]);
         let resumed = play(&bench, "out", &["--resume"]);
-        resumed.says(0, &["4 of 10 runs were played before", "10 runs passed"]);
+        resumed.says(0, &["4 of 10 runs were done before", "10 runs passed"]);
         assert_eq!(resumed.json_of("run").len(), 6, "only what was missing is played");
         assert_eq!((sums(&resumed), table(&resumed)), (sums(&whole), table(&whole)));
         assert_eq!(results(&bench, "out").lines().count(), 10);
@@ -68,7 +68,7 @@ mod resume {
         let bench = Bench::new();
         let whole = play(&bench, "out", &[]);
         let again = play(&bench, "out", &["--resume"]);
-        again.says(0, &["10 of 10 runs were played before"]);
+        again.says(0, &["10 of 10 runs were done before"]);
         assert_eq!((sums(&again), again.json_of("run").len()), (sums(&whole), 0));
     }
 
@@ -93,9 +93,9 @@ mod resume {
         let half: Vec<&str> = lines.split_inclusive('\n').take(4).collect();
         bench.write("out/results.jsonl", &half.concat());
         let resumed = play(&bench, "out", &["--resume", "-q"]);
-        resumed.says(0, &["10 runs passed, 0 failed (4 played before, 6 in "]);
+        resumed.says(0, &["10 runs passed, 0 failed (4 done before, 6 in "]);
         assert_eq!(resumed.stderr.lines().count(), 1, "{}", resumed.stderr);
-        play(&bench, "out", &["--resume", "-q"]).says(0, &["10 runs passed, 0 failed (all played before) · tested "]);
+        play(&bench, "out", &["--resume", "-q"]).says(0, &["10 runs passed, 0 failed (all done before) · tested "]);
     }
 
     #[test]
@@ -152,7 +152,7 @@ mod resume {
         slice.says(2, &["it is slice:1/2 here and slice:1/1 there"]);
         play(&bench, "out", &["--resume", "--rules", "none"]).says(2, &["--rules is none here and all there"]);
         let fewer = bench.run(&["test", TESTS[0], "-n", "5", "--out", "out", "--resume"]);
-        fewer.says(2, &["they play other tests"]);
+        fewer.says(2, &["they have other tests"]);
     }
 
     #[test]
@@ -194,7 +194,7 @@ mod resume {
         child.kill().expect("it can be killed");
         child.wait().expect("it has ended");
         let resumed = bench.run(&[&arguments[..], &["--resume"]].concat());
-        resumed.says(0, &["of 6000 runs were played before", "6000 runs passed"]);
+        resumed.says(0, &["of 6000 runs were done before", "6000 runs passed"]);
         let whole = bench.run(&["test", "2A", "-n", "2000", "--traces", "none"]);
         assert_eq!(table(&resumed), table(&whole));
     }
@@ -225,7 +225,7 @@ mod resume {
             bench.shell(&format!("trap '' XFSZ; {limit} exec \"$PROGRAM\" {command}"))
         };
         line("ulimit -f 4;", "").says(3, &["error: cannot store results in out", "5 runs passed, 0 failed"]);
-        line("", "--resume").says(0, &["of 5 runs were played before", "5 runs passed"]);
+        line("", "--resume").says(0, &["of 5 runs were done before", "5 runs passed"]);
     }
 }
 
@@ -242,7 +242,7 @@ mod slices {
         // A merged campaign is like any other campaign.
         let again = merge(&bench, &["merged"], &[]);
         assert_eq!(sums(&again), sums(&whole));
-        play(&bench, "merged", &["--resume"]).says(0, &["10 of 10 runs were played before"]);
+        play(&bench, "merged", &["--resume"]).says(0, &["10 of 10 runs were done before"]);
     }
 
     #[test]
@@ -289,7 +289,7 @@ mod slices {
         let lines = results(&bench, "s2");
         bench.write("s2/results.jsonl", &lines[..lines.find('\n').map_or(0, |end| end + 1)]);
         let merged = merge(&bench, &["s1", "s2", "s3"], &[]);
-        merged.says(3, &["s2 (slice:2/3) lacks 3 of its 4 runs; --resume plays them"]);
+        merged.says(3, &["s2 (slice:2/3) lacks 3 of its 4 runs; --resume adds them"]);
         play(&bench, "s2", &["--partition", "2/3", "--resume"]).says(0, &[]);
         merge(&bench, &["s1", "s2", "s3"], &[]).says(0, &["10 runs passed"]);
     }
@@ -299,7 +299,7 @@ mod slices {
         let bench = Bench::new();
         slices(&bench);
         let merged = merge(&bench, &["s1", "s2", "s3", "s1"], &[]);
-        merged.says(0, &["10 runs passed", "4 runs were played twice, with the same result"]);
+        merged.says(0, &["10 runs passed", "4 runs were done twice, with the same result"]);
         fs::create_dir(bench.path("other")).expect("a folder can be made");
         for file in ["campaign.json", "results.jsonl"] {
             fs::copy(bench.path("s1").join(file), bench.path("other").join(file)).expect("it is there");
@@ -386,7 +386,7 @@ mod without_end {
         assert!(played.iter().all(|played| *played > 0), "no test is left out: {played:?}");
         assert_eq!(ended.json_of("summary")[0]["ending"], "time-budget");
         let again = play_on(&bench, &["--until-failure", "--time-budget", "100ms", "--out", "out", "--resume"]);
-        again.says(0, &["runs were played before", "(ended by its time budget)"]);
+        again.says(0, &["runs were done before", "(ended by its time budget)"]);
         let runs = ended.json_of("run").len() + again.json_of("run").len();
         assert_eq!(again.json_of("summary")[0]["runs"], runs);
         assert_eq!(results(&bench, "out").lines().count(), runs, "none twice");

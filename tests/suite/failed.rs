@@ -35,8 +35,10 @@ fn is_failures(runs: &[(String, u64)]) -> bool {
 fn only_failures_are_played_while_they_fail() {
     let bench = failing();
     let ended = repeat(&bench, &["--failed=out", "--out", "two"]);
-    ended
-        .says(1, &["3 runs failed in out; playing them first", "3 of 3 still fail", "incomplete: 6 runs were planned"]);
+    ended.says(
+        1,
+        &["3 runs failed in out; repeating them first", "3 of 3 still fail", "incomplete: 6 runs were planned"],
+    );
     assert!(is_failures(&runs(&ended)), "{:?}", runs(&ended));
     let seeds = |ended: &Ended| {
         let mut seeds: Vec<String> = ended.json_of("run").iter().map(|run| run["seed"].to_string()).collect();
@@ -47,7 +49,7 @@ fn only_failures_are_played_while_they_fail() {
     assert_eq!(seeds(&ended), seeds(&again));
     // The third campaign has the plan of the first one, although the second one was incomplete.
     let third = repeat(&bench, &["--failed=two", "--out", "three"]);
-    third.says(1, &["3 runs failed in two; playing them first", "incomplete: 6 runs were planned"]);
+    third.says(1, &["3 runs failed in two; repeating them first", "incomplete: 6 runs were planned"]);
 }
 
 #[test]
@@ -77,7 +79,7 @@ fn last_campaign_is_the_one_that_ended_last() {
     bench.run(&["test", PASSES, "-n", "2", "--out", "raftlab-runs/0"]).says(1, &[]);
     bench
         .run(&["test", "--failed"])
-        .says(1, &["2 runs failed in raftlab-runs/0; playing them first", "2 of 2 still fail"]);
+        .says(1, &["2 runs failed in raftlab-runs/0; repeating them first", "2 of 2 still fail"]);
     bench.becomes("reference");
     bench.run(&["test", "--failed"]).says(0, &["2 runs failed in raftlab-runs/2", "2 runs passed, 0 failed"]);
     bench.run(&["test", "--failed", PASSES]).says(0, &["nothing failed in raftlab-runs/2", "2 runs passed"]);
@@ -90,9 +92,9 @@ fn options_replace_those_of_the_last_campaign() {
     let other = repeat(&bench, &["--failed=out", "2A", "-k", "initial", "-n", "1", "--out", "other"]);
     other.says(0, &["3 runs failed in out, but none of them is selected", "1 run passed"]);
     let more = repeat(&bench, &["--failed=out", "-n", "4", "-k", "persist1", "--out", "more"]);
-    more.says(0, &["3 runs failed in out; playing them first", "4 runs passed"]);
+    more.says(0, &["3 runs failed in out; repeating them first", "4 runs passed"]);
     let slice = repeat(&bench, &["--failed=out", "--partition", "2/3", "--out", "slice"]);
-    slice.says(0, &["playing the selected ones first: 1", "2 runs passed"]);
+    slice.says(0, &["repeating the selected ones first: 1", "2 runs passed"]);
     // The new campaign also keeps its slice for the next `--failed`.
     repeat(&bench, &["--failed=slice", "--out", "again"]).says(0, &["slice:2/3", "2 runs passed"]);
 }
@@ -115,7 +117,7 @@ fn incompatible_options_are_rejected_before_the_first_run() {
         bench.run(&[&["test", "--out", "two"], options].concat()).says(2, parts);
         assert!(!bench.path("two").exists(), "{options:?}");
     };
-    let first = "cannot play the failures in out first";
+    let first = "cannot repeat the failures in out first";
     refused(&["--failed=out", "--seed", "78"], &[first, "its seed is 0x000000000000004d, not 0x000000000000004e"]);
     refused(&["--failed=out", "--rules", "all"], &[first, "it used --rules none"]);
     refused(&["--failed=out", "-n", "2"], &[first, "iteration 3 of 2C/persist1 failed there", "--iterations"]);
@@ -130,7 +132,7 @@ fn changed_lab_file_is_rejected() {
     bench.write("my lab.toml", &lab);
     bench.run(&["test", "X/re-election", "-n", "1", "--lab", "my lab.toml", "--out", "out"]).says(1, &[]);
     let repeat = ["test", "--failed=out", "--traces", "none"];
-    bench.run(&repeat).says(1, &["1 run failed in out; playing them first", "1 of 1 still fail"]);
+    bench.run(&repeat).says(1, &["1 run failed in out; repeating them first", "1 of 1 still fail"]);
     bench.write("my lab.toml", &lab.replace("servers = 3", "servers = 5"));
     bench.run(&repeat).says(2, &["X/re-election has changed since then", "its lab file or raftlab is different"]);
     std::fs::remove_file(bench.path("my lab.toml")).expect("it is there");

@@ -330,13 +330,14 @@ mod files {
             2,
             &[
                 "cannot compare: the seed is 0x0000000000005eed in base.json and 0x0000000000000007 in this campaign",
-                "play with --seed 0x0000000000005eed, or save a new baseline with --save-baseline",
+                "use --seed 0x0000000000005eed, or save a new baseline with --save-baseline",
             ],
         );
-        against_base(&bench, &["--rules", "none"]).says(2, &["--rules is all in base.json", "play with --rules all"]);
+        against_base(&bench, &["--rules", "none"]).says(2, &["--rules is all in base.json", "use --rules all"]);
         let play = |tests: &[&str]| bench.run(&[&["test", "-n", "1", "--baseline", "base.json"], tests].concat());
-        play(&["--edition", "2024", "3A"]).says(2, &["what is played is 2A 2B 2C in base.json and 3A", "--edition"]);
-        play(&["2D"]).says(2, &["what is played is 2A 2B 2C in base.json and 2D", "no test in common"]);
+        play(&["--edition", "2024", "3A"])
+            .says(2, &["the selection of tests is 2A 2B 2C in base.json and 3A", "--edition"]);
+        play(&["2D"]).says(2, &["the selection of tests is 2A 2B 2C in base.json and 2D", "no test in common"]);
         change(&bench, "base.json", "\"digest\": \"", "\"digest\": \"0");
         play(&["2A"]).says(2, &["base.json and this campaign have different versions of 2A/initial-election", "--lab"]);
     }
@@ -370,7 +371,7 @@ mod files {
         ended.says(1, &["not compared with base.json: the campaign is incomplete", "new.json is not written"]);
         assert!(!bench.path("new.json").exists());
         let ended = bench.run(&["compare", "base.json", "stopped"]);
-        ended.says(2, &["stopped is incomplete", "of its runs were not played", "--resume"]);
+        ended.says(2, &["stopped is incomplete", "of its runs are missing", "--resume"]);
     }
 
     /// The comparison includes the runs that were played before the campaign was resumed.
@@ -382,7 +383,7 @@ mod files {
         let half: Vec<&str> = lines.split_inclusive('\n').take(30).collect();
         bench.write("out/results.jsonl", &half.concat());
         let ended = against_base(&bench, &["--out", "out", "--resume", "--save-baseline", "new.json"]);
-        ended.says(0, &["30 of 60 runs were played before", "60 are identical", "the same as base.json"]);
+        ended.says(0, &["30 of 60 runs were done before", "60 are identical", "the same as base.json"]);
         bench.run(&["compare", "new.json", "out"]).says(0, &["60 are identical"]);
     }
 }

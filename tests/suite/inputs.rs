@@ -83,7 +83,7 @@ fn gate_refuses_what_is_incomplete() {
     let bench = stored("format-3");
     bench.shell("cp -r passing cut && head -1 passing/results.jsonl >cut/results.jsonl && grep -v '^.1,' baseline.json >cut.json").says(0, &[]);
     for [one, other] in [["passing", "cut"], ["cut", "passing"], ["passing", "cut.json"]] {
-        bench.run(&["compare", one, other]).says(2, &["is incomplete", "of its runs were not played"]);
+        bench.run(&["compare", one, other]).says(2, &["is incomplete", "of its runs are missing"]);
     }
 }
 

@@ -25,7 +25,7 @@ fn leader_without_followers_fails_the_term_check() {
 fn idle_leader_reaches_no_agreement_without_rules() {
     let bench = Bench::impostor("idle-leader");
     let ended = bench.run(&["test", "2C/persist1", "-n", "1", "--traces", "none", "--rules", "none"]);
-    ended.says(1, &["failed to reach agreement", "no rule was watched", "--rules none"]);
+    ended.says(1, &["failed to reach agreement", "no rule was checked", "--rules none"]);
 }
 
 #[test]
@@ -284,6 +284,7 @@ fn replay_that_never_yields_keeps_its_trace() {
     let arguments = ["replay", "2A/many-elections", "--iteration", "1", "--stuck-after", "1s"];
     let ended = bench.run(&arguments);
     ended.says(1, &["STUCK 2A/many-elections", "never yields"]);
+    ended.says(1, &["the code ran for more than 1 s of ", " time without waiting, so the run was aborted"]);
     assert!(ended.text().contains("TEST scenario begins\n"), "{}", ended.text());
 }
 

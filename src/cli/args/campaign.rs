@@ -45,7 +45,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, hide = true, help_heading = "Tests and runs")]
     pub(in crate::cli) confirm: bool,
 
-    /// Play every run, even if its result is in the cache.
+    /// Repeat every run, even if its result is in the cache.
     #[arg(long, hide = true, help_heading = "Tests and runs")]
     pub(in crate::cli) no_cache: bool,
 

@@ -49,7 +49,7 @@ pub(in crate::cli) struct ListArgs {
     #[arg(value_name = "PART|TEST|FILE", conflicts_with = "rules")]
     pub(in crate::cli) files: Vec<PathBuf>,
 
-    /// List the rules that watch every run.
+    /// List the rules that check every run.
     #[arg(long)]
     pub(in crate::cli) rules: bool,
 

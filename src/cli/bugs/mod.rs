@@ -47,7 +47,7 @@ pub(super) fn run(args: &BugsArgs) -> Result<Exit, Failed> {
         output::say(&matrix::text(&reports, args.iterations));
     }
     if reports.len() < bugs {
-        output::say(&format!("incomplete: {} of {title} played", reports.len()));
+        output::say(&format!("incomplete: {} of {title} tested", reports.len()));
         return Ok(Exit::Interrupted);
     }
     if let Some(page) = page {

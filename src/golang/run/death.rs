@@ -24,7 +24,7 @@ const UNSEEN_RAFT: &str = "unseen Raft: ";
 /// Returns what raftlab lacks, if the guest has ended the server because a hook has not been called.
 pub(super) fn missing_hook(died: &Died) -> Option<String> {
     let is_unseen = died.message.strip_prefix(REASONS[0])?.starts_with(UNSEEN_RAFT);
-    is_unseen.then(|| "a way to watch a Raft that does not come from raft.Make while the service starts".to_owned())
+    is_unseen.then(|| "a way to observe a Raft that does not come from raft.Make while the service starts".to_owned())
 }
 
 /// Describes the end of a server whose output ended with `last_words`. `exit` is its exit code, or none if the

@@ -260,7 +260,7 @@ impl Ledger {
         // An invalid trace does not affect the grade.
         if zstd::Decoder::new(trace).and_then(|trace| trace.take(TRACE_MAX as u64 + 1).read_to_end(&mut text)).is_err()
         {
-            text = b"the process that played the run did not send a trace\n".to_vec();
+            text = b"the process of this run did not send a trace\n".to_vec();
         }
         // The submission has printed some of it.
         grade_files(&self.folder).write(&name, beginning(shown(&String::from_utf8_lossy(&text))).as_bytes())?;

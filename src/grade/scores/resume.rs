@@ -39,7 +39,7 @@ pub(in crate::grade) fn check(
     let start = decide(folder, &mut manifest.clone(), is_auto, goes_on)?;
     match manifest.tests.iter().find(|test| !played.contains(&test.info.name)) {
         Some(new) if matches!(start, Start::Continue(_)) => {
-            let differences = vec![format!("they play other tests, and no student has runs of {}", new.info.path())];
+            let differences = vec![format!("they have other tests, and no student has runs of {}", new.info.path())];
             Err(StoreError::Another { folder: folder.to_owned(), differences })
         }
         _ => Ok(()),

@@ -107,7 +107,7 @@ pub(in crate::report) fn case(test: &TestSummary, status: TestCaseStatus) -> Tes
 
 fn status(account: &Account<'_>, test: &TestSummary) -> TestCaseStatus {
     failure(account, test).unwrap_or_else(|| match test.played {
-        0 => skipped("no run was played"),
+        0 => skipped("no run has finished"),
         _ => TestCaseStatus::success(),
     })
 }

@@ -163,7 +163,7 @@ fn state(grade: &Grade) -> &'static str {
     } else if is_any(State::Open) {
         "The submission builds. Some runs are still missing."
     } else if is_any(State::Cut) {
-        "The submission builds. The time budget ended before all runs were played."
+        "The submission builds. The time budget ended before all runs were done."
     } else {
         "The submission builds, and all tests are graded."
     }

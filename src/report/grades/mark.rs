@@ -98,15 +98,15 @@ pub(super) fn runs(test: &TestSummary, mark: &Mark) -> String {
     match mark.state {
         State::NotBuilt => "There is no program to test.".to_owned(),
         State::Complete => format!("{passed}."),
-        State::Open => format!("{passed} so far; {rest} of {planned} have not been played yet."),
+        State::Open => format!("{passed} so far; {rest} of {planned} have not been run yet."),
         State::Cut if test.played == 0 => "The time budget ended before its first run.".to_owned(),
         State::Cut => {
             format!("{passed}. The time budget ended before the other {rest}, so the score only depends on these.")
         }
-        State::Lost => format!("{passed}. The other {rest} were not played, because they could not earn any points."),
+        State::Lost => format!("{passed}. The other {rest} were skipped, because they could not earn any points."),
         State::GivenUp if is_not_started(test) => "The submission lacks what this test needs.".to_owned(),
         State::GivenUp => {
-            format!("{passed}. So many runs did not end that the other {rest} were not played. They count as failed.")
+            format!("{passed}. So many runs did not end that the other {rest} were skipped. They count as failed.")
         }
     }
 }

@@ -39,7 +39,7 @@ pub(crate) fn grade_markdown(grade: &Grade, replay: &ReplayCommand) -> String {
     page.push_str(&build_error(grade));
     page.push_str(&table(HEAD, grade.tests().map(|(test, mark)| row(grade, test, mark)).collect()));
     page.push_str(&list("Remarks", &grade.remarks));
-    page.push_str(&list("Rules that could not watch", &not_watched(grade)));
+    page.push_str(&list("Rules that could not be checked", &not_watched(grade)));
     let mut mistakes = Mistakes::default();
     let shown = account.first_failures(SHOWN).into_iter();
     let blocks: Vec<String> =
@@ -76,7 +76,7 @@ pub(crate) fn feedback_markdown(grade: &Grade, replay: &ReplayCommand) -> String
     if shown().count() < grade.marks.len() {
         page.push_str("\nThere are other tests, which are not shown here.\n");
     }
-    page.push_str(&list("Not all runs were played", &feedback::unfinished(grade)));
+    page.push_str(&list("Not all runs were done", &feedback::unfinished(grade)));
     for (place, advice) in advice(grade, replay).iter().enumerate() {
         let heading = if place == 0 { "\n### What to fix first\n" } else { "" };
         let (title, cost, block) = (escaped(&advice.title), advice.cost.text(), fenced(&advice.block));

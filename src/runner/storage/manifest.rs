@@ -202,7 +202,7 @@ impl Manifest {
         let names =
             |manifest: &Manifest| -> Vec<String> { manifest.tests.iter().map(|test| test.info.path()).collect() };
         if names(self) != names(other) {
-            differences.push("they play other tests".to_owned());
+            differences.push("they have other tests".to_owned());
             return differences;
         }
         for (own, theirs) in self.tests.iter().zip(&other.tests) {
@@ -212,7 +212,7 @@ impl Manifest {
                         .map_or_else(|| "until a run fails".to_owned(), |iterations| format!("{iterations} times"))
                 };
                 let (path, own, theirs) = (own.info.path(), often(own.iterations), often(theirs.iterations));
-                differences.push(format!("{path} is played {own} here and {theirs} there"));
+                differences.push(format!("{path} is run {own} here and {theirs} there"));
             } else if (&own.info, &own.digest) != (&theirs.info, &theirs.digest) {
                 differences.push(format!("{} is not the same test", own.info.path()));
             }

@@ -156,7 +156,7 @@ fn lacks(campaign: &StoredCampaign, played: u64) -> Option<String> {
     let planned: u64 = campaign.manifest.tests.iter().map(|test| slice.count(test.iterations)).sum::<Option<u64>>()?;
     let left = planned.saturating_sub(played);
     let folder = campaign.folder.display();
-    (left > 0).then(|| format!("{folder} ({slice}) lacks {left} of its {planned} runs; --resume plays them"))
+    (left > 0).then(|| format!("{folder} ({slice}) lacks {left} of its {planned} runs; --resume adds them"))
 }
 
 /// Returns messages about slices that are in no folder. Returns none if the campaigns were split into different

@@ -70,7 +70,7 @@ pub enum StoreError {
     /// The folder contains a campaign of a later version of raftlab.
     #[error(
         "{} contains a campaign of another version of raftlab ({raftlab}, format {format}; this one reads up to format {}): \
-         use that version, or play the campaign again in another folder",
+         use that version, or run the campaign again in another folder",
         .folder.display(),
         Manifest::FORMAT
     )]

@@ -25,7 +25,7 @@ pub(super) fn notes(solution: &Solution, tests: &[Arc<Test>], names: &[String]) 
     }
     let lists = [
         ("raftlab does not know these tests of yours, so run them with `go test`", added),
-        ("these tests of yours differ from MIT's, which raftlab plays instead", changed),
+        ("these tests of yours differ from MIT's, which raftlab runs instead", changed),
     ];
     let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
     let mut notes: Vec<String> = lists.map(|(text, names)| format!("{text}: {}", names.join(" "))).collect();

@@ -22,7 +22,7 @@ pub(crate) fn note(plan: &Plan, played: u64) -> Option<String> {
     (seconds >= LONG.as_secs_f64()).then(|| {
         format!(
             "this takes about {} at the pace of raftlab's own solution. To shorten it, use `raftlab check`, name fewer \
-             tests, lower -n, or let `--time-budget 1m` play the most promising runs",
+             tests, lower -n, or let `--time-budget 1m` choose the most promising runs",
             rounded(seconds)
         )
     })

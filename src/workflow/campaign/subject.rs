@@ -240,7 +240,7 @@ impl Subject {
         if !foreign.is_empty() && foreign.len() < tests.len() {
             tests.retain(|test| !is_foreign(test));
             crate::workflow::output::note(&format!(
-                "not in the {}, so only played by name: {}",
+                "not in the {}, so only run by name: {}",
                 if syllabus.is_foreign() { "tests of this repository".to_owned() } else { solution.origin() },
                 foreign.join(" ")
             ));

@@ -50,7 +50,7 @@ impl Page {
         for subject in played.iter().map(|bug| bug.header.subject) {
             if let Some(row) = self.rows_about(subject, &self.kept).find(|row| row.iterations != iterations) {
                 return Err(Failed::usage(format!(
-                    "{} has results of {} iterations of {}, which would stay; use `-n {}`, or play all of {}",
+                    "{} has results of {} iterations of {}, which would stay; use `-n {}`, or test all of {}",
                     self.path.display(),
                     row.iterations,
                     row.name,

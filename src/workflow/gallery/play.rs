@@ -101,7 +101,7 @@ impl Player {
         let mut parts = Vec::new();
         for part in bug.header.parts.iter().map(String::as_str).chain([bug.header.subject.beyond()]) {
             let verdict = self.play_part(program, &bug.name, part).map_err(|error| {
-                Failed::trouble(format!("cannot play {} on {part} with {}: {error}", bug.name, program.display()))
+                Failed::trouble(format!("cannot test {} on {part} with {}: {error}", bug.name, program.display()))
             })?;
             let Some(verdict) = verdict else { return Ok(None) };
             parts.push((part.to_owned(), verdict));

@@ -140,7 +140,7 @@ pub(super) fn rescore(grade: &mut Grade, out: &Path, tests: &[Arc<Test>], policy
         && grade.summary.symptoms.broken_rules().next().is_some()
         && !policy.deductions().is_empty()
     {
-        let remedy = "so a deduction can be missing; name its hand-in, too, to play its runs again";
+        let remedy = "so a deduction can be missing; name its hand-in, too, to repeat its runs";
         output::warning(&format!("{} {earlier}, {remedy}", folder.display()));
     }
     grade.rescore(&folder, tests, policy).map_err(wrong)

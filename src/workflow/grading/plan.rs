@@ -27,7 +27,7 @@ pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, out: &Path) 
     if intake.slice.of() > 1 && (matches!(args.seed, Some(SeedChoice::Random)) || has_secrets && args.secret.is_none())
     {
         return Err(Failed::usage(
-            "all slices must play the same runs: give them the same --secret FILE, and a number as --seed",
+            "all slices must have the same runs: give them the same --secret FILE, and a number as --seed",
         ));
     }
     let submission = |(upload, hand_in): &(Upload, HandIn)| {

@@ -93,7 +93,7 @@ fn incomplete_tests_are_explained() {
         ("2B/rpc-bytes", "failed", "The time budget ended before its first run. It earns 0 of 4 points"),
         ("2B/rejoin", "failed", "0 of 12 runs passed. So many runs did not end that the other 88"),
         ("2B/backup", "failed", "9 of 10 runs passed. It is worth no points."),
-        ("2B/count", "failed", "40 of 40 runs passed so far; 60 of 100 have not been played yet. It is worth 4 points"),
+        ("2B/count", "failed", "40 of 40 runs passed so far; 60 of 100 have not been run yet. It is worth 4 points"),
     ] {
         let test = test(&results, path);
         assert_eq!(test["status"], status, "{path}");

@@ -45,7 +45,7 @@ fn students_see_no_hidden_tests_or_total() {
     let page = feedback_markdown(&everything(), &replay());
     assert!(page.starts_with("## bob\n\n") && !page.contains("17.25"), "{page}");
     assert!(page.contains("\nThere are other tests, which are not shown here.\n"), "{page}");
-    assert!(page.contains("\n### Not all runs were played\n\n- 2B/basic-agree: 120 of 120 runs passed. The"), "{page}");
+    assert!(page.contains("\n### Not all runs were done\n\n- 2B/basic-agree: 120 of 120 runs passed. The"), "{page}");
     assert!(page.contains(" 65 of 232 runs of ") && page.matches("VIOLATED").count() == 1, "{page}");
     assert!(!page.contains("unsafe"), "remarks are for whoever grades");
     assert_eq!(NOT_FOR_STUDENTS.into_iter().filter(|words| page.contains(words)).collect::<Vec<_>>(), [""; 0]);
