@@ -67,7 +67,7 @@ fn played_on(later: &Later, terms: &Terms) -> String {
     let checks = match later.checks_met {
         Some(true) => "the test's own checks pass",
         Some(false) => "the test's own checks fail",
-        None => "the test does not end",
+        None => "the test still has no verdict",
     };
     let findings: String =
         later.findings.iter().filter(|finding| !finding.is_race()).map(|finding| beside(finding, terms)).collect();

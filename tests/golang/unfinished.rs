@@ -81,4 +81,12 @@ fn storms_end_early_and_never_pass() {
         .with("raft/replication.go", " && rf.nextIndex[peer] <= rf.log.lastIndex()", "");
     solution.test("many-elections").says(1, &["limit tasks", ", in beat", "0/1 passed, 1 unknown"]);
     solution.test("initial-election").says(1, &["limit messages", "without a pause", "0/1 passed, 1 unknown"]);
+
+    // raftlab has ended this run, so nobody knows how the test would end.
+    let replay = ["replay", "initial-election", "--iteration", "1", "--only", "lead"];
+    let ended = solution.run(&replay);
+    ended.says(1, &["raftlab has ended the run here"]);
+    assert!(!ended.text().contains("if the run goes on"), "{}", ended.text());
+    let stopped = solution.run(&[&replay[..], &["--stop-at-error"]].concat());
+    stopped.says(1, &["if the run goes on, the test still has no verdict", "limit messages"]);
 }

@@ -43,6 +43,12 @@ fn only_a_rule_of_safety_is_said_to_lose_data() {
 }
 
 #[test]
+fn replay_of_a_stopped_run_says_how_it_would_end() {
+    let ended = Bench::impostor("beats-too-often").run(&["replay", TEST, "--iteration", "1", "--stop-at-error"]);
+    ended.says(1, &["if the run goes on, the test's own checks pass"]);
+}
+
+#[test]
 fn warnings_only_fail_runs_in_strict_mode() {
     let (ended, run) = play("repeats-snapshot", &[]);
     ended.says(0, &["WARNING", "snapshot traffic", "course tests: 1/1 passed"]);

@@ -85,7 +85,9 @@ pub(crate) fn explain(
     if was_given_up || names_its_lines || matches!(run.outcome, Outcome::Nondeterministic(_)) {
         return None;
     }
-    let input = Arc::new((test.clone(), config.into(), run.clone()));
+    let config: RunConfig = config.into();
+    let stops_at_errors = !config.rules.keep_going;
+    let input = Arc::new((test.clone(), config, run.clone()));
     let own = input.clone();
     let explained = within(patience, move |_| {
         let (test, config, first) = &*own;
@@ -102,7 +104,8 @@ pub(crate) fn explain(
     let inevitable = inevitable.flatten();
     // A run that continues after a broken rule can take very long. The rest of the explanation is useful without it.
     let rule = finding.rule.clone();
-    let was_ended = run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));
+    // A run that goes on after errors can lack a verdict, too. A limit has ended it, and would do so again.
+    let was_ended = stops_at_errors && run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));
     let later = was_ended
         .then(|| {
             within(patience, move |_| {
