@@ -122,9 +122,10 @@ pub(super) fn shrink_to(
     Ok(())
 }
 
-/// Describes the size of a scenario, such as `4 steps, 3 servers, 0.8 s`.
+/// Describes the size of a scenario, such as `4 test steps, 3 servers, 0.8 s`.
 fn size(found: &FailedSteps) -> String {
-    let (steps, servers) = (count(found.steps.len() as u64, "step"), count(found.test.servers as u64, "server"));
+    let steps = count(found.steps.len() as u64, "test step");
+    let servers = count(found.test.servers as u64, "server");
     format!("{steps}, {servers}, {:.1} s", found.run.figures.virtual_time.as_secs_f64())
 }
 
@@ -142,11 +143,11 @@ fn savings(original: &Test, test: &Test) -> String {
 /// Explains why steps have not repeated a failure.
 fn reason(obstacle: Option<&Obstacle>) -> String {
     match obstacle {
-        Some(Obstacle::Sharded) => "steps cannot use its second shard controller".to_owned(),
-        Some(Obstacle::Check) => "no step repeats the check that failed".to_owned(),
-        Some(Obstacle::Unfair(step)) => format!("correct code might fail the step `{step}` in a smaller one"),
-        Some(Obstacle::Other) => "no smaller steps have shown the same mistake".to_owned(),
-        None => "there was not enough time to repeat it with steps".to_owned(),
+        Some(Obstacle::Sharded) => "test steps cannot use its second shard controller".to_owned(),
+        Some(Obstacle::Check) => "no test step repeats the check that failed".to_owned(),
+        Some(Obstacle::Unfair(step)) => format!("correct code might fail the test step `{step}` in a smaller one"),
+        Some(Obstacle::Other) => "no smaller test has shown the same mistake".to_owned(),
+        None => "there was not enough time to repeat it with test steps".to_owned(),
     }
 }
 

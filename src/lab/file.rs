@@ -354,7 +354,7 @@ impl Source {
             (None, Some(steps)) => {
                 let text = characters(&self.text, steps.span().start, steps.get_ref());
                 match Steps::parse_for(lab, text, frame) {
-                    Ok(parsed) if parsed.is_empty() => Err(self.wrong(steps, "steps", "there are no steps")),
+                    Ok(parsed) if parsed.is_empty() => Err(self.wrong(steps, "steps", "there are no test steps")),
                     Ok(steps) => Ok(Script::Steps(Arc::new(steps))),
                     Err(SyntaxError { at, text }) => {
                         Err(LabError(format!("{}:{}:{}: {text}", self.name, at.line, at.column)))

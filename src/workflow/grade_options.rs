@@ -78,8 +78,8 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "NAME")]
     pub(super) assignment: Option<String>,
 
-    /// Grade only this part of the submissions, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the
-    /// part from the variables of Slurm, Kubernetes or the CI system.
+    /// Grade only this slice of the submissions, for example slice:2/8. `raftlab merge` merges the slices. `auto` reads the
+    /// slice from the variables of Slurm, Kubernetes or the CI system.
     #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition)]
     pub(crate) partition: Option<Partition>,
 

@@ -79,7 +79,7 @@ fn terms_that_need_other_runs_are_refused() {
         ("--edition 2025", "not those of --edition"),
         ("--lab secret.toml", "have public seeds"),
         ("--lab safe.toml", "another value of `unsafe_code`"),
-        ("--lab steps.toml", "other steps"),
+        ("--lab steps.toml", "other test steps"),
     ] {
         school.graded(&format!("--resume --policy strict {options} --out grades")).says(2, &[difference]);
         assert!(strangers::tree(&school.bench.path("grades")) == before, "{options} has changed a file");

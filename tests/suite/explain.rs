@@ -43,8 +43,8 @@ fn every_kind_of_topic_is_explained() {
 fn steps_are_explained_and_shown_with_their_tests() {
     let guide = explain(&["steps"]);
     assert_says(&guide, &["    [[test]]\n    name = ", "\n  - `sleep TIME`: Waits.\n", "\n  - `SERVERS`: one or more"]);
-    assert_says(&explain(&["rejoin"]), &["\nSteps. ", "\n    let first = leader\n    disconnect first\n"]);
-    assert!(!explain(&["backup"]).contains("Steps."));
+    assert_says(&explain(&["rejoin"]), &["\nTest steps. ", "\n    let first = leader\n    disconnect first\n"]);
+    assert!(!explain(&["backup"]).contains("Test steps."));
 }
 
 #[test]

@@ -239,7 +239,7 @@ fn mistakes_are_shown_with_file_line_and_column() {
             "mine.toml:6:3: `disconect` is not possible here; did you mean `disconnect`?",
         ),
         (file("own", "one on 6 servers"), "mine.toml:5:8: this test has only 5 servers"),
-        (file("own", "# nothing"), "mine.toml:4: key `steps`: there are no steps"),
+        (file("own", "# nothing"), "mine.toml:4: key `steps`: there are no test steps"),
         (good.replace("steps =", "stesp ="), "mine.toml:4: in `stesp = \"\"\"`: unknown field `stesp`"),
         (good.replace("steps = \"\"\"\none\n\"\"\"\n", ""), "a test has either `steps` or the name of a `scenario`"),
         (format!("{good}scenario = \"backup\"\n"), "a test has either `steps` or the name of a `scenario`"),

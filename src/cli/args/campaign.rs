@@ -131,7 +131,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, requires = "out", help_heading = "Traces and results")]
     pub(in crate::cli) resume: bool,
 
-    /// Run only this part of the campaign, for example slice:2/8. `raftlab merge` merges the parts. `auto` reads the part from
+    /// Run only this slice of the campaign, for example slice:2/8. `raftlab merge` merges the slices. `auto` reads the slice from
     /// the variables of Slurm, Kubernetes or the CI system.
     #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition, help_heading = "Traces and results")]
     pub(in crate::cli) partition: Option<Partition>,

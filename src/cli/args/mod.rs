@@ -67,7 +67,7 @@ pub(super) enum Command {
     View(DiagramArgs),
     /// Grade the submissions of a class.
     Grade(Box<GradeArgs>),
-    /// Merge the parts of a campaign, or of a class, that several machines have run.
+    /// Merge the slices of a campaign, or of a class, that several machines have run.
     Merge(MergeArgs),
     /// Write reports about a finished campaign.
     Report(ReportArgs),

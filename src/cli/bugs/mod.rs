@@ -74,7 +74,7 @@ fn build_and_play(
         built => built?,
     };
     progress.finish();
-    let progress = Progress::new(bugs, "played", !args.no_progress);
+    let progress = Progress::new(bugs, "tested", !args.no_progress);
     let threads = (jobs / bugs).max(1);
     let player = Player { programs, iterations: args.iterations, threads, stop: Stop::new(interrupted, None) };
     let json = args.message_format == MessageFormat::Json;

@@ -92,7 +92,7 @@ impl Topics {
             return String::new();
         };
         let lines: String = steps.to_string().lines().map(|line| format!("    {line}\n")).collect();
-        format!("\n\n**Steps.** `raftlab explain steps` describes them.\n\n{lines}")
+        format!("\n\n**Test steps.** `raftlab explain steps` describes them.\n\n{lines}")
     }
 
     fn nearest(&self, wanted: &str) -> String {

@@ -67,7 +67,7 @@ fn read_group(words: &mut Words, step: &Step) -> Result<Gid, SyntaxError> {
     }
     let gid = gids.first().copied().unwrap_or(0);
     if gids.iter().any(|other| *other != gid) {
-        return words.wrong("all servers of a step must be in one group");
+        return words.wrong("all servers of a test step must be in one group");
     }
     if let Step::Let { name, .. } = step {
         words.groups.insert(name.0.clone(), gid);

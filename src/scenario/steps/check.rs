@@ -104,7 +104,7 @@ impl Check {
     fn beyond(&self, Use { steps, sleep }: Use) -> Option<String> {
         let limit = self.frame.time_limit;
         if steps > STEPS {
-            return Some(format!("up to here, the test can take more than {STEPS} steps, which is the limit"));
+            return Some(format!("up to here, the test can take more than {STEPS} test steps, which is the limit"));
         }
         let (slept, allowed) = (sleep.as_secs(), limit.as_secs());
         let text = || format!("up to here, the test can sleep for {slept} s, but its `time_limit_s` is {allowed}");
@@ -127,7 +127,7 @@ impl Check {
     fn nonsense(&self, step: &Step) -> Option<String> {
         let text = match step {
             Step::AwaitBackground { .. } if self.is_in_background => {
-                "steps in the background cannot wait for themselves"
+                "test steps in the background cannot wait for themselves"
             }
             Step::Copy { messages, .. } if messages.side.is_reply() => {
                 "only requests can be copied, because nobody waits for a second reply"
@@ -136,10 +136,10 @@ impl Check {
                 "only requests can arrive twice, because nobody waits for a second reply"
             }
             Step::SlowServices { .. } if self.lab != LabKind::Raft => {
-                "this step changes the tester's service; `slow service on` works with the implementation's own"
+                "this test step changes the tester's service; `slow service on` works with the implementation's own"
             }
             Step::StopSnapshots { .. } if self.lab != LabKind::Raft => {
-                "this step changes the tester's service, but tests with clients use the implementation's own"
+                "this test step changes the tester's service, but tests with clients use the implementation's own"
             }
             // The rules allow a server 10 s to make progress. A slower service would make correct ones fail.
             Step::SlowServices { time } if time.most() > Duration::from_secs(1) => "services can take at most 1 s",
@@ -156,7 +156,7 @@ impl Check {
                 "the pause must be at least 1 ms"
             }
             _ if step.is_expectation() && self.is_in_background => {
-                "this step ends all faults, so it cannot be in the background"
+                "this test step ends all faults, so it cannot be in the background"
             }
             _ if step.has_rounds() && self.frame.servers < 3 => "chained and aimed faults need at least three servers",
             _ if step.has_rounds() && self.is_in_background => {

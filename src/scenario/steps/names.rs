@@ -69,13 +69,13 @@ new_names! {
     MessagesName => Sort::Messages;
 }
 
-/// A fault that an earlier step has named.
+/// A fault that an earlier test step has named.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct KnownFault(pub(super) Name);
 
 impl Part for KnownFault {
     const NAME: &'static str = "FAULT";
-    const SAYS: &'static str = "the name that an earlier step has given to its fault by `as`.";
+    const SAYS: &'static str = "the name that an earlier test step has given to its fault by `as`.";
 
     fn read(words: &mut Words) -> Result<KnownFault, SyntaxError> {
         let known = words.take_known(&[Sort::Fault, Sort::Messages]);

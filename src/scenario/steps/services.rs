@@ -127,7 +127,7 @@ pub(super) fn mismatch(line: &Line, lab: LabKind) -> Option<String> {
         let fitting = LabKind::ALL.into_iter().filter(|other| *other != LabKind::Raft && step.is_of(*other));
         let names: Vec<String> = fitting.map(|other| format!("`service = \"{}\"`", other.name())).collect();
         let needed = if names.is_empty() { "no `service`".to_owned() } else { names.join(" or ") };
-        return Some(format!("this step needs a test with {needed}"));
+        return Some(format!("this test step needs a test with {needed}"));
     }
     let needs_raft = matches!(
         step,

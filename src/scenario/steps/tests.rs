@@ -164,7 +164,7 @@ fn syntax_errors_show_position_and_alternatives() {
             "disconnect leeder",
             "1:12: `leeder` is not possible here; did you mean `leader`? Possible: `all`, a number, `leader`",
         ),
-        ("disconnect leeder", ". The whole step: `disconnect SERVERS`"),
+        ("disconnect leeder", ". The whole test step: `disconnect SERVERS`"),
         ("disconnect S1 S2", "1:15: `S2` is not possible here"),
         ("expect no lead", "1:11: `lead` is not possible here; did you mean `leader`?"),
         ("let old = S1\ncrash odl", "2:7: `odl` is not possible here; did you mean `old`?"),
@@ -190,7 +190,7 @@ fn syntax_errors_show_position_and_alternatives() {
         ("lose the next reply", "1:15: choose a reply by its request"),
         ("lose the 0th request", "1:10: this must be at least 1"),
         ("duplicate the reply to the next request after 1 s", "1:1: only requests can arrive twice"),
-        ("slow services to 1 ms\nget \"k\"", "1:1: this step changes the tester's service"),
+        ("slow services to 1 ms\nget \"k\"", "1:1: this test step changes the tester's service"),
         ("slow services to 2 s", "1:1: services can take at most 1 s"),
         ("copy replies", "1:1: only requests can be copied"),
         ("crash S1 after its next reply from S2", "1:36: these are the messages that the crashing server sends"),
@@ -201,7 +201,7 @@ fn syntax_errors_show_position_and_alternatives() {
         ),
         ("move shard 10 to 1", "1:12: there are 10 shards, 0 to 9"),
         ("client C1000 reaches all", "1:8: a test has at most 1000 clients"),
-        ("background { wait for background }", "1:14: steps in the background cannot wait for themselves"),
+        ("background { wait for background }", "1:14: test steps in the background cannot wait for themselves"),
     ] {
         let found = mistake(text);
         assert!(found.contains(said), "{text}:\n{found}\n{said}");
@@ -230,7 +230,7 @@ fn names_are_unique_and_end_with_their_block() {
 
 #[test]
 fn tests_that_take_too_long_are_rejected() {
-    let steps = "the test can take more than 100000 steps";
+    let steps = "the test can take more than 100000 test steps";
     assert!(mistake("one\nrepeat 1000000000 times { connect all }").contains(steps));
     assert!(mistake(&"repeat 999 times {\n".repeat(15).replace('\n', " ").replace("{ ", "{\n")).contains("no closing"));
     let nested = format!("{}one{}", "repeat 99 times { ".repeat(10), " }".repeat(10));

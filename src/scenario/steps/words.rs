@@ -164,7 +164,7 @@ impl Words {
             Some(near) => format!("; did you mean {near}? Possible: {}", possible.join(", ")),
             None => format!("; possible: {}", possible.join(", ")),
         };
-        let form = (self.form)(self.verb).map_or_else(String::new, |form| format!(". The whole step: `{form}`"));
+        let form = (self.form)(self.verb).map_or_else(String::new, |form| format!(". The whole test step: `{form}`"));
         SyntaxError { at: *at, text: what + &possible + &form }
     }
 

@@ -165,7 +165,7 @@ fn other_lab(labs: &Labs, grade: &Grade, details: &Details) -> Option<String> {
         }
         // Another release can give a built-in test another digest, and its runs still count.
         if grade.manifest.raftlab == env!("CARGO_PKG_VERSION") || test.built_in_numbering().is_none() {
-            return Some(format!("{path} had another part, other steps or other settings"));
+            return Some(format!("{path} had another part, other test steps or other settings"));
         }
     }
     details.other_conditions(&labs.conditions)
