@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/raftlab-tools
 version=$(sed -n 's/^go\([0-9.]*\) .*/\1/p' ci/digests.txt)
 PATH=$(ci/go.sh "$version" "$tools")/bin:$PATH
-export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-target}/platforms CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
+export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-target}/platforms CARGO_INCREMENTAL=0
 
 # Runs cargo for a target, with the arguments that follow it.
 cargo_for() {
