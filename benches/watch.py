@@ -40,7 +40,7 @@ def main() -> None:
                 # No cache may know this version.
                 file.write_text(correct.replace(old, new) + f"\nvar saved = {time.time_ns()}\n")
                 began = time.monotonic()
-                wait_for(watch.stderr or [], "  repeat  ")
+                wait_for(watch.stderr or [], " replay ")
                 owns.append(time.monotonic() - began)
                 watch.send_signal(signal.SIGINT)
             began = time.monotonic()
