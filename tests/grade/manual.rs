@@ -8,5 +8,5 @@ fn guide_for_teachers_can_be_followed() {
     let school = download();
     school.shell("tar -czf lab3a-handin.tar.gz -C jane src").says(0, &[]);
     let page = include_str!("../../docs/teachers/README.md");
-    assert!(guide::follow(page, &school.bench.path(""), |line| school.shell(line)) >= 5);
+    assert!(guide::follow(page, &school.bench.path(""), |line| school.shell(line)) >= 7);
 }
