@@ -96,7 +96,7 @@ impl RuleSet {
 
     /// Whether the set contains the rule with this name.
     pub fn has(self, name: &str) -> bool {
-        rules().position(|rule| rule.name == name).is_some_and(|place| self.has_place(place))
+        super::rules::index_of(name).is_some_and(|place| self.has_place(place))
     }
 
     /// Whether the set contains the rule at this place of [`rules`].

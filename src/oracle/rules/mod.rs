@@ -3,6 +3,10 @@
 //! The order matters if one event breaks several equally serious rules: the run then reports the first one. So causes
 //! come before their consequences.
 
+use std::sync::LazyLock;
+
+use rustc_hash::FxHashMap;
+
 use super::findings::{Findings, Watched};
 use super::measured::Count;
 use super::properties::Subject::*;
@@ -272,9 +276,24 @@ pub fn severity(rule: &str) -> Option<Severity> {
 
 /// Returns the properties of the rule with this name, or none if there is no such rule.
 pub(crate) fn properties(rule: &str) -> Option<Properties> {
-    let place = ALL.iter().position(|rules| rules.iter().any(|known| known.name == rule))?;
-    Some(PROPERTIES[place])
+    BY_NAME.get(rule).map(|(_, properties)| **properties)
 }
+
+/// Returns the index in [`rules`] of the rule with this name.
+pub(super) fn index_of(rule: &str) -> Option<usize> {
+    BY_NAME.get(rule).map(|(index, _)| *index)
+}
+
+/// Each operation on a set of rules looks up all of them, and both runs and grades do many.
+static BY_NAME: LazyLock<FxHashMap<&str, (usize, &Properties)>> = LazyLock::new(|| {
+    let mut by_name = FxHashMap::default();
+    for (rules, properties) in ALL.iter().zip(PROPERTIES) {
+        for rule in *rules {
+            by_name.insert(rule.name, (by_name.len(), properties));
+        }
+    }
+    by_name
+});
 
 /// Number of rules.
 pub(super) const COUNT: usize = {
