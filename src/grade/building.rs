@@ -27,7 +27,7 @@ use super::scores::ledger::Ledger;
 use super::scores::resume;
 use super::scores::score::Grade;
 use super::shown::shown;
-use super::sources::Sources;
+use super::sources::{Sources, fingerprint_of};
 use crate::lab::Test;
 use crate::runner::internal::{
     Event, Manifest, Next, Schedule, Slice, Stop, StoreError, StoredCampaign, TestPlan, Worker, Workers,
@@ -74,14 +74,42 @@ pub(super) fn open_all(
     listener: &mut dyn Listener,
 ) -> Result<(Vec<Book>, Vec<Grade>), GradeError> {
     let (shared, own_setup) = (class.clone(), setup.clone());
-    let stored = class.submissions.iter().filter_map(|one| StoredCampaign::open(&class.out.join(&one.name)).ok());
-    let played = stored.flat_map(|stored| stored.manifest.tests).map(|test| test.info.name.clone()).collect();
+    let played = tests_with_runs(class);
     // No folder changes before all of them are accepted.
     let plan = move |place: usize| plan(&shared, &own_setup, &shared.submissions[place], &played);
     let plans = for_all(class, listener, plan)?;
     let (shared, setup) = (class.clone(), setup.clone());
     let open = move |place: usize| open(&shared, &setup, plans[place].clone(), quota);
     Ok(for_all(class, listener, open)?.into_iter().unzip())
+}
+
+/// Returns the names of the tests of all grades in the folder of a class.
+fn tests_with_runs(class: &Class) -> BTreeSet<String> {
+    let folders = std::fs::read_dir(&class.out).into_iter().flatten().flatten();
+    let stored = folders.filter_map(|folder| StoredCampaign::open(&folder.path()).ok());
+    stored.flat_map(|stored| stored.manifest.tests).map(|test| test.info.name.clone()).collect()
+}
+
+/// Checks that the stored grades can take these hand-ins, without any tools, and without changing a file. `sources` has the
+/// [`fingerprint`](super::fingerprint) of each by its name. Returns the names of those whose stored runs stay.
+pub(crate) fn check_stored(
+    class: &Class,
+    sources: &BTreeMap<String, Option<String>>,
+    is_auto: bool,
+    go_version: Option<&str>,
+) -> Result<BTreeSet<String>, StoreError> {
+    let with_runs = tests_with_runs(class);
+    let mut continued = BTreeSet::new();
+    for (name, sources) in sources {
+        let mut manifest = manifest_with(class, name, sources.as_deref());
+        if let Some(version) = go_version {
+            manifest.options.extend(["--go-version", version].map(str::to_owned));
+        }
+        if resume::check(&class.out.join(name), &manifest, &with_runs, is_auto, class.resumes)? {
+            continued.insert(name.clone());
+        }
+    }
+    Ok(continued)
 }
 
 /// Does some work for each submission in parallel, and returns the results in their order.
@@ -169,17 +197,8 @@ fn plan(
     if class.has_reference_raft() {
         remarks.push("is graded with the reference Raft instead of its own".to_owned());
     }
-    let mut manifest = manifest(class, &submission.name);
-    match &read {
-        Ok(sources) => manifest.program.insert_str(0, &sources.digest().to_string()),
-        Err(Failure::Own(refusal)) => manifest.program.insert_str(0, refusal),
-        // The runs of an earlier attempt stay until there is another program to play.
-        Err(Failure::Obstacle(_)) => {
-            if let Ok(StoredCampaign { manifest: stored, .. }) = StoredCampaign::open(&out) {
-                manifest = Manifest { program: stored.program, rules: stored.rules, ..manifest };
-            }
-        }
-    }
+    let digest = read.as_ref().map(Sources::digest).map_err(Failure::clone);
+    let mut manifest = manifest_with(class, &submission.name, fingerprint_of(&digest).as_deref());
     if let Ok(Sources::Go(_, go)) = &read {
         // A replay would otherwise use the solution's own numbering.
         if !manifest.options.iter().any(|option| option == "--edition") {
@@ -188,7 +207,7 @@ fn plan(
         manifest.options.extend(go.options());
     }
     resume::check(&out, &manifest, played, setup.is_auto, class.resumes)?;
-    Ok(Plan { manifest, remarks, read: read.map(|sources| sources.digest()) })
+    Ok(Plan { manifest, remarks, read: digest })
 }
 
 fn open(class: &Class, setup: &Setup, plan: Plan, quota: Duration) -> Result<(Book, Grade), GradeError> {
@@ -199,7 +218,7 @@ fn open(class: &Class, setup: &Setup, plan: Plan, quota: Duration) -> Result<(Bo
     let (ledger, mut grade) =
         Ledger::open(&out, manifest, &tests, &setup.policy, setup.is_auto, remarks, class.resumes)?;
     if let Some(adjustment) = setup.adjustments.get(&grade.name) {
-        grade.adjustment.clone_from(adjustment);
+        grade.adjust(adjustment.clone());
     }
     let record = BuildRecord::read(&out);
     add_remarks(&mut grade, record.remarks);
@@ -296,6 +315,25 @@ fn compile(
     };
     record.write(out).map_err(|error| StoreError::at(out, error))?;
     Ok(outcome)
+}
+
+/// Returns the manifest for a submission with this fingerprint.
+fn manifest_with(class: &Class, name: &str, sources: Option<&str>) -> Manifest {
+    let mut manifest = manifest(class, name);
+    manifest.program.insert_str(0, sources.unwrap_or_default());
+    let Ok(StoredCampaign { manifest: stored, .. }) = StoredCampaign::open(&class.out.join(name)) else {
+        return manifest;
+    };
+    if sources.is_none() {
+        // The runs of an earlier attempt stay until there is another program to run.
+        return Manifest { program: stored.program, rules: stored.rules, ..manifest };
+    }
+    // They also stay while the only tests with secret seeds are left out.
+    let has_left_out = stored.tests.iter().any(|test| manifest.test_named(&test.info.name).is_none());
+    if has_left_out && program::without_secret(&stored) == manifest.program {
+        manifest.program = stored.program;
+    }
+    manifest
 }
 
 fn manifest(class: &Class, name: &str) -> Manifest {

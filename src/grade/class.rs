@@ -13,7 +13,7 @@ use super::hand_in::HandIn;
 use super::processes::task::Language;
 use super::scores::adjustment::Adjustment;
 use crate::base::Seed;
-use crate::lab::{Conditions, LabTexts, Policy, Preset, Test};
+use crate::lab::{Clause, Conditions, Inspection, LabTexts, Policy, Preset, Test};
 use crate::runner::Manifest;
 
 /// The folder of a submission.
@@ -99,7 +99,10 @@ impl Setup {
     /// A program states the credit of each test, and has no way to name rules. So all of them cost points.
     pub(crate) fn of_program(class: &Class) -> Setup {
         let mut policy = Policy::named(Preset::Strict);
-        class.tests.iter().for_each(|(test, _)| policy.adopt(test, true, &class.conditions));
+        for clause in class.tests.iter().flat_map(|(test, _)| Clause::of_test(test, true)) {
+            policy.set(clause);
+        }
+        policy.set(Clause::NeedsState(class.conditions.inspect == Inspection::Required));
         Setup { policy, hand_ins: BTreeMap::new(), is_auto: false, grades_early: false, adjustments: BTreeMap::new() }
     }
 }

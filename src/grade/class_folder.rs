@@ -5,17 +5,14 @@ use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use serde::{Deserialize, Serialize};
-
 use super::shown::is_harmful;
-use super::stored::{read_json, write_json};
-use super::student::Student;
+use super::stored::{CLASS_FORMAT, read_json, write_json};
+use super::terms::class_file::ClassFile;
 use crate::lab::read_text;
 use crate::owned::{self, OwnFiles, remove_unfinished};
 use crate::runner::StoreError;
 
 const FILE: &str = "class.json";
-const FORMAT: u32 = 1;
 
 /// The reports that every release writes, and those that came with `class.json`.
 const REPORTS: [&str; 4] = ["grades.csv", "grades.md", "grades.json", "grades.xml"];
@@ -31,46 +28,17 @@ const NAME_MAX: usize = 200;
 
 /// Returns the name of a submission's folder. Hidden folders are raftlab's own.
 pub(crate) fn folder_name(name: &str) -> String {
-    let name = name.replace(is_harmful, "_");
+    let name = name.replace(is_harmful, "_").replace('/', "_");
     let name = &name[..name.floor_char_boundary(NAME_MAX)];
     let is_taken = file_names().chain(["secret"]).any(|taken| taken == name.to_lowercase());
     if name.is_empty() || name.starts_with('.') || is_taken { format!("_{name}") } else { name.to_owned() }
-}
-
-/// What concerns the whole class.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[serde(default)]
-pub(crate) struct ClassFile {
-    format: u32,
-    /// The names of all submissions in the order of the reports, including those of other slices.
-    pub(crate) submissions: Vec<String>,
-    /// The slice of the class that is graded here, unless it is all of it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) slice: Option<String>,
-    /// The column in Canvas's gradebook.
-    pub(crate) assignment: Option<String>,
-    /// Whether it is graded with `-n auto`.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(crate) is_auto: bool,
-    pub(crate) roster: Vec<Student>,
-}
-
-impl ClassFile {
-    /// Appends the names that are new.
-    pub(crate) fn add(&mut self, names: impl IntoIterator<Item = String>) {
-        for name in names {
-            if !self.submissions.contains(&name) {
-                self.submissions.push(name);
-            }
-        }
-    }
 }
 
 /// A folder with grades that no other raftlab uses meanwhile.
 pub(crate) struct ClassFolder {
     pub(crate) path: PathBuf,
     pub(crate) class: ClassFile,
-    _lock: File,
+    _lock: Option<File>,
 }
 
 impl ClassFolder {
@@ -98,8 +66,14 @@ impl ClassFolder {
             return Err(at(io::Error::new(io::ErrorKind::ResourceBusy, "another raftlab process is using it")));
         }
         remove_unfinished(path);
+        Ok(ClassFolder { _lock: Some(lock), ..ClassFolder::read(path)? })
+    }
+
+    /// Reads a folder for a command that will not write to it. It need not exist.
+    pub(crate) fn read(path: &Path) -> Result<ClassFolder, StoreError> {
         let class = read_json(&path.join(FILE))?.unwrap_or_else(|| of_earlier_release(path));
-        let mut folder = ClassFolder { path: std::path::absolute(path).map_err(at)?, class, _lock: lock };
+        let path = std::path::absolute(path).map_err(|error| StoreError::at(path, error))?;
+        let mut folder = ClassFolder { path, class, _lock: None };
         folder.class.add(folder.graded());
         Ok(folder)
     }
@@ -117,7 +91,7 @@ impl ClassFolder {
     }
 
     pub(crate) fn save(&mut self) -> Result<(), StoreError> {
-        self.class.format = FORMAT;
+        self.class.format = CLASS_FORMAT;
         write_json(&ClassFolder::files(&self.path), FILE, &self.class)
     }
 }

@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::earlier_grades;
-use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, GRADE, grade_files};
+use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, grade_files};
 use super::scores::score::Grade;
 use crate::owned::{self, files_below};
 use crate::runner::{LOCK, MANIFEST, StoreError};
@@ -17,29 +17,28 @@ pub(crate) fn check_copy(from: &Path, to: &Path) -> Result<(), StoreError> {
     grade_files(to).check(names(from)).map_err(|error| StoreError::at(to, error))
 }
 
-/// Returns whether both grades have an adjustment, and these differ.
-pub(crate) fn have_other_adjustments(from: &Path, to: &Path) -> bool {
-    matches!([from, to].map(|folder| fs::read(folder.join(ADJUSTMENT))), [Ok(one), Ok(other)] if one != other)
-}
-
-/// Replaces the grade in `to`, and keeps it if it is another one. An adjustment in `to` stays.
-pub(crate) fn copy_grade(from: &Path, to: &Path) -> io::Result<()> {
-    let differs = |name: &str| fs::read(from.join(name)).ok() != fs::read(to.join(name)).ok();
+/// Copies a grade with its earlier ones. If `to` has a score for the same runs, its marks stay. Otherwise, its grade
+/// becomes an earlier one. An adjustment in `to` stays in any case, and that of `from` is not copied.
+pub(crate) fn copy_grade(from: &Path, to: &Path, has_same_runs: bool) -> io::Result<()> {
     grade_folder::adopt(to)?;
     earlier_grades::copy_all(from, to)?;
     let own = grade_files(to);
-    // In the folder of an earlier release, a file that a user has added to the sources counts as one of them.
-    let lacks_sources =
-        own.all()?.iter().any(|name| name.starts_with(grade_folder::SOURCES) && !from.join(name).exists());
-    // An earlier merge can have copied a slice that was not finished. That has no score to keep.
-    let has_score = || Grade::open(to).is_ok_and(|(grade, _)| grade.final_score().is_some());
-    if to.join(MANIFEST).exists() && (lacks_sources || (differs(MANIFEST) || differs(GRADE)) && has_score()) {
-        earlier_grades::keep_whole(to)?;
-    }
-    grade_folder::empty(to)?;
-
     let mut names = names(from);
-    names.retain(|name| name != Path::new(ADJUSTMENT) || !to.join(ADJUSTMENT).exists());
+    names.retain(|name| name != Path::new(ADJUSTMENT));
+    if has_same_runs {
+        let is_of_score = |name: &Path| earlier_grades::OF_SCORE.iter().any(|own| name == Path::new(own));
+        names.retain(|name| !is_of_score(name) && name != Path::new(MANIFEST));
+    } else {
+        // In the folder of an earlier release, a file that a user has added to the sources counts as one of them.
+        let lacks_sources =
+            own.all()?.iter().any(|name| name.starts_with(grade_folder::SOURCES) && !from.join(name).exists());
+        // An earlier merge can have copied a slice that was not finished. That has no score to keep.
+        let has_score = || Grade::open(to).is_ok_and(|(grade, _)| grade.final_score().is_some());
+        if to.join(MANIFEST).exists() && (lacks_sources || has_score()) {
+            earlier_grades::keep_whole(to)?;
+        }
+        grade_folder::empty(to)?;
+    }
     // Only the manifest makes the folder a grade, so it comes last.
     names.sort_by_key(|name| name == Path::new(MANIFEST));
     own.claim(&names)?;

@@ -5,12 +5,13 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::grade_folder::{ADJUSTMENT, EARLIER, GRADE, KEEPING, SOURCES, grade_files};
+use super::grade_folder::{self, ADJUSTMENT, EARLIER, GRADE, KEEPING, SOURCES, grade_files};
+use super::program::sources_of;
 use crate::owned::{self, files_below};
-use crate::runner::MANIFEST;
+use crate::runner::{MANIFEST, StoredCampaign};
 
 /// The files that tell how a score came about.
-const OF_SCORE: [&str; 5] = [GRADE, ADJUSTMENT, "grade.md", "feedback.md", "junit.xml"];
+pub(super) const OF_SCORE: [&str; 5] = [GRADE, ADJUSTMENT, "grade.md", "feedback.md", "junit.xml"];
 
 /// Keeps the scores of a grade whose runs and sources stay.
 pub(crate) fn keep_scores(folder: &Path) -> io::Result<()> {
@@ -27,6 +28,20 @@ pub(super) fn keep_whole(folder: &Path) -> io::Result<()> {
     let mut names = grade_files(folder).all()?;
     names.retain(|name| name.starts_with(SOURCES) || name.iter().count() == 1);
     add(folder, folder, &Vec::from_iter(names))
+}
+
+/// Keeps a grade, and leaves its student without one.
+pub(crate) fn withdraw(folder: &Path) -> io::Result<()> {
+    keep_scores(folder)?;
+    grade_files(folder).remove(ADJUSTMENT)?;
+    grade_folder::empty(folder)
+}
+
+/// Returns the kept grades of a replaced hand-in with this fingerprint, the oldest first.
+pub(crate) fn of_hand_in(folder: &Path, sources: &str) -> Vec<PathBuf> {
+    let mut kept = all(folder);
+    kept.retain(|path| StoredCampaign::open(path).is_ok_and(|stored| sources_of(&stored.manifest.program) == sources));
+    kept
 }
 
 /// Adds the earlier grades of `from` that `to` lacks.
@@ -65,6 +80,12 @@ fn add(folder: &Path, from: &Path, names: &[PathBuf]) -> io::Result<()> {
     // A command that was killed has perhaps kept this grade already. Its reports can be newer than its marks.
     let mut telling = vec![if from.join(GRADE).exists() { GRADE } else { "junit.xml" }, ADJUSTMENT];
     telling.extend(names.iter().any(|name| name == Path::new(MANIFEST)).then_some(MANIFEST));
+    // The marks of earlier releases name neither the hand-in nor the score, so two grades can have the same.
+    let marks: serde_json::Value =
+        serde_json::from_slice(&fs::read(from.join(GRADE)).unwrap_or_default()).unwrap_or_default();
+    if marks.get("program").is_none() {
+        telling.push("grade.md");
+    }
     if newest(folder).is_some_and(|newest| is_same(from, &newest, &telling)) {
         return Ok(());
     }

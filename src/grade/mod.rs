@@ -5,6 +5,7 @@
 //! | `compiling/` | Reads and compiles submissions |
 //! | `processes/` | The confined processes that run submissions |
 //! | `scores/` | Turns runs into grades, and stores them |
+//! | `terms/` | What the teacher has decided about a class |
 //! | `grading` | Grades a class: builds, plays and scores all submissions |
 //! | `listener` | What grading reports to its caller |
 //! | `class` | The submissions of a class, and how to grade them |
@@ -40,6 +41,7 @@ mod shown;
 mod sources;
 mod stored;
 mod student;
+mod terms;
 
 pub(crate) use scores::adjustment::{Adjustment, Change};
 pub(crate) use scores::auto;
@@ -49,20 +51,26 @@ pub(crate) use scores::score::{NOT_STARTED, diagram_of};
 pub(crate) use student::{Student, find as find_students};
 #[cfg(unix)]
 pub(crate) use {
+    building::check_stored,
     class::Setup,
-    class_folder::{ClassFile, ClassFolder, folder_name},
+    class_folder::{ClassFolder, folder_name},
     compiling::go::{added_files, own_files, write_remarks},
     compiling::go_libraries::download_libraries,
-    copying::{check_copy, copy_grade, have_other_adjustments},
+    copying::{check_copy, copy_grade},
     explaining::Artist,
     grade_folder::{PUBLISHED, adopt, check_room, check_room_for_reports, grade_files},
     grading::grade_with,
     hand_in::{Content, HandIn, IntakeError, Unpacker, Upload, uploads},
     processes::job::Job,
-    program::{secret_mark, secret_of, sources_of, tester_of},
+    program::{secret_mark, sources_of},
     roster::read_roster,
     shown::shown,
-    stored::Details,
+    sources::fingerprint,
+    stored::{BuildConditions, Delivery, Details},
+    terms::class_file::ClassFile,
+    terms::current::{ClassTerms, TestTerms},
+    terms::decision::Decision,
+    terms::history::{Effect, Entry, LabVersion, StatedIn},
 };
 #[cfg(unix)]
 pub use {

@@ -39,6 +39,11 @@ pub(crate) fn secret_of(manifest: &Manifest) -> Option<&str> {
     Some(MARKS.captures(&manifest.program)?.get(2)?.as_str())
 }
 
+/// Returns the field without the mark of the secret.
+pub(super) fn without_secret(manifest: &Manifest) -> String {
+    format!("{}{}", sources_of(&manifest.program), tester_of(manifest))
+}
+
 /// Returns the mark of the tester, which is empty for the usual one.
 pub(crate) fn tester_of(manifest: &Manifest) -> &str {
     MARKS.captures(&manifest.program).and_then(|marks| marks.get(1)).map_or("", |mark| mark.as_str())

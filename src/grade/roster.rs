@@ -5,8 +5,25 @@ use std::fs::File;
 use std::io::Read as _;
 use std::path::Path;
 
+use serde::{Deserialize, Serialize};
+
 use super::student::Student;
-use crate::lab::utf8;
+use crate::lab::{Points, utf8};
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Roster {
+    pub(crate) students: Vec<Student>,
+    /// Only Canvas's gradebook has any.
+    pub(crate) columns: Vec<CanvasColumn>,
+}
+
+/// An assignment that exists in Canvas.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct CanvasColumn {
+    /// Its title and its ID, such as `Lab 3 (4711)`.
+    pub(crate) header: String,
+    pub(crate) max: Points,
+}
 
 const SIZE_MAX: u64 = 16 << 20;
 
@@ -62,7 +79,7 @@ const SUMMARIES: [&str; 10] = [
 ///
 /// # Errors
 /// If the file cannot be read, has no header, or lists nobody.
-pub(crate) fn read_roster(path: &Path) -> Result<Vec<Student>, String> {
+pub(crate) fn read_roster(path: &Path) -> Result<Roster, String> {
     let mut bytes = Vec::new();
     File::open(path)
         .and_then(|file| file.take(SIZE_MAX + 1).read_to_end(&mut bytes))
@@ -119,7 +136,7 @@ fn rows(text: &str, delimiter: u8) -> Vec<csv::StringRecord> {
         .collect()
 }
 
-fn parse(text: &str) -> Result<Vec<Student>, String> {
+fn parse(text: &str) -> Result<Roster, String> {
     let tables = [b',', b';', b'\t', b'|'].map(|delimiter| rows(text, delimiter));
     let known =
         |row: &csv::StringRecord| row.iter().filter_map(column).filter(|column| *column != Column::Section).count();
@@ -141,7 +158,30 @@ fn parse(text: &str) -> Result<Vec<Student>, String> {
         .map(|row| student(row, &columns, is_of_canvas))
         .filter(is_student)
         .collect();
-    if students.is_empty() { Err("it lists no student below its header".to_owned()) } else { Ok(students) }
+    if students.is_empty() {
+        return Err("it lists no student below its header".to_owned());
+    }
+    Ok(Roster { students, columns: canvas_columns(header, rows) })
+}
+
+fn canvas_columns(header: &csv::StringRecord, rows: &[csv::StringRecord]) -> Vec<CanvasColumn> {
+    let Some(maxima) = rows.iter().find(|row| row.iter().any(|cell| key(cell) == "pointspossible")) else {
+        return vec![];
+    };
+    let assignments = header.iter().zip(maxima).filter(|(header, _)| column(header).is_none() && !header.is_empty());
+    assignments
+        .filter_map(|(header, max)| Some(CanvasColumn { header: header.to_owned(), max: points(max)? }))
+        .collect()
+}
+
+/// Reads a number in any locale. Canvas writes at most two decimals, so a separator before three digits groups thousands.
+fn points(cell: &str) -> Option<Points> {
+    let (whole, decimals) = match cell.rsplit_once(['.', ',']) {
+        Some((whole, decimals)) if decimals.len() != 3 => (whole, decimals),
+        _ => (cell, "0"),
+    };
+    let whole = whole.replace(['.', ',', '\'', '’'], "").replace(char::is_whitespace, "");
+    serde_json::from_str(&format!("{whole}.{decimals}")).ok()
 }
 
 fn student(row: &csv::StringRecord, columns: &[Option<Column>], is_of_canvas: bool) -> Student {
@@ -190,7 +230,7 @@ mod tests {
             "```\nname,id,email\nJosé Núñez,007.0,j@x.edu\n```".as_bytes(),
             b"name,id,email\rJos\xe9 N\xfa\xf1ez,007,j@x.edu\r",
         ] {
-            assert_eq!(parse(&text(bytes)).as_deref(), Ok(&expected[..]), "{}", text(bytes));
+            assert_eq!(parse(&text(bytes)).map(|roster| roster.students).as_deref(), Ok(&expected[..]), "{}", text(bytes));
         }
     }
 
@@ -198,14 +238,25 @@ mod tests {
     fn gradebook_of_canvas_is_a_roster() {
         let text = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 2 (5)\n,,,,,Manual Posting\n    Points Possible,,,,,10\n\"Doe, Jane\",11,s1,jd,A,9";
         let [name, id, canvas_id, login, section] = ["Doe, Jane", "s1", "11", "jd", "A"].map(str::to_owned);
-        assert_eq!(parse(text), Ok(vec![Student { name, id, canvas_id, login, section, ..Student::default() }]));
+        let students = vec![Student { name, id, canvas_id, login, section, ..Student::default() }];
+        let columns = vec![CanvasColumn { header: "Lab 2 (5)".to_owned(), max: Points::whole(10) }];
+        assert_eq!(parse(text), Ok(Roster { students, columns }));
+    }
+
+    #[test]
+    fn maximum_is_read_in_any_locale() {
+        for cell in ["1200", "1200.00", "1200,0", "1,200", "1,200.00", "1.200,00", "1\u{a0}200,00"] {
+            assert_eq!(points(cell), Some(Points::whole(1200)), "{cell}");
+        }
+        assert_eq!(["7,5", "", "(read only)"].map(points), [Some(Points(750)), None, None]);
     }
 
     #[test]
     fn rows_with_sums_are_no_students() {
         let text =
             "name,id,email\nPoints\u{a0}Possible,,\nAl Count,1,\nTotal,2,t@x.edu\nTOTAL:,2,\n,Average,\nTotal: 2,,";
-        let names: Vec<String> = parse(text).expect("it is a roster").into_iter().map(|student| student.name).collect();
+        let names: Vec<String> =
+            parse(text).expect("it is a roster").students.into_iter().map(|student| student.name).collect();
         assert_eq!(names, ["Al Count", "Total"]);
     }
 

@@ -14,8 +14,10 @@ use super::compiling::library::{Library, names_of};
 use super::compiling::parsing::remarks_on;
 use super::compiling::submission::RustSources;
 use super::grade_folder::grade_files;
+use super::hand_in::HandIn;
 use super::processes::task::Language;
 use super::shown::shown;
+use crate::lab::Conditions;
 use crate::trace::Digest;
 
 /// The sources, and what is needed to compile them.
@@ -40,13 +42,7 @@ impl Sources<'_> {
                 Err(Failure::Obstacle("--reference-raft is for Go; grade a hand-in in Rust without it".to_owned()))
             }
             (Language::Rust, _, Some(library)) => {
-                let mut sources =
-                    RustSources::read(path, name, &names_of(&class.conditions.dependencies)).map_err(Failure::Own)?;
-                let parsed = remarks_on(&sources.sources(), &class.launcher);
-                let parsed = parsed
-                    .map_err(|error| Failure::Obstacle(format!("cannot start a process that parses it: {error}")))?;
-                sources.add_remarks(parsed.map_err(Failure::Own)?);
-                Ok(Sources::Rust(sources, library))
+                Ok(Sources::Rust(read_rust(name, path, &class.conditions, &class.launcher)?, library))
             }
             (Language::Go, None, _) | (Language::Rust, _, None) => {
                 Err(Failure::Obstacle("the tools for its language are missing".to_owned()))
@@ -91,4 +87,31 @@ impl Sources<'_> {
             }
         }
     }
+}
+
+/// Returns what identifies a hand-in in the manifest of its grade: the digest of its sources, or why the lab refuses them.
+/// It has none if raftlab cannot read it. This needs no tools.
+pub(crate) fn fingerprint(name: &str, hand_in: &HandIn, conditions: &Conditions, launcher: &Path) -> Option<String> {
+    let HandIn { path, completeness, .. } = hand_in;
+    fingerprint_of(&match hand_in.content.language()? {
+        Language::Go => GoSources::read(path, conditions.unsafe_code, completeness).map(|sources| sources.digest()),
+        Language::Rust => read_rust(name, path, conditions, launcher).map(|sources| sources.digest()),
+    })
+}
+
+pub(super) fn fingerprint_of(read: &Result<Digest, Failure>) -> Option<String> {
+    match read {
+        Ok(digest) => Some(digest.to_string()),
+        Err(Failure::Own(refusal)) => Some(refusal.clone()),
+        Err(Failure::Obstacle(_)) => None,
+    }
+}
+
+fn read_rust(name: &str, path: &Path, conditions: &Conditions, launcher: &Path) -> Result<RustSources, Failure> {
+    let mut sources = RustSources::read(path, name, &names_of(&conditions.dependencies)).map_err(Failure::Own)?;
+    let parsed = remarks_on(&sources.sources(), launcher);
+    let parsed =
+        parsed.map_err(|error| Failure::Obstacle(format!("cannot start a process that parses it: {error}")))?;
+    sources.add_remarks(parsed.map_err(Failure::Own)?);
+    Ok(sources)
 }

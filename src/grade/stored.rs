@@ -6,7 +6,6 @@
 use std::fs;
 use std::io;
 use std::path::Path;
-use std::sync::Arc;
 
 use quick_junit::{Property, Report};
 use serde::de::DeserializeOwned;
@@ -20,17 +19,19 @@ use super::scores::iterations::Iterations;
 use super::scores::ledger::{TRACES, empty, place_in, scoring, timeless};
 use super::scores::score::{Grade, Mark, State};
 use crate::lab::{
-    Conditions, Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, Statement, Test, UnsafeCode, Visibility,
-    read_text,
+    Clause, Conditions, Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, UnsafeCode, Visibility, read_text,
 };
 use crate::oracle::RuleSet;
 use crate::owned::OwnFiles;
-use crate::runner::internal::{Manifest, RunResult, StoreError, StoredCampaign, TestPlan};
+use crate::runner::internal::{Manifest, RunResult, Scoring, StoreError, StoredCampaign, TestPlan};
 
 /// The version of `grade.json`. Until format 1, it had no policy, and the stored outcome of a run said whether it earns points.
 /// A release that only knows format 2 would ignore adjustments and count all tests, so only grades with these get format 3.
 const FORMAT: u32 = 3;
 const PLAIN_FORMAT: u32 = 2;
+
+/// The version of `class.json`. Format 1 had no terms. Earlier releases accept any file up to format 3, and would drop them.
+pub(super) const CLASS_FORMAT: u32 = 4;
 
 /// What reports need beyond a [`Grade`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -43,13 +44,30 @@ pub(crate) struct Details {
     /// None in the grades of earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) conditions: Option<BuildConditions>,
+    #[serde(default)]
+    pub(crate) delivery: Delivery,
+}
+
+/// How a hand-in has reached the class.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Delivery {
+    /// An earlier release or a killed command has not stored it.
+    #[default]
+    Unknown,
+    /// Its files tell whose it is, as in a download.
+    Uploaded,
+    /// `--student` has named its owner, or it has taken the name of its student's grade.
+    Named,
+    /// There is no hand-in, but a score that is set by hand.
+    Absent,
 }
 
 /// What the lab files have required of the sources.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct BuildConditions {
-    forbids_unsafe: bool,
-    dependencies: Vec<String>,
+    pub(crate) forbids_unsafe: bool,
+    pub(crate) dependencies: Vec<String>,
 }
 
 impl From<&Conditions> for BuildConditions {
@@ -66,10 +84,10 @@ impl Details {
     }
 
     /// Says how the sources were built with other conditions than these.
-    pub(crate) fn other_conditions(&self, wanted: &Conditions) -> Option<String> {
-        let (stored, wanted) = (self.conditions.as_ref()?, BuildConditions::from(wanted));
+    pub(crate) fn other_conditions(&self, wanted: &BuildConditions) -> Option<String> {
+        let stored = self.conditions.as_ref()?;
         let key = if stored.forbids_unsafe == wanted.forbids_unsafe { "dependencies" } else { "unsafe_code" };
-        (*stored != wanted).then(|| format!("it was built with another value of `{key}`"))
+        (stored != wanted).then(|| format!("it was built with another value of `{key}`"))
     }
 }
 
@@ -85,6 +103,11 @@ struct GradeFile {
     format: u32,
     #[serde(flatten)]
     details: Details,
+    /// This and the score tell a grade from the kept ones. raftlab always computes the score from the runs.
+    #[serde(default)]
+    program: String,
+    #[serde(default)]
+    score: Option<f64>,
     build_error: Option<String>,
     not_graded: Option<String>,
     remarks: Vec<String>,
@@ -155,7 +178,7 @@ fn read_adjustment(folder: &Path) -> Result<Option<Adjustment>, StoreError> {
 }
 
 /// Returns the mark of a test whose grading is unknown. It is hidden, so that it reveals nothing.
-fn open_mark(test: &TestPlan) -> Mark {
+pub(super) fn open_mark(test: &TestPlan) -> Mark {
     let grading = Grading { visibility: Visibility::Hidden, seeds: Seeds::Secret, ..Grading::default() };
     Mark { grading, state: State::Open, score: Points::default(), max: Points::whole(test.info.points) }
 }
@@ -170,8 +193,9 @@ pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> Result<Option<T>, S
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         text => text.map_err(|error| StoreError::Io { path: path.to_owned(), error })?,
     };
+    let newest = if path.ends_with("class.json") { CLASS_FORMAT } else { FORMAT };
     match serde_json::from_str(&text).map_err(|error| unreadable(path, error))? {
-        Head { format: ..=FORMAT } => serde_json::from_str(&text).map_err(|error| unreadable(path, error)),
+        Head { format } if format <= newest => serde_json::from_str(&text).map_err(|error| unreadable(path, error)),
         Head { format } => Err(unreadable(path, format!("it has format {format}, which needs a later raftlab"))),
     }
 }
@@ -198,6 +222,8 @@ impl Grade {
         let file = GradeFile {
             format: if self.left_out.is_empty() && self.adjustment.is_none() { PLAIN_FORMAT } else { FORMAT },
             details: details.clone(),
+            program: self.manifest.program.clone(),
+            score: self.final_score().map(Points::number),
             build_error: self.build_error.clone(),
             not_graded: self.summary.obstacle.clone(),
             remarks: self.remarks.clone(),
@@ -207,11 +233,6 @@ impl Grade {
             is_auto: self.is_auto(),
         };
         write_json(&own, GRADE, &file)
-    }
-
-    /// Stores the titles of its tests, which belong to the campaign. No grading may have that open.
-    pub(crate) fn save_titles(&self, folder: &Path) -> Result<(), StoreError> {
-        StoredCampaign::open(folder)?.set_points(&self.manifest.tests)
     }
 
     /// Reads the grade in a submission's folder.
@@ -228,7 +249,7 @@ impl Grade {
             *mark = stored;
         }
         grade.left_out = left_out.into_iter().collect();
-        grade.adjustment = read_adjustment(folder)?;
+        grade.adjust(read_adjustment(folder)?);
         (grade.build_error, grade.remarks) = (file.build_error, file.remarks);
         let policy = file.policy.unwrap_or_else(|| grade.earlier_policy());
         grade.read_runs(&stored, &policy, file.is_auto)?;
@@ -237,7 +258,7 @@ impl Grade {
 
     /// Takes from `folder` what a grading must not lose: the adjustment, and the marks of the tests that it leaves out.
     pub(super) fn recall(&mut self, folder: &Path) -> Result<(), StoreError> {
-        self.adjustment = read_adjustment(folder)?;
+        self.adjust(read_adjustment(folder)?);
         let stored = StoredCampaign::open(folder)?;
         // A grading repairs damaged marks.
         let (marks, left_out) = GradeFile::read(folder).and_then(|file| file.marks(&stored)).unwrap_or_default();
@@ -245,21 +266,6 @@ impl Grade {
         self.left_out.extend(left_out.into_iter().chain(marks));
         self.left_out.retain(|name, _| self.manifest.test_named(name).is_none());
         Ok(())
-    }
-
-    /// Lets only these tests of the campaign count, in this order.
-    pub(crate) fn choose_tests(&mut self, stored: &StoredCampaign, names: &[&str]) -> Result<(), StoreError> {
-        if self.manifest.tests.iter().map(|test| &test.info.name).eq(names) {
-            return Ok(());
-        }
-        let (policy, is_auto) = (self.policy().cloned().unwrap_or_default(), self.is_auto());
-        let counted = self.manifest.tests.iter().map(|test| test.info.name.clone());
-        self.left_out.extend(counted.zip(self.marks.drain(..)));
-        self.manifest.tests = names.iter().filter_map(|name| stored.manifest.test_named(name).cloned()).collect();
-        for test in &self.manifest.tests {
-            self.marks.push(self.left_out.remove(&test.info.name).unwrap_or_else(|| open_mark(test)));
-        }
-        self.read_runs(stored, &policy, is_auto)
     }
 
     /// Returns the policy of a grade that does not store one.
@@ -270,17 +276,27 @@ impl Grade {
         }
         let mut policy = Policy::named(Preset::Strict);
         let rules = self.manifest.rule_set().filter(|rules| *rules != RuleSet::ALL).map(FailingRules);
-        policy.state(&Statement { rules, ..Statement::default() });
+        policy.set(Clause::Rules(rules));
         for (test, mark) in self.tests().filter(|(_, mark)| mark.grading.credit != Credit::All) {
-            policy.set_credit(&test.test.name, Some(mark.grading.credit));
+            policy.set(Clause::Credit(test.test.name.clone(), Some(mark.grading.credit)));
         }
         policy
     }
 
-    /// Summarises the stored runs, as a policy judges them.
-    fn read_runs(&mut self, stored: &StoredCampaign, policy: &Policy, is_auto: bool) -> Result<(), StoreError> {
+    pub(super) fn scoring(&self, policy: &Policy, is_auto: bool) -> Scoring {
         let mut scoring = scoring(&self.manifest, policy, self.marks.iter().map(|mark| mark.grading));
         scoring.is_auto = is_auto;
+        scoring
+    }
+
+    /// Summarises the stored runs, as a policy judges them.
+    pub(super) fn read_runs(
+        &mut self,
+        stored: &StoredCampaign,
+        policy: &Policy,
+        is_auto: bool,
+    ) -> Result<(), StoreError> {
+        let scoring = self.scoring(policy, is_auto);
         let (mut summary, mut seen) =
             (empty(&self.manifest, Some(scoring)), vec![Iterations::default(); self.marks.len()]);
         stored.read_runs(|result| {
@@ -318,40 +334,6 @@ impl Grade {
             left_out: Default::default(),
             adjustment: None,
         }
-    }
-
-    /// Returns whether the stored runs tell the score under a policy. Earlier releases left out runs that could not earn
-    /// points, and ended a run at its first error.
-    pub(crate) fn can_be_scored_by(&self, policy: &Policy) -> bool {
-        let has_other_rules = self.policy().is_some_and(|own| own.rules() != policy.rules());
-        self.tests().all(|(test, mark)| {
-            let has_other_credit = mark.grading.credit != policy.credit(&test.test.name);
-            let lacks_runs = mark.state == State::Lost && (has_other_rules || has_other_credit);
-            let lacks_verdicts = self.has_short_runs() && has_other_rules && test.cut_short > 0;
-            !lacks_runs && !lacks_verdicts
-        })
-    }
-
-    /// Computes the scores again from the runs in `folder`, with a policy, and with the points, titles and visibility of these tests.
-    /// Returns whether a mark or the deductions have changed.
-    pub(crate) fn rescore(&mut self, folder: &Path, tests: &[Arc<Test>], policy: &Policy) -> Result<bool, StoreError> {
-        let (before, charges_alike) = (self.marks.clone(), self.policy().is_some_and(|own| own.charges_like(policy)));
-        let mut has_new_title = false;
-        for (plan, mark) in self.manifest.tests.iter_mut().zip(&mut self.marks) {
-            mark.grading.credit = policy.credit(&plan.info.name);
-            if let Some(test) = tests.iter().find(|test| test.info.name == plan.info.name) {
-                (mark.grading.visibility, mark.max) = (test.grading.visibility, test.points());
-                has_new_title |= plan.info.title != test.info.title;
-                Arc::make_mut(&mut plan.info).title.clone_from(&test.info.title);
-            }
-        }
-        if has_new_title || self.marks != before || self.policy() != Some(policy) {
-            self.read_runs(&StoredCampaign::open(folder)?, policy, self.is_auto())?;
-        }
-        for (played, mark) in self.summary.tests.iter().zip(&mut self.marks) {
-            mark.settle(played, mark.state);
-        }
-        Ok(self.marks != before || !charges_alike)
     }
 }
 

@@ -157,6 +157,8 @@ pub(crate) struct Stated {
     pub(crate) statement: Statement,
     /// The names of the tests whose credit it states.
     pub(crate) credited: Vec<String>,
+    /// The same for their visibility.
+    pub(crate) with_visibility: Vec<String>,
 }
 
 /// Parses a file, and adds its part to `parts`. If the file does not name its part, built-in tests keep theirs.
@@ -167,7 +169,12 @@ pub(super) fn parse(
     parts: &mut Vec<Part>,
 ) -> Result<Stated, LabError> {
     let file: PartFile = source.toml()?;
-    let mut stated = Stated { file: source.name.clone(), statement: file.grading.statement(), credited: Vec::new() };
+    let mut stated = Stated {
+        file: source.name.clone(),
+        statement: file.grading.statement(),
+        credited: Vec::new(),
+        with_visibility: Vec::new(),
+    };
     let numbering = if author == Author::Raftlab { edition } else { Edition::To2023 };
     let services = if let Author::User(services) = author { services.with(edition) } else { Services::Of2023 };
     let named = file.part.as_ref().map(|part| numbering.part_name(part.get_ref()));
@@ -215,6 +222,9 @@ pub(super) fn parse(
         }
         if file.grading.states_credit(&written.grading) {
             stated.credited.push(test.info.name.clone());
+        }
+        if file.grading.states_visibility(&written.grading) {
+            stated.with_visibility.push(test.info.name.clone());
         }
         parts[place].tests.push(Arc::new(test));
     }

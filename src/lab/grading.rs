@@ -6,7 +6,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use serde::de::{Deserializer, Error};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 use super::policy::{FailingRules, Offence, Percent, Preset, Statement};
 
@@ -119,6 +119,17 @@ impl Points {
     pub const fn floor(self) -> u64 {
         self.0 / 100
     }
+
+    /// Returns the same share of another maximum, rounded to the nearest hundredth.
+    #[cfg(feature = "grade")]
+    pub(crate) fn scaled(self, old_max: Points, new_max: Points) -> Points {
+        let [points, old_max, new_max] = [self, old_max, new_max].map(|points| u128::from(points.0));
+        match (points * new_max + old_max / 2).checked_div(old_max) {
+            // More than this could not be read from a file again.
+            Some(scaled) => Points(u64::try_from(scaled).unwrap_or(u64::MAX)).min(Points::whole(u32::MAX)),
+            None => self,
+        }
+    }
 }
 
 /// Writes the points in the form `5` or `3.25`.
@@ -140,6 +151,12 @@ impl<'de> Deserialize<'de> for Points {
         let points =
             points.ok_or_else(|| D::Error::custom("expected points such as 5 or 2.5, with up to two decimals"))?;
         Ok(Points((points * 100.0).round() as u64))
+    }
+}
+
+impl Serialize for Points {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_f64(self.number())
     }
 }
 
@@ -211,6 +228,12 @@ impl<'de> Deserialize<'de> for Credit {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Credit, D::Error> {
         let text = String::deserialize(deserializer)?;
         text.parse().map_err(D::Error::custom)
+    }
+}
+
+impl Serialize for Credit {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
     }
 }
 
@@ -292,6 +315,10 @@ impl PartGrading {
     /// Returns whether a test has a credit of its own. Otherwise, the policy decides.
     pub(super) fn states_credit(&self, test: &TestGrading) -> bool {
         test.credit.or(self.credit).is_some()
+    }
+
+    pub(super) fn states_visibility(&self, test: &TestGrading) -> bool {
+        test.visibility.or(self.visibility).is_some()
     }
 
     /// Returns how a test is graded. The values of the test override those of the part.

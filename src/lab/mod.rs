@@ -61,7 +61,7 @@ pub(crate) use library::option_text;
 pub(crate) use mistakes::mistakes_in;
 pub use mistakes::{Mistake, mistakes};
 #[cfg(feature = "grade")]
-pub(crate) use policy::{Charge, FailingRules, Offence, Percent, Policy, Preset, Statement};
+pub(crate) use policy::{Charge, Clause, FailingRules, Offence, Percent, Policy, Preset, Statement};
 pub(crate) use prospect::Prospect;
 pub use select::SelectError;
 pub use sign::Sign;

@@ -11,7 +11,7 @@ use std::str::FromStr;
 use serde::de::{Deserializer, Error};
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::{Conditions, Credit, Inspection, Points, Test};
+use super::{Credit, Points, Test};
 use crate::oracle::{Rank, RuleSet, Stage, VERSION_ORDER};
 use crate::scenario::Variant;
 
@@ -189,19 +189,46 @@ pub(crate) struct Policy {
     deductions: BTreeMap<Offence, Percent>,
     max_deduction: Option<Percent>,
     /// By the name of the test.
-    credits: BTreeMap<String, StatedCredit>,
+    credits: BTreeMap<String, Credit>,
     /// The names of the tests in which a race fails a run.
     racing: BTreeSet<String>,
     /// Whether a run only passes if the servers show their state.
     needs_state: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
-struct StatedCredit(Credit);
+/// One value of a policy. None leaves it to the preset, and a text is the name of a test.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Clause {
+    Preset(Preset),
+    Rules(Option<FailingRules>),
+    Deduction(Offence, Option<Percent>),
+    MaxDeduction(Option<Percent>),
+    Credit(String, Option<Credit>),
+    RacesFail(String, bool),
+    NeedsState(bool),
+}
 
-impl Serialize for StatedCredit {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&self.0)
+impl Clause {
+    /// Returns what a lab file says about one of its tests.
+    pub(crate) fn of_test(test: &Test, states_credit: bool) -> [Clause; 2] {
+        let name = &test.info.name;
+        [
+            Clause::Credit(name.clone(), states_credit.then_some(test.grading.credit)),
+            Clause::RacesFail(name.clone(), test.has(Variant::RacesCost)),
+        ]
+    }
+}
+
+impl Statement {
+    pub(crate) fn clauses(&self) -> Vec<Clause> {
+        let mut clauses = Vec::from_iter(self.policy.map(Clause::Preset));
+        clauses.extend(self.rules.map(|rules| Clause::Rules(Some(rules))));
+        clauses.extend(self.max_deduction.map(|most| Clause::MaxDeduction(Some(most))));
+        for (offence, percent) in self.deductions.iter().flatten() {
+            clauses.push(Clause::Deduction(offence.clone(), Some(*percent)));
+        }
+        clauses
     }
 }
 
@@ -210,41 +237,48 @@ impl Policy {
         Policy { preset, ..Policy::default() }
     }
 
-    /// Applies a statement. One that names a policy discards the rules and the deductions of earlier ones.
-    pub(crate) fn state(&mut self, statement: &Statement) {
-        if let Some(preset) = statement.policy {
-            (self.preset, self.rules, self.max_deduction) = (preset, None, None);
-            self.deductions.clear();
-        }
-        self.rules = statement.rules.or(self.rules);
-        self.max_deduction = statement.max_deduction.or(self.max_deduction);
-        if let Some(deductions) = &statement.deductions {
-            self.deductions.clone_from(deductions);
+    pub(crate) fn set(&mut self, clause: Clause) {
+        match clause {
+            Clause::Preset(preset) => self.preset = preset,
+            Clause::Rules(rules) => self.rules = rules,
+            Clause::Deduction(offence, Some(percent)) => _ = self.deductions.insert(offence, percent),
+            Clause::Deduction(offence, None) => _ = self.deductions.remove(&offence),
+            Clause::MaxDeduction(most) => self.max_deduction = most,
+            Clause::Credit(test, Some(credit)) => _ = self.credits.insert(test, credit),
+            Clause::Credit(test, None) => _ = self.credits.remove(&test),
+            Clause::RacesFail(test, true) => _ = self.racing.insert(test),
+            Clause::RacesFail(test, false) => _ = self.racing.remove(&test),
+            Clause::NeedsState(needs_state) => self.needs_state = needs_state,
         }
     }
 
-    pub(crate) fn deduct(&mut self, offence: Offence, percent: Percent) {
-        self.deductions.insert(offence, percent);
-    }
-
-    /// Gives a test its own credit, or that of the preset.
-    pub(crate) fn set_credit(&mut self, test: &str, credit: Option<Credit>) {
-        match credit {
-            Some(credit) => self.credits.insert(test.to_owned(), StatedCredit(credit)),
-            None => self.credits.remove(test),
-        };
-    }
-
-    /// Takes over what a lab file says about one of its tests.
-    pub(crate) fn adopt(&mut self, test: &Test, states_credit: bool, conditions: &Conditions) {
-        let name = &test.info.name;
-        self.set_credit(name, states_credit.then_some(test.grading.credit));
-        if test.has(Variant::RacesCost) {
-            self.racing.insert(name.clone());
-        } else {
-            self.racing.remove(name);
+    /// Returns the clause that this one would replace.
+    pub(crate) fn current(&self, clause: &Clause) -> Clause {
+        match clause {
+            Clause::Preset(_) => Clause::Preset(self.preset),
+            Clause::Rules(_) => Clause::Rules(self.rules),
+            Clause::Deduction(offence, _) => Clause::Deduction(offence.clone(), self.deductions.get(offence).copied()),
+            Clause::MaxDeduction(_) => Clause::MaxDeduction(self.max_deduction),
+            Clause::Credit(test, _) => Clause::Credit(test.clone(), self.credits.get(test).copied()),
+            Clause::RacesFail(test, _) => Clause::RacesFail(test.clone(), self.racing.contains(test)),
+            Clause::NeedsState(_) => Clause::NeedsState(self.needs_state),
         }
-        self.needs_state = conditions.inspect == Inspection::Required;
+    }
+
+    /// Returns what it states about all tests.
+    pub(crate) fn statement(&self) -> Statement {
+        Statement {
+            policy: Some(self.preset),
+            rules: self.rules,
+            deductions: Some(self.deductions.clone()),
+            max_deduction: self.max_deduction,
+        }
+    }
+
+    /// Returns the clauses that discard its stated rules and deductions.
+    pub(crate) fn resets(&self) -> Vec<Clause> {
+        let deductions = self.deductions.keys().map(|offence| Clause::Deduction(offence.clone(), None));
+        deductions.chain([Clause::Rules(None), Clause::MaxDeduction(None)]).collect()
     }
 
     pub(crate) fn preset(&self) -> Preset {
@@ -257,7 +291,7 @@ impl Policy {
 
     pub(crate) fn credit(&self, test: &str) -> Credit {
         let usual = if self.preset == Preset::Strict { Credit::All } else { Credit::Share };
-        self.credits.get(test).map_or(usual, |stated| stated.0)
+        self.credits.get(test).copied().unwrap_or(usual)
     }
 
     /// Returns the rules that are chosen to fail a run. [`Policy::failing`] has the exceptions.
@@ -352,7 +386,8 @@ mod tests {
     fn deducting(items: &[(&str, &str)]) -> Policy {
         let mut policy = Policy::default();
         for (name, percent) in items {
-            policy.deduct((*name).to_owned().try_into().expect("it exists"), percent.parse().expect("it is one"));
+            let offence = (*name).to_owned().try_into().expect("it exists");
+            policy.set(Clause::Deduction(offence, Some(percent.parse().expect("it is one"))));
         }
         policy
     }
@@ -369,7 +404,7 @@ mod tests {
         assert_eq!(policy.charge(rules("election-safety,log-matching")).total.to_string(), "10 %");
         assert_eq!(policy.charge(rules("re-election,lock-order")), Charge::default());
         assert_eq!(policy.charge(RuleSet::ALL).total.to_string(), "17.5 %");
-        policy.state(&Statement { max_deduction: "12".parse().ok(), ..Statement::default() });
+        policy.set(Clause::MaxDeduction("12".parse().ok()));
         let charge = policy.charge(RuleSet::ALL);
         assert_eq!((charge.total.to_string().as_str(), charge.is_capped, charge.items.len()), ("12 %", true, 3));
         assert_eq!(deducting(&[("safety", "90"), ("races", "90")]).charge(RuleSet::ALL).total, Percent::WHOLE);
@@ -379,10 +414,10 @@ mod tests {
     fn stated_rules_are_all_that_costs_points() {
         for stated in ["none", "all", "all,-heartbeat-rate"] {
             let mut policy = Policy::default();
-            policy.state(&Statement { rules: Some(FailingRules(rules(stated))), ..Statement::default() });
+            policy.set(Clause::Rules(Some(FailingRules(rules(stated)))));
             assert_eq!(policy.charge(RuleSet::ALL), Charge::default(), "{stated}");
             assert!(!policy.failing("count").has("data race"), "{stated}");
-            policy.state(&Statement { policy: Some(Preset::Standard), ..Statement::default() });
+            policy.resets().into_iter().for_each(|clause| policy.set(clause));
             assert_eq!(policy, Policy::default(), "naming a policy starts anew");
         }
     }
@@ -400,8 +435,8 @@ mod tests {
     #[test]
     fn stored_policy_is_read_back() {
         let mut policy = deducting(&[("races", "2.5"), ("vote uniqueness", "1")]);
-        policy.set_credit("count", "19 of 20".parse().ok());
-        policy.state(&Statement { rules: Some(FailingRules(rules("course"))), ..Statement::default() });
+        policy.set(Clause::Credit("count".to_owned(), "19 of 20".parse().ok()));
+        policy.set(Clause::Rules(Some(FailingRules(rules("course")))));
         let text = serde_json::to_string(&policy).expect("it has only text and numbers");
         assert_eq!(serde_json::from_str::<Policy>(&text).ok(), Some(policy));
     }

@@ -37,6 +37,18 @@ impl LabTexts {
         LabTexts { services, ..self }
     }
 
+    /// Returns the course's labs of an edition.
+    #[cfg(all(unix, feature = "grade"))]
+    pub(crate) fn of_course(services: Services) -> LabTexts {
+        LabTexts { edition: services.numbering(), services, ..LabTexts::default() }
+    }
+
+    /// Returns the names and the texts of the files.
+    #[cfg(all(unix, feature = "grade"))]
+    pub(crate) fn files(&self) -> &[(String, String)] {
+        &self.files
+    }
+
     /// Returns whether these are the course's labs.
     pub fn is_course(&self) -> bool {
         self.files.is_empty()

@@ -7,6 +7,8 @@ use super::options::{
 };
 use crate::oracle::RuleSet;
 
+pub(super) const DEFAULT_OUT: &str = "raftlab-grades";
+
 #[derive(clap::Args)]
 pub(crate) struct GradeArgs {
     /// Folders, archives or single files of students. Or one folder or archive with the whole class, as Canvas, Gradescope
@@ -14,8 +16,8 @@ pub(crate) struct GradeArgs {
     #[arg(value_name = "DIR|FILE", required_unless_present_any = ["prepare", "resume", "write_lab", "adjustment"])]
     pub(crate) submissions: Vec<PathBuf>,
 
-    /// Grade these parts or tests. The default is everything in the lab files, or the four parts of Raft. Without --edition,
-    /// the hand-ins decide how parts are numbered.
+    /// Grade these parts or tests. The default is everything in the lab files, the tests of the class in --out, or the four
+    /// parts of Raft. Without --edition, the hand-ins decide how parts are numbered.
     #[arg(long = "test", value_name = "PART|TEST,…", value_delimiter = ',')]
     pub(crate) tests: Vec<String>,
 
@@ -62,11 +64,12 @@ pub(crate) struct GradeArgs {
     pub(super) student: Option<String>,
 
     /// Change the score of --student by points or by a share: +2, -1.5 or -10%. This replaces an earlier adjustment, and
-    /// `none` removes it. It stays when the class or the student is graded again.
+    /// `none` removes it. It stays when the class or the student is graded again, and keeps its share of a new maximum.
     #[arg(long, value_name = "CHANGE", allow_hyphen_values = true, group = "adjustment", requires = "student")]
     pub(super) adjust: Option<String>,
 
-    /// Like --adjust, but name the score. This also works for a hand-in that raftlab cannot grade.
+    /// Like --adjust, but name the score. This also works for a hand-in that raftlab cannot grade, and for a student of
+    /// the roster who has none.
     #[arg(long, value_name = "POINTS", group = "adjustment", requires = "student")]
     pub(super) set_score: Option<String>,
 
@@ -78,12 +81,33 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "NAME")]
     pub(super) assignment: Option<String>,
 
+    /// Scale the scores in canvas.csv to this maximum, which the assignment has in Canvas. `none` stops scaling them.
+    #[arg(long, value_name = "POINTS")]
+    pub(super) canvas_points: Option<String>,
+
+    /// Only show whom the command would grade, and which decisions and stored scores it would change.
+    #[arg(long, conflicts_with_all = ["prepare", "write_lab", "download_libraries"])]
+    pub(crate) dry_run: bool,
+
+    /// If it is unclear whether the command should change an earlier decision about the class, keep that decision.
+    #[arg(long)]
+    pub(super) keep_decisions: bool,
+
+    /// Apply all options and lab files to the whole class, even if they undo an earlier decision.
+    #[arg(long, conflicts_with = "keep_decisions")]
+    pub(super) change_decisions: bool,
+
+    /// Grade these hand-ins even if later ones have replaced them.
+    #[arg(long, requires = "submissions", requires = "resume")]
+    pub(super) restore: bool,
+
     /// Grade only this slice of the submissions, for example slice:2/8. `raftlab merge` merges the slices. `auto` reads the
     /// slice from the variables of Slurm, Kubernetes or the CI system.
     #[arg(long, value_name = "slice:M/N|auto", value_parser = parse_partition)]
     pub(crate) partition: Option<Partition>,
 
-    /// Only write a new lab file with the selected tests, in which you can change their points.
+    /// Only write a new lab file with the selected tests, in which you can change their points. It begins with the
+    /// points and the policy of the class in --out.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["submissions", "labs", "prepare", "resume"])]
     pub(crate) write_lab: Option<PathBuf>,
 
@@ -91,12 +115,12 @@ pub(crate) struct GradeArgs {
     #[arg(long)]
     pub(super) no_self_check: bool,
 
-    /// Number of runs per test. The default is the value in the lab file, or 100. `auto` is much faster: it runs each test a few
+    /// Number of runs per test. The default is that of the lab file or the class, or 100. `auto` is much faster: it runs each test a few
     /// times, and more often only if some runs pass and some fail.
     #[arg(short = 'n', long, value_name = "N|auto", value_parser = parse_iterations)]
     pub(crate) iterations: Option<Iterations>,
 
-    /// The seed for public runs: a number, or `random`. The default is 0x5eed, as in `raftlab test`.
+    /// The seed for public runs: a number, or `random`. The default is that of the class, or 0x5eed, as in `raftlab test`.
     #[arg(long, value_name = "SEED", value_parser = parse_seed)]
     pub(crate) seed: Option<SeedChoice>,
 
@@ -105,7 +129,7 @@ pub(crate) struct GradeArgs {
     pub(super) secret: Option<PathBuf>,
 
     /// Write the grades to this folder.
-    #[arg(long, default_value = "raftlab-grades", value_name = "DIR")]
+    #[arg(long, default_value = DEFAULT_OUT, value_name = "DIR")]
     pub(crate) out: PathBuf,
 
     /// Number of submissions and runs at the same time. The default is one per core.
@@ -183,6 +207,15 @@ pub(crate) enum Iterations {
 
 #[cfg(all(unix, feature = "grade"))]
 impl GradeArgs {
+    pub(crate) fn is_only_adjustment(&self) -> bool {
+        self.submissions.is_empty() && self.student.is_some()
+    }
+
+    /// Returns whether the command writes the score of one hand-in for an autograder.
+    pub(crate) fn is_for_autograder(&self) -> bool {
+        self.gradescope.is_some() || self.classroom.is_some()
+    }
+
     pub(crate) fn is_auto(&self) -> bool {
         self.iterations == Some(Iterations::Auto)
     }

@@ -24,7 +24,6 @@ fn gradescope_sum(school: &School, name: &str) -> f64 {
 #[test]
 fn left_out_tests_keep_their_runs_and_their_points() {
     let school = graded_school();
-    let original = scores(&school);
     let lab =
         "[[test]]\nname = \"re-election\"\npoints = 7\ntitle = \"Again\"\n[[test]]\nname = \"initial-election\"\n";
     school.bench.write("points.toml", lab);
@@ -38,11 +37,13 @@ fn left_out_tests_keep_their_runs_and_their_points() {
     school.graded("--resume --test 3A --out grades").says(3, &["doejane: was 5 of 5, now 17 of 17"]);
     assert!(school.text("grades/doejane/feedback.html").contains("3A/re-election: Again"));
 
+    let original = scores(&school);
+
     // With the hand-ins, the same works without a new run.
     fs::copy(class().0.bench.path("submissions.zip"), school.bench.path("submissions.zip")).expect("it is there");
     let runs = school.text("grades/roerick/results.jsonl");
     school.graded("submissions.zip --edition 2024 --test 3A/re-election -n 2 --resume --out grades").says(3, &[]);
-    assert_eq!(scores(&school)[0], "5|5");
+    assert_eq!(scores(&school)[0], "7|7");
     school.graded("--resume --test 3A --out grades").says(3, &[]);
     assert_eq!((scores(&school), school.text("grades/roerick/results.jsonl")), (original, runs));
 }
@@ -58,7 +59,8 @@ fn late_student_gets_the_runs_of_a_test_that_counts_again() {
     grade("--resume", one).says(0, &["ann: was 10 of 10, now 5 of 5"]);
     grade("bob", one).says(0, &[]);
     grade("--resume", both).says(2, &["bob has no runs of 3A/initial-election"]);
-    grade("ann bob --resume", both).says(0, &["bob: was 5 of 5, now 10 of 10"]);
+    grade("ann bob --resume", both).says(2, &["--change-decisions"]);
+    grade("ann bob --resume --change-decisions", both).says(0, &["bob: was 5 of 5, now 10 of 10"]);
     grade("--resume", both).says(0, &[]);
     assert_eq!(scores(&school), ["10|10", "10|10"]);
 }
@@ -116,9 +118,10 @@ fn adjustment_is_shown_and_survives_regrades_and_merges() {
     let adjusted = scores(&school);
     common::copy_all(&class().0.bench.path("grades"), &school.bench.path("slice"));
     school.graded("--student roerick --adjust -5 --reason other --out slice").says(3, &[]);
-    let said = ["roerick: was 13, now 12.25", "grades/roerick keeps its adjustment"];
+    let said = ["the policy: tests instead of standard", "grades/roerick keeps its adjustment"];
     school.bench.run(&["merge", "slice", "--out", "grades"]).says(0, &said);
-    assert_eq!(scores(&school)[..4], adjusted[..4]);
+    assert_eq!(scores(&school), adjusted);
+    adjust("--resume --policy standard").says(0, &["roerick: was 13, now 12.25"]);
     adjust("--student roerick --adjust none").says(0, &["roerick: was 12.25, now 14.25"]);
     assert_eq!(school.text("grades/roerick/feedback.html"), class().0.text("grades/roerick/feedback.html"));
 }

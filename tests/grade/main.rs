@@ -12,6 +12,7 @@ mod autograder;
 mod bad_input;
 mod changes;
 mod class;
+mod decisions;
 mod fairness;
 mod go_class;
 mod go_slices;

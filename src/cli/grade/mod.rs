@@ -10,12 +10,10 @@ use crate::grade::internal::{Grade, GradeError, grade_with};
 use crate::runner::{Ending, StoreError};
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::grade_options::GradeArgs;
-use crate::workflow::grading::earlier::Earlier;
-use crate::workflow::grading::files::Files;
-use crate::workflow::grading::folder::{open, taken};
-use crate::workflow::grading::intake::Intake;
+use crate::workflow::grading::folder::taken;
 use crate::workflow::grading::progress::Progress;
-use crate::workflow::grading::{diagrams, earlier, intake, labs, libraries, place, plan, regrade, starter, tools};
+use crate::workflow::grading::session::Session;
+use crate::workflow::grading::{diagrams, intake, libraries, place, regrade, starter, tools};
 use crate::workflow::interrupt::stop_on_ctrl_c;
 use crate::workflow::options::MessageFormat;
 use show::Show;
@@ -34,27 +32,20 @@ pub(super) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     if args.download_libraries {
         return libraries::download(args);
     }
-    let mut folder = open(&args.out)?;
-    earlier::describe_class(args, &mut folder)?;
-    let mut intake = Intake::read(args, &folder)?;
-    let mut earlier = Earlier::read(&folder, &intake, args)?;
-    let labs = labs::select(args, &intake.editions, &earlier.precedent)?;
-    let mut class = plan::class(args, &labs, &intake, &folder.path)?;
-    earlier.join(&class, &labs, args)?;
-    folder.class.is_auto = args.is_auto();
-    let earlier_go = earlier::go_version(&folder);
-    let mut files = Files::of_class(args, folder, &labs, &intake, earlier)?;
+    let mut session = Session::plan(args)?;
+    if args.dry_run {
+        return Ok(session.dry_run());
+    }
     let _lease = place::lease(args)?;
-    tools::provide(args, &mut class, &mut intake, earlier_go.as_deref())?;
-    files.begin(&intake)?;
+    let setup = session.begin(args)?;
+    let Session { class, labs, files, intake: _intake, skips_unfinished, .. } = session;
     let (class, interrupted) = (Arc::new(class), stop_on_ctrl_c()?);
     let diagrams = diagrams::Diagrams::new(&files, Progress::wanted_by(args));
     let mut show = Show::new(args, &class, &labs, files);
-    let graded =
-        grade_with(&class, &intake.setup(&labs.policy, args.is_auto()), &interrupted, &mut show, Some(&diagrams));
+    let graded = grade_with(&class, &setup, &interrupted, &mut show, Some(&diagrams));
     let (grades, ending) = graded.map_err(|error| failed(&error, &class.out))?;
     show.end(&grades, ending);
-    Ok(exit(&grades, ending, show.lost_something()))
+    Ok(exit(&grades, ending, show.lost_something() || skips_unfinished))
 }
 
 fn failed(error: &GradeError, out: &Path) -> Failed {

@@ -12,7 +12,7 @@ use crate::runner::internal::{Ending, RunResult, TestSummary};
 use crate::sandbox::Gap;
 use crate::workflow::grade_options::GradeArgs;
 use crate::workflow::grading::files::Files;
-use crate::workflow::grading::labs::Labs;
+use crate::workflow::grading::labs::{Labs, titles};
 use crate::workflow::grading::plan::cost_note;
 use crate::workflow::grading::progress::Progress;
 use crate::workflow::output;
@@ -56,14 +56,14 @@ impl Show {
         let runs: u64 = class.tests.iter().map(|(_, often)| *often).fold(0, u64::saturating_add);
         if show.tells_all {
             let max: Points = labs.lab.tests().map(|test| test.points()).sum();
-            show.say(&format!("grading {} for {max} points", labs.titles()));
+            show.say(&format!("grading {} for {max} points", titles(&labs.lab)));
             show.say(&format!("policy: {}", labs.policy));
         }
-        if args.reference_raft {
+        if show.files.folder.class.terms.runs.has_reference_raft {
             show.say("the services run on the reference Raft");
         }
         show.say(&format!("{submissions}, {} and {} each", count(tests, "test"), count(runs, "run")));
-        if args.is_auto() {
+        if show.files.folder.class.is_auto {
             show.say(&format!("a test gets {MOST_RUNS} runs if some of its first {FIRST_RUNS} pass and some fail"));
         }
         if let Some(note) = cost_note(args, class) {

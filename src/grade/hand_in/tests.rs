@@ -74,7 +74,8 @@ impl Downloads {
         let (paths, work): (Vec<PathBuf>, _) = (names.iter().map(|name| self.path(name)).collect(), self.path("work"));
         let _ = fs::remove_dir_all(&work);
         let unpacker = Unpacker::new(&work, skeleton.map(|name| self.path(name)).as_deref()).expect("it is a skeleton");
-        let uploads = uploads(&paths, true, &work, &mut drop).expect("they are there");
+        let uploads =
+            uploads(&paths, true, &work, work.parent().expect("it has one"), &mut drop).expect("they are there");
         let hand_in = |upload: Upload| {
             (upload.name.clone(), (upload.origin.clone(), unpacker.hand_in(&upload).expect("there is space")))
         };

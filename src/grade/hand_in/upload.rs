@@ -62,11 +62,12 @@ pub(super) fn file_name(path: &Path) -> String {
 }
 
 /// Returns the uploads in these paths. If `may_be_class` is set, a single path can contain many, and an archive of a
-/// class is unpacked below `work`. Its parent is the folder of the grades. `warn` receives what is skipped.
+/// class is unpacked below `work`. `out` is the folder of the grades. `warn` receives what is skipped.
 pub(crate) fn uploads(
     paths: &[PathBuf],
     may_be_class: bool,
     work: &Path,
+    out: &Path,
     warn: &mut dyn FnMut(String),
 ) -> Result<Vec<Upload>, IntakeError> {
     let resolved = |path: &PathBuf| path.canonicalize().map_err(|error| wrong(path, &error));
@@ -78,7 +79,6 @@ pub(crate) fn uploads(
     let is_class = class.is_some();
     paths = class.unwrap_or(paths);
     // The grades can be in the folder of the class, or beside its archives.
-    let out = work.parent().unwrap_or(work);
     let is_grade = |path: &Path| path.parent() == Some(out) && path.join(MANIFEST).is_file();
     paths.retain(|path| path != out && !(is_class && is_grade(path)));
     let (downloads, others): (Vec<PathBuf>, Vec<PathBuf>) =

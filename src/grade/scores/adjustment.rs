@@ -10,9 +10,39 @@ use crate::lab::{Percent, Points};
 /// A change of a score, and why. It applies after the deductions.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(crate) struct Adjustment {
+    /// For the current maximum.
     pub(crate) change: Change,
     /// The student reads this.
     pub(crate) reason: String,
+    /// None until it belongs to a grade, and in the files of earlier releases.
+    #[serde(default)]
+    pub(crate) original: Option<Original>,
+}
+
+/// A change as the instructor has typed it. Scaling always starts from this, so that rounding errors do not add up.
+#[derive(Clone, Copy, PartialEq, Debug, Eq, Serialize, Deserialize)]
+pub(crate) struct Original {
+    pub(crate) change: Change,
+    pub(crate) max: Points,
+}
+
+impl Adjustment {
+    /// Returns it with the same share of this maximum as of its first one.
+    pub(crate) fn for_maximum(self, max: Points) -> Adjustment {
+        let original = self.original.unwrap_or(Original { change: self.change, max });
+        let change = match original.change {
+            Change::Add(points) => Change::Add(points.scaled(original.max, max)),
+            Change::Subtract(points) => Change::Subtract(points.scaled(original.max, max)),
+            Change::Set(points) => Change::Set(points.scaled(original.max, max)),
+            share @ Change::SubtractShare(_) => share,
+        };
+        Adjustment { change, reason: self.reason, original: Some(original) }
+    }
+
+    /// Returns the change and the reason as the instructor has typed them.
+    pub(crate) fn typed(&self) -> (Change, &str) {
+        (self.original.map_or(self.change, |original| original.change), &self.reason)
+    }
 }
 
 /// As text, these are `+2`, `-2`, `-10%` and `=12`.
@@ -108,6 +138,19 @@ mod tests {
             let change: Change = text.parse().expect("it is a change");
             assert_eq!(change.applied_to(Points::whole(10), Points::whole(15)), Points(score), "{text}");
             assert_eq!(String::from(change), text);
+        }
+    }
+
+    #[test]
+    fn share_survives_any_series_of_maxima() {
+        for (typed, of_100) in [("=12", "=80"), ("-1", "-6.67"), ("+0.5", "+3.33"), ("-10%", "-10%")] {
+            let change = typed.parse().expect("it is a change");
+            let mut adjustment = Adjustment { change, reason: String::new(), original: None };
+            for max in [15, 1, 0, 100] {
+                adjustment = adjustment.for_maximum(Points::whole(max));
+            }
+            assert_eq!(String::from(adjustment.change), of_100);
+            assert_eq!(adjustment.for_maximum(Points::whole(15)).change, change);
         }
     }
 

@@ -6,11 +6,12 @@ use std::path::Path;
 
 use super::auto::MOST_RUNS;
 use crate::cluster::RunLimit;
+use crate::grade::program::sources_of;
 use crate::grade::{earlier_grades, grade_folder};
 use crate::runner::internal::{Manifest, RunResult, Store, StoreError, StoredCampaign, TestPlan};
 
 /// Pairs of an earlier and a later release in which a seed gives the same run in Rust, if the manifests name the same rules.
-const SAME_RUNS: [(&str, &str); 3] = [("0.1.1", "0.1.4"), ("0.1.2", "0.1.4"), ("0.1.3", "0.1.4")];
+const SAME_RUNS: [(&str, &str); 4] = [("0.1.1", "0.1.5"), ("0.1.2", "0.1.5"), ("0.1.3", "0.1.5"), ("0.1.4", "0.1.5")];
 
 /// Release 0.1.1 stored a failure of this rule instead of a run, once the submission had used up its quota.
 const QUOTA_SPENT: &str = RunLimit::SubmissionTime.name();
@@ -24,7 +25,7 @@ enum Start {
     Continue(Box<Manifest>),
 }
 
-/// Checks that [`open`] will accept the folder. This changes nothing.
+/// Checks that [`open`] will accept the folder, and returns whether its runs will stay. This changes nothing.
 ///
 /// A stored grade can only gain tests that are among the `played` ones of its class. A late student lacks those that were left
 /// out at the time. Any other test suggests that the folder is that of another lab.
@@ -34,7 +35,7 @@ pub(in crate::grade) fn check(
     played: &BTreeSet<String>,
     is_auto: bool,
     goes_on: bool,
-) -> Result<(), StoreError> {
+) -> Result<bool, StoreError> {
     grade_folder::check_room(folder, manifest.tests.iter().map(|test| &*test.info.name))?;
     let start = decide(folder, &mut manifest.clone(), is_auto, goes_on)?;
     match manifest.tests.iter().find(|test| !played.contains(&test.info.name)) {
@@ -42,7 +43,7 @@ pub(in crate::grade) fn check(
             let differences = vec![format!("they have other tests, and no student has runs of {}", new.info.path())];
             Err(StoreError::Another { folder: folder.to_owned(), differences })
         }
-        _ => Ok(()),
+        _ => Ok(matches!(start, Start::Continue(_))),
     }
 }
 
@@ -81,10 +82,18 @@ fn decide(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) 
         Err(StoreError::Missing { .. }) => return Ok(Start::New),
         stored => stored?,
     };
+    if sources_of(&stored.manifest.program) != sources_of(&manifest.program) {
+        return Ok(Start::Replace);
+    }
     let has_same_runs =
         stored.manifest.go_version().is_none() && SAME_RUNS.contains(&(&stored.manifest.raftlab, &manifest.raftlab));
+    // A hand-in that another release could not grade has no runs that would be mixed with new ones.
+    let is_of_other_release = !has_same_runs && !manifest.is_of_same_release(&stored.manifest);
+    if is_of_other_release && stored.read_runs(drop)? == 0 {
+        return Ok(Start::Replace);
+    }
     // The results of any other release must stay. `Store::check_continues` explains why it cannot continue them.
-    if has_same_runs || manifest.is_of_same_release(&stored.manifest) {
+    if !is_of_other_release {
         // A grade names one version of Go, which must repeat all of its runs.
         let has_other_go = stored.manifest.go_version().zip(manifest.go_version()).is_some_and(|(old, new)| old != new);
         if has_other_go || stored.manifest.program != manifest.program || stored.manifest.rules != manifest.rules {
@@ -92,6 +101,8 @@ fn decide(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) 
         }
         manifest.raftlab.clone_from(&stored.manifest.raftlab);
     }
+    // A merge can have put the grade into a folder with another name.
+    stored.manifest.implementation.clone_from(&manifest.implementation);
     let before = stored.manifest.tests.len();
     for plan in &mut manifest.tests {
         add_test(&mut stored.manifest.tests, plan, is_auto);
@@ -102,6 +113,7 @@ fn decide(folder: &Path, manifest: &mut Manifest, is_auto: bool, goes_on: bool) 
     Store::check_continues(&stored, &wanted)?;
     // New tests can come from another lab file, which the commands in reports must name.
     let options = if wanted.tests.len() > before { wanted.options } else { stored.manifest.options };
+    manifest.options.clone_from(&options);
     Ok(Start::Continue(Box::new(Manifest { options, ending: None, ..stored.manifest })))
 }
 

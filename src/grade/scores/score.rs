@@ -137,6 +137,11 @@ impl Grade {
         self.charge().applied_to(self.earned())
     }
 
+    /// Gives it an adjustment, or none. Its tests must have their points.
+    pub(crate) fn adjust(&mut self, adjustment: Option<Adjustment>) {
+        self.adjustment = adjustment.map(|adjustment| adjustment.for_maximum(self.max()));
+    }
+
     fn adjusted(&self, score: Points) -> Points {
         self.adjustment.as_ref().map_or(score, |adjustment| adjustment.change.applied_to(score, self.max()))
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use crate::grade::internal::{Adjustment, ClassFolder, Grade, earlier_grades, sources_of};
+use crate::grade::internal::{Adjustment, Grade, earlier_grades, sources_of};
 use crate::lab::Points;
 
 /// The grades as they were when the command began, by the name of the submission.
@@ -50,11 +50,24 @@ impl Changes {
         }
     }
 
-    /// Reads the grades of a folder that a merge will replace. That keeps them itself.
-    pub(super) fn before_merge(folder: &ClassFolder) -> Changes {
-        let grades = folder.graded().into_iter().filter_map(|name| Grade::open(&folder.path.join(name)).ok());
-        let scored = grades.filter_map(|(grade, _)| Some((grade.name.clone(), Before::of(&grade, true)?))).collect();
-        Changes { scored, unscored: BTreeMap::new() }
+    /// Notes that a merge has kept the stored grade.
+    pub(super) fn set_kept(&mut self, name: &str) {
+        if let Some(before) = self.scored.get_mut(name) {
+            before.is_kept = true;
+        }
+    }
+
+    /// Says how a stored score would change, if it would.
+    pub(super) fn preview(&self, grade: &Grade) -> Option<String> {
+        let before = self.scored.get(&grade.name).filter(|before| !before.is_kept);
+        let old = before.map(|before| (before.score, before.max));
+        let new = grade.final_score().map(|score| (score, grade.max()));
+        if old == new && before.is_none_or(|before| before.adjustment == grade.adjustment) {
+            return None;
+        }
+        let [old, new] =
+            [old, new].map(|score| score.map_or("no score".to_owned(), |(score, max)| format!("{score} of {max}")));
+        Some(format!("would change {} from {old} to {new}", grade.name))
     }
 
     /// Keeps the stored grade if this one is about to replace it with another score.

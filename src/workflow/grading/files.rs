@@ -1,7 +1,7 @@
 //! Writes the files with grades, for each submission and for the class.
 #![expect(clippy::disallowed_types, reason = "files are written at intervals of real time, which no run sees")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -12,22 +12,23 @@ use super::super::folders::outputs;
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::super::output::write_one;
+use super::canvas;
 use super::changes::Changes;
 use super::earlier::Earlier;
 use super::intake::Intake;
 use super::labs::Labs;
-use super::student;
 use crate::diagnosis::Problem;
 use crate::grade::internal::{
-    ClassFolder, Details, Grade, Language, MODULE, adopt, check_room, check_room_for_reports, diagram_of, grade_files,
+    ClassFolder, Delivery, Details, Grade, MODULE, PUBLISHED, adopt, check_room, check_room_for_reports, diagram_of,
+    earlier_grades, grade_files,
 };
 use crate::owned::OwnFiles;
 use crate::report::internal::{
     ClassroomContext, Gradebook, ReplayCommand, Row, classroom, feedback_html, feedback_markdown, grade_junit,
     grade_markdown, gradescope,
 };
+use crate::runner::Manifest;
 use crate::runner::StoreError;
-use crate::runner::{MANIFEST, Manifest};
 
 /// Minimum time between two updates of the class's files during grading.
 const CLASS_INTERVAL: Duration = Duration::from_secs(2);
@@ -37,66 +38,75 @@ const EMBEDDED_MAX: u64 = 3 << 20;
 
 /// Writes all files of `raftlab grade`.
 pub(crate) struct Files {
-    folder: ClassFolder,
+    pub(crate) folder: ClassFolder,
     /// The grades of earlier commands.
     pub(crate) earlier: Vec<Grade>,
-    /// Whether their own files are written again.
-    rewrites_earlier: bool,
+    /// The names of those whose own files are written again.
+    outdated: BTreeSet<String>,
     pub(super) details: BTreeMap<String, Details>,
-    /// The lab files that the students of this command need to repeat a run, by their paths.
-    published: Vec<(String, String)>,
+    /// None if the class does not store its lab files.
+    at_home: Option<AtHome>,
     /// The path of Gradescope's `results.json`.
     gradescope: Option<PathBuf>,
     classroom: Option<(PathBuf, ClassroomContext)>,
     class_written: Option<Instant>,
-    changes: Changes,
+    pub(super) changes: Changes,
+}
+
+/// What students need to repeat the runs of the public tests.
+struct AtHome {
+    options_in_rust: Vec<String>,
+    options_in_go: Vec<String>,
+    /// The lab files, by their paths.
+    published: Vec<(String, String)>,
 }
 
 impl Files {
     /// Returns the files of grades that are all stored.
-    pub(super) fn of_stored(folder: ClassFolder, Earlier { grades, changes, .. }: Earlier) -> Files {
-        let (earlier, details): (Vec<Grade>, Vec<Details>) = grades.into_iter().unzip();
-        let details = earlier.iter().map(|grade| grade.name.clone()).zip(details).collect();
-        Files {
+    pub(super) fn of_stored(folder: ClassFolder, Earlier { grades, changes, outdated, .. }: Earlier) -> Files {
+        let at_home = Labs::find(&folder.class).map(|labs| {
+            let (options_in_rust, published) = labs.at_home(false);
+            AtHome { options_in_rust, options_in_go: labs.at_home(true).0, published }
+        });
+        let mut files = Files {
             folder,
-            earlier,
-            rewrites_earlier: true,
-            details,
-            published: vec![],
+            earlier: vec![],
+            outdated,
+            details: BTreeMap::new(),
+            at_home,
             gradescope: None,
             classroom: None,
             class_written: None,
             changes,
+        };
+        for (grade, details) in grades {
+            files.add_details(grade.name.clone(), details);
+            files.earlier.push(grade);
         }
+        files
     }
 
-    /// Returns the files of a grading, if nothing is in their way.
-    pub(crate) fn of_class(
-        args: &GradeArgs,
-        folder: ClassFolder,
-        labs: &Labs,
-        intake: &Intake,
-        earlier: Earlier,
-    ) -> Result<Files, Failed> {
-        if let Some(request) = &intake.adjustment {
-            student::check_range(request, labs.lab.tests().map(|test| test.points()).sum())?;
+    fn add_details(&mut self, name: String, mut details: Details) {
+        if let Some(AtHome { options_in_rust, options_in_go, .. }) = &self.at_home {
+            details.options_at_home.clone_from(if details.is_go { options_in_go } else { options_in_rust });
         }
-        let [(in_rust, published), (in_go, _)] = [false, true].map(|is_go| labs.at_home(is_go));
-        let mut files = Files { rewrites_earlier: earlier.is_rescored, published, ..Files::of_stored(folder, earlier) };
-        files.add_scores(args, intake.names.len())?;
-        files.check_room()?;
-        for (upload, hand_in) in &intake.hand_ins {
-            let folder = files.folder.path.join(&upload.name);
-            check_room(&folder, labs.lab.tests().map(|test| &*test.info.name)).map_err(wrong)?;
-            let published = grade_files(&folder).check(files.published.iter().map(|(name, _)| name));
-            published.map_err(|error| wrong(StoreError::at(&folder, error)))?;
-            let is_go = hand_in.content.language() == Some(Language::Go);
-            let options_at_home = if is_go { &in_go } else { &in_rust }.clone();
-            let conditions = Some((&labs.conditions).into());
-            let details = Details { is_go, origin: upload.origin.clone(), options_at_home, conditions };
-            files.details.insert(upload.name.clone(), details);
+        self.details.insert(name, details);
+    }
+
+    /// Adds the submissions that the command grades, if nothing is in their way.
+    pub(super) fn add_hand_ins(&mut self, details: BTreeMap<String, Details>) -> Result<(), Failed> {
+        for (name, details) in details {
+            let folder = self.folder.path.join(&name);
+            check_room(&folder, self.folder.class.terms.counted.iter().map(String::as_str)).map_err(wrong)?;
+            self.check_room_for_labs(&folder)?;
+            self.add_details(name, details);
         }
-        Ok(files)
+        Ok(())
+    }
+
+    fn check_room_for_labs(&self, folder: &Path) -> Result<(), Failed> {
+        let names = self.at_home.iter().flat_map(|at_home| &at_home.published).map(|(name, _)| name);
+        grade_files(folder).check(names).map_err(|error| wrong(StoreError::at(folder, error)))
     }
 
     /// Adds the files of `--gradescope` and `--classroom`, for a command with so many submissions.
@@ -121,14 +131,21 @@ impl Files {
 
     /// Checks that nothing is in the way of the stored grades that get new reports.
     pub(super) fn check_room(&self) -> Result<(), Failed> {
-        let mut rewritten = self.earlier.iter().filter(|_| self.rewrites_earlier);
-        rewritten.try_for_each(|grade| check_room_for_reports(&self.folder.path.join(&grade.name))).map_err(wrong)
+        for name in &self.outdated {
+            let folder = self.folder.path.join(name);
+            check_room_for_reports(&folder).map_err(wrong)?;
+            self.check_room_for_labs(&folder)?;
+        }
+        Ok(())
     }
 
-    /// Records who belongs to the class, so that a merge notices if grading is killed.
+    /// Records the terms and who belongs to the class, so that later commands know them if grading is killed.
     pub(crate) fn begin(&mut self, intake: &Intake) -> Result<(), Failed> {
         self.folder.class.add(intake.names.clone());
-        self.folder.class.slice = (intake.slice.of() > 1).then(|| intake.slice.to_string());
+        // Late work does not turn a slice into the whole class.
+        if intake.slice.of() > 1 || intake.names.len() > 1 {
+            self.folder.class.slice = (intake.slice.of() > 1).then(|| intake.slice.to_string());
+        }
         self.folder.save().map_err(wrong)
     }
 
@@ -179,11 +196,20 @@ impl Files {
         errors
     }
 
-    /// Writes all files of a submission that this command has graded.
+    /// Writes all files of a submission.
     pub(crate) fn finish(&mut self, grade: &Grade) -> Vec<String> {
-        let mut errors = self.submission(grade);
-        let published = self.published.iter().map(|(name, text)| (name.as_str(), Ok(text.clone())));
-        errors.extend(write_all_in(&grade_files(&self.folder.path.join(&grade.name)), published));
+        let mut errors = Vec::new();
+        if let Some(AtHome { published, .. }) = &self.at_home {
+            let own = grade_files(&self.folder.path.join(&grade.name));
+            // An earlier file can have a test that is hidden now.
+            let is_stale =
+                |name: &Path| name.starts_with(PUBLISHED) && !published.iter().any(|(own, _)| name == Path::new(own));
+            if let Err(error) = own.remove_if(is_stale) {
+                errors.push(StoreError::at(own.folder(), error).to_string());
+            }
+            errors.extend(write_all_in(&own, published.iter().map(|(name, text)| (name.as_str(), Ok(text.clone())))));
+        }
+        errors.extend(self.submission(grade));
         errors
     }
 
@@ -194,16 +220,30 @@ impl Files {
 
     /// Writes the reports of the stored grades, if their terms have changed, and says which scores have.
     fn rewrite_earlier(&mut self) -> Vec<String> {
-        let (earlier, mut errors) = (std::mem::take(&mut self.earlier), Vec::new());
-        for grade in &earlier {
+        let mut errors = Vec::new();
+        for grade in std::mem::take(&mut self.earlier) {
             let folder = self.folder.path.join(&grade.name);
-            if self.rewrites_earlier && folder.join(MANIFEST).exists() {
-                errors.extend(self.submission(grade));
-                errors.extend(grade.save_titles(&folder).err().map(|error| error.to_string()));
-                self.change_of(grade).inspect(|text| output::say(text));
+            let at = |error| StoreError::at(&folder, error);
+            if !self.outdated.contains(&grade.name) {
+                self.earlier.push(grade);
+                continue;
+            }
+            // Without its score, a student who has handed in nothing has no grade.
+            let is_withdrawn = self.details[&grade.name].delivery == Delivery::Absent && !grade.has_set_score();
+            if is_withdrawn {
+                errors.extend(earlier_grades::withdraw(&folder).err().map(|error| at(error).to_string()));
+                self.folder.class.submissions.retain(|name| *name != grade.name);
+            } else {
+                match adopt(&folder).map_err(at).and_then(|()| grade.save_tests(&folder)) {
+                    Ok(()) => errors.extend(self.finish(&grade)),
+                    Err(error) => errors.push(error.to_string()),
+                }
+            }
+            self.change_of(&grade).inspect(|text| output::say(text));
+            if !is_withdrawn {
+                self.earlier.push(grade);
             }
         }
-        self.earlier = earlier;
         errors
     }
 
@@ -240,7 +280,7 @@ impl Files {
         let mut book = Gradebook { rows: rows.collect(), absent: vec![] };
         let lists = [
             (book.identify(&class.roster), "not in the roster, or not clearly"),
-            (book.doubled(), "of the same student, so not in canvas.csv"),
+            (book.doubled(), "of the same student, so not in canvas.csv until you move one of their folders away"),
         ];
         for (names, what) in lists.into_iter().filter(|(names, _)| !names.is_empty()) {
             warn(format!("{what}: {}", names.join(", ")));
@@ -248,10 +288,10 @@ impl Files {
         if class.slice.is_some() {
             book.absent.clear();
         }
-        let mut parts: Vec<&str> =
-            book.rows.iter().take(1).flat_map(|row| &row.grade.manifest.tests).map(|test| &*test.info.part).collect();
-        parts.dedup();
-        let title = class.assignment.clone().unwrap_or_else(|| format!("Lab {}", parts.join(" ")));
+        if let Some(warning) = canvas::warning(class) {
+            warn(warning);
+        }
+        let title = canvas::title(class);
         let here = |grade: &Grade| self.here(grade);
         // Only one text is in memory at a time.
         type Text<'a> = &'a dyn Fn() -> Result<String, String>;
@@ -262,7 +302,7 @@ impl Files {
             ("grades.json", &|| Ok(book.json(here))),
             ("grades.xml", &|| book.junit(here).map_err(|error| error.to_string())),
             ("grades.html", &|| book.html(&title).map_err(|error| error.to_string())),
-            ("canvas.csv", &|| Ok(book.canvas(&title))),
+            ("canvas.csv", &|| Ok(book.canvas(&title, class.canvas_points))),
         ];
         write_all_in(&ClassFolder::files(&self.folder.path), files.into_iter().map(|(name, text)| (name, text())))
     }
@@ -317,6 +357,8 @@ fn write_all_in<'a>(
 
 /// Writes the files of stored grades, and says who has no score.
 pub(crate) fn write_all(mut files: Files) -> Result<Exit, Failed> {
+    // The terms come first. If the command is killed, the next one applies them to the remaining grades.
+    files.folder.save().map_err(wrong)?;
     let mut errors = files.end(&[], &mut |text| output::warning(&text));
     for grade in files.earlier.iter().filter(|grade| grade.final_score().is_none()) {
         let reason = grade.not_graded().unwrap_or("runs are missing; grade its hand-in with --resume");

@@ -1,6 +1,5 @@
 //! Unpacks the hand-ins that the arguments name.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::super::error::Failed;
@@ -9,9 +8,9 @@ use super::super::options::Partition;
 use super::super::{output, partition};
 use super::place;
 use super::progress::Progress;
-use super::student::{self, Request};
-use crate::grade::{ClassFolder, Content, Details, HandIn, IntakeError, Setup, Unpacker, Upload, folder_name, uploads};
-use crate::lab::{Policy, Services};
+use super::{adjusting, labs, student};
+use crate::grade::{ClassFolder, Content, HandIn, IntakeError, Unpacker, Upload, folder_name, uploads};
+use crate::lab::Services;
 use crate::owned::{self, InTheWay};
 use crate::runner::Slice;
 
@@ -24,9 +23,11 @@ pub(crate) struct Intake {
     pub(super) hand_ins: Vec<(Upload, HandIn)>,
     /// The labs that each recognised hand-in was written for.
     pub(crate) editions: Vec<Services>,
-    /// What happens to the adjustment of the only hand-in.
-    pub(super) adjustment: Option<Request>,
-    _work: WorkFolder,
+    /// The names of the stored grades whose place a hand-in with another name takes.
+    pub(super) renamed: Vec<String>,
+    work: WorkFolder,
+    /// A dry run unpacks outside of the class's folder.
+    _elsewhere: Option<tempfile::TempDir>,
 }
 
 /// A folder that only exists during a command. It has a fixed name, so that a later command removes what a killed one leaves.
@@ -69,7 +70,7 @@ pub(crate) fn check(args: &GradeArgs) -> Result<(), Failed> {
     if args.student.is_some() && args.submissions.len() > 1 {
         return Err(Failed::usage("--student names the owner of one hand-in; grade the others with another command"));
     }
-    student::adjustment(args)?;
+    adjusting::request(args)?;
     args.raftlab.as_ref().map_or(Ok(()), |_| place::raftlab(args).map(drop))
 }
 
@@ -80,17 +81,32 @@ impl Intake {
             Some(Partition::Given(slice)) => slice,
             Some(Partition::Auto) => partition::of_engine(|name| std::env::var(name).ok())?,
         };
-        let work = WorkFolder::new(&folder.path, ".raftlab-unpacked")?;
-        let unpacker = Unpacker::new(&work.0, args.skeleton.as_deref())?;
-        let is_single = args.gradescope.is_some() || args.classroom.is_some() || args.student.is_some();
-        let mut all = uploads(&args.submissions, !is_single, &work.0, &mut |text| output::warning(&text))?;
+        let elsewhere = args.dry_run.then(tempfile::tempdir).transpose();
+        let elsewhere =
+            elsewhere.map_err(|error| Failed::trouble(format!("cannot create a temporary folder: {error}")))?;
+        let parent = elsewhere.as_ref().map_or(&*folder.path, tempfile::TempDir::path);
+        let work = WorkFolder::new(parent, ".raftlab-unpacked")?;
+        let out = folder.path.canonicalize().unwrap_or_else(|_| folder.path.clone());
+        let unpacker = Unpacker::new(&work.0, labs::skeleton(args, &folder.class)?)?;
+        let is_single = args.is_for_autograder() || args.student.is_some();
+        let mut all = uploads(&args.submissions, !is_single, &work.0, &out, &mut |text| output::warning(&text))?;
         if all.is_empty() {
             return Err(Failed::nothing("name at least one folder with a submission"));
         }
         if let [only] = &mut all[..] {
             name_owner(only, args, folder)?;
         }
-        check_apart(&all, work.0.parent().unwrap_or(&folder.path))?;
+        let mut renamed = Vec::new();
+        // All slices must use the same names.
+        if args.student.is_none() && slice.of() == 1 {
+            let owners: Vec<_> = all.iter().map(|upload| (&*upload.name, &upload.origin.students[..])).collect();
+            let names = student::names_in(folder, &owners);
+            for (upload, name) in all.iter_mut().zip(names).filter(|(upload, name)| upload.name != *name) {
+                upload.name.clone_from(&name);
+                renamed.push(name);
+            }
+        }
+        check_apart(&all, &out)?;
         let names = all.iter().map(|upload| upload.name.clone()).collect();
         let progress = Progress::new(Progress::wanted_by(args), all.len() as u64, "hand-ins unpacked");
         let (mut hand_ins, mut editions) = (Vec::new(), Vec::new());
@@ -109,21 +125,24 @@ impl Intake {
             hand_ins.extend(slice.has(number).then_some((upload, hand_in)));
         }
         progress.bar.finish_and_clear();
-        Ok(Intake { names, slice, hand_ins, editions, adjustment: student::adjustment(args)?, _work: work })
+        Ok(Intake { names, slice, hand_ins, editions, renamed, work, _elsewhere: elsewhere })
     }
 
-    pub(crate) fn setup(&self, policy: &Policy, is_auto: bool) -> Setup {
-        let hand_ins: BTreeMap<String, HandIn> =
-            self.hand_ins.iter().map(|(upload, hand_in)| (upload.name.clone(), hand_in.clone())).collect();
-        let adjustments = self.names.first().cloned().zip(self.adjustment.clone()).into_iter().collect();
-        Setup { policy: policy.clone(), hand_ins, is_auto, grades_early: true, adjustments }
+    /// Unpacks an upload as a command without a skeleton would.
+    pub(super) fn without_skeleton(&self, upload: &Upload) -> Result<HandIn, Failed> {
+        Ok(Unpacker::new(&self.work.0.join("without-skeleton"), None)?.hand_in(upload)?)
+    }
+
+    /// Returns whether the command grades this submission.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.hand_ins.iter().any(|(upload, _)| upload.name == name)
     }
 }
 
 /// Gives a single hand-in the name of `--student`. If that student has a grade already, it takes the place of that one.
 fn name_owner(upload: &mut Upload, args: &GradeArgs, folder: &ClassFolder) -> Result<(), Failed> {
     let Some(typed) = args.student.as_deref().map(str::trim) else {
-        if upload.is_anonymous() && args.gradescope.is_none() && args.classroom.is_none() {
+        if upload.is_anonymous() && !args.is_for_autograder() {
             output::warning(&format!(
                 "the archive does not tell whose it is, so it gets the name of its folder, {}; --student NAME names its owner",
                 upload.name
@@ -133,7 +152,7 @@ fn name_owner(upload: &mut Upload, args: &GradeArgs, folder: &ClassFolder) -> Re
     };
     upload.name = student::submission_of(folder, typed)?.unwrap_or_else(|| folder_name(typed));
     if upload.origin.students.is_empty() {
-        upload.origin.students = Details::read(&folder.path.join(&upload.name)).origin.students;
+        upload.origin.students = student::authors(&folder.path.join(&upload.name));
     }
     Ok(())
 }

@@ -1,18 +1,41 @@
 //! `raftlab merge` for grades: joins the slices of a class, or the classes of several graders.
+//!
+//! A repeated merge undoes nothing that the teacher has decided in the whole class: no term, adjustment or later hand-in.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::super::error::wrong;
-use super::super::error::{Exit, Failed};
+use super::super::error::{Exit, Failed, wrong};
 use super::super::output;
-use super::changes::Changes;
-use super::earlier::{Earlier, Terms};
+use super::choice::indented;
+use super::earlier::{self, Earlier};
 use super::files::{Files, write_all};
+use super::parts::{self, Part};
+use super::replaced::{self, Relation};
+use super::student;
 use crate::grade::internal::{
-    ClassFile, ClassFolder, Details, Grade, check_copy, check_room_for_reports, copy_grade, have_other_adjustments,
-    secret_of,
+    Adjustment, ClassFile, ClassFolder, Delivery, Details, Effect, Grade, check_copy, check_room_for_reports,
+    copy_grade, sources_of,
 };
-use crate::lab::Seeds;
+use crate::runner::{StoredCampaign, TestPlan};
+
+/// A grade of a part on its way into the whole class.
+struct Transfer {
+    from: PathBuf,
+    /// Its name in the whole class.
+    name: String,
+    action: Action,
+    adjustment: Option<Adjustment>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Action {
+    Replace,
+    /// The whole class has the same runs, but can lack diagrams or a grader's notes.
+    Update,
+    /// The whole class has a later hand-in, or more runs.
+    Skip,
+}
 
 pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
     if let Some(both) = folders
@@ -24,105 +47,172 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
     // A slice that never started has no folder. The other slices know its submissions.
     let (present, absent): (Vec<_>, Vec<_>) = folders.iter().partition(|folder| ClassFolder::is_one(folder));
     absent.iter().for_each(|folder| output::warning(&format!("{} contains no grades", folder.display())));
-    let parts = present.iter().map(|folder| ClassFolder::open(folder)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
-    let class = joined(&parts)?;
+    let mut parts = present.iter().map(|path| Part::open(path)).collect::<Result<Vec<Part>, Failed>>()?;
+    let joined = parts::joined(&parts)?;
     let mut folder = super::folder::open(out)?;
-    if !folder.class.submissions.is_empty() && !folder.class.submissions.starts_with(&class.submissions) {
+    let mut stored = Earlier::read(&mut folder)?;
+    let transfers = transfers(&parts, &folder, &stored)?;
+    let own_name = |name: &String| {
+        let transfer = transfers.iter().find(|transfer| transfer.from.ends_with(name));
+        transfer.map_or(name, |transfer| &transfer.name).clone()
+    };
+    let names: Vec<String> = joined.submissions.iter().map(own_name).collect();
+    // Late work can add students on both sides.
+    let known = names.iter().filter(|name| folder.class.submissions.contains(name)).count();
+    if !folder.class.submissions.is_empty() && 2 * known <= names.len() {
         return Err(Failed::usage(format!(
             "{} contains the grades of another class; choose another --out",
             out.display()
         )));
     }
-    let copies = parts
-        .iter()
-        .flat_map(|part| part.graded().into_iter().map(|name| (part.path.join(&name), folder.path.join(name))));
-    let copies: Vec<(PathBuf, PathBuf)> = copies.collect();
-    copies.iter().try_for_each(|(from, to)| check_copy(from, to)).map_err(wrong)?;
-    folder.graded().iter().try_for_each(|name| check_room_for_reports(&folder.path.join(name))).map_err(wrong)?;
-    let changes = Changes::before_merge(&folder);
-    for (from, to) in &copies {
-        if have_other_adjustments(from, to) {
-            let (from, to) = (from.display(), to.display());
-            output::warning(&format!(
-                "{to} keeps its adjustment, although {from} has another one; --adjust changes it"
-            ));
+    let before = folder.class.clone();
+    folder.class = with_decisions_of(&before, joined, out);
+    folder.class.submissions.clone_from(&before.submissions);
+    folder.class.add(names);
+
+    let is_replaced = |name: &str| transfers.iter().any(|one| one.name == name && one.action == Action::Replace);
+    stored.check_damage(is_replaced)?;
+    stored.grades.retain(|(grade, _)| !is_replaced(&grade.name));
+    stored.check_runs(&folder, &before, true)?;
+    // The runs of an earlier release may not tell the score under the policy of the whole class.
+    for Part { folder: part, grades } in &mut parts {
+        for (grade, _) in grades.iter_mut().filter(|(grade, _)| !grade.can_be_scored_by(&folder.class.terms.policy)) {
+            earlier::rescore(grade, &part.path.join(&grade.name), &folder.class.terms)?;
         }
-        copy_grade(from, to).map_err(|error| Failed::trouble(format!("cannot copy to {}: {error}", to.display())))?;
     }
-    let before = std::mem::replace(&mut folder.class, class);
-    folder.class.add(before.submissions);
-    let mut earlier = Earlier::all(&folder)?;
-    let graded = folder.graded();
-    let missing = parts.iter().filter(|part| part.class.slice.is_some()).flat_map(|part| &part.class.submissions);
-    for name in missing.filter(|name| !graded.contains(name)).collect::<std::collections::BTreeSet<_>>() {
-        let manifest = earlier
-            .grades
-            .first()
-            .ok_or_else(|| Failed::trouble("no slice has graded a submission"))?
-            .0
-            .manifest
-            .clone();
-        let grade = Grade::unplayed(name.clone(), manifest, Some("its slice is missing".to_owned()));
-        earlier.grades.push((grade, Details::default()));
+    copy_all(&transfers, &mut folder)?;
+
+    let mut merged = Earlier::read_whole(&mut folder)?;
+    merged.changes = stored.changes;
+    for transfer in transfers {
+        if transfer.action == Action::Replace {
+            merged.changes.set_kept(&transfer.name);
+        }
+        if let Some((grade, _)) = merged.grades.iter_mut().find(|(grade, _)| grade.name == transfer.name) {
+            grade.adjustment = transfer.adjustment;
+        }
     }
-    write_all(Files::of_stored(folder, Earlier { changes, ..earlier }))
+    merged.rescore(&folder)?;
+    merged.rewrite_all();
+    add_missing(&mut merged, &parts, &folder.class)?;
+    write_all(Files::of_stored(folder, merged))
 }
 
-/// Returns the whole class, if the parts belong together.
-fn joined(parts: &[ClassFolder]) -> Result<ClassFile, Failed> {
-    let (mut class, mut seen) = (ClassFile::default(), Vec::<(&ClassFolder, Grade)>::new());
-    for part in parts {
-        class.add(part.class.submissions.clone());
-        class.assignment = class.assignment.or(part.class.assignment.clone());
-        if class.roster.is_empty() {
-            class.roster.clone_from(&part.class.roster);
-        }
-        for (grade, _) in Earlier::all(part)?.grades {
-            class.is_auto = part.class.is_auto;
-            let twice = seen
-                .iter()
-                .find(|(_, other)| other.name == grade.name)
-                .map(|(other, _)| (*other, format!("both have {}", grade.name)));
-            let differs = || {
-                seen.iter()
-                    .rev()
-                    .take(1)
-                    .find_map(|(other, first)| Some((*other, difference(&grade, first, [part, other])?)))
+/// Decides what happens to each grade of the parts. `stored` are the grades of the whole class.
+fn transfers(parts: &[Part], whole: &ClassFolder, stored: &Earlier) -> Result<Vec<Transfer>, Failed> {
+    let grades = || parts.iter().flat_map(|part| part.grades.iter().map(|grade| (&part.folder.path, grade)));
+    let owners: Vec<_> = grades().map(|(_, (grade, details))| (&*grade.name, &details.origin.students[..])).collect();
+    let mut transfers = Vec::new();
+    for ((part, (grade, details)), name) in grades().zip(student::names_in(whole, &owners)) {
+        let (from, to) = (part.join(&grade.name), whole.path.join(&name));
+        let mut transfer = Transfer { from, name, action: Action::Replace, adjustment: grade.adjustment.clone() };
+        if let Some(current @ (own, own_details)) = stored.find(&transfer.name) {
+            // Mailed work can reach the whole class before the slice with the student's upload does.
+            let is_later_here = details.delivery == Delivery::Absent
+                || (details.delivery, own_details.delivery) == (Delivery::Uploaded, Delivery::Named);
+            transfer.action = match replaced::relation(sources_of(&grade.manifest.program), current, &to) {
+                Relation::Same => action_for_same_hand_in(grade, &transfer.from, own, &to)?,
+                Relation::Newer if !is_later_here => Action::Replace,
+                Relation::Newer | Relation::Older => {
+                    output::say(&format!("{} keeps its later hand-in", to.display()));
+                    Action::Skip
+                }
             };
-            let secret = || {
-                let mut others = seen.iter().filter_map(|(other, first)| Some((*other, secret(first)?)));
-                others
-                    .find(|(_, other)| secret(&grade).is_some_and(|own| own != *other))
-                    .map(|(other, _)| (other, "their secrets differ".to_owned()))
-            };
-            if let Some((other, text)) = twice.or_else(differs).or_else(secret) {
-                return Err(Failed::usage(format!(
-                    "{} and {} do not belong together: {text}",
-                    part.path.display(),
-                    other.path.display()
-                )));
+            if own.adjustment.is_some() || !whole.class.history.adjustments_of(&own.name).is_empty() {
+                let theirs = grade.adjustment.as_ref().map(Adjustment::typed);
+                if theirs.is_some() && theirs != own.adjustment.as_ref().map(Adjustment::typed) {
+                    let (from, to) = (transfer.from.display(), to.display());
+                    output::warning(&format!(
+                        "{to} keeps its adjustment, although {from} has another one; --adjust changes it"
+                    ));
+                }
+                transfer.adjustment.clone_from(&own.adjustment);
             }
-            seen.push((part, grade));
+        }
+        transfers.push(transfer);
+    }
+    Ok(transfers)
+}
+
+fn action_for_same_hand_in(of_part: &Grade, from: &Path, of_whole: &Grade, to: &Path) -> Result<Action, Failed> {
+    let part = StoredCampaign::open(from).map_err(wrong)?.manifest;
+    let whole = StoredCampaign::open(to).map_err(wrong)?.manifest;
+    let is_same_campaign = (&part.program, &part.seed, &part.raftlab, part.go_version())
+        == (&whole.program, &whole.seed, &whole.raftlab, whole.go_version());
+    let has_runs_of = |plan: &TestPlan| {
+        let name = &plan.info.name;
+        let is_same =
+            whole.test_named(name).is_some_and(|own| own.digest == plan.digest && own.iterations == plan.iterations);
+        let is_final = of_whole.mark_of(name).is_some_and(|mark| mark.is_final());
+        let has_no_runs = of_part.summary.played() == 0 && !of_part.is_final();
+        is_same && (is_final || has_no_runs)
+    };
+    if !is_same_campaign || !part.tests.iter().all(has_runs_of) {
+        return Ok(Action::Replace);
+    }
+    // A part that was killed at its start can know by now why the hand-in is not graded.
+    if !of_whole.is_final() && of_whole.summary.played() == 0 && of_whole.not_graded() != of_part.not_graded() {
+        return Ok(Action::Replace);
+    }
+    let has_more = whole.tests.len() > part.tests.len() || !of_part.is_final() && of_whole.summary.played() > 0;
+    Ok(if has_more { Action::Skip } else { Action::Update })
+}
+
+/// Returns the class of the parts, with the decisions that the teacher has made in the whole class.
+fn with_decisions_of(whole: &ClassFile, mut joined: ClassFile, out: &Path) -> ClassFile {
+    if whole.terms.counted.is_empty() {
+        return joined;
+    }
+    let is_same_lab = whole.terms.counted.iter().all(|test| joined.terms.tests.contains_key(test));
+    let mut kept = Vec::new();
+    for (own, theirs) in whole.differences(&joined) {
+        let is_decided_here = match whole.history.origin(&own) {
+            Some(entry) => entry.effect != Effect::Began,
+            None => whole.history.is_incomplete,
+        };
+        if is_decided_here && (is_same_lab || !own.affects_grades()) {
+            kept.push(own.instead_of(&theirs));
+            joined.apply(own);
         }
     }
-    Ok(class)
+    if !kept.is_empty() {
+        output::say(&format!("{} keeps your decisions, although its parts differ:{}", out.display(), indented(&kept)));
+    }
+    let of_parts = std::mem::replace(&mut joined.history, whole.history.clone());
+    joined.history.add_part(&of_parts);
+    // The paths of the parts can be those of other machines.
+    let (runs, own) = (&mut joined.terms.runs, &whole.terms.runs);
+    if runs.secret == own.secret && own.secret_file.is_some() {
+        runs.secret_file.clone_from(&own.secret_file);
+    }
+    if runs.tester == own.tester && own.skeleton.is_some() {
+        runs.skeleton.clone_from(&own.skeleton);
+    }
+    joined
 }
 
-fn difference(grade: &Grade, other: &Grade, folders: [&ClassFolder; 2]) -> Option<String> {
-    // A killed grader may not have written any marks.
-    let is_marked = |grade: &Grade| grade.final_score().is_some();
-    let terms = |grade: &Grade| grade.marks.iter().map(|mark| (mark.max, mark.grading.credit)).collect::<Vec<_>>();
-    let points = is_marked(grade) && is_marked(other) && terms(grade) != terms(other);
-    let policies = grade.policy().zip(other.policy()).filter(|_| is_marked(grade) && is_marked(other));
-    let policies = policies.filter(|(own, theirs)| !own.charges_like(theirs));
-    Terms::of(&grade.manifest, folders[0].class.is_auto)
-        .difference(&Terms::of(&other.manifest, folders[1].class.is_auto))
-        .or(policies.map(|(own, theirs)| format!("the policy is `{own}` here and `{theirs}` there")))
-        .or(points.then(|| "their points differ".to_owned()))
+fn copy_all(transfers: &[Transfer], whole: &mut ClassFolder) -> Result<(), Failed> {
+    let copied = || transfers.iter().filter(|transfer| transfer.action != Action::Skip);
+    copied().try_for_each(|transfer| check_copy(&transfer.from, &whole.path.join(&transfer.name))).map_err(wrong)?;
+    whole.graded().iter().try_for_each(|name| check_room_for_reports(&whole.path.join(name))).map_err(wrong)?;
+    whole.save().map_err(wrong)?;
+    for Transfer { from, name, action, .. } in copied() {
+        let to = whole.path.join(name);
+        copy_grade(from, &to, *action == Action::Update)
+            .map_err(|error| Failed::trouble(format!("cannot copy to {}: {error}", to.display())))?;
+    }
+    Ok(())
 }
 
-/// Returns the digest of the secret with which a submission was played, if there is one.
-fn secret(grade: &Grade) -> Option<&str> {
-    let has_one = grade.final_score().is_some() && grade.marks.iter().any(|mark| mark.grading.seeds == Seeds::Secret);
-    secret_of(&grade.manifest).filter(|_| has_one)
+/// Adds a row for each submission whose slice is missing.
+fn add_missing(merged: &mut Earlier, parts: &[Part], class: &ClassFile) -> Result<(), Failed> {
+    let slices = parts.iter().map(|part| &part.folder.class).filter(|part| part.slice.is_some());
+    let mut missing: BTreeSet<&String> = slices.flat_map(|slice| &slice.submissions).collect();
+    missing.retain(|name| class.submissions.contains(name) && merged.find(name).is_none());
+    for name in missing {
+        let (example, _) = merged.grades.first().ok_or_else(|| Failed::trouble("no slice has graded a submission"))?;
+        let grade = Grade::unplayed_under(name, example.manifest.clone(), &class.terms, "its slice is missing");
+        merged.grades.push((grade, Details::default()));
+    }
+    Ok(())
 }

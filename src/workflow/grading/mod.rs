@@ -2,39 +2,47 @@
 //!
 //! | file | content |
 //! |---|---|
-//! | `intake` | the hand-ins |
-//! | `labs`, `starter` | what is graded; `--write-lab` |
-//! | `policy` | what costs points |
+//! | `session`, `regrade` | a command with hand-ins, and one without |
+//! | `intake`, `student`, `replaced` | the hand-ins, whose they are, and whether they are new |
+//! | `terms/`, `adjusting` | what a command decides about the class, and about one score |
+//! | `choice`, `dry_run` | a command that could mean two things; `--dry-run` |
+//! | `labs`, `starter` | the tests that are graded; `--write-lab` |
 //! | `libraries` | `--download-libraries` |
 //! | `plan` | from the arguments to a class |
 //! | `progress` | a bar, or lines for a log |
 //! | `tools`, `place`, `self_check` | the compilers, and whether they work |
 //! | `secret` | the seed of secret runs |
 //! | `earlier` | grades that are already in the folder |
-//! | `regrade`, `changes` | `--resume` without hand-ins; which scores a command changes |
-//! | `student` | `--student` and `--adjust` |
-//! | `merge` | `raftlab merge` for grades |
-//! | `files`, `diagrams` | the results |
+//! | `changes` | which scores a command changes |
+//! | `merge`, `parts` | `raftlab merge` for grades |
+//! | `files`, `diagrams`, `canvas` | the results |
 //! | `folder` | the folder for the grades |
 //! | `task` | the work of the processes that compile and run a submission |
 
+mod adjusting;
+mod canvas;
 mod changes;
+mod choice;
 pub(crate) mod diagrams;
-pub(crate) mod earlier;
+mod dry_run;
+mod earlier;
 pub(crate) mod files;
 pub(crate) mod folder;
 pub(crate) mod intake;
 pub(crate) mod labs;
 pub(crate) mod libraries;
 pub(crate) mod merge;
+mod parts;
 pub(crate) mod place;
 pub(crate) mod plan;
-pub(crate) mod policy;
 pub(crate) mod progress;
 pub(crate) mod regrade;
-pub(crate) mod secret;
+mod replaced;
+mod secret;
 pub(crate) mod self_check;
+pub(crate) mod session;
 pub(crate) mod starter;
 mod student;
 pub(crate) mod task;
+mod terms;
 pub(crate) mod tools;

@@ -1,30 +1,28 @@
 //! Turns raw arguments into a class.
 
-use std::path::Path;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
 
 use super::super::error::Failed;
-use super::super::grade_options::{GradeArgs, Iterations};
+use super::super::grade_options::GradeArgs;
 use super::super::options::SeedChoice;
 use super::intake::Intake;
 use super::labs::Labs;
 use super::secret;
+use super::terms::ITERATIONS;
 use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::grade::auto::FIRST_RUNS;
-use crate::grade::{Class, HandIn, Language, SubmissionFolder, Upload};
-use crate::lab::{Seeds, Test};
+use crate::grade::{Class, ClassFolder, ClassTerms, HandIn, Language, SubmissionFolder, Upload};
+use crate::lab::Seeds;
 use crate::runner::Manifest;
 use crate::workflow::campaign::estimate;
-use crate::workflow::campaign::plan::{SEED, cores, fresh_seed};
-
-/// Default number of iterations of each test.
-pub(crate) const ITERATIONS: u64 = 100;
+use crate::workflow::campaign::plan::{SEED, cores};
 
 /// Returns the class of these hand-ins. It has no tools and no deadline yet.
-pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, out: &Path) -> Result<Class, Failed> {
+pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, folder: &mut ClassFolder) -> Result<Class, Failed> {
     let has_secrets = labs.lab.tests().any(|test| test.grading.seeds == Seeds::Secret);
-    if intake.slice.of() > 1 && (matches!(args.seed, Some(SeedChoice::Random)) || has_secrets && args.secret.is_none())
+    if intake.slice.of() > 1
+        && (matches!(args.seed, Some(SeedChoice::Random)) || has_secrets && folder.class.terms.runs.secret.is_none())
     {
         return Err(Failed::usage(
             "all slices must have the same runs: give them the same --secret FILE, and a number as --seed",
@@ -36,7 +34,7 @@ pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, out: &Path) 
     };
     let submissions: Vec<SubmissionFolder> = intake.hand_ins.iter().map(submission).collect();
     let mut options = labs.options(args);
-    if args.reference_raft {
+    if folder.class.terms.runs.has_reference_raft {
         if let Some(test) = labs.lab.tests().find(|test| test.lab() == LabKind::Raft) {
             return Err(Failed::usage(format!(
                 "{} tests Raft alone, which --reference-raft replaces; select only services with --test, and grade Raft \
@@ -46,39 +44,28 @@ pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, out: &Path) 
         }
         options.push(Manifest::REFERENCE_RAFT.to_owned());
     }
-    Ok(Class {
-        submissions,
-        options,
-        secret: if has_secrets { secret::seed(args.secret.as_deref(), out)? } else { Seed(0) },
-        ..empty(args, labs, out)?
-    })
+    let secret = match &args.secret {
+        _ if !has_secrets => Seed(0),
+        Some(file) => secret::of_option(file)?,
+        None => secret::of_class(&mut folder.class.terms, &folder.path, args.dry_run)?,
+    };
+    Ok(Class { submissions, options, secret, ..empty(args, labs, &folder.class.terms, &folder.path)? })
+}
+
+pub(super) fn this_program() -> Result<PathBuf, Failed> {
+    std::env::current_exe().map_err(|error| Failed::trouble(format!("cannot find this program's own file: {error}")))
 }
 
 /// Returns a class without submissions and without a secret.
-pub(crate) fn empty(args: &GradeArgs, labs: &Labs, out: &Path) -> Result<Class, Failed> {
-    let seed = match args.seed {
-        None => SEED,
-        Some(SeedChoice::Given(seed)) => seed,
-        Some(SeedChoice::Random) => fresh_seed(),
-    };
-    let planned = |test: &Arc<Test>| {
-        let runs = match args.iterations {
-            Some(Iterations::Fixed(runs)) => runs,
-            Some(Iterations::Auto) => FIRST_RUNS,
-            None => test.grading.iterations.unwrap_or(ITERATIONS),
-        };
-        (test.clone(), runs)
-    };
-    let launcher = std::env::current_exe()
-        .map_err(|error| Failed::trouble(format!("cannot find this program's own file: {error}")))?;
+pub(super) fn empty(args: &GradeArgs, labs: &Labs, terms: &ClassTerms, out: &Path) -> Result<Class, Failed> {
     Ok(Class {
         submissions: vec![],
         library: None,
         go: None,
         labs: labs.texts.clone(),
-        tests: labs.lab.tests().map(planned).collect(),
+        tests: labs.tests.iter().cloned().zip(terms.counted_tests().map(|test| test.iterations)).collect(),
         conditions: labs.conditions.clone(),
-        seed,
+        seed: terms.runs.seed.unwrap_or(SEED),
         secret: Seed(0),
         out: out.to_owned(),
         resumes: args.resume,
@@ -89,13 +76,15 @@ pub(crate) fn empty(args: &GradeArgs, labs: &Labs, out: &Path) -> Result<Class, 
         build_time: args.build_time,
         memory: args.memory,
         options: vec![],
-        launcher,
+        launcher: this_program()?,
     })
 }
 
 /// Says what the runs of a class cost, unless the user has chosen their number.
 pub(crate) fn cost_note(args: &GradeArgs, class: &Class) -> Option<String> {
-    if args.iterations.is_some() || class.tests.iter().all(|(test, _)| test.grading.iterations.is_some()) {
+    if args.iterations.is_some()
+        || class.tests.iter().all(|(test, runs)| test.grading.iterations.is_some() || *runs != ITERATIONS)
+    {
         return None;
     }
     let events: f64 = class.tests.iter().map(|(test, runs)| test.prospect().events as f64 * *runs as f64).sum();

@@ -4,26 +4,42 @@
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
+use std::sync::OnceLock;
 
 use super::super::error::Failed;
 use crate::base::Seed;
+use crate::grade::{ClassTerms, secret_mark};
 use crate::trace::Digest;
 use crate::workflow::campaign::plan::fresh_seed;
 
 /// The file that stores a drawn number.
 const FILE: &str = "secret";
 
-/// Reads the seed from `named`, or else from the file in `out`. Creates the latter if it does not exist.
-pub(crate) fn seed(named: Option<&Path>, out: &Path) -> Result<Seed, Failed> {
-    if let Some(path) = named {
-        return read(path).map_err(|error| Failed::usage(format!("--secret {}: {error}", path.display())));
+/// Reads the file of `--secret`.
+pub(super) fn of_option(path: &Path) -> Result<Seed, Failed> {
+    // It can be a pipe, which only gives its content once.
+    static READ: OnceLock<Result<Seed, Failed>> = OnceLock::new();
+    let read = || read(path).map_err(|error| Failed::usage(format!("--secret {}: {error}", path.display())));
+    READ.get_or_init(read).clone()
+}
+
+/// Returns the secret of the class in `out`. If it has none yet, this draws one, and stores it unless `is_dry_run` is set.
+pub(super) fn of_class(terms: &mut ClassTerms, out: &Path, is_dry_run: bool) -> Result<Seed, Failed> {
+    let path = terms.runs.secret_file.clone().unwrap_or_else(|| out.join(FILE));
+    if let Some(mark) = &terms.runs.secret {
+        let seed = if path.is_file() { read(&path).ok() } else { None };
+        return seed.filter(|seed| secret_mark(*seed) == *mark).ok_or_else(|| {
+            Failed::usage(format!("the secret of this class is not in {}; name its file with --secret", path.display()))
+        });
     }
-    let path = out.join(FILE);
-    match read(&path) {
+    let seed = match read(&path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound && is_dry_run => Ok(fresh_seed()),
         Err(error) if error.kind() == io::ErrorKind::NotFound => draw(&path),
         read => read,
-    }
-    .map_err(|error| Failed::trouble(format!("{}: {error}", path.display())))
+    };
+    let seed = seed.map_err(|error| Failed::trouble(format!("{}: {error}", path.display())))?;
+    terms.runs.secret = Some(secret_mark(seed));
+    Ok(seed)
 }
 
 /// Hashes all bytes of the file, so it can have any format.
@@ -61,17 +77,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn random_seed_is_kept_unless_a_file_replaces_it() {
+    fn class_keeps_its_secret_or_asks_for_it() {
         let folder = tempfile::tempdir().expect("a folder can be made");
-        let out = folder.path().join("grades");
-        let drawn = seed(None, &out).expect("it is drawn");
-        assert_eq!(seed(None, &out).expect("it is there"), drawn);
-        assert_ne!(seed(None, &folder.path().join("others")).expect("it is drawn"), drawn);
-        let named = folder.path().join("mine");
-        fs::write(&named, "correct horse").expect("it can be written");
-        assert_eq!(seed(Some(&named), &out).expect("it is read"), seed(Some(&named), folder.path()).expect("it is"));
-        fs::write(&named, "short").expect("it can be written");
-        assert!(seed(Some(&named), &out).is_err_and(|failed| failed.message.contains("8 bytes")));
-        assert!(seed(Some(&folder.path().join("none")), &out).is_err());
+        let (out, mut terms) = (folder.path().join("grades"), ClassTerms::default());
+        let unstored = of_class(&mut terms.clone(), &out, true).expect("it is drawn");
+        assert!(!out.exists());
+        let drawn = of_class(&mut terms, &out, false).expect("it is drawn");
+        assert_ne!(drawn, unstored);
+        assert_eq!(of_class(&mut terms, &out, false).expect("it is there"), drawn);
+        fs::write(out.join(FILE), "correct horse").expect("it can be written");
+        assert!(of_class(&mut terms, &out, false).is_err_and(|failed| failed.message.contains("with --secret")));
     }
 }

@@ -9,7 +9,8 @@ use super::super::error::{Exit, Failed};
 use super::super::grade_options::GradeArgs;
 use super::super::output;
 use super::intake::Intake;
-use super::{labs, place, plan, self_check};
+use super::labs::Labs;
+use super::{place, plan, self_check, terms};
 use crate::golang::{Toolchain, prepare_compiler};
 use crate::grade::{Class, Content, GoTools, Language, Library, library as compiled};
 use crate::lab::Conditions;
@@ -58,7 +59,8 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
             .any(|folder| folder.join(program).is_file())
     };
     let _lease = place::lease(args)?;
-    let mut class = plan::empty(args, &labs::select(args, &[], &Default::default())?, &place::cache(args)?)?;
+    let described = terms::of_new_class(args)?;
+    let mut class = plan::empty(args, &Labs::to_run(args, &described)?, &described.terms, &place::cache(args)?)?;
     let has_go = is_installed("go") || args.go_version.is_some();
     if !has_go || is_installed("cargo") {
         add(args, &mut class, Language::Rust, None)?;

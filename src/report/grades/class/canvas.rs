@@ -5,16 +5,17 @@
 use super::csv::table;
 use super::gradebook::Gradebook;
 use crate::grade::Student;
+use crate::lab::Points;
 
 /// Canvas takes a row whose name contains this for the maximum of the assignment.
 const POINTS: &str = "Points Possible";
 
 impl Gradebook<'_> {
     /// Returns the scores in a column called `assignment`. An empty cell would delete a grade, so students without exactly
-    /// one final score have no row.
-    pub(crate) fn canvas(&self, assignment: &str) -> String {
+    /// one final score have no row. The scores are scaled to the maximum `scale`, if there is one.
+    pub(crate) fn canvas(&self, assignment: &str, scale: Option<Points>) -> String {
         let cells = |cells: [&str; 6]| cells.map(str::to_owned).to_vec();
-        let max = self.rows.iter().map(|row| row.grade.max()).max().unwrap_or_default().to_string();
+        let max = scale.or(self.rows.iter().map(|row| row.grade.max()).max()).unwrap_or_default().to_string();
         let mut rows = vec![
             cells(["Student", "ID", "SIS User ID", "SIS Login ID", "Section", assignment]),
             cells([POINTS, "", "", "", "", &max]),
@@ -22,6 +23,7 @@ impl Gradebook<'_> {
         let doubled = self.doubled();
         for row in self.rows.iter().filter(|row| !doubled.contains(&&*row.grade.name)) {
             let Some(score) = row.grade.final_score() else { continue };
+            let score = scale.map_or(score, |scale| score.scaled(row.grade.max(), scale));
             let unknown = [Student::default()];
             for student in if row.students.is_empty() { &unknown } else { &row.students[..] } {
                 let name = crate::report::plain::line(if student.label().is_empty() {

@@ -1,0 +1,141 @@
+//! What earlier commands have stated about a class. It tells a repeated option from a new decision.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+
+use super::decision::Decision;
+use crate::grade::scores::adjustment::Adjustment;
+use crate::lab::LabTexts;
+
+/// Each list has an item only once, and the newest one last. So a repeated command does not change it.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct History {
+    /// Whether an earlier release has begun the class, so that its first commands are unknown.
+    pub(crate) is_incomplete: bool,
+    entries: Vec<Entry>,
+    labs: Vec<LabVersion>,
+    /// The digests of what the commands have asked for as a whole.
+    requests: Vec<String>,
+    /// By the name of the submission. None has removed an adjustment.
+    adjustments: BTreeMap<String, Vec<Option<Adjustment>>>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct Entry {
+    pub(crate) decision: Decision,
+    pub(crate) stated_in: StatedIn,
+    pub(crate) effect: Effect,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum StatedIn {
+    Option,
+    LabFile,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Effect {
+    /// The class had this value already, or has kept another one.
+    Nothing,
+    /// The class has begun with it, or has it from the parts of a merge.
+    Began,
+    Changed,
+    /// Like `Changed`, by a command that has also graded hand-ins.
+    ChangedWithHandIns,
+}
+
+/// The lab files of one command.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct LabVersion {
+    /// Absolute paths.
+    pub(crate) paths: Vec<PathBuf>,
+    pub(crate) texts: LabTexts,
+}
+
+impl LabVersion {
+    pub(crate) fn has_texts_of(&self, other: &LabVersion) -> bool {
+        self.texts.files().iter().map(|(_, text)| text).eq(other.texts.files().iter().map(|(_, text)| text))
+    }
+}
+
+impl History {
+    pub(crate) fn record(&mut self, entry: Entry) {
+        let is_known =
+            self.entries.iter().any(|own| own.decision == entry.decision && own.stated_in == entry.stated_in);
+        if entry.effect != Effect::Nothing || !is_known {
+            move_to_end(&mut self.entries, entry);
+        }
+    }
+
+    /// Returns whether an option of an earlier command has asked for this.
+    pub(crate) fn has_option(&self, decision: &Decision) -> bool {
+        self.entries.iter().any(|entry| entry.decision == *decision && entry.stated_in == StatedIn::Option)
+    }
+
+    /// Returns the entry that has given the subject of a decision its current value.
+    pub(crate) fn origin(&self, decision: &Decision) -> Option<&Entry> {
+        self.entries.iter().rfind(|entry| entry.effect != Effect::Nothing && entry.decision.has_subject_of(decision))
+    }
+
+    pub(crate) fn labs(&self) -> &[LabVersion] {
+        &self.labs
+    }
+
+    /// Returns these lab files as a command has last named them. They can have moved since.
+    pub(crate) fn last_version_of(&self, files: &LabVersion) -> Option<&LabVersion> {
+        let by_path = self.labs.iter().rfind(|own| own.paths.iter().any(|path| files.paths.contains(path)));
+        by_path.or_else(|| self.labs.iter().rfind(|own| own.has_texts_of(files)))
+    }
+
+    pub(crate) fn record_labs(&mut self, files: LabVersion) {
+        if !self.last_version_of(&files).is_some_and(|last| last.paths == files.paths && last.has_texts_of(&files)) {
+            move_to_end(&mut self.labs, files);
+        }
+    }
+
+    pub(crate) fn requests(&self) -> &[String] {
+        &self.requests
+    }
+
+    pub(crate) fn record_request(&mut self, digest: String) {
+        move_to_end(&mut self.requests, digest);
+    }
+
+    pub(crate) fn adjustments_of(&self, submission: &str) -> &[Option<Adjustment>] {
+        self.adjustments.get(submission).map_or(&[], Vec::as_slice)
+    }
+
+    pub(crate) fn record_adjustment(&mut self, submission: &str, adjustment: Option<Adjustment>) {
+        move_to_end(self.adjustments.entry(submission.to_owned()).or_default(), adjustment);
+    }
+
+    /// Adds what the commands of a merged part have stated, as if they came before those of this class.
+    pub(crate) fn add_part(&mut self, part: &History) {
+        let mut entries = part.entries.clone();
+        for entry in entries.iter_mut().filter(|entry| entry.effect != Effect::Nothing) {
+            entry.effect = Effect::Began;
+        }
+        prepend_missing(&mut self.entries, &entries);
+        prepend_missing(&mut self.labs, &part.labs);
+        prepend_missing(&mut self.requests, &part.requests);
+        self.is_incomplete |= part.is_incomplete;
+    }
+}
+
+fn move_to_end<T: PartialEq>(list: &mut Vec<T>, item: T) {
+    list.retain(|other| *other != item);
+    list.push(item);
+}
+
+fn prepend_missing<T: Clone + PartialEq>(list: &mut Vec<T>, items: &[T]) {
+    for item in items.iter().rev() {
+        if !list.contains(item) {
+            list.insert(0, item.clone());
+        }
+    }
+}

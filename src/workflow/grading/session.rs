@@ -1,0 +1,243 @@
+//! `raftlab grade` with hand-ins, up to the first build. Nothing in the folder changes before all checks have passed.
+
+use std::collections::BTreeMap;
+
+use super::super::error::{Exit, Failed, wrong};
+use super::super::grade_options::GradeArgs;
+use super::super::output;
+use super::adjusting::{self, Adjusted};
+use super::choice::RESTORE;
+use super::dry_run::{self, Planned};
+use super::earlier::{self, Earlier};
+use super::files::Files;
+use super::intake::Intake;
+use super::labs::Labs;
+use super::progress::Progress;
+use super::replaced::{self, Relation};
+use super::terms::{self, Scope};
+use super::{folder, plan, tools};
+use crate::golang::release_of;
+use crate::grade::internal::{
+    Adjustment, Class, ClassFile, ClassFolder, Delivery, Details, Grade, Language, Setup, check_stored, fingerprint,
+};
+
+/// A grading that has passed its checks.
+pub(crate) struct Session {
+    pub(crate) class: Class,
+    pub(crate) labs: Labs,
+    pub(crate) files: Files,
+    /// It holds the unpacked hand-ins, so it has to outlast the grading.
+    pub(crate) intake: Intake,
+    /// Whether a hand-in is not graded, and the stored grade of its student has no score.
+    pub(crate) skips_unfinished: bool,
+    /// The class without this command.
+    before: ClassFile,
+    planned: Vec<Planned>,
+}
+
+/// The hand-ins of a command that have a stored grade, by their names.
+#[derive(Default)]
+struct Comparison {
+    relations: BTreeMap<String, Relation>,
+    /// The fingerprints of those that are graded.
+    sources: BTreeMap<String, Option<String>>,
+}
+
+impl Session {
+    pub(crate) fn plan(args: &GradeArgs) -> Result<Session, Failed> {
+        let mut folder = folder::open_for(args)?;
+        let mut earlier = Earlier::read(&mut folder)?;
+        let before = folder.class.clone();
+        terms::update_gradebook(args, &mut folder.class)?;
+        let mut intake = Intake::read(args, &folder)?;
+        earlier.check_damage(|name| intake.has(name))?;
+        let labs = update_terms(args, &mut folder, &intake, &earlier)?;
+
+        let Comparison { relations, sources } = compare(args, &folder, &labs, &mut intake, &earlier)?;
+        let details = details(args, &labs, &intake, &earlier, &relations);
+        let mut resumed: Vec<_> = earlier.grades.extract_if(.., |(grade, _)| intake.has(&grade.name)).collect();
+        earlier.check_runs(&folder, &before, args.change_decisions)?;
+        earlier.rescore(&folder)?;
+        let mut adjustment_of = |name: &str, current: Option<Adjustment>| {
+            let repeats_hand_in = relations.get(name).is_some_and(|relation| *relation != Relation::Newer);
+            let grade = Adjusted { name, current, max: folder.class.terms.max(), repeats_hand_in };
+            adjusting::decide(args, &mut folder.class, grade)
+        };
+        let mut skips_unfinished = false;
+        for (grade, _) in earlier.grades.iter_mut().filter(|(grade, _)| relations.contains_key(&grade.name)) {
+            grade.adjust(adjustment_of(&grade.name, grade.adjustment.clone())?);
+            earlier.outdated.insert(grade.name.clone());
+            skips_unfinished |= grade.final_score().is_none();
+        }
+        let mut planned = Vec::new();
+        for (upload, _) in &intake.hand_ins {
+            let stored = resumed.extract_if(.., |(grade, _)| grade.name == upload.name).next().map(|(grade, _)| grade);
+            let adjustment = adjustment_of(&upload.name, stored.as_ref().and_then(|grade| grade.adjustment.clone()))?;
+            let is_unreadable = sources.get(&upload.name).is_some_and(Option::is_none);
+            planned.push(Planned { name: upload.name.clone(), stored, adjustment, is_unreadable, keeps_runs: false });
+        }
+
+        let class = plan::class(args, &labs, &intake, &mut folder)?;
+        let go_version = args.go_version.as_deref().and_then(|version| release_of(version).ok().flatten());
+        let continued = check_stored(&class, &sources, folder.class.is_auto, go_version.as_deref()).map_err(wrong)?;
+        planned.iter_mut().for_each(|one| one.keeps_runs = continued.contains(&one.name));
+        // Feedback has the name from the roster as its title.
+        if folder.class.roster != before.roster {
+            earlier.rewrite_all();
+        }
+        let mut files = Files::of_stored(folder, earlier);
+        files.add_scores(args, intake.names.len())?;
+        files.check_room()?;
+        files.add_hand_ins(details)?;
+        Ok(Session { class, labs, files, intake, skips_unfinished, before, planned })
+    }
+
+    /// Says what the grading would do.
+    pub(crate) fn dry_run(mut self) -> Exit {
+        for planned in &mut self.planned {
+            planned.predict(&self.files.folder);
+        }
+        dry_run::show(&self.before, &self.files, &self.planned)
+    }
+
+    /// Sets up the tools, and stores the terms.
+    pub(crate) fn begin(&mut self, args: &GradeArgs) -> Result<Setup, Failed> {
+        let earlier_go = earlier::go_version(&self.files.folder);
+        tools::provide(args, &mut self.class, &mut self.intake, earlier_go.as_deref())?;
+        self.files.begin(&self.intake)?;
+        let is_adjusting = adjusting::request(args)?.is_some();
+        let mut adjustments = BTreeMap::new();
+        for Planned { name, stored, adjustment, keeps_runs, .. } in self.planned.drain(..) {
+            if !keeps_runs && !is_adjusting && stored.as_ref().is_some_and(Grade::has_set_score) {
+                output::warning(&format!(
+                    "the score of {name} is set by hand, so the new hand-in does not change it; `--adjust none` lets it count"
+                ));
+            }
+            // A grade that could not be read can still have an adjustment in its folder.
+            if stored.is_some() || is_adjusting {
+                adjustments.insert(name, adjustment);
+            }
+        }
+        let hand_ins = self.intake.hand_ins.iter().map(|(upload, hand_in)| (upload.name.clone(), hand_in.clone()));
+        Ok(Setup {
+            policy: self.labs.policy.clone(),
+            hand_ins: hand_ins.collect(),
+            is_auto: self.files.folder.class.is_auto,
+            grades_early: true,
+            adjustments,
+        })
+    }
+}
+
+fn update_terms(
+    args: &GradeArgs,
+    folder: &mut ClassFolder,
+    intake: &Intake,
+    earlier: &Earlier,
+) -> Result<Labs, Failed> {
+    if !args.resume
+        && let Some(name) = folder.graded().iter().find(|name| intake.has(name))
+    {
+        return Err(folder::taken(&folder.path.join(name)));
+    }
+    let grades = earlier.grades.iter().map(|(grade, _)| grade);
+    let (resumed, others): (Vec<&Grade>, Vec<&Grade>) = grades.partition(|grade| intake.has(&grade.name));
+    let scope = if folder.class.terms.tests.is_empty() {
+        Scope::NewClass
+    } else if others.is_empty() || args.resume && intake.names.len() > 1 {
+        Scope::Class
+    } else {
+        Scope::Students
+    };
+    terms::update(args, &mut folder.class, scope, &intake.editions, &resumed)?;
+    let labs = Labs::to_run(args, &folder.class)?;
+    // This release can give a built-in test another digest than the one that began the class.
+    for test in &labs.tests {
+        folder.class.terms.tests.entry(test.info.name.clone()).and_modify(|own| own.digest = test.digest().to_string());
+    }
+    Ok(labs)
+}
+
+/// Compares the hand-ins with the stored grades, and removes those from `intake` that must not be graded.
+fn compare(
+    args: &GradeArgs,
+    folder: &ClassFolder,
+    labs: &Labs,
+    intake: &mut Intake,
+    earlier: &Earlier,
+) -> Result<Comparison, Failed> {
+    let launcher = plan::this_program()?;
+    let progress = Progress::new(Progress::wanted_by(args), intake.hand_ins.len() as u64, "hand-ins compared");
+    let mut comparison = Comparison::default();
+    let mut skipped = BTreeMap::new();
+    for (upload, hand_in) in progress.bar.wrap_iter(intake.hand_ins.iter()) {
+        progress.tick();
+        let name = &upload.name;
+        let Some(stored @ (grade, _)) = earlier.find(name) else { continue };
+        let path = folder.path.join(name);
+        let sources = fingerprint(name, hand_in, &labs.conditions, &launcher);
+        let mut relation = replaced::relation(sources.as_deref().unwrap_or_default(), stored, &path);
+        // A skeleton changes the sources, so one that is added later would make a replaced hand-in look new.
+        if relation == Relation::Newer && folder.class.terms.runs.skeleton.is_some() {
+            let plain = fingerprint(name, &intake.without_skeleton(upload)?, &labs.conditions, &launcher);
+            let is_older = plain.is_some_and(|plain| replaced::relation(&plain, stored, &path) == Relation::Older);
+            relation = if is_older { Relation::Older } else { Relation::Newer };
+        }
+        if relation == Relation::Older
+            && !replaced::is_requested(args, name, sources.as_deref().unwrap_or_default(), &path)?
+        {
+            skipped.insert(name.clone(), format!("a later one has replaced it; {RESTORE} brings it back"));
+        } else if relation == Relation::Same && !args.is_for_autograder() && is_closed(grade, &folder.class) {
+            skipped.insert(name.clone(), format!("raftlab {} has finished its runs", grade.manifest.raftlab));
+        } else {
+            comparison.sources.insert(name.clone(), sources);
+        }
+        comparison.relations.insert(name.clone(), relation);
+    }
+    progress.bar.finish_and_clear();
+    for (name, reason) in &skipped {
+        output::say(&format!("{name}: this hand-in is skipped, because {reason}"));
+    }
+    intake.hand_ins.retain(|(upload, _)| !skipped.contains_key(&upload.name));
+    Ok(comparison)
+}
+
+/// Returns whether another release has made all runs that a grade in Go needs. This one could not continue them.
+fn is_closed(grade: &Grade, class: &ClassFile) -> bool {
+    let is_finished = class.terms.counted.iter().all(|test| grade.mark_of(test).is_some_and(|mark| mark.is_final()));
+    is_finished && grade.manifest.go_version().is_some() && grade.manifest.raftlab != env!("CARGO_PKG_VERSION")
+}
+
+fn details(
+    args: &GradeArgs,
+    labs: &Labs,
+    intake: &Intake,
+    earlier: &Earlier,
+    relations: &BTreeMap<String, Relation>,
+) -> BTreeMap<String, Details> {
+    let mut all = BTreeMap::new();
+    for (upload, hand_in) in &intake.hand_ins {
+        let mut details = Details {
+            is_go: hand_in.content.language() == Some(Language::Go),
+            origin: upload.origin.clone(),
+            options_at_home: vec![],
+            conditions: Some((&labs.conditions).into()),
+            delivery: if args.student.is_some() || intake.renamed.contains(&upload.name) {
+                Delivery::Named
+            } else {
+                Delivery::Uploaded
+            },
+        };
+        // Work that is both mailed and uploaded keeps what each way has told about it.
+        if let Some((_, stored)) = earlier.find(&upload.name)
+            && relations.get(&upload.name) == Some(&Relation::Same)
+        {
+            details.origin.is_late |= args.student.is_some() && stored.origin.is_late;
+            if stored.delivery == Delivery::Named {
+                details.delivery = Delivery::Named;
+            }
+        }
+        all.insert(upload.name.clone(), details);
+    }
+    all
+}

@@ -1,0 +1,19 @@
+//! Turns the options of a command into the terms of its class.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `selection` | The edition, the lab files and the tests that a command names |
+//! | `request` | The decisions that it asks for |
+//! | `intent` | Whether it means them, or only repeats an earlier command |
+//! | `runs` | The seeds, iterations and whatever else the runs depend on |
+//! | `update` | These steps in their order |
+
+mod intent;
+mod request;
+mod runs;
+mod selection;
+mod update;
+
+pub(super) use intent::Scope;
+pub(super) use runs::ITERATIONS;
+pub(super) use update::{of_new_class, update, update_gradebook};

@@ -1,0 +1,119 @@
+//! Applies a command to the decisions of its class. This changes no file.
+
+use super::intent::{Intent, Judge, Judged, Scope};
+use super::request::Request;
+use super::runs;
+use super::selection::select;
+use crate::grade::internal::{ClassFile, Effect, Entry, Grade, StatedIn};
+use crate::lab::Services;
+use crate::workflow::error::Failed;
+use crate::workflow::grade_options::GradeArgs;
+use crate::workflow::grading::choice::{CHANGE, indented, unclear};
+use crate::workflow::output;
+
+/// Returns the class that the options describe, without any folder.
+pub(in crate::workflow::grading) fn of_new_class(args: &GradeArgs) -> Result<ClassFile, Failed> {
+    let mut class = ClassFile::default();
+    update(args, &mut class, Scope::NewClass, &[], &[])?;
+    Ok(class)
+}
+
+/// Applies the roster and the options for `canvas.csv`. This comes first, because the roster tells whose a hand-in is.
+pub(in crate::workflow::grading) fn update_gradebook(args: &GradeArgs, class: &mut ClassFile) -> Result<(), Failed> {
+    let scope = if class.terms.tests.is_empty() {
+        Scope::NewClass
+    } else if args.submissions.is_empty() && args.student.is_none() {
+        Scope::Regrade
+    } else {
+        Scope::Students
+    };
+    apply(args, &Request::of_gradebook(args)?, class, scope, false).map(drop)
+}
+
+/// Applies all other options and the lab files. `editions` are those of the command's hand-ins, and `resumed` their stored grades.
+pub(in crate::workflow::grading) fn update(
+    args: &GradeArgs,
+    class: &mut ClassFile,
+    scope: Scope,
+    editions: &[Services],
+    resumed: &[&Grade],
+) -> Result<(), Failed> {
+    let selection = select(args, editions, class)?;
+    let request = Request::of_terms(args, &selection, class)?;
+    let known = class.terms.tests.clone();
+    let new_test = selection.lab.tests().find(|test| !known.contains_key(&test.info.name));
+    if let Some(test) = new_test
+        && scope == Scope::Students
+        && !args.keep_decisions
+        && !request.has_known_texts
+    {
+        return Err(Failed::usage(format!(
+            "{} has been graded in another way: it has no runs of {}. Without --test and --lab, a hand-in gets the tests of \
+             its class. Grade other tests into another --out",
+            args.out.display(),
+            test.path()
+        )));
+    }
+    runs::update(args, &selection, class, scope)?;
+    let would_add_runs = selection.names().iter().any(|name| resumed.iter().any(|grade| grade.mark_of(name).is_none()));
+    let has_changed = apply(args, &request, class, scope, would_add_runs)?;
+    let terms = &mut class.terms;
+    terms.tests.retain(|name, _| known.contains_key(name) || terms.counted.contains(name));
+
+    if has_changed || scope == Scope::Regrade && !request.decisions.is_empty() {
+        class.history.record_request(request.digest);
+    }
+    if let Some(files) = selection.files {
+        class.history.record_labs(files);
+    }
+    Ok(())
+}
+
+/// Applies the decisions that the command means. Returns whether any differs from that of the class.
+fn apply(
+    args: &GradeArgs,
+    request: &Request,
+    class: &mut ClassFile,
+    scope: Scope,
+    would_add_runs: bool,
+) -> Result<bool, Failed> {
+    let judged = Judge { request, class, scope, is_forced: args.change_decisions, would_add_runs }.judge();
+    let mut kept = Vec::new();
+    let mut doubts = Vec::new();
+    let mut has_changed = false;
+    for Judged { decision, stated_in, intent } in judged {
+        let Some(current) = class.current(&decision) else { continue };
+        let mut effect = Effect::Nothing;
+        match intent {
+            _ if current == decision => {}
+            Intent::Change => {
+                class.apply(decision.clone());
+                has_changed = true;
+                effect = match scope {
+                    Scope::NewClass => Effect::Began,
+                    Scope::Class => Effect::ChangedWithHandIns,
+                    Scope::Regrade | Scope::Students => Effect::Changed,
+                };
+            }
+            Intent::Unclear if !args.keep_decisions => doubts.push(decision.instead_of(&current)),
+            Intent::Repeat | Intent::Unclear => kept.push(current.instead_of(&decision)),
+        }
+        // The history has the lab files as a whole.
+        if effect != Effect::Nothing || stated_in == StatedIn::Option {
+            class.history.record(Entry { decision, stated_in, effect });
+        }
+    }
+    if !doubts.is_empty() {
+        let problem = format!(
+            "the tests, the points or the policy differ from those of the class in {}. This command asks for{}",
+            args.out.display(),
+            indented(&doubts)
+        );
+        return Err(unclear(&problem, "To keep the values of the class", "To change them for all students", CHANGE));
+    }
+    if !kept.is_empty() && !args.keep_decisions {
+        let remedy = format!("Add {CHANGE} to undo them.");
+        output::say(&format!("the class keeps your later decisions:{}\n{remedy}", indented(&kept)));
+    }
+    Ok(has_changed)
+}

@@ -1,0 +1,153 @@
+//! A class keeps its teacher's decisions. `sequences` tries many more orders, but never compiles a hand-in.
+
+use std::fs;
+use std::path::Path;
+
+use crate::common::{self, strangers};
+use crate::go_class::{HOW, class, columns, graded_school};
+use crate::school::{ROOT, School};
+
+fn score(school: &School, name: &str) -> String {
+    let grade = school.submission("grades", name);
+    format!("{}/{}", grade["score"], grade["max"])
+}
+
+fn edit(school: &School, file: &str, old: &str, new: &str) {
+    assert!(school.text(file).contains(old), "{file} lacks {old}");
+    school.bench.write(file, &school.text(file).replacen(old, new, 1));
+}
+
+#[test]
+fn late_work_and_the_repeated_class_undo_nothing() {
+    let school = graded_school();
+    let grade = |options: &str| school.graded(&format!("{options} --out grades"));
+    fs::copy(class().0.bench.path("submissions.zip"), school.bench.path("class.zip")).expect("it is there");
+    school.hand_in_go("mail", None);
+    school.graded("--write-lab points.toml --edition 2024 --test 3A").says(0, &[]);
+    grade("--student moekim --set-score 12 --reason oral").says(3, &[]);
+    grade("--resume --deduct heartbeat-rate=20").says(3, &[]);
+    edit(&school, "points.toml", "points = 5", "points = 90\ngrading = { visibility = \"hidden\" }");
+    grade("--resume --lab points.toml").says(3, &["moekim: was 12 of 15, now 80 of 100"]);
+
+    grade(&format!("mail --student rick --resume {HOW}")).says(0, &["roerick: was 80, now 100"]);
+    grade("mail --student rick --resume --lab points.toml").says(0, &["heartbeat rate 20 %"]);
+    grade("--student rick --adjust -10% --reason late").says(3, &["roerick: was 100, now 90", "earlier-grades/4"]);
+    assert!(school.text("grades/roerick/earlier-grades/4/grade.md").contains("100 of 100"));
+    grade(&format!("class.zip {HOW} --resume")).says(3, &["roerick: this hand-in is skipped"]);
+    assert_eq!(["doejane", "roerick", "moekim"].map(|name| score(&school, name)), ["100/100", "90/100", "80/100"]);
+    assert!(!school.text("grades/doejane/feedback.html").contains("initial-election"));
+    grade("class.zip --resume --restore --dry-run").says(0, &["would grade roerick: new runs replace the grade of 90"]);
+}
+
+#[test]
+fn lab_file_of_a_class_only_changes_what_is_edited() {
+    let school = graded_school();
+    let grade = |options: &str| school.graded(&format!("{options} --out grades"));
+    school.graded("--write-lab plain.toml --edition 2024 --test 3A").says(0, &[]);
+    let test =
+        "name = 're-election'\ntitle = 'a \"b\"'\npoints = 7.5\ngrading = { visibility = 'hidden', credit = '1 of 2' }";
+    school.bench.write("first.toml", &format!("[[test]]\n{test}"));
+    grade("--resume --lab first.toml --policy tests --deduct heartbeat-rate=50 --max-deduction 40").says(3, &[]);
+    grade("--write-lab points.toml").says(0, &[]);
+    grade("--resume --lab points.toml --dry-run").says(0, &["change no decision and no score"]);
+    grade("--resume --lab points.toml").says(3, &[]);
+    edit(&school, "points.toml", "max_deduction = 40", "");
+    grade("--resume --lab points.toml").says(3, &["roerick: was 4.5, now 3.75"]);
+    let doubts =
+        ["the policy: standard instead of tests", "re-election: visible instead of hidden", "--keep-decisions"];
+    grade("--resume --lab plain.toml").says(2, &doubts);
+}
+
+#[test]
+fn class_stores_own_tests_and_unpublishes_hidden_ones() {
+    let school = School::for_go();
+    let grade = |options: &str| school.graded(&format!("{options} --resume --out grades"));
+    ["ann", "bob"].iter().for_each(|name| school.hand_in_go(name, None));
+    let test = |name: &str| format!("[[test]]\nname = '{name}'\npoints = 2\nservers = 3\nsteps = 'one \"a\"'\n");
+    school
+        .bench
+        .write("own.toml", &[&test("first"), &test("second"), &test("third"), "grading.seeds = 'secret'"].concat());
+    school.bench.write("key", "correct horse");
+    let first = "ann --lab own.toml -n 1 --secret key --seed random";
+    grade(&format!("{first} --dry-run")).says(0, &["3 tests for 6 points", "would grade ann"]);
+    assert!(!school.bench.path("grades").exists());
+    grade(first).says(0, &["ann  6 of 6"]);
+    assert!(school.text("grades/ann/labs/own.toml").contains("second"));
+    edit(&school, "own.toml", "'second'", "'second'\ngrading.visibility = 'hidden'");
+    grade("--lab own.toml").says(0, &[]);
+
+    let runs = school.text("grades/ann/results.jsonl");
+    grade("--test first,second").says(0, &["now 4 of 4"]);
+    grade(first).says(0, &["ann  4 of 4"]);
+    assert_eq!(school.text("grades/ann/results.jsonl"), runs);
+    school.shell("rm own.toml && mv key moved").says(0, &[]);
+    grade("--test own").says(0, &["now 6 of 6"]);
+    grade("bob").says(2, &["name its file with --secret"]);
+    school.shell("mv moved key").says(0, &[]);
+    grade("bob").says(0, &["bob  6 of 6"]);
+    assert_eq!(school.submission("grades", "ann")["digest"], school.submission("grades", "bob")["digest"]);
+    for name in ["ann", "bob"] {
+        assert!(!school.text(&format!("grades/{name}/labs/own.toml")).contains("second"));
+    }
+}
+
+#[test]
+fn skeleton_that_comes_later_brings_no_hand_in_back() {
+    let school = School::for_go();
+    let grade = |options: &str| school.graded(&format!("{options} --resume --time-budget 0s --out grades"));
+    school.hand_in_go("course", None);
+    school.shell("for name in ann bob mail; do echo \"package raft // $name\" >$name.go; done").says(0, &[]);
+    grade(&format!("ann.go bob.go {HOW}")).says(3, &[]);
+    grade("mail.go --student ann").says(3, &[]);
+    grade("ann.go bob.go --skeleton course").says(3, &["ann: this hand-in is skipped"]);
+    grade("ann.go bob.go --dry-run").says(0, &["ann: this hand-in is skipped", "would grade bob: runs are missing"]);
+}
+
+#[test]
+fn canvas_gets_the_maximum_of_its_assignment() {
+    let school = graded_school();
+    let grade = |options: &str| school.graded(&format!("--resume {options} --out grades"));
+    let head =
+        "Student;ID;SIS User ID;Section;Quiz (6);Raft (7);Final Score\n  Points Possible;;;;15,00;100,00;(read only)";
+    school.bench.write("canvas.csv", &format!("{head}\nDoe, Jane;11;;A;;;\nRoe, Rick;12;;A;;;\n"));
+    grade("--roster canvas.csv").says(3, &["--assignment 'Raft (7)' --canvas-points 100"]);
+    grade("--assignment Raft").says(3, &["`Raft` has 100 points in Canvas, but 15", "--canvas-points 100"]);
+    grade("--canvas-points 0").says(2, &["expected points"]);
+    assert!(!grade("--canvas-points 100").stderr.contains("in Canvas"));
+    grade("--deduct heartbeat-rate=10").says(3, &["now 13.5"]);
+    assert_eq!(columns(&school, "grades/canvas.csv", &["Raft"]), ["100", "100", "90"]);
+    grade("--canvas-points none").says(3, &["in Canvas"]);
+    assert_eq!(columns(&school, "grades/canvas.csv", &["Raft"]), ["15", "15", "13.5"]);
+}
+
+#[test]
+fn merge_takes_the_decisions_that_only_its_parts_have_made() {
+    let school = graded_school();
+    fs::rename(school.bench.path("grades"), school.bench.path("part")).expect("it is there");
+    let merge = || school.bench.run(&["merge", "part", "--out", "grades"]);
+    merge().says(3, &[]);
+    school.graded("--resume --test re-election --out grades").says(3, &[]);
+    school.graded("--resume --deduct heartbeat-rate=50 --out part").says(3, &[]);
+    merge().says(3, &["keeps your decisions", "roerick: was 4.75, now 2.5"]);
+}
+
+/// That release stored no terms, and no maximum with an adjustment.
+#[test]
+fn adjusted_class_of_0_1_4_goes_on() {
+    let school = School::for_go();
+    let grade = |options: &str| school.graded(&format!("{options} --out grades"));
+    common::copy_all(&Path::new(ROOT).join("tests/stored/grades-format-3"), &school.bench.path("grades"));
+    school.shell("cp -r grades/ann/src ann && cp -r grades/bob/earlier-grades/1/src bob").says(0, &[]);
+    let (table, files) = (school.text("grades/students.csv"), strangers::tree(&school.bench.path("grades")));
+    grade("ann bob --resume --test 3A/initial-election,3A/re-election").says(2, &["--keep-decisions"]);
+    assert!(strangers::tree(&school.bench.path("grades")) == files);
+    grade("ann bob --resume").says(0, &["0.1.4 has finished its runs", "a later one has replaced it"]);
+    grade("--resume").says(0, &[]);
+    assert_eq!(school.text("grades/students.csv"), table);
+
+    grade("--write-lab points.toml").says(0, &[]);
+    edit(&school, "points.toml", "points = 20", "points = 100");
+    grade("--resume --lab points.toml").says(0, &[]);
+    assert_eq!(["ann", "bob", "cat"].map(|name| score(&school, name)), ["95/100", "90/100", "60/100"]);
+    grade("bob --student ann --resume").says(0, &["ann: was 95, now 85, with other sources"]);
+}
