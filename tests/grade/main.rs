@@ -24,6 +24,7 @@ mod rules;
 mod same_runs;
 mod schema;
 mod school;
+mod sequences;
 mod stored;
 mod table;
 mod zero;

@@ -1,0 +1,330 @@
+//! What a teacher expects of each command. Points are in hundredths.
+
+use rand::RngExt as _;
+use rand::seq::IndexedRandom as _;
+
+use super::Random;
+
+pub(super) const TESTS: [&str; 3] = ["initial-election", "re-election", "many-elections"];
+pub(super) const LOGINS: [&str; 4] = ["jane", "rick", "kim", "noe"];
+pub(super) const FIRST_OPTIONS: &str = "--edition 2024 --test 3A -n 2 --roster roster.csv --deduct heartbeat-rate=10";
+
+/// The names of the archives in both downloads. Noe has only uploaded something by the second one.
+pub(super) const DOWNLOADS: [&[&str]; 2] = [&["good", "beats", "damaged"], &["good", "beats", "damaged", "good-later"]];
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Command {
+    Class {
+        download: usize,
+        options: Options,
+    },
+    Late {
+        student: usize,
+        archive: &'static str,
+        options: Options,
+        has_penalty: bool,
+    },
+    Adjust {
+        student: usize,
+        change: Change,
+    },
+    /// Edits one test in the lab file, and applies the file.
+    Lab {
+        test: usize,
+        points: u64,
+        is_hidden: bool,
+    },
+    Deduct(u64),
+    Policy(&'static str),
+    /// Lets the first so many tests count.
+    Tests(usize),
+    Merge,
+}
+
+/// What a command with hand-ins repeats.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Options {
+    Nothing,
+    OfFirstCommand,
+    LabFile,
+}
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Change {
+    None,
+    SetFour,
+    LessOne,
+    LessTenth,
+}
+
+impl Command {
+    pub(super) fn draw(random: &mut Random) -> Command {
+        fn one_of<T: Copy>(random: &mut Random, all: &[T]) -> T {
+            *all.choose(random).expect("there are some")
+        }
+        let student = random.random_range(0..LOGINS.len());
+        let options = one_of(random, &[Options::Nothing, Options::OfFirstCommand, Options::LabFile]);
+        let archive = one_of(random, &["good-later", "beats-later"]);
+        let change = one_of(random, &[Change::None, Change::SetFour, Change::SetFour, Change::LessOne]);
+        let test = random.random_range(0..TESTS.len());
+        match random.random_range(0..16) {
+            0..2 => Command::Class { download: random.random_range(0..2), options },
+            2..6 => Command::Late { student, archive, options, has_penalty: random.random_ratio(1, 3) },
+            6..9 => Command::Adjust { student, change },
+            9..12 => Command::Lab { test, points: one_of(random, &[500, 750, 9000]), is_hidden: random.random() },
+            12 => Command::Deduct(one_of(random, &[0, 20, 50])),
+            13 => Command::Policy(one_of(random, &["standard", "tests", "strict"])),
+            14 => Command::Tests(test + 1),
+            _ => Command::Merge,
+        }
+    }
+
+    pub(super) fn line(self, model: &Model) -> String {
+        let repeated = |options| match options {
+            Options::OfFirstCommand => FIRST_OPTIONS,
+            Options::LabFile if model.has_lab => "--lab points.toml",
+            _ => "",
+        };
+        let adjusting = |change| match change {
+            Change::None => "--adjust none",
+            Change::SetFour => "--set-score 4 --reason oral",
+            Change::LessOne => "--adjust -1 --reason style",
+            Change::LessTenth => "--adjust -10% --reason late",
+        };
+        match self {
+            Command::Class { download, options } => format!("grade download{download} --resume {}", repeated(options)),
+            Command::Late { student, archive, options, has_penalty } => {
+                let penalty = if has_penalty { adjusting(Change::LessTenth) } else { "" };
+                format!("grade {archive}.tgz --student {} --resume {} {penalty}", LOGINS[student], repeated(options))
+            }
+            Command::Adjust { student, change } => format!("grade --student {} {}", LOGINS[student], adjusting(change)),
+            Command::Lab { .. } => "grade --resume --lab points.toml".to_owned(),
+            Command::Deduct(percent) => format!("grade --resume --deduct heartbeat-rate={percent}"),
+            Command::Policy(name) => format!("grade --resume --policy {name}"),
+            Command::Tests(count) => format!("grade --resume --test {}", TESTS[..count].join(",")),
+            Command::Merge => "merge slice1 slice2".to_owned(),
+        }
+    }
+
+    pub(super) fn student(self) -> Option<usize> {
+        match self {
+            Command::Late { student, .. } | Command::Adjust { student, .. } => Some(student),
+            _ => None,
+        }
+    }
+
+    pub(super) fn has_hand_ins(self) -> bool {
+        !self.hand_ins().is_empty()
+    }
+
+    fn hand_ins(self) -> Vec<(usize, &'static str)> {
+        match self {
+            Command::Class { download, .. } => DOWNLOADS[download].iter().copied().enumerate().collect(),
+            Command::Late { student, archive, .. } => vec![(student, archive)],
+            _ => vec![],
+        }
+    }
+}
+
+pub(super) enum Expected {
+    Done(Model),
+    Refused,
+    /// The command repeats something that a later decision has replaced. It keeps that decision, or offers both commands.
+    KeptOrAsked {
+        kept: Model,
+        changed: Box<Model>,
+    },
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct Model {
+    pub(super) terms: Terms,
+    pub(super) students: [Student; 4],
+    /// Whether the lab file has been applied.
+    has_lab: bool,
+    named_policies: Vec<&'static str>,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct Terms {
+    pub(super) points: [u64; 3],
+    pub(super) is_hidden: [bool; 3],
+    pub(super) counted: usize,
+    policy: &'static str,
+    deduction: Option<u64>,
+}
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(super) struct Student {
+    /// The current one comes last.
+    hand_ins: Vec<&'static str>,
+    /// The numbers of tests that the current one has begun, and finished.
+    begun: usize,
+    finished: usize,
+    /// Each with the maximum at its time. The current one comes last.
+    adjustments: Vec<(Change, u64)>,
+}
+
+impl Student {
+    pub(super) fn beats_too_often(&self) -> bool {
+        self.hand_ins.last().is_some_and(|archive| archive.starts_with("beats"))
+    }
+
+    fn has_had(&self, change: Change) -> Option<u64> {
+        self.adjustments.iter().rfind(|(own, _)| *own == change).map(|(_, max)| *max)
+    }
+
+    fn adjust(&mut self, change: Change, max: u64) {
+        if self.adjustments.last().is_none_or(|(last, _)| *last != change) {
+            self.adjustments.push((change, max));
+        }
+    }
+}
+
+impl Model {
+    pub(super) fn new() -> Model {
+        let terms =
+            Terms { points: [500; 3], is_hidden: [false; 3], counted: 3, policy: "standard", deduction: Some(10) };
+        let students = std::array::from_fn(|student| {
+            let hand_ins = Vec::from_iter(DOWNLOADS[0].get(student).copied());
+            Student { hand_ins, begun: 3, finished: if student < 2 { 3 } else { 0 }, adjustments: vec![] }
+        });
+        Model { terms, students, has_lab: false, named_policies: vec![] }
+    }
+
+    pub(super) fn max(&self) -> u64 {
+        self.terms.points[..self.terms.counted].iter().sum()
+    }
+
+    pub(super) fn score(&self, student: usize) -> Option<u64> {
+        let (student, max) = (&self.students[student], self.max());
+        let (change, old_max) = student.adjustments.last().copied().unwrap_or((Change::None, max));
+        let scaled = |points: f64| (points * max as f64 / old_max as f64).round() as u64;
+        let lost = match self.terms.policy {
+            _ if !student.beats_too_often() => 0,
+            "strict" => 100,
+            "standard" => self.terms.deduction.unwrap_or(5),
+            _ => self.terms.deduction.unwrap_or(0),
+        };
+        let earned = max - max * lost / 100;
+        match change {
+            Change::SetFour => Some(scaled(400.0)),
+            _ if student.finished < self.terms.counted => None,
+            Change::None => Some(earned),
+            Change::LessOne => Some(earned.saturating_sub(scaled(100.0))),
+            Change::LessTenth => Some(earned - earned / 10),
+        }
+    }
+
+    /// Returns the students whose missing runs this command would make.
+    pub(super) fn unfinished_of(&self, command: Command) -> Vec<usize> {
+        let is_unfinished = |(student, archive): &(usize, &str)| {
+            let student = &self.students[*student];
+            student.hand_ins.last() == Some(archive) && *archive != "damaged" && student.finished < self.terms.counted
+        };
+        command.hand_ins().into_iter().filter(is_unfinished).map(|(student, _)| student).collect()
+    }
+
+    /// Returns the terms whose points and visibility the lab file has during this command.
+    pub(super) fn lab_for(&self, command: Command) -> Terms {
+        let mut terms = self.terms.clone();
+        if let Command::Lab { test, points, is_hidden } = command {
+            (terms.points[test], terms.is_hidden[test]) = (points, is_hidden);
+        }
+        terms
+    }
+
+    pub(super) fn expect(&self, command: Command) -> Expected {
+        let mut kept = self.clone();
+        let mut changed = None;
+        match command {
+            Command::Class { options, .. } => {
+                kept.grade(command, false);
+                let repeats_tests = options == Options::OfFirstCommand || options == Options::LabFile && self.has_lab;
+                if repeats_tests && self.terms.counted < 3 {
+                    let model = changed.insert(self.clone());
+                    model.return_to(options);
+                    model.grade(command, false);
+                }
+            }
+            Command::Late { student, archive, .. } => {
+                kept.grade(command, false);
+                if kept.students[student].hand_ins.last() != Some(&archive) {
+                    changed.insert(self.clone()).grade(command, true);
+                }
+            }
+            Command::Adjust { student, change } => {
+                let own = &self.students[student];
+                if own.hand_ins.is_empty() && change == Change::LessOne {
+                    return Expected::Refused;
+                }
+                let had_other_max = change != Change::None && own.has_had(change).is_some_and(|max| max != self.max());
+                let model = if had_other_max { changed.insert(self.clone()) } else { &mut kept };
+                model.students[student].adjust(change, self.max());
+            }
+            Command::Lab { .. } => {
+                if !self.has_lab && self.lacks_runs(3) {
+                    return Expected::Refused;
+                }
+                kept.terms = self.lab_for(command);
+                kept.has_lab = true;
+                if !self.has_lab {
+                    kept.terms.counted = 3;
+                }
+                if kept.terms.policy != "standard" || kept.terms.counted < 3 {
+                    changed.insert(kept.clone()).return_to(Options::LabFile);
+                }
+            }
+            Command::Deduct(percent) => kept.terms.deduction = Some(percent),
+            Command::Policy(name) => {
+                let is_repeated = name == self.terms.policy && self.named_policies.contains(&name);
+                kept.named_policies.push(name);
+                let model = if is_repeated { changed.insert(kept.clone()) } else { &mut kept };
+                (model.terms.policy, model.terms.deduction) = (name, None);
+            }
+            Command::Tests(count) if self.lacks_runs(count) => return Expected::Refused,
+            Command::Tests(count) => kept.terms.counted = count,
+            Command::Merge => {}
+        }
+        for student in self.unfinished_of(command) {
+            for model in changed.iter_mut().chain([&mut kept]) {
+                model.students[student].finished = self.terms.counted;
+            }
+        }
+        match changed {
+            Some(changed) => Expected::KeptOrAsked { kept, changed: Box::new(changed) },
+            None => Expected::Done(kept),
+        }
+    }
+
+    fn lacks_runs(&self, tests: usize) -> bool {
+        self.students.iter().any(|student| student.begun < tests)
+    }
+
+    /// Undoes the decisions that have replaced those of these options.
+    fn return_to(&mut self, options: Options) {
+        self.terms.counted = 3;
+        self.students.iter_mut().for_each(|student| student.begun = 3);
+        if options == Options::OfFirstCommand {
+            self.terms.deduction = Some(10);
+        } else if self.terms.policy != "standard" {
+            (self.terms.policy, self.terms.deduction) = ("standard", None);
+        }
+    }
+
+    fn grade(&mut self, command: Command, restores: bool) {
+        let (counted, max) = (self.terms.counted, self.max());
+        for (index, archive) in command.hand_ins() {
+            let student = &mut self.students[index];
+            let is_known = student.hand_ins.contains(&archive);
+            if !is_known || restores {
+                student.hand_ins.push(archive);
+                (student.begun, student.finished) = (counted, 0);
+            }
+            let is_repeated = is_known && student.has_had(Change::LessTenth).is_some();
+            if matches!(command, Command::Late { has_penalty: true, .. }) && !is_repeated {
+                student.adjust(Change::LessTenth, max);
+            }
+        }
+    }
+}
