@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use syn::visit::Visit;
-use syn::{AngleBracketedGenericArguments, Expr, Field, GenericArgument, ItemType, Local, Pat, PatType, PathArguments};
+use syn::{AngleBracketedGenericArguments, Expr, GenericArgument, Item, Pat, PathArguments, Stmt};
 
 use super::imports::{Imports, Segments, begins_with};
+use super::walk::{Children, Node, walk};
 
 /// The types to look for, with their aliases.
 pub(super) struct Kind {
@@ -21,9 +21,14 @@ impl Kind {
     ) -> Kind {
         let mut kind = Kind { types, aliases: BTreeSet::new() };
         for (file, imports) in files {
-            let mut aliases = Aliases { kind: &kind, imports, found: BTreeSet::new() };
-            aliases.visit_file(file);
-            let found = aliases.found;
+            let mut found = Vec::new();
+            walk(Node::File(file), &mut |node| {
+                let Node::Item(Item::Type(alias)) = node else { return Children::Visit };
+                if kind.occurs_in(Node::Type(&alias.ty), imports) {
+                    found.push(alias.ident.to_string());
+                }
+                Children::Skip
+            });
             kind.aliases.extend(found);
         }
         kind
@@ -40,9 +45,44 @@ impl Kind {
 
     /// Returns the names that a file declares with one of the types.
     pub(super) fn names(&self, file: &syn::File, imports: &Imports) -> Names {
-        let mut declarations = Declarations { kind: self, imports, names: Names::default() };
-        declarations.visit_file(file);
-        declarations.names
+        let mut names = Names::default();
+        walk(Node::File(file), &mut |node| {
+            match node {
+                Node::Field(field) if self.occurs_in(Node::Type(&field.ty), imports) => {
+                    names.fields.extend(field.ident.as_ref().map(ToString::to_string));
+                }
+                Node::PatType(typed) if self.occurs_in(Node::Type(&typed.ty), imports) => names.add_local(&typed.pat),
+                Node::Stmt(Stmt::Local(local))
+                    if local.init.as_ref().is_some_and(|init| self.is_made_by(&init.expr, imports)) =>
+                {
+                    names.add_local(&local.pat);
+                }
+                _ => {}
+            }
+            Children::Visit
+        });
+        names
+    }
+
+    /// Searches only the part of an expression that determines the type of its value.
+    fn is_made_by(&self, expression: &Expr, imports: &Imports) -> bool {
+        match expression {
+            Expr::Call(call) => self.occurs_in(Node::Expr(&call.func), imports),
+            Expr::MethodCall(call) => {
+                call.turbofish.iter().any(|types| self.occurs_in(Node::AngleBracketedGenericArguments(types), imports))
+            }
+            Expr::Reference(reference) => self.is_made_by(&reference.expr, imports),
+            _ => false,
+        }
+    }
+
+    fn occurs_in(&self, top: Node<'_>, imports: &Imports) -> bool {
+        let mut occurs = false;
+        walk(top, &mut |node| {
+            occurs |= matches!(node, Node::Path(path) if self.is_named(path, imports));
+            Children::Visit
+        });
+        occurs
     }
 
     fn is_one(&self, meaning: &Segments) -> bool {
@@ -66,90 +106,12 @@ pub(super) struct Names {
     pub(super) locals: BTreeSet<String>,
 }
 
-/// Collects aliases such as `type Votes = HashMap<…>;`.
-struct Aliases<'a> {
-    kind: &'a Kind,
-    imports: &'a Imports,
-    found: BTreeSet<String>,
-}
-
-impl<'ast> Visit<'ast> for Aliases<'_> {
-    fn visit_item_type(&mut self, item: &'ast ItemType) {
-        if mentions(self.kind, self.imports, |search| search.visit_type(&item.ty)) {
-            self.found.insert(item.ident.to_string());
-        }
-    }
-}
-
-struct Declarations<'a> {
-    kind: &'a Kind,
-    imports: &'a Imports,
-    names: Names,
-}
-
-impl Declarations<'_> {
-    fn local(&mut self, pattern: &Pat) {
+impl Names {
+    fn add_local(&mut self, pattern: &Pat) {
         match pattern {
-            Pat::Ident(name) => drop(self.names.locals.insert(name.ident.to_string())),
-            Pat::Type(typed) => self.local(&typed.pat),
+            Pat::Ident(name) => drop(self.locals.insert(name.ident.to_string())),
+            Pat::Type(typed) => self.add_local(&typed.pat),
             _ => {}
         }
-    }
-}
-
-impl<'ast> Visit<'ast> for Declarations<'_> {
-    fn visit_field(&mut self, field: &'ast Field) {
-        if let Some(name) = &field.ident
-            && mentions(self.kind, self.imports, |search| search.visit_type(&field.ty))
-        {
-            self.names.fields.insert(name.to_string());
-        }
-    }
-
-    fn visit_pat_type(&mut self, typed: &'ast PatType) {
-        if mentions(self.kind, self.imports, |search| search.visit_type(&typed.ty)) {
-            self.local(&typed.pat);
-        }
-    }
-
-    fn visit_local(&mut self, local: &'ast Local) {
-        if let Some(init) = &local.init
-            && mentions(self.kind, self.imports, |search| makes(search, &init.expr))
-        {
-            self.local(&local.pat);
-        }
-        syn::visit::visit_local(self, local);
-    }
-}
-
-/// Searches only the part of an expression that determines the type of its value.
-fn makes(search: &mut Mentions<'_>, expression: &Expr) {
-    match expression {
-        Expr::Call(call) => search.visit_expr(&call.func),
-        Expr::MethodCall(call) => {
-            call.turbofish.iter().for_each(|types| search.visit_angle_bracketed_generic_arguments(types));
-        }
-        Expr::Reference(reference) => makes(search, &reference.expr),
-        _ => {}
-    }
-}
-
-fn mentions(kind: &Kind, imports: &Imports, look: impl FnOnce(&mut Mentions<'_>)) -> bool {
-    let mut search = Mentions { kind, imports, found: false };
-    look(&mut search);
-    search.found
-}
-
-/// Looks for any use of the types.
-struct Mentions<'a> {
-    kind: &'a Kind,
-    imports: &'a Imports,
-    found: bool,
-}
-
-impl<'ast> Visit<'ast> for Mentions<'_> {
-    fn visit_path(&mut self, path: &'ast syn::Path) {
-        self.found |= self.kind.is_named(path, self.imports);
-        syn::visit::visit_path(self, path);
     }
 }

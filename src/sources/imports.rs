@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use syn::visit::Visit;
-use syn::{ItemUse, UseTree};
+use syn::{Item, UseTree};
+
+use super::walk::{Children, Node, walk};
 
 /// The segments of a path.
 pub(super) type Segments = Vec<String>;
@@ -27,7 +28,12 @@ pub(super) struct Imports {
 impl Imports {
     pub(super) fn of(file: &syn::File) -> Imports {
         let mut imports = Imports::default();
-        imports.visit_file(file);
+        walk(Node::File(file), &mut |node| {
+            if let Node::Item(Item::Use(item)) = node {
+                imports.add(&[], &item.tree);
+            }
+            Children::Visit
+        });
         imports
     }
 
@@ -64,12 +70,6 @@ impl Imports {
         if let Some(name) = name.filter(|name| full != [name.as_str()]) {
             self.names.insert(name, full);
         }
-    }
-}
-
-impl<'ast> Visit<'ast> for Imports {
-    fn visit_item_use(&mut self, item: &'ast ItemUse) {
-        self.add(&[], &item.tree);
     }
 }
 

@@ -14,6 +14,7 @@
 //! | `imports` | Resolves the names in a file |
 //! | `containers` | Finds names that refer to certain container types |
 //! | `tests_only` | Recognises code that is only compiled for tests |
+//! | `walk` | Walks a syntax tree |
 //! | `search` | The search |
 //! | `used_files` | The other files of a solution that its servers have used |
 //!
@@ -35,6 +36,7 @@ mod tests;
 mod tests_only;
 #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only servers in Go use files"))]
 mod used_files;
+mod walk;
 
 pub use line::Line;
 pub use listing::Listing;

@@ -1,16 +1,16 @@
 //! Reads the functions and the branches of a file in Rust. Its runs only show single lines, so that is all that reports need.
 
 use proc_macro2::Span;
-use syn::visit::{self, Visit};
-use syn::{Block, Expr, Ident, ImplItemFn, ItemFn, Stmt};
+use syn::{Block, Expr, Ident, Item, Stmt};
 
 use super::syntax::{Declaration, Syntax};
+use super::walk::{Children, Node, walk};
 
 /// Returns nothing for a file that has syntax errors.
 pub(super) fn syntax_of(text: &str) -> Syntax {
     let mut reader = Reader::default();
     if let Ok(file) = syn::parse_file(text) {
-        reader.visit_file(&file);
+        walk(Node::File(&file), &mut |node| reader.visit(node));
     }
     reader.syntax
 }
@@ -40,7 +40,7 @@ impl Reader {
             is_function: true,
             ..Declaration::default()
         });
-        self.visit_block(body);
+        walk(Node::Block(body), &mut |node| self.visit(node));
         self.function = outer;
     }
 
@@ -59,18 +59,25 @@ impl Reader {
             self.guard(line, function.last);
         }
     }
-}
 
-impl<'ast> Visit<'ast> for Reader {
-    fn visit_item_fn(&mut self, item: &'ast ItemFn) {
-        self.read_function(&item.sig.ident, &item.block);
+    fn visit(&mut self, node: Node<'_>) -> Children {
+        match node {
+            Node::Item(Item::Fn(item)) => {
+                self.read_function(&item.sig.ident, &item.block);
+                return Children::Skip;
+            }
+            Node::ImplItemFn(item) => {
+                self.read_function(&item.sig.ident, &item.block);
+                return Children::Skip;
+            }
+            Node::Stmt(statement) => self.visit_stmt(statement),
+            Node::Expr(expression) => self.visit_expr(expression),
+            _ => {}
+        }
+        Children::Visit
     }
 
-    fn visit_impl_item_fn(&mut self, item: &'ast ImplItemFn) {
-        self.read_function(&item.sig.ident, &item.block);
-    }
-
-    fn visit_stmt(&mut self, statement: &'ast Stmt) {
+    fn visit_stmt(&mut self, statement: &Stmt) {
         if let Stmt::Local(local) = statement
             && let Some((word, otherwise)) = local.init.as_ref().and_then(|init| init.diverge.as_ref())
             && let Expr::Block(otherwise) = &**otherwise
@@ -83,10 +90,9 @@ impl<'ast> Visit<'ast> for Reader {
         {
             function.size += 1;
         }
-        visit::visit_stmt(self, statement);
     }
 
-    fn visit_expr(&mut self, expression: &'ast Expr) {
+    fn visit_expr(&mut self, expression: &Expr) {
         match expression {
             Expr::If(branch) => {
                 let last = match branch.else_branch.as_ref().map(|(_, otherwise)| &**otherwise) {
@@ -103,6 +109,5 @@ impl<'ast> Visit<'ast> for Reader {
             Expr::Continue(exit) => self.leave(exit.continue_token.span),
             _ => {}
         }
-        visit::visit_expr(self, expression);
     }
 }

@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 
 use proc_macro2::{LineColumn, Span, TokenStream, TokenTree};
 use syn::punctuated::Punctuated;
-use syn::visit::Visit;
-use syn::{Block, Expr, ExprCast, ExprForLoop, ExprMethodCall, ImplItemFn, Item, ItemStatic, ItemUse, Macro};
+use syn::{Block, Expr, Item, ItemStatic, Macro};
 use syn::{StaticMutability, Token, Type};
 
 use super::Source;
@@ -15,6 +14,7 @@ use super::containers::{Kind, Names};
 use super::imports::{Imports, begins_with};
 use super::signs::{Form, Sign};
 use super::tests_only::{attributes, is_for_tests, modules};
+use super::walk::{Children, Node, walk};
 
 /// A sign that was found, and its place.
 #[derive(Clone, Copy, Debug)]
@@ -102,7 +102,7 @@ impl<'a> Files<'a> {
             let locals = names.next().unwrap_or_default().locals;
             let mut finder =
                 Finder { form: &sign.form, kind, imports, fields: &fields, locals, found: BTreeMap::new() };
-            finder.visit_file(file);
+            finder.search(Node::File(file));
             (*path, finder.found.into_values().collect())
         };
         self.files.iter().map(search).collect()
@@ -182,52 +182,43 @@ const PASSES_ON: [&str; 11] =
 const CHANGING: [&str; 10] =
     ["Cell", "RefCell", "OnceCell", "LazyCell", "Mutex", "RwLock", "OnceLock", "LazyLock", "Lazy", "UnsafeCell"];
 
-impl<'ast> Visit<'ast> for Finder<'_> {
-    fn visit_item(&mut self, item: &'ast Item) {
-        if !is_for_tests(attributes(item)) {
-            syn::visit::visit_item(self, item);
+impl Finder<'_> {
+    fn search(&mut self, top: Node<'_>) {
+        walk(top, &mut |node| self.visit(node));
+    }
+
+    fn visit(&mut self, node: Node<'_>) -> Children {
+        match node {
+            Node::Item(item) if is_for_tests(attributes(item)) => return Children::Skip,
+            Node::ImplItemFn(function) if is_for_tests(&function.attrs) => return Children::Skip,
+            // An import alone does not use anything.
+            Node::Item(Item::Use(_)) => return Children::Skip,
+            Node::Item(Item::Impl(item)) => self.note_unsafe(item.unsafety.as_ref().map(|word| word.span)),
+            Node::Item(Item::ForeignMod(item)) => self.note_unsafe(Some(item.abi.extern_token.span)),
+            Node::Item(Item::Static(item)) if matches!(self.form, Form::ChangingStatic) && changes(item) => {
+                self.note(item.ident.span());
+            }
+            Node::Attribute(attribute) => {
+                if UNSAFE_ATTRIBUTES.iter().any(|name| attribute.path().is_ident(name)) {
+                    self.note_unsafe(Some(attribute.pound_token.span));
+                }
+                return Children::Skip;
+            }
+            Node::Signature(syn::Signature { safety: syn::Safety::Unsafe(word), .. }) => {
+                self.note_unsafe(Some(word.span))
+            }
+            Node::Path(path) => self.visit_path(path),
+            Node::Expr(expression) => self.visit_expr(expression),
+            Node::Macro(called) => {
+                self.visit_macro(called);
+                return Children::Skip;
+            }
+            _ => {}
         }
+        Children::Visit
     }
 
-    fn visit_impl_item_fn(&mut self, function: &'ast ImplItemFn) {
-        if !is_for_tests(&function.attrs) {
-            syn::visit::visit_impl_item_fn(self, function);
-        }
-    }
-
-    /// An import alone does not use anything.
-    fn visit_item_use(&mut self, _: &'ast ItemUse) {}
-
-    fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
-        let is_unsafe = UNSAFE_ATTRIBUTES.iter().any(|name| attribute.path().is_ident(name));
-        if matches!(self.form, Form::Unsafe) && is_unsafe {
-            self.note(attribute.pound_token.span);
-        }
-    }
-
-    fn visit_expr_unsafe(&mut self, block: &'ast syn::ExprUnsafe) {
-        self.note_unsafe(Some(block.unsafe_token.span));
-        syn::visit::visit_expr_unsafe(self, block);
-    }
-
-    fn visit_signature(&mut self, signature: &'ast syn::Signature) {
-        if let syn::Safety::Unsafe(word) = &signature.safety {
-            self.note_unsafe(Some(word.span));
-        }
-        syn::visit::visit_signature(self, signature);
-    }
-
-    fn visit_item_impl(&mut self, item: &'ast syn::ItemImpl) {
-        self.note_unsafe(item.unsafety.as_ref().map(|word| word.span));
-        syn::visit::visit_item_impl(self, item);
-    }
-
-    fn visit_item_foreign_mod(&mut self, item: &'ast syn::ItemForeignMod) {
-        self.note_unsafe(Some(item.abi.extern_token.span));
-        syn::visit::visit_item_foreign_mod(self, item);
-    }
-
-    fn visit_path(&mut self, path: &'ast syn::Path) {
+    fn visit_path(&mut self, path: &syn::Path) {
         let is_it = match self.form {
             Form::Path(paths) => {
                 let meanings = self.imports.meanings(path);
@@ -239,47 +230,38 @@ impl<'ast> Visit<'ast> for Finder<'_> {
         if let Some(first) = path.segments.first().filter(|_| is_it) {
             self.note(first.ident.span());
         }
-        syn::visit::visit_path(self, path);
     }
 
-    fn visit_expr_method_call(&mut self, call: &'ast ExprMethodCall) {
-        if self.iterates() && ITERATES.iter().any(|name| call.method == name) && self.is_container(&call.receiver) {
-            self.note(call.method.span());
+    fn visit_expr(&mut self, expression: &Expr) {
+        match expression {
+            Expr::Unsafe(block) => self.note_unsafe(Some(block.unsafe_token.span)),
+            Expr::MethodCall(call)
+                if self.iterates()
+                    && ITERATES.iter().any(|name| call.method == name)
+                    && self.is_container(&call.receiver) =>
+            {
+                self.note(call.method.span());
+            }
+            Expr::ForLoop(loops) if self.iterates() && self.is_container(&loops.expr) => {
+                self.note(loops.for_token.span)
+            }
+            Expr::Cast(cast) if matches!(self.form, Form::Address) && is_number(&cast.ty) && is_pointer(&cast.expr) => {
+                self.note(cast.as_token.span);
+            }
+            _ => {}
         }
-        syn::visit::visit_expr_method_call(self, call);
-    }
-
-    fn visit_expr_for_loop(&mut self, loops: &'ast ExprForLoop) {
-        if self.iterates() && self.is_container(&loops.expr) {
-            self.note(loops.for_token.span);
-        }
-        syn::visit::visit_expr_for_loop(self, loops);
-    }
-
-    fn visit_expr_cast(&mut self, cast: &'ast ExprCast) {
-        if matches!(self.form, Form::Address) && is_number(&cast.ty) && is_pointer(&cast.expr) {
-            self.note(cast.as_token.span);
-        }
-        syn::visit::visit_expr_cast(self, cast);
-    }
-
-    fn visit_item_static(&mut self, item: &'ast ItemStatic) {
-        if matches!(self.form, Form::ChangingStatic) && changes(item) {
-            self.note(item.ident.span());
-        }
-        syn::visit::visit_item_static(self, item);
     }
 
     /// The arguments of most macros are expressions or statements. Other arguments are only searched for `unsafe`.
-    fn visit_macro(&mut self, called: &'ast Macro) {
-        self.visit_path(&called.path);
+    fn visit_macro(&mut self, called: &Macro) {
+        self.search(Node::Path(&called.path));
         if matches!(self.form, Form::Unsafe) {
             self.note_unsafe(unsafe_in(&called.tokens));
         }
         if let Ok(expressions) = called.parse_body_with(Punctuated::<Expr, Token![,]>::parse_terminated) {
-            expressions.iter().for_each(|expression| Visit::visit_expr(self, expression));
+            expressions.iter().for_each(|expression| self.search(Node::Expr(expression)));
         } else if let Ok(statements) = called.parse_body_with(Block::parse_within) {
-            statements.iter().for_each(|statement| Visit::visit_stmt(self, statement));
+            statements.iter().for_each(|statement| self.search(Node::Stmt(statement)));
         }
     }
 }
@@ -315,16 +297,13 @@ fn is_pointer(expression: &Expr) -> bool {
 
 /// Returns whether the value of a static can change.
 fn changes(item: &ItemStatic) -> bool {
-    struct Changing(bool);
-
-    impl<'ast> Visit<'ast> for Changing {
-        fn visit_path(&mut self, path: &'ast syn::Path) {
-            let changes = |name: String| CHANGING.contains(&name.as_str()) || name.starts_with("Atomic");
-            self.0 |= path.segments.last().is_some_and(|last| changes(last.ident.to_string()));
-            syn::visit::visit_path(self, path);
+    let is_changing = |name: String| CHANGING.contains(&name.as_str()) || name.starts_with("Atomic");
+    let mut changes = !matches!(item.mutability, StaticMutability::None);
+    walk(Node::Type(&item.ty), &mut |node| {
+        if let Node::Path(path) = node {
+            changes |= path.segments.last().is_some_and(|last| is_changing(last.ident.to_string()));
         }
-    }
-    let mut changing = Changing(!matches!(item.mutability, StaticMutability::None));
-    changing.visit_type(&item.ty);
-    changing.0
+        Children::Visit
+    });
+    changes
 }

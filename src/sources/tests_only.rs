@@ -1,7 +1,8 @@
 //! Recognises code that is only compiled for tests.
 
-use syn::visit::Visit;
-use syn::{Attribute, Item, ItemMod, Meta};
+use syn::{Attribute, Item, Meta};
+
+use super::walk::{Children, Node, walk};
 
 /// Returns whether an item with these attributes is only compiled for tests.
 pub(super) fn is_for_tests(attributes: &[Attribute]) -> bool {
@@ -32,16 +33,13 @@ pub(super) fn attributes(item: &Item) -> &[Attribute] {
 
 /// Returns the names of the modules in separate files that are only compiled for tests.
 pub(super) fn modules(file: &syn::File) -> Vec<String> {
-    struct Modules(Vec<String>);
-
-    impl<'ast> Visit<'ast> for Modules {
-        fn visit_item_mod(&mut self, module: &'ast ItemMod) {
-            if module.content.is_none() && is_for_tests(&module.attrs) {
-                self.0.push(module.ident.to_string());
-            }
+    let mut names = Vec::new();
+    walk(Node::File(file), &mut |node| {
+        let Node::Item(Item::Mod(module)) = node else { return Children::Visit };
+        if module.content.is_none() && is_for_tests(&module.attrs) {
+            names.push(module.ident.to_string());
         }
-    }
-    let mut modules = Modules(Vec::new());
-    modules.visit_file(file);
-    modules.0
+        Children::Skip
+    });
+    names
 }
