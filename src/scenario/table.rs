@@ -27,6 +27,11 @@ pub(crate) static REJECTION: Scenario = Scenario {
     play: |tester| Box::pin(shards::moves::rejection(tester)),
 };
 
+/// Stands for the scenarios of the labs that only exist in Go, in a build that cannot run Go.
+fn needs_go(_: Tester) -> Play {
+    panic!("this scenario needs a solution in Go, and raftlab was built without the feature `go`")
+}
+
 macro_rules! scenarios {
     ($($lab:ident => { $($name:literal => $($function:ident)::+ ( $($parameter:literal),* );)* })*) => {
         /// The built-in scenarios, each with its lab, in the course's order.
@@ -35,7 +40,12 @@ macro_rules! scenarios {
                 name: $name,
                 parameters: &[$($parameter),*],
                 service: LabKind::$lab.service(),
-                play: |tester| Box::pin($($function)::+(tester)),
+                // The compiler generates no code for the branch that a constant does not take.
+                play: if cfg!(feature = "go") || !LabKind::$lab.is_go_only() {
+                    |tester| Box::pin($($function)::+(tester))
+                } else {
+                    needs_go
+                },
             }),)*)*
         ];
     };

@@ -48,7 +48,8 @@ impl<'a> DiagnosisBuilder<'a> {
             self.notes.push("no call hangs: each open one has only just begun, so the test is too slow".to_owned());
             return None;
         }
-        if self.broken_contract(finding, at).is_some() {
+        // Only services in Go have contracts. Without a caller, the compiler generates no code for them.
+        if cfg!(any(feature = "go", test)) && self.broken_contract(finding, at).is_some() {
             return Some(());
         }
         self.hang(&finding.evidence, at);
