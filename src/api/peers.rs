@@ -152,7 +152,7 @@ impl Flavor for Buffer<'_> {
         Ok(())
     }
 
-    #[inline]
+    #[inline(always)]
     fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
         match bytes {
             // Most numbers are encoded as a single byte.
@@ -165,6 +165,7 @@ impl Flavor for Buffer<'_> {
         Ok(())
     }
 
+    #[inline]
     fn finalize(self) -> postcard::Result<()> {
         Ok(())
     }

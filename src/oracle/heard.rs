@@ -82,6 +82,13 @@ impl Heard {
         Heard(self.0 | other.0)
     }
 
+    /// Returns the kinds of an inspection unchanged, in a way that shows the compiler which other kinds it cannot have.
+    #[inline]
+    pub(super) const fn of_inspection(self) -> Heard {
+        let news = Heard::TURN.and(Heard::LOG).and(Heard::COMMIT).and(Heard::DEADLINE);
+        Heard(self.0 & news.0).and(Heard::INSPECTED)
+    }
+
     /// Returns whether both sets have a kind in common.
     #[inline]
     pub(super) const fn overlaps(self, other: Heard) -> bool {

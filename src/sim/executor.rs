@@ -47,6 +47,7 @@ impl Simulation {
         let core = Core {
             clock,
             random: RefCell::new(random),
+            last_instant: Instant::START + limits.virtual_time,
             limits,
             pulse,
             tasks: RefCell::new(Tasks::new(next_run())),
@@ -114,6 +115,8 @@ pub(super) struct Core {
     pub(super) clock: Rc<Clock>,
     random: RefCell<Random>,
     limits: Limits,
+    /// The end of the virtual time that the limits allow.
+    last_instant: Instant,
     pulse: Option<Arc<Pulse>>,
     tasks: RefCell<Tasks>,
     pub(super) timers: RefCell<Timers>,
@@ -487,16 +490,23 @@ impl Core {
         spins
     }
 
+    #[inline]
     fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
         if let Some(pulse) = &self.pulse {
             pulse.step(self.steps.get());
         }
         if self.steps.get() > self.limits.steps {
-            self.over(Limit::Steps, "the run".into());
+            self.run_is_over(Limit::Steps);
         }
     }
 
+    #[cold]
+    fn run_is_over(&self, limit: Limit) {
+        self.over(limit, "the run".into());
+    }
+
+    #[cold]
     fn over(&self, limit: Limit, culprit: Rc<str>) {
         self.end(End::OverLimit(limit, culprit));
     }
@@ -514,8 +524,8 @@ impl Core {
     /// left or the run has used up its virtual time.
     fn next_instant(&self) -> bool {
         let Some(instant) = self.timers.borrow_mut().next_instant() else { return false };
-        if instant > Instant::START + self.limits.virtual_time {
-            self.over(Limit::VirtualTime, "the run".into());
+        if instant > self.last_instant {
+            self.run_is_over(Limit::VirtualTime);
             return false;
         }
         if self.pulse.as_ref().is_some_and(|pulse| pulse.must_stop()) {

@@ -1,6 +1,6 @@
 //! The timer queue, ordered by instant and sequence number.
 
-use std::cmp::Reverse;
+use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 use std::task::Waker;
 
@@ -29,11 +29,34 @@ pub(super) struct TimerKey {
     slot: u32,
 }
 
+/// A timer in the heap. The one that fires first is the greatest.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Entry {
+    at: Instant,
+    key: TimerKey,
+}
+
+impl Ord for Entry {
+    #[inline]
+    fn cmp(&self, other: &Entry) -> Ordering {
+        // Comparing one number needs no branch, which the processor could not predict.
+        let rank = |entry: &Entry| u128::from(entry.at.as_micros()) << 64 | u128::from(entry.key.sequence);
+        rank(other).cmp(&rank(self))
+    }
+}
+
+impl PartialOrd for Entry {
+    #[inline]
+    fn partial_cmp(&self, other: &Entry) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
 /// All timers. Timers of the same instant fire in the order in which they were inserted.
 #[derive(Default)]
 pub(super) struct Timers {
     /// The heap moves its elements around, so they are small and `Copy`. The actions stay in their slots.
-    heap: BinaryHeap<Reverse<(Instant, TimerKey)>>,
+    heap: BinaryHeap<Entry>,
     actions: Slab<(u64, Action)>,
     sequence: u64,
 }
@@ -44,7 +67,7 @@ impl Timers {
         self.sequence += 1;
         let slot = self.actions.insert((self.sequence, action)) as u32;
         let key = TimerKey { sequence: self.sequence, slot };
-        self.heap.push(Reverse((at, key)));
+        self.heap.push(Entry { at, key });
         key
     }
 
@@ -81,7 +104,7 @@ impl Timers {
 
     /// Returns the instant of the next timer.
     pub(super) fn next_instant(&mut self) -> Option<Instant> {
-        while let Some(Reverse((at, key))) = self.heap.peek() {
+        while let Some(Entry { at, key }) = self.heap.peek() {
             if self.is_pending(*key) {
                 return Some(*at);
             }
@@ -98,13 +121,16 @@ impl Timers {
     /// Removes and returns the next action if it is due at `now` and its sequence number is at most `newest`.
     #[inline]
     pub(super) fn pop_due(&mut self, now: Instant, newest: u64) -> Option<Action> {
-        self.next_instant()?;
-        let Reverse((at, key)) = *self.heap.peek()?;
-        if at > now || key.sequence > newest {
-            return None;
+        loop {
+            let Entry { at, key } = *self.heap.peek()?;
+            if at > now || key.sequence > newest {
+                return None;
+            }
+            self.heap.pop();
+            if let Some(action) = self.cancel(key) {
+                return Some(action);
+            }
         }
-        self.heap.pop();
-        self.cancel(key)
     }
 
     /// Removes all timers. The caller must drop the returned actions while nothing is borrowed.

@@ -47,8 +47,17 @@ pub struct TextSink<D> {
     chunk: usize,
     /// The last reported term of each server.
     terms: PerServer<Term>,
+    prefixes: PerServer<Option<Prefix>>,
     /// The accepted commands with a description. Other servers only get their bytes.
     described: rustc_hash::FxHashSet<Command>,
+}
+
+/// The text that nearly all lines of a server share, such as `S2.1 T7 `.
+#[derive(Clone)]
+struct Prefix {
+    server: Incarnation,
+    text: [u8; 16],
+    len: usize,
 }
 
 impl<D: Destination> TextSink<D> {
@@ -61,6 +70,7 @@ impl<D: Destination> TextSink<D> {
             line,
             chunk: CHUNK,
             terms: PerServer::default(),
+            prefixes: PerServer::default(),
             described: Default::default(),
         }
     }
@@ -105,16 +115,30 @@ impl<D: Destination> TextSink<D> {
 
     /// Begins a line about a server with its name, life and term.
     fn server(&mut self, at: Instant, topic: Topic, server: Incarnation) {
-        let term = self.term_of(server.server);
         self.line.begin(at, topic);
+        match self.prefixes.get(server.server) {
+            Some(Some(prefix)) if prefix.server == server => self.line.first_bytes(&prefix.text, prefix.len),
+            _ => self.new_prefix(server),
+        }
+    }
+
+    #[cold]
+    fn new_prefix(&mut self, server: Incarnation) {
+        let start = self.line.buffer.len();
         self.line.incarnation(server);
-        self.line.text(" T");
-        self.line.number(term);
+        self.line.field(" T", self.term_of(server.server));
         self.line.text(" ");
+        let written = &self.line.buffer[start..];
+        let mut prefix = Prefix { server, text: [0; _], len: written.len() };
+        if let Some(text) = prefix.text.get_mut(..written.len()) {
+            text.copy_from_slice(written);
+            *self.prefixes.of(server.server) = Some(prefix);
+        }
     }
 
     fn set_term(&mut self, server: ServerId, term: Term) {
         *self.terms.of(server) = term;
+        *self.prefixes.of(server) = None;
     }
 
     fn term_of(&self, server: ServerId) -> Term {
@@ -561,6 +585,14 @@ impl Line {
     fn number(&mut self, number: u64) {
         // Most numbers of servers, lives and terms have one digit.
         if number < 10 { self.buffer.push(b'0' + number as u8) } else { self.long_number(number) }
+    }
+
+    /// Copying a fixed number of bytes needs neither a call nor a branch, so this copies all and removes the rest.
+    #[inline(always)]
+    fn first_bytes<const N: usize>(&mut self, bytes: &[u8; N], len: usize) {
+        let end = self.buffer.len() + len;
+        self.buffer.extend_from_slice(bytes);
+        self.buffer.truncate(end);
     }
 
     fn long_number(&mut self, number: u64) {

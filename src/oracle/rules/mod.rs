@@ -186,8 +186,16 @@ impl Rules {
             Heard::RETURNED => self.tell(Heard::RETURNED, findings, world, at, event),
             Heard::APPLIED => self.tell(Heard::APPLIED, findings, world, at, event),
             Heard::SAVED => self.tell(Heard::SAVED, findings, world, at, event),
-            heard => self.tell(heard, findings, world, at, event),
+            Heard::ACCEPTED => self.tell(Heard::ACCEPTED, findings, world, at, event),
+            Heard::NOTHING => {}
+            heard if heard.overlaps(Heard::INSPECTED) => self.tell(heard.of_inspection(), findings, world, at, event),
+            heard => self.tell_rare(heard, findings, world, at, event),
         }
+    }
+
+    #[inline(never)]
+    fn tell_rare(&mut self, heard: Heard, findings: &mut Findings, world: &World, at: Instant, event: &Event<'_>) {
+        self.tell(heard, findings, world, at, event);
     }
 }
 
