@@ -9,6 +9,8 @@ mod configuration;
 mod direction;
 mod instant;
 mod membership;
+#[cfg(not(target_family = "wasm"))]
+mod order;
 mod per_server;
 #[cfg(not(target_family = "wasm"))]
 mod profile;
@@ -34,6 +36,8 @@ pub use instant::{Clock, Instant, ParseInstantError};
 pub(crate) use membership::Membership;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use membership::{Quorum, ServerSet};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use order::OrderBy;
 pub use per_server::PerServer;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use profile::Profile;

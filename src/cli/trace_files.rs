@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use crate::base::OrderBy as _;
 use crate::runner::StoredCampaign;
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_in;
@@ -53,7 +54,7 @@ pub(super) fn traces_of(root: &Path, is_one_of_several: bool) -> Result<Vec<Trac
         path,
     };
     let mut traces: Vec<TraceFile> = paths.into_iter().map(file).collect();
-    traces.sort_by(|one, other| one.name.cmp(&other.name));
+    traces.order_by(|one, other| one.name.cmp(&other.name));
     Ok(traces)
 }
 

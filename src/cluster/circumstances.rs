@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::cluster::{Cluster, Running};
-use crate::base::ServerId;
+use crate::base::{OrderBy as _, ServerId};
 use crate::trace::Role;
 
 /// Which faults the tester has caused so far.
@@ -44,7 +44,7 @@ impl Cluster {
     /// Returns the current situation, as far as it concerns these servers.
     pub fn circumstances(&self, servers: &[ServerId]) -> Circumstances {
         let mut roles: Vec<String> = servers.iter().map(|server| self.role(*server)).collect();
-        roles.sort();
+        roles.order_by(Ord::cmp);
         roles.dedup();
         Circumstances { phase: self.phase(), roles }
     }

@@ -14,7 +14,7 @@ use super::replay::{History, Replayed};
 use super::services::ServiceRecord;
 use super::unwritten::lacks_timer;
 use super::wrong_step::WrongStep;
-use crate::base::Seed;
+use crate::base::{OrderBy as _, Seed};
 use crate::fact::Terms;
 use crate::fact::internal::Fact;
 use crate::lab::Test;
@@ -310,7 +310,7 @@ fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, h
     }
     let mut data = finding.data();
     // A save is right more often than the value that it gets.
-    data.sort_by_key(|datum| matches!(datum, Datum::Saved(..)));
+    data.order_by_key(|datum| matches!(datum, Datum::Saved(..)));
     for datum in data {
         builder.show_origin(datum);
     }

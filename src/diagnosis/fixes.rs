@@ -2,7 +2,7 @@
 
 use super::open_problem::{OpenProblem, Sighting, Tally};
 use super::problems::Problem;
-use crate::base::Seed;
+use crate::base::{OrderBy as _, Seed};
 use crate::oracle::{RuleSet, rule_named};
 use crate::runner::internal::{Diagnosis, Finding, ProblemId, RunResult, Summary, runs_to_confirm};
 
@@ -173,7 +173,7 @@ impl Recheck {
         }
         open.retain(|problem| !problem.sightings.is_empty());
         // The first problem is the first error.
-        open.sort_by_key(|problem| !problem.is_error);
+        open.order_by_key(|problem| !problem.is_error);
         open.truncate(REMEMBERED);
         open
     }

@@ -4,6 +4,7 @@
 //! suggest some.
 
 use super::diagnoser::loss_behind;
+use crate::base::OrderBy as _;
 use crate::fact::Terms;
 use crate::fact::internal::Fact;
 use crate::lab::{Mistake, Sign, TestInfo, mistakes, mistakes_in};
@@ -98,7 +99,7 @@ fn weighed(finding: &Finding, test: &TestInfo, terms: &Terms, shown: Shown) -> V
     let mut found: Vec<(u32, &Mistake)> =
         mistakes_in(test, terms, shown).filter_map(|mistake| Some((weight(mistake)?, mistake))).collect();
     // The sort is stable, so equally likely mistakes stay in the order of the file.
-    found.sort_by_key(|(weight, _)| std::cmp::Reverse(*weight));
+    found.order_by_key(|(weight, _)| std::cmp::Reverse(*weight));
     found
 }
 

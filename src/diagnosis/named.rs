@@ -2,7 +2,7 @@
 
 use super::builder::DiagnosisBuilder;
 use super::record::{Shown, Step};
-use crate::base::SourcePlace;
+use crate::base::{OrderBy as _, SourcePlace};
 use crate::fact::internal::{Fact, Value};
 use crate::runner::internal::Finding;
 use crate::trace::internal::{Argument, Description, Effect, Variable};
@@ -33,7 +33,7 @@ impl DiagnosisBuilder<'_> {
         let mut facts: Vec<&Fact> =
             finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })).collect();
         // In a race, the side without a lock has to change.
-        facts.sort_by_key(|fact| match fact {
+        facts.order_by_key(|fact| match fact {
             Fact::Accessed { locks, encodes, .. } => (!locks.is_empty(), !encodes),
             _ => (false, false),
         });

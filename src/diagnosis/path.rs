@@ -3,7 +3,7 @@
 use super::builder::DiagnosisBuilder;
 use super::record::Step;
 use super::words::{name, occasion};
-use crate::base::SourcePlace;
+use crate::base::{OrderBy as _, SourcePlace};
 use crate::sources::Line;
 use crate::trace::{Access, Usage, Variable};
 
@@ -39,7 +39,7 @@ impl DiagnosisBuilder<'_> {
         let readers = self.path(step, |access| access.usage == Usage::ReadsMessage);
         let readers: Vec<_> = readers.into_iter().map(|(_, stack)| function(stack)).collect();
         let mut path = self.path(step, is_wanted);
-        path.sort_by_cached_key(|(access, stack)| (!readers.contains(&function(stack)), !access.has_message));
+        path.order_by_key(|(access, stack)| (!readers.contains(&function(stack)), !access.has_message));
         path
     }
 
@@ -89,7 +89,7 @@ impl DiagnosisBuilder<'_> {
             access.is_to(Variable::Match(step.server.server)) && may_commit(access.goroutine) && !is_assignment(access)
         };
         let mut uses = self.path(step, counts);
-        uses.sort_by_key(|(access, _)| !access.has_message);
+        uses.order_by_key(|(access, _)| !access.has_message);
         choice(&uses.first()?.0.stack, format!("{} looked at its followers' progress here", step.server))
     }
 

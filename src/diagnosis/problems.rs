@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::base::OrderBy as _;
 use crate::oracle::{Rank, properties};
 use crate::runner::internal::{Diagnosis, Kind, Location, NOT_WRITTEN, Piece, ProblemId, Summary, Symptom};
 
@@ -80,8 +81,8 @@ impl Summary {
     pub(crate) fn problems(&self) -> Vec<Problem<'_>> {
         let mut origins = self.origins();
         // A rule says more about a mistake than the check that fails because of it.
-        origins.sort_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
-        origins.sort_by_key(|problem| problem.lead().rank == Rank::Warning);
+        origins.order_by_key(|problem| (properties(&problem.lead().finding.rule).is_none(), problem.lead().rank));
+        origins.order_by_key(|problem| problem.lead().rank == Rank::Warning);
         let mut problems: Vec<Problem<'_>> = Vec::new();
         for origin in origins {
             problems.push(origin);
@@ -161,7 +162,7 @@ impl Summary {
                 && !self.shown.lacks_saves()
                 && tests.any(|test| finding.severity_in(&test.test).is_error());
         }
-        problems.sort_by_cached_key(|problem| {
+        problems.order_by_key(|problem| {
             let part = self.first_part(problem.runs().into_keys());
             let is_earlier_error = problem.rank != Rank::Warning && part < current_part;
             (

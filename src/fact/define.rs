@@ -36,11 +36,17 @@ macro_rules! facts {
             }
 
             /// Reads a fact of this kind, which is named as in JSON.
-            pub(super) fn read(kind: &str, fields: &mut crate::fact::json::Fields) -> Result<Fact, String> {
-                Ok(match &*crate::fact::json::in_rust(kind) {
-                    $(stringify!($kind) => Fact::$kind { $($field: fields.take(stringify!($field))?),* },)*
-                    _ => return Err(format!("unknown kind of fact `{kind}`")),
-                })
+            #[allow(unused_variables, reason = "some kinds have no fields")]
+            pub(super) fn read(kind: &str, fields: &mut crate::fact::json::Fields) -> serde_json::Result<Fact> {
+                type Reader = fn(&mut crate::fact::json::Fields) -> serde_json::Result<Fact>;
+                // Many small functions compile faster than one with all kinds. They have the order of `KINDS`.
+                static READERS: &[Reader] =
+                    &[$(|fields| Ok(Fact::$kind { $($field: fields.take(stringify!($field))?),* })),*];
+                let name = crate::fact::json::in_rust(kind);
+                match Fact::KINDS.iter().position(|(known, _)| *known == name) {
+                    Some(index) => READERS[index](fields),
+                    None => Err(serde::de::Error::custom(format!("unknown kind of fact `{kind}`"))),
+                }
             }
 
             /// Returns all fields with their names.

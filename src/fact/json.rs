@@ -13,9 +13,11 @@ pub(super) struct Fields(Map<String, Value>);
 
 impl Fields {
     /// Reads the field with this name. Absent fields count as `null`.
-    pub(super) fn take<T: DeserializeOwned>(&mut self, name: &str) -> Result<T, String> {
+    // `Fact::read` has a call for each field of each kind.
+    #[inline(never)]
+    pub(super) fn take<T: DeserializeOwned>(&mut self, name: &str) -> serde_json::Result<T> {
         let value = self.0.remove(name).unwrap_or_default();
-        serde_json::from_value(value).map_err(|error| format!("{name}: {error}"))
+        serde_json::from_value(value).map_err(|error| Error::custom(format!("{name}: {error}")))
     }
 }
 

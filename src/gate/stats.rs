@@ -3,6 +3,8 @@
 
 use statrs::distribution::{Binomial, ContinuousCDF as _, DiscreteCDF as _, Normal, StudentsT};
 
+use crate::base::OrderBy as _;
+
 /// With more differences than this, the normal distribution approximates the exact one. Its tails are heavier, so it
 /// never overstates the evidence.
 const EXACT: usize = 60;
@@ -33,7 +35,7 @@ pub(super) fn signed_rank_test(differences: &[f64]) -> f64 {
 /// shared rank can end in .5.
 fn doubled_ranks(differences: &[f64]) -> Vec<(bool, usize)> {
     let mut sorted: Vec<f64> = differences.iter().copied().filter(|difference| *difference != 0.0).collect();
-    sorted.sort_by(|one, other| one.abs().total_cmp(&other.abs()));
+    sorted.order_by(|one, other| one.abs().total_cmp(&other.abs()));
     let mut ranked = Vec::with_capacity(sorted.len());
     for equal in sorted.chunk_by(|one, other| one.abs() == other.abs()) {
         let (first, last) = (ranked.len() + 1, ranked.len() + equal.len());
@@ -101,7 +103,7 @@ fn mean(logarithms: impl ExactSizeIterator<Item = f64> + Clone) -> (f64, f64) {
 /// the probability of any false alarm is at most `x`.
 pub(super) fn holm(chances: &[f64]) -> Vec<f64> {
     let mut order: Vec<usize> = (0..chances.len()).collect();
-    order.sort_by(|one, other| chances[*one].total_cmp(&chances[*other]));
+    order.order_by(|one, other| chances[*one].total_cmp(&chances[*other]));
     let mut corrected = vec![1.0; chances.len()];
     let mut largest: f64 = 0.0;
     for (place, which) in order.into_iter().enumerate() {

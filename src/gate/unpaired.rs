@@ -5,6 +5,7 @@ use statrs::distribution::{ContinuousCDF as _, DiscreteCDF as _, Hypergeometric,
 use super::baseline::Played;
 use super::figure::{Figure, Measure};
 use super::pairing::Paired;
+use crate::base::OrderBy as _;
 
 /// The values of the baseline's runs, and of the campaign's.
 type Samples = [Vec<f64>; 2];
@@ -50,7 +51,7 @@ fn rank_sum(samples: &[Samples]) -> (f64, f64) {
     let (mut excess, mut variance) = (0.0, 0.0);
     for [before, now] in samples {
         let mut before = before.clone();
-        before.sort_by(f64::total_cmp);
+        before.order_by(f64::total_cmp);
         let below =
             |value: &f64| before.partition_point(|old| old < value) + before.partition_point(|old| old <= value);
         let (m, n) = (before.len() as f64, now.len() as f64);

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use super::earlier_grades;
 use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, grade_files};
 use super::scores::score::Grade;
+use crate::base::OrderBy as _;
 use crate::owned::{self, files_below};
 use crate::runner::{LOCK, MANIFEST, StoreError};
 
@@ -40,7 +41,7 @@ pub(crate) fn copy_grade(from: &Path, to: &Path, has_same_runs: bool) -> io::Res
         grade_folder::empty(to)?;
     }
     // Only the manifest makes the folder a grade, so it comes last.
-    names.sort_by_key(|name| name == Path::new(MANIFEST));
+    names.order_by_key(|name| name == Path::new(MANIFEST));
     own.claim(&names)?;
     // No list has this empty file, but the copy should equal the grade of a single machine.
     if from.join(LOCK).exists() {

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::grade_folder::{self, ADJUSTMENT, EARLIER, GRADE, KEEPING, SOURCES, grade_files};
 use super::program::sources_of;
+use crate::base::OrderBy as _;
 use crate::owned::{self, files_below};
 use crate::runner::{MANIFEST, StoredCampaign};
 
@@ -67,7 +68,7 @@ fn all(folder: &Path) -> Vec<PathBuf> {
     let kept = entries.filter(|entry| owned::is_marked(&entry.path()));
     let mut numbered: Vec<(u64, PathBuf)> =
         kept.filter_map(|entry| Some((entry.file_name().to_str()?.parse().ok()?, entry.path()))).collect();
-    numbered.sort();
+    numbered.order_by(Ord::cmp);
     numbered.into_iter().map(|(_, path)| path).collect()
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use regex::Regex;
 
 use super::{Edition, Lab, Test, TestInfo};
+use crate::base::OrderBy as _;
 use crate::cluster::LabKind;
 
 /// Minimum similarity of the names that are suggested for an unknown one.
@@ -85,7 +86,7 @@ impl Lab {
             .map(|known| (strsim::jaro_winkler(&wanted, &known.to_lowercase()), known))
             .filter(|(score, _)| *score >= SIMILAR)
             .collect();
-        scored.sort_by(|(a, _), (b, _)| b.total_cmp(a));
+        scored.order_by(|(a, _), (b, _)| b.total_cmp(a));
         scored.into_iter().take(SUGGESTIONS).map(|(_, known)| known).collect()
     }
 }

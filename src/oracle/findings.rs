@@ -6,7 +6,7 @@ use super::internal::{Oracle, RuleSet, Severity, Stage, Violation, World, proper
 use super::measured::Count;
 use super::rule::{Needs, Rule};
 use super::rules::traffic::heartbeats;
-use crate::base::Instant;
+use crate::base::{Instant, OrderBy as _};
 use crate::fact::internal::{Claim, Fact};
 use crate::trace::internal::{Event, RpcKind, Variables};
 
@@ -36,7 +36,7 @@ impl Findings {
     /// Returns all violations, the most serious first. Equally serious ones are in the order of time.
     pub(super) fn sorted(&self) -> Vec<Violation> {
         let mut all = self.reported.clone();
-        all.sort_by_key(|(severity, violation)| (*severity, violation.at));
+        all.order_by_key(|(severity, violation)| (*severity, violation.at));
         all.into_iter().map(|(_, violation)| violation).collect()
     }
 
@@ -71,6 +71,15 @@ fn optional_variables(violation: &Violation) -> Variables {
             Variables::LOG
         }
         _ => Variables::NONE,
+    }
+}
+
+/// Adds the variables on which a violation rests, and whose reading nothing has confirmed. Its rule needs `reads`.
+fn note_unconfirmed(violation: &mut Violation, reads: Variables, world: &World) {
+    let used = reads.and(Variables::TERM).and(optional_variables(violation));
+    let unconfirmed = world.sight.unconfirmed.among(used).names();
+    if !unconfirmed.is_empty() {
+        violation.evidence.push(Fact::Unconfirmed { variables: unconfirmed.into_iter().map(str::to_owned).collect() });
     }
 }
 
@@ -167,12 +176,8 @@ impl<O: Oracle> Watched<O> {
         self.judged = self.judged.max(Some(1));
         let rule = O::RULES.iter().find(|rule| rule.name == violation.rule);
         let rule = rule.expect("oracles only report violations of their own rules");
-        let used = self.reads.and(Variables::TERM).and(optional_variables(&violation));
-        let unconfirmed = world.sight.unconfirmed.among(used).names();
-        if Self::LOOKS_INSIDE && !unconfirmed.is_empty() {
-            violation
-                .evidence
-                .push(Fact::Unconfirmed { variables: unconfirmed.into_iter().map(str::to_owned).collect() });
+        if Self::LOOKS_INSIDE {
+            note_unconfirmed(&mut violation, self.reads, world);
         }
         findings.add(rule, violation);
     }

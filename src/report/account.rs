@@ -8,6 +8,7 @@ use super::plain::{clipped, line, plain};
 use super::problems::{self, describe};
 use super::side_by_side::SideBySide;
 use super::verdict::course_failures;
+use crate::base::OrderBy as _;
 use crate::diagnosis::Problem;
 use crate::gate::Comparison;
 #[cfg(feature = "grade")]
@@ -121,6 +122,6 @@ fn first_failures<'a, T: Copy>(
         test.failures.iter().enumerate().map(move |(place, result)| (place, (result, known)))
     };
     let mut all: Vec<(usize, (&RunResult, T))> = tests.flat_map(of_test).collect();
-    all.sort_by_key(|(place, _)| *place);
+    all.order_by_key(|(place, _)| *place);
     all.into_iter().take(wanted).map(|(_, failure)| failure).collect()
 }

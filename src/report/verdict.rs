@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::units::{count, percent};
+use crate::base::OrderBy as _;
 use crate::runner::internal::{Ending, Outcome, Summary, TestSummary, failure_rate_upper_95};
 
 /// Maximum number of failing tests whose failure rate is named.
@@ -147,7 +148,7 @@ pub(super) fn rates(summary: &Summary) -> Option<String> {
     let failing = || played().filter(|test| !is_sound(test) && test.checks_met > 0);
     let told: Vec<String> = failing().take(TOLD).map(told).collect();
     let mut bounds: Vec<f64> = played().filter(is_sound).filter_map(bound).collect();
-    bounds.sort_by(f64::total_cmp);
+    bounds.order_by(f64::total_cmp);
     let sound = bounds.last().map(|&highest| {
         let who = if played().all(|test| is_sound(&test)) { "each test" } else { "each other test" };
         let which = if played().count() < summary.tests.len() { " with a run" } else { "" };
@@ -173,7 +174,7 @@ pub(super) fn unfinished_runs(summary: &Summary) -> Vec<String> {
     /// With many workers, the others are only counted.
     const NAMED: usize = 3;
     let mut runs = summary.unfinished.clone();
-    runs.sort_by_key(|run| std::cmp::Reverse(run.reached));
+    runs.order_by_key(|run| std::cmp::Reverse(run.reached));
     let mut lines = Vec::new();
     for run in runs.iter().take(NAMED) {
         let (test, seconds) = (summary.tests[run.test].test.path(), run.reached.as_micros() as f64 / 1e6);

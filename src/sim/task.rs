@@ -10,6 +10,7 @@ use std::task::{Wake, Waker};
 use slab::Slab;
 
 use super::place::{Place, Wait};
+use crate::base::OrderBy as _;
 
 /// A set of tasks that are cancelled together. One group holds the tasks of a server's life, another those of the
 /// tester.
@@ -234,7 +235,7 @@ impl Tasks {
     pub(super) fn standing(&self) -> Vec<(GroupId, Place, Option<Wait>, bool)> {
         let mut tasks: Vec<&Task> =
             self.slots.iter().map(|(_, task)| task).filter(|task| task.observed && task.future.is_some()).collect();
-        tasks.sort_by_key(|task| task.serial);
+        tasks.order_by_key(|task| task.serial);
         tasks.into_iter().map(|task| (task.group, task.spawned, task.wait, task.queued)).collect()
     }
 

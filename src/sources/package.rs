@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::OrderBy as _;
+
 /// A local package of Rust code.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Package {
@@ -86,7 +88,7 @@ impl Package {
                 }
             }
         }
-        sources.sort_by(|one, other| one.path.cmp(&other.path));
+        sources.order_by(|one, other| one.path.cmp(&other.path));
         sources
     }
 }

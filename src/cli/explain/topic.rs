@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use crate::base::OrderBy as _;
 use crate::fact::Terms;
 use crate::lab::{Chapter, Edition, Lab, Mistake, Section, Services, Wording, handout_of, mistakes};
 use crate::scenario::{Script, guide};
@@ -100,7 +101,7 @@ impl Topics {
         let mut scored: Vec<(f64, String)> =
             names.map(|name| (strsim::jaro_winkler(wanted, &plain(&name)), name)).collect();
         scored.retain(|(score, _)| *score >= SIMILAR);
-        scored.sort_by(|(a, _), (b, _)| b.total_cmp(a));
+        scored.order_by(|(a, _), (b, _)| b.total_cmp(a));
         let names: Vec<String> = scored.iter().take(SUGGESTIONS).map(|(_, name)| format!("`{name}`")).collect();
         match &names[..] {
             [] => "; `raftlab explain` lists all topics".to_owned(),

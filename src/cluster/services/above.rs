@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use super::below::{self, Restored};
 use crate::api::{ApplySender, KvBoot, Life, LogScope, SnapshotFormat, StartRaft};
-use crate::base::{ClientId, Incarnation, ServerId};
+use crate::base::{ClientId, Incarnation, OrderBy as _, ServerId};
 use crate::cluster::cluster::{Cluster, Running};
 use crate::cluster::factory::{Placement, ServerBoot};
 use crate::cluster::kv::{Kv, Waiting};
@@ -52,7 +52,7 @@ impl Cluster {
         let Some(kv) = &self.kv else { return vec![] };
         let waiting = kv.waiting.borrow();
         let mut waiting: Vec<_> = waiting.iter().collect();
-        waiting.sort_by_key(|(_, operation)| operation.since);
+        waiting.order_by_key(|(_, operation)| operation.since);
         let fact = |(client, Waiting { since, name, key }): &(&ClientId, &Waiting)| Fact::CallNotReturned {
             client: **client,
             operation: (*name).to_owned(),

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::outcome::{Finding, RunResult};
-use crate::base::Seed;
+use crate::base::{OrderBy as _, Seed};
 use crate::compat::view::{View, view};
 use crate::compat::wording::terms;
 use crate::fact::race_in;
@@ -60,7 +60,7 @@ impl Lists {
             let runs = symptoms.iter().map(|symptom| symptom.count()).sum();
             races.extend(own::BrokenRule::of(symptoms).map(|race| BrokenRule { runs, ..BrokenRule::of(race) }));
         }
-        races.sort_by_key(|race| std::cmp::Reverse(race.runs));
+        races.order_by_key(|race| std::cmp::Reverse(race.runs));
         let broken = summary.symptoms.broken_rules().map(BrokenRule::of).collect();
         Lists { groups: View::of(&summary.symptoms.groups()), broken, races }
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Chain;
-use crate::base::{Index, Quorum, ServerId};
+use crate::base::{Index, OrderBy as _, Quorum, ServerId};
 use crate::diagnosis::record::{Accepted, Input, Rpc, Step};
 use crate::diagnosis::words::{self, name};
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
@@ -58,7 +58,7 @@ impl<'a> Chain<'a> {
         };
         let followers = self.servers.iter().copied().filter(|follower| *follower != server);
         let mut followers: Vec<ServerId> = followers.collect();
-        followers.sort_by_key(|follower| Some(*follower) != lagging);
+        followers.order_by_key(|follower| Some(*follower) != lagging);
         if self.committed(leader) < index {
             return self.uncommitted(leader, &followers, index);
         }
@@ -99,7 +99,7 @@ impl<'a> Chain<'a> {
     fn uncommitted(&self, leader: &Arc<Step>, followers: &[ServerId], index: Index) -> Option<WrongStep> {
         let mut confirmations: Vec<_> =
             followers.iter().filter_map(|one| self.confirmation(leader, *one, index)).collect();
-        confirmations.sort_by_key(|(step, _)| step.number);
+        confirmations.order_by_key(|(step, _)| step.number);
         let holders = 1 + confirmations.len();
         if holders < Quorum::majority(self.servers.len()) {
             let mut missing = followers.iter().filter(|one| self.confirmation(leader, **one, index).is_none());

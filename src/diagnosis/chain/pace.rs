@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Chain;
-use crate::base::{Instant, ServerId};
+use crate::base::{Instant, OrderBy as _, ServerId};
 use crate::diagnosis::record::{Shown, Statement, Step};
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::runner::internal::Duty;
@@ -84,7 +84,7 @@ impl Chain<'_> {
         let usual = |link: usize| {
             let mut all: Vec<_> =
                 commands.iter().map(|steps| (steps[link + 1].at.since(steps[link].at), link, steps)).collect();
-            all.sort_by_key(|(delay, ..)| *delay);
+            all.order_by_key(|(delay, ..)| *delay);
             all.get(all.len() / 2).copied()
         };
         let (delay, link, steps) = (0..3)

@@ -16,7 +16,7 @@ use self::server::Server;
 #[cfg(test)]
 pub(super) use self::step::Outputs;
 pub(super) use self::step::{Accepted, Delivery, Input, Rpc, Shown, State, Statement, Step};
-use crate::base::{Incarnation, Instant, ServerId};
+use crate::base::{Incarnation, Instant, OrderBy as _, ServerId};
 use crate::trace::internal::{Call, ClientMessage, Description, Event, ReplyDescription, Stack};
 
 /// Number of last steps that are kept, and of last requests.
@@ -163,7 +163,7 @@ impl Recorder {
     pub(super) fn finish(&mut self, dead: &[ServerId]) -> Vec<Arc<Step>> {
         self.end_steps(|_, _| true, |server| dead.contains(&server));
         let mut steps: Vec<Arc<Step>> = self.kept.iter().chain(self.idle.values()).cloned().collect();
-        steps.sort_by_key(|step| step.number);
+        steps.order_by_key(|step| step.number);
         steps
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the lines behind a snapshot of a service that is not taken, not complete, or not restored.
 
-use crate::base::{Instant, ServerId, SourcePlace};
+use crate::base::{Instant, OrderBy as _, ServerId, SourcePlace};
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::runner::internal::Difference;
 use crate::sources::Line;
@@ -13,7 +13,7 @@ impl<'a> DiagnosisBuilder<'a> {
     fn executed(&self, test: impl Fn(&Line<'a>) -> bool) -> Vec<Line<'a>> {
         let places = self.service.into_iter().flat_map(|record| &record.paths.places);
         let mut lines: Vec<_> = places.filter_map(|place| self.line(place)).filter(|line| test(line)).collect();
-        lines.sort_by_key(|line| (line.file, line.number));
+        lines.order_by_key(|line| (line.file, line.number));
         lines
     }
 

@@ -2,7 +2,7 @@
 
 use super::operations::{Fate, Operation, Reply, Request};
 use super::writes::{Execution, KeyHistory, WriteFault};
-use crate::base::{Instant, SourcePlace};
+use crate::base::{Instant, OrderBy as _, SourcePlace};
 use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::runner::Duty;
 use crate::sources::Line;
@@ -121,7 +121,7 @@ impl<'a> DiagnosisBuilder<'a> {
             format!("{server} took {} from Raft at index {index}, but did not store it", named(write)),
         );
         let mut others: Vec<&Operation> = history.writes().collect();
-        others.sort_by_key(|other| other.name != write.name);
+        others.order_by_key(|other| other.name != write.name);
         let mut entries = others.into_iter().flat_map(Operation::entries);
         let store = entries.find_map(|(request, entry)| self.store_of(history.execution(request, entry)?));
         let path = self.path_of(server, Work::Entry(index));

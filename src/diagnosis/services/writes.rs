@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::ServiceRecord;
 use super::operations::{Entry, Operation, Reply, Request};
-use crate::base::{Incarnation, Index, Instant};
+use crate::base::{Incarnation, Index, Instant, OrderBy as _};
 use crate::runner::internal::Change;
 use crate::trace::Writer;
 
@@ -151,7 +151,7 @@ impl<'a> KeyHistory<'a> {
         let executions: Vec<_> = applied.map(|(request, entry)| self.execution(request, entry)).collect();
         let mut stores: Vec<Execution<'a>> = executions.iter().flatten().copied().collect();
         stores.retain(|execution| execution.stored.is_some());
-        stores.sort_by_key(|execution| (execution.at, execution.index));
+        stores.order_by_key(|execution| (execution.at, execution.index));
         // Two leaders can accept the same command at the same index.
         stores.dedup_by_key(|execution| (execution.at, execution.index));
         match stores[..] {

@@ -1,5 +1,6 @@
 //! The blocks into which `go tool cover` divides a file.
 
+use crate::base::OrderBy as _;
 use crate::golang::find::source::pattern;
 
 /// Statements without a branch between them.
@@ -63,7 +64,7 @@ pub(in crate::golang) fn blocks(output: &str, source: &str) -> Vec<Block> {
             (block.statements > 0).then_some(block)
         })
         .collect();
-    blocks.sort();
+    blocks.order_by(Ord::cmp);
     blocks
 }
 

@@ -9,6 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use serde::{Deserialize, Serialize};
 
 use super::source::pattern;
+use crate::base::OrderBy as _;
 use crate::sources::FileUse;
 use crate::trace::Digest;
 
@@ -63,7 +64,7 @@ impl SolutionFiles {
     /// For a hand-in, `not_own` has the files that come from elsewhere. Its student may have further ones.
     pub(in crate::golang) fn read(top: &Path, package: &Path, not_own: Option<&BTreeSet<PathBuf>>) -> SolutionFiles {
         let (mut paths, mut left_out) = list(top);
-        paths.sort_by_cached_key(|path| {
+        paths.order_by_key(|path| {
             let is_code = path.ends_with(".go");
             (is_code, !top.join(path).starts_with(package), path.matches('/').count(), path.clone())
         });

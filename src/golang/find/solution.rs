@@ -7,6 +7,7 @@ use super::interface::{Interface, USUAL};
 use super::labs::{folders, is_skeleton, labs_in};
 use super::source::{Source, sources};
 use crate::api::ServiceKind;
+use crate::base::OrderBy as _;
 use crate::cluster::LabKind;
 use crate::golang::Edition;
 use crate::lab::{Services, Year};
@@ -193,7 +194,7 @@ impl Solution {
     /// Returns the labs that it [has](Solution::has), in the order of the course.
     pub(crate) fn started(&self) -> Vec<LabKind> {
         let mut labs: Vec<LabKind> = LabKind::ALL.into_iter().filter(|lab| self.has(*lab)).collect();
-        labs.sort_by_key(|lab| lab.has_raft());
+        labs.order_by_key(|lab| lab.has_raft());
         labs
     }
 

@@ -7,6 +7,7 @@ use regex::Regex;
 use super::solution::Solution;
 use super::source::{Source, is_test, pattern, sources};
 use super::tester;
+use crate::base::OrderBy as _;
 use crate::cluster::TesterSettings;
 use crate::lab::Year;
 
@@ -28,7 +29,7 @@ impl Solution {
             let mut files = sources(&self.root.join(folder));
             files.retain(|(file, source)| tester::contains(file, source));
             // The students' own tests make servers, too.
-            files.sort_by_key(|(file, _)| is_test(file));
+            files.order_by_key(|(file, _)| is_test(file));
             Files(files.into_iter().map(|(_, source)| source).collect())
         };
         let settings = files(&self.package).of_raft(self.usual_settings());

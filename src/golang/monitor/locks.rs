@@ -11,7 +11,7 @@ use super::stack::Stack;
 use super::symbols::Symbols;
 use super::symbols::{LineId, Owner};
 use super::{Found, Monitor, names};
-use crate::base::Instant;
+use crate::base::{Instant, OrderBy as _};
 use crate::fact::internal::Fact;
 use crate::oracle::goroutines::LOCK_ORDER;
 
@@ -181,7 +181,7 @@ impl Monitor {
         let mut stuck: Vec<&Held> =
             self.locks.held.iter().filter(is_wanted).filter(|held| self.is_stuck(held, now, &mut vec![])).collect();
         // The one that waits for no lock holds up the others.
-        stuck.sort_by_key(|held| self.goroutines.get(&held.goroutine).is_some_and(|holder| holder.wants.is_some()));
+        stuck.order_by_key(|held| self.goroutines.get(&held.goroutine).is_some_and(|holder| holder.wants.is_some()));
         let first = stuck.first().filter(|_| self.killed.is_none())?;
         let line = self.goroutines.get(&first.goroutine).map_or(first.line, |holder| holder.wait.line);
         let holders = stuck.iter().take(WAITERS).map(|held| self.holder(held));

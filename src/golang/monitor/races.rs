@@ -6,6 +6,7 @@ use super::shadow::{Access, Kind, Race, Shadow};
 use super::stack::Stack;
 use super::symbols::{LineId, Owner};
 use super::{Found, Monitor, names};
+use crate::base::OrderBy as _;
 use crate::fact::internal::Fact;
 use crate::oracle::goroutines::DATA_RACE;
 
@@ -180,7 +181,7 @@ impl Monitor {
         let Some(detector) = &mut self.detector else { return };
         for Race { address, mut accesses } in std::mem::take(&mut detector.races) {
             let line = |access: &Access| self.symbols.line(access.line);
-            accesses.sort_by_key(|access| (!access.kind.writes(), &line(access).place));
+            accesses.order_by_key(|access| (!access.kind.writes(), &line(access).place));
             let variable = self
                 .fields
                 .name(address)

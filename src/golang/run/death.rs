@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::api::{Blocked, Crash, Died};
-use crate::base::SourcePlace;
+use crate::base::{OrderBy as _, SourcePlace};
 use crate::sources::{Declaration, Listing};
 
 /// Maximum number of stack frames in a report.
@@ -104,7 +104,7 @@ pub(super) fn blocked(stacks: &str, module: &str) -> Vec<Blocked> {
         Some(Blocked { what: format!("{function} waits ({state})"), place: (*place).to_owned() })
     });
     let mut blocked: Vec<Blocked> = goroutines.collect();
-    blocked.sort_by(|one, other| (&one.place, &one.what).cmp(&(&other.place, &other.what)));
+    blocked.order_by(|one, other| (&one.place, &one.what).cmp(&(&other.place, &other.what)));
     blocked.dedup();
     blocked
 }

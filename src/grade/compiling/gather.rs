@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Dir, Mode, OFlags};
 
 use super::embedded::Embedded;
+use crate::base::OrderBy as _;
 use crate::golang::files::{self, may_read_files};
 use crate::grade::grade_folder::RESULTS;
 use crate::owned::OwnFiles;
@@ -96,7 +97,7 @@ impl Gathered {
         }
         let (mut others, mut room) = (std::mem::take(&mut self.others), files::BYTES_MAX);
         others.retain(|(_, path)| files::is_readable(path));
-        others.sort_by_key(|(_, path)| path.components().count());
+        others.order_by_key(|(_, path)| path.components().count());
         for (file, path) in others.into_iter().take(files::ENTRIES_MAX) {
             if let Ok(bytes) = read_bytes(&file, files::FILE_MAX.min(room)) {
                 room -= bytes.len() as u64;

@@ -11,6 +11,7 @@ use regex::Regex;
 
 use super::upload::{Files, Upload, file_name};
 use super::{Origin, archive};
+use crate::base::OrderBy as _;
 use crate::grade::student::Student;
 
 /// Anonymous grading leaves out the name. An upload of a text or a link has no file ID.
@@ -68,7 +69,7 @@ pub(super) fn uploads(files: &[PathBuf]) -> Vec<Upload> {
 
 /// Chooses the archives or the single files, whichever were uploaded last, and the newest file of each name.
 fn newest(mut downloads: Vec<Download>) -> (Files, Vec<String>) {
-    downloads.sort_by_key(|download| std::cmp::Reverse(download.id));
+    downloads.order_by_key(|download| std::cmp::Reverse(download.id));
     let last = downloads.iter().find(|download| download.is_archive() || download.is_source());
     if last.is_none_or(Download::is_archive) {
         let older = downloads.iter().filter(|download| download.is_source()).map(replaced).collect();

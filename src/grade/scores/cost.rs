@@ -1,6 +1,7 @@
 //! What each mistake of a submission costs.
 
 use super::score::Grade;
+use crate::base::OrderBy as _;
 use crate::diagnosis::Problem;
 use crate::lab::{Offence, Percent};
 use crate::oracle::Rank;
@@ -49,7 +50,7 @@ impl Grade {
     pub(crate) fn mistakes(&self, problems: &[Problem<'_>]) -> Vec<(usize, Cost)> {
         let mut all: Vec<(usize, Cost)> = problems.iter().map(|problem| Cost::of(problem, self)).enumerate().collect();
         all.retain(|(place, cost)| problems[*place].rank != Rank::Warning || *cost != Cost::Nothing);
-        all.sort_by_key(|(_, cost)| (*cost != Cost::FailsRuns, *cost == Cost::Nothing));
+        all.order_by_key(|(_, cost)| (*cost != Cost::FailsRuns, *cost == Cost::Nothing));
         all
     }
 }

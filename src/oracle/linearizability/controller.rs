@@ -8,7 +8,7 @@ use super::history::{History, Operation};
 use super::model::Model;
 use super::search::{Answer, search};
 use super::window;
-use crate::base::{ClientId, Configuration, ControllerRequest, Gid, Groups, Instant, SHARDS};
+use crate::base::{ClientId, Configuration, ControllerRequest, Gid, Groups, Instant, OrderBy as _, SHARDS};
 use crate::fact::internal::Fact;
 
 /// Whether the requests of clients explain the configurations.
@@ -60,13 +60,13 @@ fn borrowed(operation: &Operation<ControllerRequest, Option<u64>>) -> Request<'_
 /// Finds the smallest group of requests that cannot be ordered.
 fn contradiction(model: &Controller<'_>, requests: &[Request<'_>], budget: &Budget) -> ControllerVerdict {
     let mut ends: Vec<usize> = (0..requests.len()).filter(|each| requests[*each].returned.is_some()).collect();
-    ends.sort_by_key(|each| requests[*each].returned_at());
+    ends.order_by_key(|each| requests[*each].returned_at());
     let refutes = |bound: &[bool]| refutes(model, requests, bound, budget);
     let culprit = window::first_refuted(&ends, requests.len(), refutes);
     let earlier = ends.iter().copied().take_while(|each| *each != culprit).collect::<Vec<_>>();
     let nearest: Vec<usize> = earlier.into_iter().rev().collect();
     let mut found = window::smallest(culprit, &nearest, requests.len(), refutes);
-    found.sort_unstable_by_key(|each| (requests[*each].called, *each));
+    found.order_by_key(|each| (requests[*each].called, *each));
     let mut evidence = vec![Fact::NoOrderOfRequests {}];
     evidence.extend(model.unexplained(requests));
     let left_out = found.len().saturating_sub(SHOWN);

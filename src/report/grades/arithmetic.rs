@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::mark;
+use crate::base::OrderBy as _;
 use crate::grade::internal::Grade;
 use crate::lab::{Charge, Points};
 use crate::report::plain::line;
@@ -53,7 +54,7 @@ pub(super) fn net_scores(grade: &Grade) -> Vec<Points> {
     let mut scores = rounded(&shares, 10_000, computed);
     // The visible tests take the adjustment first. Shares in proportion would reveal the scores of the others.
     let mut places: Vec<usize> = (0..scores.len()).collect();
-    places.sort_by_key(|place| !mark::is_shown(&grade.marks[*place]));
+    places.order_by_key(|place| !mark::is_shown(&grade.marks[*place]));
     let (mut to_add, mut to_subtract) = (score.saturating_sub(computed), computed.saturating_sub(score));
     for place in places {
         let added = to_add.min(shares[place].most.saturating_sub(scores[place]));
@@ -79,7 +80,7 @@ pub(super) fn rounded(shares: &[Share], unit: u64, total: u64) -> Vec<u64> {
     let missing = total.saturating_sub(units.iter().sum());
     let can_rise = |place: &usize| !shares[*place].exact.is_multiple_of(unit) && units[*place] < shares[*place].most;
     let mut places: Vec<usize> = (0..shares.len()).filter(can_rise).collect();
-    places.sort_by_key(|place| Reverse(shares[*place].exact % unit));
+    places.order_by_key(|place| Reverse(shares[*place].exact % unit));
     for (place, _) in places.into_iter().zip(0..missing) {
         units[place] += 1;
     }

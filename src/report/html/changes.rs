@@ -2,6 +2,7 @@
 //! to the left or to the right.
 
 use super::plot::{LEFT, Tick, WIDTH, tenths};
+use crate::base::OrderBy as _;
 use crate::gate::{Comparison, Measure, Row, TestComparison, Verdict};
 use crate::report::side_by_side::{change, name, word};
 
@@ -59,7 +60,7 @@ impl Changes {
     /// Returns a plot for each figure that has changed in any test.
     pub(super) fn of(comparison: &Comparison) -> Vec<Changes> {
         let mut figures: Vec<Measure> = comparison.rows().map(|(_, row)| row.measure).collect();
-        figures.sort();
+        figures.order_by(Ord::cmp);
         figures.dedup();
         let all = figures.into_iter().map(|figure| {
             let rows = comparison.rows().filter(|(_, row)| row.measure == figure && row.problem.is_none());

@@ -9,7 +9,7 @@ use std::hash::BuildHasher as _;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::state::{Change, Settled, States};
-use crate::base::{Incarnation, Index, Instant};
+use crate::base::{Incarnation, Index, Instant, OrderBy as _};
 use crate::fact::internal::Fact;
 use crate::trace::Writer;
 use crate::trace::internal::Stack;
@@ -53,7 +53,7 @@ impl Difference<'_> {
     /// Returns the statements that have led to the difference, each with its instant and its effect. The likeliest comes first.
     pub(crate) fn statements(&self) -> Vec<(&Stack, Instant, Fact)> {
         let mut changes: Vec<&Change> = self.sides.iter().filter_map(|(_, change)| *change).collect();
-        changes.sort_by_key(|change| std::cmp::Reverse(change.index));
+        changes.order_by_key(|change| std::cmp::Reverse(change.index));
         let mut statements = Vec::new();
         for ((settled, _), (_, other)) in self.sides.into_iter().zip(self.sides.into_iter().rev()) {
             if let Some((through, decoder)) = self.snapshot_of(settled) {

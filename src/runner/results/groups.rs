@@ -7,6 +7,7 @@ use super::cause::Cause;
 use super::diagnosis::Locations;
 use super::location::Location;
 use super::symptoms::{Group, Symptom, Symptoms};
+use crate::base::OrderBy as _;
 use crate::oracle::goroutines::DATA_RACE;
 use crate::oracle::{Severity, severity};
 use crate::runner::campaign::RunResult;
@@ -50,7 +51,7 @@ impl Symptoms {
             group.clone().add_to(&mut by_cause);
         }
         let mut groups: Vec<Group> = by_cause.into_values().collect();
-        groups.sort_by_key(|group| (group.cause.rule == DATA_RACE, severity(&group.cause.rule), Reverse(group.count)));
+        groups.order_by_key(|group| (group.cause.rule == DATA_RACE, severity(&group.cause.rule), Reverse(group.count)));
         groups
     }
 

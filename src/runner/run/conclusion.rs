@@ -11,7 +11,7 @@ use super::panics::{self, Panic};
 use super::parts::RunParts;
 use super::run_result::Run;
 use super::{blocked, goroutines, step_watch, verdict};
-use crate::base::{Incarnation, ServerId};
+use crate::base::{Incarnation, OrderBy as _, ServerId};
 use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase, RunLimit};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
@@ -144,7 +144,7 @@ impl RunParts {
         let mut findings: Vec<Finding> = self.members().iter().flat_map(|member| member.findings()).collect();
         let across = self.across.iter().flat_map(|watch| watch.borrow().violations());
         findings.extend(across.map(|violation| Finding::from(&violation)));
-        findings.sort_by_key(|finding| finding.at);
+        findings.order_by_key(|finding| finding.at);
         let mut rules = BTreeSet::new();
         findings.retain(|finding| rules.insert(finding.rule.clone()));
         findings

@@ -3,7 +3,7 @@
 use super::machine::Machine;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
-use crate::base::{Gid, Instant, Random, Seed, ServerId};
+use crate::base::{Gid, Instant, OrderBy as _, Random, Seed, ServerId};
 use crate::cluster::internal::{Action, Concurrency, Observation, Recorded, Stall, Stalling};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
@@ -57,7 +57,7 @@ pub(in crate::runner) fn deadlock(run: &Concurrency, noticed: &Finding) -> Optio
 /// Adds the findings about goroutines. One of them only becomes the outcome of a run that has otherwise passed.
 pub(super) fn conclude(run: &Concurrency, test: &Test, rules: Rules, outcome: &mut Outcome, also: &mut Vec<Finding>) {
     let mut found: Vec<Finding> = run.observations.take().into_iter().map(Finding::from).collect();
-    found.sort_by_key(Finding::severity);
+    found.order_by_key(Finding::severity);
     if outcome.passed() && found.first().is_some_and(|worst| rules.fail_for(&worst.rule)) {
         *outcome = Outcome::Violated(found.remove(0));
     }

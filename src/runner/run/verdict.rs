@@ -3,6 +3,7 @@
 use super::links::predecessor;
 use super::outcome::{Finding, Outcome};
 use super::referee::Rules;
+use crate::base::OrderBy as _;
 use crate::lab::Test;
 use crate::oracle::linearizability::internal::CourseHistory;
 use crate::oracle::{Rank, RuleSet, properties};
@@ -63,7 +64,7 @@ pub(in crate::runner) fn judge(
         let fails_test = test.checks_history() && is_of_history(finding);
         if fails_test { Rank::CourseFailure } else { finding.rank_in(&test.info) }
     };
-    findings.sort_by_key(|finding| (rank(finding), finding.is_only_traffic(), finding.at));
+    findings.order_by_key(|finding| (rank(finding), finding.is_only_traffic(), finding.at));
     let own = own.unwrap_or(Outcome::Passed);
     let chosen = match own.finding() {
         Some(failure) => origin(failure, &findings, test),

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::healthy::{agreement_of, expect, members_agree};
 use super::{newest_leader, pick};
-use crate::base::{Quorum, Random, ServerId, ServerSet};
+use crate::base::{OrderBy as _, Quorum, Random, ServerId, ServerSet};
 use crate::cluster::library::{Change, Feature};
 use crate::cluster::{Check, Expectation, Step};
 use crate::scenario::Tester;
@@ -25,7 +25,7 @@ fn draw(t: &Tester, first: Option<ServerId>, fewest_voters: usize, random: &mut 
     let size = if t.offers(Feature::JointChanges) && random.chance(1, 2) { random.between(2..=4) } else { 1 };
     let mut servers: Vec<ServerId> = t.servers().collect();
     random.shuffle(&mut servers);
-    servers.sort_by_key(|server| Some(*server) != first);
+    servers.order_by_key(|server| Some(*server) != first);
     let gone = t.gone_for_good();
     servers.retain(|server| members.all().contains(*server) || !gone.contains(*server));
     // If a removal is final, the test would soon run out of servers. So it prefers promotions and demotions.
@@ -159,7 +159,7 @@ async fn elect_with(t: &Tester, needed: ServerId, random: &mut Random) -> Step {
     let leader = newest_leader(t);
     let mut voters: Vec<ServerId> = t.members().voters.iter().collect();
     random.shuffle(&mut voters);
-    voters.sort_by_key(|voter| (*voter != needed, Some(*voter) == leader));
+    voters.order_by_key(|voter| (*voter != needed, Some(*voter) == leader));
     voters.truncate(Quorum::majority(voters.len()));
     t.servers().filter(|server| !voters.contains(server)).for_each(|server| t.crash(server));
     t.connect(needed);

@@ -8,6 +8,7 @@ use std::time::Duration;
 use super::plan::Plan;
 use super::steps::Campaign;
 use super::subject::Subject;
+use crate::base::OrderBy as _;
 use crate::cluster::LabKind;
 use crate::lab::Test;
 use crate::runner::internal::{
@@ -55,7 +56,7 @@ impl<'a> Experiment<'a> {
         }
         let of_service = |mut tests: Vec<FailedTest<'a>>| {
             // A run without a verdict has often reached a limit, which takes long.
-            tests.sort_by_key(|(test, own)| (own.checks_failed() == 0, test.prospect().events * runs_for(own)));
+            tests.order_by_key(|(test, own)| (own.checks_failed() == 0, test.prospect().events * runs_for(own)));
             let left_out = tests.len().saturating_sub(TESTS);
             tests.truncate(TESTS);
             Some(Experiment { subject: plan.subject.on_reference_raft()?, tests, left_out })

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::plan::{GoingBack, Plan};
-use crate::base::Seed;
+use crate::base::{OrderBy as _, Seed};
 use crate::cluster::LabKind;
 use crate::diagnosis::{Change, OpenProblem, Recheck, Sighting};
 use crate::runner::internal::{Summary, Work, usual_work};
@@ -194,9 +194,8 @@ impl Visit {
         for (number, sighting) in problem.sightings.iter().enumerate() {
             selected.extend(test_of(sighting).map(|test| (number, test)));
         }
-        selected.sort_by_cached_key(|(sighting, test)| {
-            problem.sightings[*sighting].needed() * usual_work(&tests[*test].test)
-        });
+        selected
+            .order_by_key(|(sighting, test)| problem.sightings[*sighting].needed() * usual_work(&tests[*test].test));
         let &(best, best_test) = selected.first()?;
         selected.retain(|(_, test)| *test == best_test || usual_work(&tests[*test].test) < SECOND);
         let mut repeats = VecDeque::new();

@@ -20,6 +20,7 @@ use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
 use super::{Cleaned, entries, is_hash, is_locked, is_real_folder, is_regular, name_of, size_of, subfolders};
+use crate::base::OrderBy as _;
 use crate::owned::{self, InTheWay, NATIVE};
 use crate::workflow::error::Failed;
 use crate::workflow::options::parse_size;
@@ -142,7 +143,7 @@ fn evict(cache: &Path, limit: u64, spared_since: Option<SystemTime>, is_dry_run:
     let _lock = (!is_dry_run).then(|| lock(cache));
     let mut all: Vec<(Option<SystemTime>, u64, PathBuf)> =
         own_entries(cache).into_iter().map(|path| (last_use(&path), size_of(&path), path)).collect();
-    all.sort();
+    all.order_by(Ord::cmp);
     let total: u64 = all.iter().map(|(_, size, _)| size).sum();
     let mut cleaned = Cleaned::new(cache);
     for (used, size, path) in all {

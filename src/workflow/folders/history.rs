@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use super::runs::RUNS;
 use super::{cache, entries, is_hash, is_regular};
+use crate::base::OrderBy as _;
 use crate::owned::{self, InTheWay};
 use crate::runner::{MANIFEST, Manifest, StoredCampaign};
 use crate::trace::Digest;
@@ -103,7 +104,7 @@ pub(crate) fn campaigns_in(folder: &Path) -> Vec<PathBuf> {
 fn oldest_first(mut folders: Vec<PathBuf>) -> Vec<PathBuf> {
     // Use the manifest's modification time, because folders that users have named need not start with a time. Copied
     // files can have equal times. Then the name decides.
-    folders.sort_by_cached_key(|folder| {
+    folders.order_by_key(|folder| {
         let written = fs::metadata(folder.join(MANIFEST)).and_then(|file| file.modified());
         (written.ok(), folder.clone())
     });

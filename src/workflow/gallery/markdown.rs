@@ -13,6 +13,7 @@ use super::play::Report;
 use super::row::Row;
 use super::subject::Subject;
 use super::totals::{First, totals};
+use crate::base::OrderBy as _;
 use crate::runner::write_whole;
 
 const BEGIN: &str = "<!-- the matrix: written by `raftlab bugs --write` -->";
@@ -75,7 +76,7 @@ impl Page {
         for subject in Subject::ALL {
             let mut rows: Vec<&Row> =
                 self.rows_about(subject, &self.kept).chain(self.rows_about(subject, &played)).collect();
-            rows.sort_by_key(|row| &row.name);
+            rows.order_by_key(|row| &row.name);
             if let Some(row) = rows.first() {
                 text += &table(subject, row.iterations, &rows);
             }

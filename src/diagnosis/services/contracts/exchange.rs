@@ -7,7 +7,7 @@ use super::super::ServiceRecord;
 use super::super::interfaces::{InterfaceCall, RequestId};
 use super::super::messages::Message;
 use super::super::operations::{Operation, Reply, Request};
-use crate::base::{Incarnation, Index, Instant};
+use crate::base::{Incarnation, Index, Instant, OrderBy as _};
 use crate::runner::internal::Change;
 use crate::trace::internal::{Answer, Assignment, FieldValue, Function, Stack, Values, Work};
 
@@ -256,7 +256,7 @@ impl<'a> Exchanges<'a> {
                 do_ops.get(&(entry.server, entry.index)).or_else(|| of_groups.get(&(group, entry.index))).copied()
             });
         }
-        all.sort_by_key(|exchange| exchange.request.sent);
+        all.order_by_key(|exchange| exchange.request.sent);
         let positions = all.iter().enumerate().map(|(position, exchange)| (exchange.id(), position)).collect();
 
         for (group, (_, index)) in all.iter().filter_map(|exchange| exchange.group.zip(exchange.executed)) {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::super::operations::Operation;
 use super::exchange::{Exchange, Outcome};
 use super::{Breach, Contracts, first};
+use crate::base::OrderBy as _;
 use crate::runner::Duty;
 use crate::trace::internal::{Function, Invocation};
 
@@ -57,7 +58,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
     fn early_return(&self) -> Option<Breach> {
         let mut operations = self.lock_operations();
         // A lock is free from the call of Release on, and taken when Acquire returns.
-        operations.sort_by_key(|one| if one.name == "Release" { Some(one.called) } else { one.returned });
+        operations.order_by_key(|one| if one.name == "Release" { Some(one.called) } else { one.returned });
         let mut owners: BTreeMap<&str, &Operation> = BTreeMap::new();
         operations.into_iter().find_map(|operation| {
             if operation.name == "Release" {

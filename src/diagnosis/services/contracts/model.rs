@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::super::ServiceRecord;
 use super::super::interfaces::RequestId;
 use super::exchange::{Exchange, Exchanges, Outcome};
-use crate::base::{Index, Instant};
+use crate::base::{Index, Instant, OrderBy as _};
 use crate::trace::internal::{FieldValue, Function};
 
 /// The group that begins with all shards. The one before it has the configuration.
@@ -66,7 +66,7 @@ pub(super) fn stored(write: &Exchange<'_>) -> [FieldValue; 2] {
 impl<'b, 'a> Model<'b, 'a> {
     pub(super) fn of(record: &ServiceRecord, exchanges: &'b Exchanges<'a>) -> Model<'b, 'a> {
         let mut executed: Vec<&Exchange<'_>> = exchanges.all.iter().filter(|one| one.executed.is_some()).collect();
-        executed.sort_by_key(|exchange| (exchange.executed, exchange.reply.map(|reply| reply.position)));
+        executed.order_by_key(|exchange| (exchange.executed, exchange.reply.map(|reply| reply.position)));
         // Two leaders can accept equal commands at one index.
         let mut indices = BTreeSet::new();
         executed.retain(|one| one.group.is_none() || indices.insert((one.group, one.executed)));

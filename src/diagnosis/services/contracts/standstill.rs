@@ -7,7 +7,7 @@ use super::super::operations::Operation;
 use super::exchange::{Exchange, Outcome, is_ok, shown_values};
 use super::model::{Execution, Status};
 use super::{Breach, Contracts};
-use crate::base::Instant;
+use crate::base::{Instant, OrderBy as _};
 use crate::cluster::LabKind;
 use crate::fact::internal::Fact;
 use crate::runner::Duty;
@@ -23,7 +23,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
         };
         let mut open: Vec<&Operation> = self.record.operations.all.iter().filter(is_open).collect();
         // Clerks wait for a controller, and not the other way round.
-        open.sort_by_key(|operation| matches!(operation.name, "Get" | "Put"));
+        open.order_by_key(|operation| matches!(operation.name, "Get" | "Put"));
         let of_request = open.into_iter().find_map(|operation| self.standstill_of(operation));
         of_request.or_else(|| self.waiting_lock().filter(|_| self.is_standstill() && self.record.lab == LabKind::Lock))
     }

@@ -8,6 +8,7 @@ use super::super::window;
 use super::steps::{KeyModel, value_read};
 use super::story::Story;
 use super::{Key, KvInput, KvOperation};
+use crate::base::OrderBy as _;
 
 /// A key whose history cannot be ordered.
 pub(super) struct Suspect<'a> {
@@ -58,7 +59,7 @@ impl<'a> Suspect<'a> {
         if *steps == 0 {
             found = self.missed_append().unwrap_or(found);
         }
-        found.sort_unstable_by_key(|each| (operations[*each].called, *each));
+        found.order_by_key(|each| (operations[*each].called, *each));
         let (kind, evidence) = Story { operations, found: &found, culprit: self.culprit }.tell();
         let mut clients: Vec<usize> = found.iter().map(|each| operations[*each].client).collect();
         clients.sort_unstable();
@@ -101,7 +102,7 @@ impl Suspect<'_> {
 /// Returns the operations that returned, in the order of their returns.
 fn ends(operations: &[KvOperation<'_>]) -> Vec<usize> {
     let mut ends: Vec<usize> = (0..operations.len()).filter(|each| operations[*each].returned.is_some()).collect();
-    ends.sort_by_key(|each| operations[*each].returned_at());
+    ends.order_by_key(|each| operations[*each].returned_at());
     ends
 }
 

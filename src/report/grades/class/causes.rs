@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::base::OrderBy as _;
 use crate::grade::internal::Grade;
 use crate::report::plain::rule_name;
 
@@ -39,7 +40,7 @@ pub(super) fn causes(grades: &[&Grade]) -> Vec<ClassCause> {
         }
     }
     let mut causes: Vec<ClassCause> = causes.into_values().collect();
-    causes.sort_by_key(|cause| Reverse((cause.submissions.len(), cause.failed)));
+    causes.order_by_key(|cause| Reverse((cause.submissions.len(), cause.failed)));
     causes
 }
 

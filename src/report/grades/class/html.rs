@@ -7,6 +7,7 @@ use askama::Template;
 
 use super::gradebook::{ABSENT, Gradebook, Row, Spread};
 use super::tests_of::{ClassTest, tests_of};
+use crate::base::OrderBy as _;
 use crate::grade::internal::{Cost, Grade, Mark, State};
 use crate::lab::{Points, Preset};
 use crate::report::grades::verdicts::Verdicts;
@@ -158,7 +159,7 @@ impl Gradebook<'_> {
             groups: self.groups(costs),
         });
         let mut common: Vec<Common> = common.collect();
-        common.sort_by_key(|kind| (Reverse(kind.submissions), kind.groups[0].cost.clone()));
+        common.order_by_key(|kind| (Reverse(kind.submissions), kind.groups[0].cost.clone()));
         common.truncate(SHOWN);
         common
     }

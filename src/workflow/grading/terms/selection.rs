@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use crate::base::OrderBy as _;
 use crate::golang::Solution;
 use crate::grade::{ClassFile, LabVersion};
 use crate::lab::{Conditions, Inspection, Lab, LabTexts, Part, Services, Test, UnsafeCode, Year};
@@ -33,7 +34,7 @@ pub(super) fn select(args: &GradeArgs, of_hand_ins: &[Services], class: &ClassFi
     let here = of_hand_ins.is_empty().then(|| Solution::find(Path::new("."))).flatten();
     let here = here.and_then(|solution| solution.year()).map(Year::services);
     let mut editions = Services::ALL;
-    editions.sort_by_key(|services| (Some(*services) != here, std::cmp::Reverse(count(*services))));
+    editions.order_by_key(|services| (Some(*services) != here, std::cmp::Reverse(count(*services))));
     let mut fitting = editions.into_iter().filter_map(|services| Selection::of(args, services, class).ok());
     let Some(usual) = fitting.next() else { return Selection::of(args, editions[0], class) };
     match fitting.find(|other| count(other.services) > 0 && usual.names() != other.names()) {
