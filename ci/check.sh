@@ -175,24 +175,21 @@ full() {
     skipped=(--exact "${first[@]/#/--skip=}" "${slowest[@]/#/--skip=}")
     # Each version of Go needs its own compiler and library, which take minutes to build.
     TEST_GOROOTS=$newest tests --test golang -- "${skipped[@]}" || failed=1
-    # The remaining tests often wait for a single compiler, so the lints and the cases run beside them.
+    # The next tests often wait for a single compiler, so the lints run beside them.
     # The tests need the lock of cargo's folder for a moment. Those that start later may have to wait for the lints.
-    {
-        sleep 5
-        inspect &
-        wait $! || failed=1
-        step "cases"
-        cases --test-threads $((($(getconf _NPROCESSORS_ONLN) + 1) / 2)) || failed=1
-        exit $failed
-    } >"$work/inspection" 2>&1 &
+    { sleep 5; inspect; } >"$work/inspection" 2>&1 &
+    inspection=$!
+    step "grading, scripts, and the slow tests of the suite"
     tests --test grade --test scripts -- "${skipped[@]}" || failed=1
     tests --test suite -- --ignored "${skipped[@]}" || failed=1
-    # The cases only use half of the cores. A job of its own ends at its first error, and lets them finish.
-    beside=$!
-    commands &
+    # A job of its own ends at its first error, and lets the cases finish.
+    commands >"$work/commands" 2>&1 &
+    # The cases come last, because they are short and keep all cores busy until the end.
+    step "cases"
+    cases || failed=1
     wait $! || failed=1
-    wait $beside || failed=1
-    cat "$work/inspection"
+    wait $inspection || failed=1
+    cat "$work/commands" "$work/inspection"
     [ $failed = 0 ] || { echo "a test or a check has failed; see above" >&2; exit 1; }
 }
 

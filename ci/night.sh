@@ -51,7 +51,10 @@ case "$*" in
         command -v cargo-semver-checks >/dev/null || cargo install --locked cargo-semver-checks
         source ci/records.sh
         # Otherwise, the numbers of the versions would decide which changes are allowed.
-        exec cargo semver-checks --baseline-rev "$(recorded commit)" --all-features --release-type minor
+        compare=(cargo semver-checks --baseline-rev "$(recorded commit)" --release-type minor)
+        "${compare[@]}" --all-features
+        # This also notices an item that has moved behind a feature.
+        exec "${compare[@]}" --only-explicit-features --features harness-docs
         ;;
 esac
 

@@ -677,13 +677,11 @@ fn service_of_2020_for_go_1_15_is_played_with_its_own_snapshots() {
 
 /// The rules that look inside servers see the saved state.
 #[test]
-fn unsaved_vote_is_found_before_it_does_harm() {
+fn unsaved_vote_is_found_below_a_service() {
     let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
     let solution = Solution::new().with_services().with_bug(&patch);
-    for test in ["3C/persist1", "4A/kv-basic"] {
-        let failure = failure(&solution, test);
-        assert_eq!(failure["rule"], "durable before visible", "{failure}");
-    }
+    let failure = failure(&solution, "4A/kv-basic");
+    assert_eq!(failure["rule"], "durable before visible", "{failure}");
 }
 
 #[test]

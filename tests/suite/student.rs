@@ -42,10 +42,10 @@ impl Crate {
         Crate { bench, name }
     }
 
-    /// Saves the minutes in which cargo would optimise raftlab. This only pays if the runs are few and short.
+    /// Saves the minutes in which cargo would optimise raftlab and its libraries. This only pays if the runs are few and short.
     fn unoptimised(self) -> Crate {
         fs::create_dir(self.bench.path(".cargo")).expect("it is new");
-        self.bench.write(".cargo/config.toml", "profile.release.package.raftlab.opt-level = 0");
+        self.bench.write(".cargo/config.toml", "profile.release.package.'*'.opt-level = 0");
         self
     }
 
