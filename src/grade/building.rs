@@ -28,7 +28,7 @@ use super::scores::resume;
 use super::scores::score::Grade;
 use super::shown::shown;
 use super::sources::{Sources, fingerprint_of};
-use crate::lab::Test;
+use crate::lab::{Seeds, Test};
 use crate::runner::internal::{
     Event, Manifest, Next, Schedule, Slice, Stop, StoreError, StoredCampaign, TestPlan, Worker, Workers,
 };
@@ -342,11 +342,12 @@ fn manifest(class: &Class, name: &str) -> Manifest {
         iterations: Some(*iterations),
         digest: test.digest().to_string(),
     };
+    let has_secrets = class.tests.iter().any(|(test, _)| test.grading.seeds == Seeds::Secret);
     Manifest {
         format: Manifest::FORMAT,
         raftlab: env!("CARGO_PKG_VERSION").to_owned(),
         implementation: name.to_owned(),
-        program: program::marks(class),
+        program: program::marks(class.labs.tester, has_secrets.then_some(class.secret)),
         seed: class.seed.to_string(),
         rules: RULES.to_string(),
         determinism_checked: false,

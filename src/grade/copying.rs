@@ -10,7 +10,7 @@ use super::grade_folder::{self, ADJUSTMENT, BUILD, EARLIER, grade_files};
 use super::scores::score::Grade;
 use crate::base::OrderBy as _;
 use crate::owned::{self, files_below};
-use crate::runner::{LOCK, MANIFEST, StoreError};
+use crate::runner::{LOCK, MANIFEST, RESULTS, StoreError};
 
 /// Checks that nothing is in the way of [`copy_grade`].
 pub(crate) fn check_copy(from: &Path, to: &Path) -> Result<(), StoreError> {
@@ -18,7 +18,7 @@ pub(crate) fn check_copy(from: &Path, to: &Path) -> Result<(), StoreError> {
     grade_files(to).check(names(from)).map_err(|error| StoreError::at(to, error))
 }
 
-/// Copies a grade with its earlier ones. If `to` has a score for the same runs, its marks stay. Otherwise, its grade
+/// Copies a grade with its earlier ones. With `has_same_runs`, the runs and marks in `to` stay. Otherwise, its grade
 /// becomes an earlier one. An adjustment in `to` stays in any case, and that of `from` is not copied.
 pub(crate) fn copy_grade(from: &Path, to: &Path, has_same_runs: bool) -> io::Result<()> {
     grade_folder::adopt(to)?;
@@ -28,7 +28,7 @@ pub(crate) fn copy_grade(from: &Path, to: &Path, has_same_runs: bool) -> io::Res
     names.retain(|name| name != Path::new(ADJUSTMENT));
     if has_same_runs {
         let is_of_score = |name: &Path| earlier_grades::OF_SCORE.iter().any(|own| name == Path::new(own));
-        names.retain(|name| !is_of_score(name) && name != Path::new(MANIFEST));
+        names.retain(|name| !is_of_score(name) && name != Path::new(MANIFEST) && name != Path::new(RESULTS));
     } else {
         // In the folder of an earlier release, a file that a user has added to the sources counts as one of them.
         let lacks_sources =

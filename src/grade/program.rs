@@ -8,10 +8,8 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
-use super::class::Class;
 use crate::base::Seed;
 use crate::cluster::TesterSettings;
-use crate::lab::Seeds;
 use crate::runner::Manifest;
 use crate::trace::Digest;
 
@@ -19,10 +17,10 @@ static MARKS: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"(\+[0-9a-f]{16})?(?: ([0-9a-f]{16}))?$").expect("it is a pattern"));
 
 /// Returns what follows the sources.
-pub(super) fn marks(class: &Class) -> String {
-    let mut marks = class.labs.tester.map(TesterSettings::mark).unwrap_or_default();
-    if class.tests.iter().any(|(test, _)| test.grading.seeds == Seeds::Secret) {
-        marks += &format!(" {}", secret_mark(class.secret));
+pub(super) fn marks(tester: Option<TesterSettings>, secret: Option<Seed>) -> String {
+    let mut marks = tester.map(TesterSettings::mark).unwrap_or_default();
+    if let Some(secret) = secret {
+        marks += &format!(" {}", secret_mark(secret));
     }
     marks
 }

@@ -72,6 +72,8 @@ pub use storage::manifest::{Manifest, TestPlan};
 pub use storage::merge::Contradiction;
 pub(crate) use storage::record::Gives;
 #[cfg(all(unix, feature = "grade"))]
+pub(crate) use storage::store::RESULTS;
+#[cfg(all(unix, feature = "grade"))]
 pub(crate) use storage::store::files_by_manifest;
 pub(crate) use storage::store::{LOCK, MANIFEST, campaign_files};
 pub use storage::store::{Store, StoreError, StoredCampaign};

@@ -101,6 +101,8 @@ fn skeleton_that_comes_later_brings_no_hand_in_back() {
     grade("mail.go --student ann").says(3, &[]);
     grade("ann.go bob.go --skeleton course").says(3, &["ann: this hand-in is skipped"]);
     grade("ann.go bob.go --dry-run").says(0, &["ann: this hand-in is skipped", "would grade bob: runs are missing"]);
+    school.bench.write("course/src/raft/more.go", "package raft\n");
+    grade("ann.go bob.go --dry-run").says(0, &["ann: this hand-in is skipped", "would grade bob: new runs"]);
 }
 
 #[test]
@@ -129,6 +131,12 @@ fn merge_takes_the_decisions_that_only_its_parts_have_made() {
     school.graded("--resume --test re-election --out grades").says(3, &[]);
     school.graded("--resume --deduct heartbeat-rate=50 --out part").says(3, &[]);
     merge().says(3, &["keeps your decisions", "roerick: was 4.75, now 2.5"]);
+
+    // This is what a merge leaves if it is killed while it replaces a grade.
+    school.graded("--student rick --adjust +1 --reason bonus --out grades").says(3, &[]);
+    fs::remove_file(school.bench.path("grades/roerick/campaign.json")).expect("it is there");
+    merge().says(3, &[]);
+    assert_eq!(score(&school, "roerick"), "3.5/5");
 }
 
 /// That release stored no terms, and no maximum with an adjustment.

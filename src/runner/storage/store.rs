@@ -25,7 +25,7 @@ use crate::sources::UsedFiles;
 /// The file that describes the campaign.
 pub(crate) const MANIFEST: &str = "campaign.json";
 /// The file with one line per run.
-const RESULTS: &str = "results.jsonl";
+pub(crate) const RESULTS: &str = "results.jsonl";
 
 /// The file that the writing process locks. On Windows, nobody else could read the results while they are locked.
 pub(crate) const LOCK: &str = ".lock";

@@ -6,6 +6,11 @@ use crate::report::quoted;
 /// Returns the name of the column in `canvas.csv`.
 pub(super) fn title(class: &ClassFile) -> String {
     let mut parts: Vec<&str> = class.terms.counted_tests().map(|test| &*test.info.part).collect();
+    // The grades of an earlier release can disagree on their tests.
+    if parts.is_empty() {
+        parts.extend(class.terms.tests.values().map(|test| &*test.info.part));
+        parts.sort_unstable();
+    }
     parts.dedup();
     class.assignment.clone().unwrap_or_else(|| format!("Lab {}", parts.join(" ")))
 }

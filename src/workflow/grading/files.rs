@@ -199,7 +199,8 @@ impl Files {
     /// Writes all files of a submission.
     pub(crate) fn finish(&mut self, grade: &Grade) -> Vec<String> {
         let mut errors = Vec::new();
-        if let Some(AtHome { published, .. }) = &self.at_home {
+        let has_lab_files = !self.folder.class.history.labs().is_empty();
+        if has_lab_files && let Some(AtHome { published, .. }) = &self.at_home {
             let own = grade_files(&self.folder.path.join(&grade.name));
             // An earlier file can have a test that is hidden now.
             let is_stale =

@@ -89,7 +89,8 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
             merged.changes.set_kept(&transfer.name);
         }
         if let Some((grade, _)) = merged.grades.iter_mut().find(|(grade, _)| grade.name == transfer.name) {
-            grade.adjustment = transfer.adjustment;
+            // A merge that was killed can have left an adjustment without its grade.
+            grade.adjustment = grade.adjustment.take().or(transfer.adjustment);
         }
     }
     merged.rescore(&folder)?;
@@ -162,6 +163,10 @@ fn action_for_same_hand_in(of_part: &Grade, from: &Path, of_whole: &Grade, to: &
 fn with_decisions_of(whole: &ClassFile, mut joined: ClassFile, out: &Path) -> ClassFile {
     if whole.terms.counted.is_empty() {
         return joined;
+    }
+    // The parts were killed before their first grade.
+    if joined.terms.counted.is_empty() {
+        return whole.clone();
     }
     let is_same_lab = whole.terms.counted.iter().all(|test| joined.terms.tests.contains_key(test));
     let mut kept = Vec::new();

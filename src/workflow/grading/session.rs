@@ -173,12 +173,15 @@ fn compare(
     for (upload, hand_in) in progress.bar.wrap_iter(intake.hand_ins.iter()) {
         progress.tick();
         let name = &upload.name;
-        let Some(stored @ (grade, _)) = earlier.find(name) else { continue };
+        let Some(stored @ (grade, details)) = earlier.find(name) else { continue };
         let path = folder.path.join(name);
         let sources = fingerprint(name, hand_in, &labs.conditions, &launcher);
         let mut relation = replaced::relation(sources.as_deref().unwrap_or_default(), stored, &path);
         // A skeleton changes the sources, so one that is added later would make a replaced hand-in look new.
-        if relation == Relation::Newer && folder.class.terms.runs.skeleton.is_some() {
+        if relation == Relation::Newer
+            && details.delivery == Delivery::Named
+            && folder.class.terms.runs.skeleton.is_some()
+        {
             let plain = fingerprint(name, &intake.without_skeleton(upload)?, &labs.conditions, &launcher);
             let is_older = plain.is_some_and(|plain| replaced::relation(&plain, stored, &path) == Relation::Older);
             relation = if is_older { Relation::Older } else { Relation::Newer };
