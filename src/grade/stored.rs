@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 
 use super::compiling::go::is_go;
 use super::grade_folder::{ADJUSTMENT, GRADE, grade_files};
-use super::hand_in::Origin;
 use super::scores::adjustment::Adjustment;
 use super::scores::iterations::Iterations;
 use super::scores::ledger::{TRACES, empty, place_in, scoring, timeless};
 use super::scores::score::{Grade, Mark, State};
+use super::student::Origin;
 use crate::lab::{
     Clause, Conditions, Credit, FailingRules, Grading, Points, Policy, Preset, Seeds, UnsafeCode, Visibility, read_text,
 };

@@ -18,6 +18,14 @@ pub(crate) struct Student {
     pub(crate) submission: String,
 }
 
+/// What a download says about a hand-in.
+#[cfg(unix)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Origin {
+    pub(crate) students: Vec<Student>,
+    pub(crate) is_late: bool,
+}
+
 /// Returns the places in a roster of the students whose hand-in this is. `known` is what the download says about one of
 /// them. If several fit equally well, none is returned: a grade for the wrong student would be worse.
 pub(crate) fn find(roster: &[Student], submission: &str, known: &Student) -> Vec<usize> {

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 
 use super::compiling::gather::Completeness;
 use super::processes::task::Language;
-use super::student::Student;
+use super::student::Origin;
 use crate::lab::Services;
 pub(crate) use layout::Unpacker;
 pub(crate) use upload::{Upload, uploads};
@@ -59,13 +59,6 @@ impl Content {
             Content::Nothing | Content::Unusable(_) => None,
         }
     }
-}
-
-/// What a download says about a hand-in.
-#[derive(Clone, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
-pub(crate) struct Origin {
-    pub(crate) students: Vec<Student>,
-    pub(crate) is_late: bool,
 }
 
 /// Why no hand-in can be graded.
