@@ -53,6 +53,7 @@ fn additions_to_raft_are_named_and_cost_no_points() {
         let cache = super::common::cache();
         let grade = [&grade[..], &[cache.to_str().expect("it is text")]].concat();
         solution.run(&[&grade[..], &[FLAG]].concat()).says(3, &["not graded", "`Size`"]);
-        solution.run(&[&grade[..], &["--resume"]].concat()).says(2, &["graded with --reference-raft"]);
+        // The class remembers the option.
+        solution.run(&[&grade[..], &["--resume"]].concat()).says(3, &["run on the reference Raft", "`Size`"]);
     }
 }
