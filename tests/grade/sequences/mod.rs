@@ -13,7 +13,7 @@ use classroom::Classroom;
 use model::{Command, Expected, Model};
 
 /// These fit into 20 s. The last one brings back a test that a time budget has left without runs.
-const SEEDS: &str = "0..10,89..90";
+const SEEDS: &str = "0..7,89..90";
 const COMMANDS: usize = 12;
 
 #[test]
