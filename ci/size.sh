@@ -14,7 +14,7 @@ budgets=(default:11950 grade:19300)
 kilobytes() {
     local library
     library=$(CARGO_INCREMENTAL=0 cargo test --locked --quiet --no-run --test suite --features "$1" --message-format json |
-        jq -er '.filenames[]? | select(test("/libraftlab[^/]*[.]rlib$"))') || return
+        jq -ers '.[].filenames[]? | select(test("/libraftlab[^/]*[.]rlib$"))') || return
     size -A "$library" | awk '$1 ~ /^\.text/ { sum += $2 } END { print int(sum / 1000); exit sum == 0 }'
 }
 
