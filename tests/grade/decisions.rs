@@ -106,6 +106,19 @@ fn skeleton_that_comes_later_brings_no_hand_in_back() {
 }
 
 #[test]
+fn skipped_hand_in_gets_its_true_reason_and_a_command_that_works() {
+    let school = School::for_go();
+    let grade = |options: &str| school.graded(&format!("{options} --resume --time-budget 0s --out grades"));
+    school.shell("mkdir ann && for name in old new; do echo \"package raft // $name\" >$name.go; done").says(0, &[]);
+    grade(&format!("old.go --student ann {HOW}")).says(3, &[]);
+    grade("ann").says(3, &["ann: this hand-in is skipped, because raftlab cannot use its files"]);
+    grade("new.go --student ann").says(3, &[]);
+    let refused = grade("old.go --student ann --change-decisions");
+    let keep = refused.stderr.lines().find(|line| line.ends_with("--keep-decisions")).expect("it is offered");
+    school.shell(keep).says(3, &["a later one has replaced it"]);
+}
+
+#[test]
 fn canvas_gets_the_maximum_of_its_assignment() {
     let school = graded_school();
     let grade = |options: &str| school.graded(&format!("--resume {options} --out grades"));

@@ -18,6 +18,10 @@ pub(super) fn unclear(problem: &str, to_keep: &str, to_change: &str, option: &st
 
 fn this_command_with(option: &str) -> String {
     let mut words: Vec<String> = std::env::args_os().map(|word| quoted(&word.to_string_lossy())).collect();
+    // The two exclude each other.
+    if option == KEEP {
+        words.retain(|word| word != CHANGE);
+    }
     let end_of_options = words.iter().position(|word| word == "--").unwrap_or(words.len());
     words.insert(end_of_options, option.to_owned());
     words.join(" ")

@@ -189,7 +189,11 @@ fn compare(
         if relation == Relation::Older
             && !replaced::is_requested(args, name, sources.as_deref().unwrap_or_default(), &path)?
         {
-            skipped.insert(name.clone(), format!("a later one has replaced it; {RESTORE} brings it back"));
+            let reason = match sources {
+                Some(_) => format!("a later one has replaced it; {RESTORE} brings it back"),
+                None => "raftlab cannot use its files; the stored grade stays".to_owned(),
+            };
+            skipped.insert(name.clone(), reason);
         } else if relation == Relation::Same && !args.is_for_autograder() && is_closed(grade, &folder.class) {
             skipped.insert(name.clone(), format!("raftlab {} has finished its runs", grade.manifest.raftlab));
         } else {
