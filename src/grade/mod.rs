@@ -69,8 +69,9 @@ pub(crate) use {
     stored::{BuildConditions, Delivery, Details},
     terms::class_file::ClassFile,
     terms::current::{ClassTerms, TestTerms},
-    terms::decision::Decision,
+    terms::decision::{Decision, RunDecision},
     terms::history::{Effect, Entry, LabVersion, StatedIn},
+    terms::other_runs::OtherRuns,
 };
 #[cfg(unix)]
 pub use {

@@ -82,13 +82,6 @@ impl Details {
     pub(crate) fn read(folder: &Path) -> Details {
         read_json::<GradeFile>(&folder.join(GRADE)).ok().flatten().unwrap_or_default().details
     }
-
-    /// Says how the sources were built with other conditions than these.
-    pub(crate) fn other_conditions(&self, wanted: &BuildConditions) -> Option<String> {
-        let stored = self.conditions.as_ref()?;
-        let key = if stored.forbids_unsafe == wanted.forbids_unsafe { "dependencies" } else { "unsafe_code" };
-        (stored != wanted).then(|| format!("it was built with another value of `{key}`"))
-    }
 }
 
 #[derive(Serialize, Deserialize)]

@@ -76,6 +76,12 @@ fn class_stores_own_tests_and_unpublishes_hidden_ones() {
     edit(&school, "own.toml", "'second'", "'second'\ngrading.visibility = 'hidden'");
     grade("--lab own.toml").says(0, &[]);
 
+    school.shell("mkdir new").says(0, &[]);
+    school
+        .bench
+        .write("new/own.toml", &school.text("own.toml").replace("'first'", "'first'\ngrading.seeds = 'secret'"));
+    grade("ann --lab new/own.toml").says(2, &["first have public seeds"]);
+
     let runs = school.text("grades/ann/results.jsonl");
     grade("--test first,second").says(0, &["now 4 of 4"]);
     grade(first).says(0, &["ann  4 of 4"]);
@@ -89,6 +95,76 @@ fn class_stores_own_tests_and_unpublishes_hidden_ones() {
     for name in ["ann", "bob"] {
         assert!(!school.text(&format!("grades/{name}/labs/own.toml")).contains("second"));
     }
+}
+
+/// Each of these needs new runs. The time budget ends the commands before they compile anything.
+#[test]
+fn repeated_command_does_not_bring_back_earlier_runs() {
+    let school = School::for_go();
+    school
+        .shell("for name in ann bob cat; do echo \"package raft // $name\" >$name.go; mkdir $name; done")
+        .says(0, &[]);
+    for name in ["first", "second"] {
+        school.hand_in_go(name, None);
+        school.bench.write(&format!("{name}/src/raft/{name}.go"), "package raft\n");
+        school.bench.write(&format!("{name}.key"), &format!("the {name} secret"));
+    }
+    let test = "[[test]]\nname = 're-election'\n";
+    school.bench.write("plain.toml", test);
+    school.bench.write("secret.toml", &format!("{test}grading.seeds = 'secret'"));
+    school.bench.write("safe.toml", &format!("[grading]\nunsafe_code = 'forbid'\n{test}"));
+    school.bench.write("more.toml", &format!("[grading]\ndependencies = ['regex']\n{test}"));
+    let changes = [
+        ("--lab secret.toml --secret first.key", "--secret second.key", "of --secret: "),
+        ("--lab plain.toml --skeleton first", "--skeleton second", "the skeleton: "),
+        ("--lab plain.toml --go-version 1.22.1", "--go-version 1.23", "the version of Go: "),
+        ("--lab plain.toml", "--lab secret.toml", "the seeds of re-election: "),
+        ("--lab plain.toml", "--lab safe.toml", "`unsafe_code`: "),
+        ("--lab plain.toml", "--lab more.toml", "`dependencies`: "),
+    ];
+    for (index, (first, later, subject)) in changes.into_iter().enumerate() {
+        let (part, out) = (format!("part{index}"), format!("whole{index}"));
+        let grade_into = |out: &str, options: &str| {
+            // Empty hand-ins need none of these versions of Go.
+            let options = if later.starts_with("--go-version") { &options.replace(".go", "") } else { options };
+            school.graded(&format!("{options} --edition 2024 -n 1 --resume --time-budget 0s --out {out}"))
+        };
+        let grade = |options: &str| grade_into(&out, options);
+        let merge = || school.bench.run(&["merge", &part, "--out", &out]);
+        let json = |file: &str| school.text(&format!("{out}/{file}")).parse::<serde_json::Value>().expect("it is JSON");
+        let state = || [json("class.json")["terms"].take(), json("ann/campaign.json")["program"].take()];
+        grade_into(&part, &format!("ann.go bob.go {first}")).says(3, &[]);
+        merge().says(3, &[]);
+        let begun = state();
+        grade(&format!("ann.go bob.go {later} --dry-run")).says(0, &["would change", subject]);
+        grade(&format!("ann.go bob.go {later}")).says(3, &[]);
+        let changed = state();
+        assert_ne!(changed, begun, "{later}");
+
+        grade(&format!("ann.go bob.go {first}")).says(2, &[subject, "--keep-decisions"]);
+        grade(&format!("ann.go bob.go {first} --keep-decisions")).says(3, &[]);
+        grade(&format!("cat.go {first}")).says(3, &["keeps your later decisions", subject]);
+        merge().says(2, &["has been graded again", subject]);
+        assert_eq!(state(), changed, "{later}");
+        grade(&format!("ann.go bob.go cat.go {first} --change-decisions")).says(3, &[]);
+        assert_eq!(state()[1], begun[1], "{later}");
+        grade(&format!("ann.go bob.go cat.go {later}")).says(2, &[subject]);
+    }
+}
+
+#[test]
+fn repeated_adjustment_says_what_it_keeps() {
+    let school = graded_school();
+    let grade = |options: &str| school.graded(&format!("{options} --resume --out grades"));
+    let first = "--student moekim --set-score 3 --reason oral";
+    grade(first).says(3, &[]);
+    grade("--test re-election").says(3, &["now 1 of 5"]);
+    grade(first).says(3, &["moekim keeps this adjustment as a share of its earlier maximum"]);
+    grade("--student moekim --set-score 4 --reason appeal").says(3, &[]);
+    grade(first).says(2, &["when the maximum was not 5 points"]);
+    grade(&format!("{first} --keep-decisions")).says(3, &["moekim keeps your later decision"]);
+    assert_eq!(score(&school, "moekim"), "4/5");
+    grade(&format!("{first} --change-decisions")).says(3, &["was 4, now 3"]);
 }
 
 #[test]

@@ -10,7 +10,8 @@ use crate::base::Seed;
 use crate::compat::view::View;
 use crate::gate::Collector;
 use crate::runner::{
-    Contradiction, Diagnosis, Location, Locations, Manifest, Store, StoreError, StoredCampaign, internal as own,
+    Contradiction, Diagnosis, Location, Locations, Manifest, Store, StoreError, StoredCampaign, TestPlan,
+    internal as own,
 };
 
 /// The progress of a campaign, which can be played in several sessions.
@@ -129,6 +130,21 @@ impl Store {
 }
 
 impl StoredCampaign {
+    /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.
+    ///
+    /// # Errors
+    /// Those of the file system.
+    pub fn set_points(&mut self, tests: &[TestPlan]) -> Result<(), StoreError> {
+        let mut manifest = self.manifest.clone();
+        for stored in &mut manifest.tests {
+            let is_same = |test: &&TestPlan| (test.info.path(), &test.digest) == (stored.info.path(), &stored.digest);
+            if let Some(test) = tests.iter().find(is_same) {
+                stored.info = test.info.clone();
+            }
+        }
+        self.set_manifest(manifest)
+    }
+
     /// Calls `each` for every run, in the order in which the runs ended. Returns the length of all complete lines in
     /// bytes.
     ///

@@ -1,15 +1,13 @@
-//! Compares a stored grade with the terms of its class, and computes it again.
+//! Computes a stored grade again, by the terms of its class.
 
 use std::path::Path;
 use std::sync::Arc;
 
-use super::class_file::ClassFile;
 use super::current::{ClassTerms, TestTerms};
 use crate::grade::processes::player::RULES;
-use crate::grade::program::{secret_of, tester_of};
 use crate::grade::scores::score::{Grade, Mark, State};
-use crate::grade::stored::{Details, open_mark};
-use crate::lab::{Policy, Seeds};
+use crate::grade::stored::open_mark;
+use crate::lab::Policy;
 use crate::runner::internal::{Manifest, Slice, Store, StoreError, StoredCampaign};
 
 /// Stands in the place of the sources in the grade of a student who has handed in nothing.
@@ -48,51 +46,6 @@ impl Grade {
     pub(crate) fn mark_of(&self, test: &str) -> Option<&Mark> {
         let counted = self.manifest.tests.iter().position(|plan| plan.info.name == test);
         counted.map(|index| &self.marks[index]).or_else(|| self.left_out.get(test))
-    }
-
-    /// Says how its runs differ from those that a class asks for. `stored` is the manifest with all of its tests.
-    pub(crate) fn other_runs(&self, details: &Details, stored: &Manifest, class: &ClassFile) -> Vec<String> {
-        let runs = &class.terms.runs;
-        let mut found = Vec::new();
-        if let Some(seed) = runs.seed.filter(|seed| *seed != stored.seed()) {
-            found.push(format!("its runs have the seed {}, and not that of --seed, {seed}", stored.seed));
-        }
-        if runs.services.is_some_and(|services| services != stored.services()) {
-            found.push(format!("its tests are those of {}, and not those of --edition", stored.services().year()));
-        }
-        if runs.has_reference_raft != stored.has_reference_raft() {
-            let raft = if runs.has_reference_raft { "without" } else { "with" };
-            found.push(format!("it has run {raft} --reference-raft"));
-        }
-        if runs.tester != tester_of(stored) {
-            found.push("its tester has other limits than that of --skeleton".to_owned());
-        }
-        if runs.secret.as_deref().zip(secret_of(stored)).is_some_and(|(wanted, own)| wanted != own) {
-            found.push("its secret runs come from another secret than --secret".to_owned());
-        }
-        found.extend(class.terms.counted_tests().filter_map(|test| self.other_runs_of(test, stored, class.is_auto)));
-        found.extend(runs.conditions.as_ref().and_then(|wanted| details.other_conditions(wanted)));
-        found
-    }
-
-    fn other_runs_of(&self, test: &TestTerms, stored: &Manifest, is_auto: bool) -> Option<String> {
-        let plan = stored.test_named(&test.info.name)?;
-        let path = plan.info.path();
-        let iterations = plan.iterations.unwrap_or_default();
-        if !is_auto && iterations != test.iterations {
-            let unit = if iterations == 1 { "iteration" } else { "iterations" };
-            return Some(format!("{path} has {iterations} {unit}, and not {}", test.iterations));
-        }
-        // The marks of a killed grading do not know their seeds.
-        if self.mark_of(&test.info.name).is_some_and(|mark| mark.is_final() && mark.grading.seeds != test.seeds) {
-            let seeds = if test.seeds == Seeds::Secret { "public" } else { "secret" };
-            return Some(format!("the runs of {path} have {seeds} seeds"));
-        }
-        let may_differ = test.is_built_in && stored.raftlab != env!("CARGO_PKG_VERSION");
-        if plan.digest != test.digest && !may_differ {
-            return Some(format!("{path} had another part, other test steps or other settings"));
-        }
-        None
     }
 
     /// Lets only the tests of the terms count, in their order. One without stored runs stays open. Returns whether they have changed.

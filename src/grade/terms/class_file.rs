@@ -1,9 +1,12 @@
 //! The content of `class.json`.
 
+use std::collections::BTreeSet;
+use std::path::Path;
+
 use serde::{Deserialize, Serialize};
 
 use super::current::ClassTerms;
-use super::decision::Decision;
+use super::decision::{Decision, RunDecision};
 use super::history::History;
 use crate::grade::roster::{CanvasColumn, Roster};
 use crate::grade::student::Student;
@@ -43,7 +46,7 @@ impl ClassFile {
         }
     }
 
-    /// Returns the decision that this one would replace, or none if it is about a test that the class lacks.
+    /// Returns the decision that this one would replace, or none if the class has no such value yet.
     pub(crate) fn current(&self, decision: &Decision) -> Option<Decision> {
         let tests = &self.terms.tests;
         if decision.test().is_some_and(|test| !tests.contains_key(test)) {
@@ -58,7 +61,24 @@ impl ClassFile {
             Decision::Roster(_) => self.roster_decision(),
             Decision::Assignment(_) => Decision::Assignment(self.assignment.clone()),
             Decision::CanvasPoints(_) => Decision::CanvasPoints(self.canvas_points),
+            Decision::Runs(_) => {
+                self.terms.run_decisions().into_iter().map(Decision::Runs).find(|own| own.has_subject_of(decision))?
+            }
         })
+    }
+
+    /// Returns the other skeletons with which it may have been graded, as far as they still exist. One of them is none at all.
+    pub(crate) fn earlier_skeletons(&self) -> BTreeSet<Option<&Path>> {
+        let mut skeletons = BTreeSet::from([None]);
+        for decision in self.history.decisions() {
+            if let Decision::Runs(RunDecision::Skeleton(path)) = decision
+                && path.is_dir()
+            {
+                skeletons.insert(Some(path.as_path()));
+            }
+        }
+        skeletons.remove(&self.terms.runs.skeleton.as_deref());
+        skeletons
     }
 
     fn roster_decision(&self) -> Decision {
@@ -76,6 +96,7 @@ impl ClassFile {
             Decision::Roster(Roster { students, columns }) => (self.roster, self.canvas_columns) = (students, columns),
             Decision::Assignment(name) => self.assignment = name,
             Decision::CanvasPoints(max) => self.canvas_points = max,
+            Decision::Runs(decision) => self.terms.apply(decision),
         }
     }
 
@@ -99,6 +120,7 @@ impl ClassFile {
         decisions.push(self.roster_decision());
         decisions.push(Decision::Assignment(self.assignment.clone()));
         decisions.push(Decision::CanvasPoints(self.canvas_points));
+        decisions.extend(self.terms.run_decisions().into_iter().map(Decision::Runs));
         let pairs = decisions.into_iter().filter_map(|own| other.current(&own).map(|theirs| (own, theirs)));
         pairs.filter(|(own, theirs)| own != theirs).collect()
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::decision::RunDecision;
 use crate::base::Seed;
 use crate::grade::program::{secret_of, tester_of};
 use crate::grade::scores::auto::FIRST_RUNS;
@@ -37,6 +38,8 @@ pub(crate) struct RunTerms {
     /// The mark of the tester, which is empty for the usual one.
     pub(crate) tester: String,
     pub(crate) skeleton: Option<PathBuf>,
+    /// As `--go-version` has named it. Otherwise, the stored grades tell it.
+    pub(crate) go_version: Option<String>,
     /// The mark of the secret. The secret itself stays in its file.
     pub(crate) secret: Option<String>,
     pub(crate) secret_file: Option<PathBuf>,
@@ -71,6 +74,13 @@ impl TestTerms {
         }
     }
 
+    /// Takes what another version of the test does, and keeps the decisions about it.
+    pub(crate) fn define_like(&mut self, other: &TestTerms) {
+        self.info = TestInfo { title: self.info.title.clone(), ..other.info.clone() };
+        self.digest.clone_from(&other.digest);
+        self.is_built_in = other.is_built_in;
+    }
+
     pub(crate) fn grading(&self, policy: &Policy) -> Grading {
         let credit = policy.credit(&self.info.name);
         Grading { credit, visibility: self.visibility, seeds: self.seeds, iterations: None }
@@ -84,6 +94,12 @@ impl TestTerms {
     }
 }
 
+impl BuildConditions {
+    pub(crate) fn decisions(&self) -> [RunDecision; 2] {
+        [RunDecision::ForbidsUnsafe(self.forbids_unsafe), RunDecision::Dependencies(self.dependencies.clone())]
+    }
+}
+
 impl ClassTerms {
     /// Returns the tests that count.
     pub(crate) fn counted_tests(&self) -> impl Iterator<Item = &TestTerms> {
@@ -92,6 +108,29 @@ impl ClassTerms {
 
     pub(crate) fn max(&self) -> Points {
         self.counted_tests().map(|test| test.points).sum()
+    }
+
+    /// Returns those decisions about the runs whose values are known.
+    pub(super) fn run_decisions(&self) -> Vec<RunDecision> {
+        let mut all: Vec<_> =
+            self.tests.iter().map(|(name, test)| RunDecision::Seeds(name.clone(), test.seeds)).collect();
+        all.extend(self.runs.secret.clone().map(RunDecision::Secret));
+        all.extend(self.runs.skeleton.clone().map(RunDecision::Skeleton));
+        all.extend(self.runs.go_version.clone().map(RunDecision::GoVersion));
+        all.extend(self.runs.conditions.iter().flat_map(BuildConditions::decisions));
+        all
+    }
+
+    pub(super) fn apply(&mut self, decision: RunDecision) {
+        let runs = &mut self.runs;
+        match decision {
+            RunDecision::Seeds(test, seeds) => _ = self.tests.entry(test).and_modify(|test| test.seeds = seeds),
+            RunDecision::Secret(mark) => runs.secret = Some(mark),
+            RunDecision::Skeleton(path) => runs.skeleton = Some(path),
+            RunDecision::GoVersion(version) => runs.go_version = Some(version),
+            RunDecision::ForbidsUnsafe(forbids) => runs.conditions.get_or_insert_default().forbids_unsafe = forbids,
+            RunDecision::Dependencies(names) => runs.conditions.get_or_insert_default().dependencies = names,
+        }
     }
 
     /// Returns the terms of a class in `folder` from its grades. Releases up to 0.1.4 only stored them there.

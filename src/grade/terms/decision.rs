@@ -1,9 +1,11 @@
-//! One value of a class that a command can change without new runs.
+//! One value of a class that a command can change.
+
+use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
 use crate::grade::roster::Roster;
-use crate::lab::{Clause, Points, Visibility};
+use crate::lab::{Clause, Points, Seeds, Visibility};
 
 /// The first of two fields is the name of a test.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -18,6 +20,20 @@ pub(crate) enum Decision {
     Roster(Roster),
     Assignment(Option<String>),
     CanvasPoints(Option<Points>),
+    Runs(RunDecision),
+}
+
+/// A value that the runs depend on. It can only change in a command that grades the hand-ins again.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum RunDecision {
+    Seeds(String, Seeds),
+    /// The mark of the secret.
+    Secret(String),
+    Skeleton(PathBuf),
+    GoVersion(String),
+    ForbidsUnsafe(bool),
+    Dependencies(Vec<String>),
 }
 
 impl Decision {
@@ -29,6 +45,7 @@ impl Decision {
                 own == other
             }
             (Decision::Policy(own), Decision::Policy(other)) => discriminant(own) == discriminant(other),
+            (Decision::Runs(own), Decision::Runs(other)) => discriminant(own) == discriminant(other),
             _ => discriminant(self) == discriminant(other),
         };
         is_same_kind && self.test() == other.test()
@@ -40,6 +57,7 @@ impl Decision {
             Decision::Points(test, _)
             | Decision::Title(test, _)
             | Decision::Visibility(test, _)
+            | Decision::Runs(RunDecision::Seeds(test, _))
             | Decision::Policy(Clause::Credit(test, _) | Clause::RacesFail(test, _)) => Some(test),
             _ => None,
         }
@@ -71,6 +89,7 @@ impl Decision {
             Decision::Roster(roster) => ("the roster".to_owned(), format!("a list of {}", roster.students.len())),
             Decision::Assignment(name) => ("the assignment".to_owned(), or_default(name.as_ref())),
             Decision::CanvasPoints(max) => ("the maximum in canvas.csv".to_owned(), or_default(*max)),
+            Decision::Runs(decision) => words_of_runs(decision),
         }
     }
 }
@@ -86,6 +105,19 @@ fn words_of_clause(clause: &Clause) -> (String, String) {
         Clause::RacesFail(test, false) => (format!("`races` in {test}"), "report".to_owned()),
         Clause::NeedsState(true) => ("`inspect`".to_owned(), "required".to_owned()),
         Clause::NeedsState(false) => ("`inspect`".to_owned(), "optional".to_owned()),
+    }
+}
+
+fn words_of_runs(decision: &RunDecision) -> (String, String) {
+    match decision {
+        RunDecision::Seeds(test, Seeds::Public) => (format!("the seeds of {test}"), "public".to_owned()),
+        RunDecision::Seeds(test, Seeds::Secret) => (format!("the seeds of {test}"), "secret".to_owned()),
+        RunDecision::Secret(mark) => ("the fingerprint of --secret".to_owned(), mark.clone()),
+        RunDecision::Skeleton(path) => ("the skeleton".to_owned(), path.display().to_string()),
+        RunDecision::GoVersion(version) => ("the version of Go".to_owned(), version.clone()),
+        RunDecision::ForbidsUnsafe(true) => ("`unsafe_code`".to_owned(), "forbid".to_owned()),
+        RunDecision::ForbidsUnsafe(false) => ("`unsafe_code`".to_owned(), "report".to_owned()),
+        RunDecision::Dependencies(names) => ("`dependencies`".to_owned(), format!("[{}]", names.join(", "))),
     }
 }
 

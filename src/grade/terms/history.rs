@@ -72,6 +72,10 @@ impl History {
         }
     }
 
+    pub(super) fn decisions(&self) -> impl Iterator<Item = &Decision> {
+        self.entries.iter().map(|entry| &entry.decision)
+    }
+
     /// Returns whether an option of an earlier command has asked for this.
     pub(crate) fn has_option(&self, decision: &Decision) -> bool {
         self.entries.iter().any(|entry| entry.decision == *decision && entry.stated_in == StatedIn::Option)

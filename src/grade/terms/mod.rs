@@ -3,10 +3,11 @@
 //! | File | Contents |
 //! |---|---|
 //! | `current` | The terms: the tests, their points and runs, and the policy |
-//! | `decision` | One value that a command can change without new runs |
+//! | `decision` | One value that a command can change |
 //! | `history` | What earlier commands have stated |
 //! | `class_file` | All of these, with the roster |
-//! | `applying` | Compares a stored grade with the terms, and computes it again |
+//! | `other_runs` | How the runs of a stored grade differ from those that the terms ask for |
+//! | `applying` | Computes a stored grade again |
 #![cfg(unix)]
 
 mod applying;
@@ -14,3 +15,4 @@ pub(super) mod class_file;
 pub(super) mod current;
 pub(super) mod decision;
 pub(super) mod history;
+pub(super) mod other_runs;

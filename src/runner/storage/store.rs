@@ -9,7 +9,7 @@ use std::io::{self, BufRead as _, BufReader, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::manifest::{Format, Manifest, TestPlan};
+use super::manifest::{Format, Manifest};
 use super::progress::Progress;
 use super::record::Record;
 use crate::lab::{TestInfo, Wording, read_text, utf8};
@@ -373,28 +373,12 @@ impl StoredCampaign {
     }
 
     /// Replaces the manifest, whose runs must still be those of the folder.
-    #[cfg(all(unix, feature = "grade"))]
     pub(crate) fn set_manifest(&mut self, manifest: Manifest) -> Result<(), StoreError> {
         if self.manifest != manifest {
             write_manifest(&self.folder, &manifest)?;
             self.manifest = manifest;
         }
         Ok(())
-    }
-
-    /// Takes the points and titles of those tests in `tests` that play the same runs as the stored ones, and stores them.
-    ///
-    /// # Errors
-    /// Those of the file system.
-    pub fn set_points(&mut self, tests: &[TestPlan]) -> Result<(), StoreError> {
-        let before = self.manifest.clone();
-        for stored in &mut self.manifest.tests {
-            let is_same = |test: &&TestPlan| (test.info.path(), &test.digest) == (stored.info.path(), &stored.digest);
-            if let Some(test) = tests.iter().find(is_same) {
-                stored.info = test.info.clone();
-            }
-        }
-        if self.manifest == before { Ok(()) } else { write_manifest(&self.folder, &self.manifest) }
     }
 
     /// Calls `each` for every run, in the order in which the runs ended. Returns the length of all complete lines in

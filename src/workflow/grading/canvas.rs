@@ -17,6 +17,10 @@ pub(super) fn title(class: &ClassFile) -> String {
 
 /// Returns a warning if the roster shows that Canvas has another maximum than `canvas.csv`.
 pub(super) fn warning(class: &ClassFile) -> Option<String> {
+    // The grades of an earlier release can disagree on their maximum.
+    if class.terms.counted.is_empty() && class.canvas_points.is_none() {
+        return None;
+    }
     let title = title(class);
     let max = class.canvas_points.unwrap_or(class.terms.max());
     if let Some(column) = class.canvas_columns.iter().find(|column| is_header_of(&column.header, &title)) {

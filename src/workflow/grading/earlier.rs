@@ -7,7 +7,7 @@ use super::super::error::{Failed, wrong};
 use super::super::output;
 use super::changes::Changes;
 use super::choice::CHANGE;
-use crate::grade::internal::{ClassFile, ClassFolder, ClassTerms, Delivery, Details, Grade};
+use crate::grade::internal::{ClassFile, ClassFolder, ClassTerms, Delivery, Details, Grade, OtherRuns};
 use crate::lab::Policy;
 use crate::runner::{StoreError, StoredCampaign};
 
@@ -99,11 +99,7 @@ impl Earlier {
             let accepted = grade.other_runs(details, &stored, before);
             let differences = grade.other_runs(details, &stored, &folder.class);
             if let Some(difference) = differences.iter().find(|difference| !accepted.contains(difference)) {
-                return Err(Failed::usage(format!(
-                    "{} has been graded in another way: {difference}. No grade has changed. Use the same options as then, \
-                     or grade the hand-ins into another --out",
-                    path.display()
-                )));
+                return Err(refusal(&path, difference));
             }
         }
         Ok(())
@@ -122,6 +118,23 @@ impl Earlier {
     pub(super) fn rewrite_all(&mut self) {
         self.outdated.extend(self.grades.iter().map(|(grade, _)| grade.name.clone()));
     }
+}
+
+/// Refuses to continue public runs as secret ones, or the reverse. A campaign does not store which they are.
+pub(super) fn check_seeds(grade: &Grade, folder: &ClassFolder) -> Result<(), Failed> {
+    let differences = grade.other_runs(&Details::default(), &grade.manifest, &folder.class);
+    match differences.iter().find(|difference| matches!(difference, OtherRuns::Seeds { .. })) {
+        Some(difference) => Err(refusal(&folder.path.join(&grade.name), difference)),
+        None => Ok(()),
+    }
+}
+
+fn refusal(path: &Path, difference: &OtherRuns) -> Failed {
+    Failed::usage(format!(
+        "{} has been graded in another way: {difference}. No grade has changed. Use the same options as then, or grade \
+         the hand-ins into another --out",
+        path.display()
+    ))
 }
 
 /// Returns the version of Go with which this release has graded in the folder. With another one, late students would get other runs.

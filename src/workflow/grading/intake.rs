@@ -8,7 +8,7 @@ use super::super::options::Partition;
 use super::super::{output, partition};
 use super::place;
 use super::progress::Progress;
-use super::{adjusting, labs, student};
+use super::{adjusting, student, terms};
 use crate::grade::{ClassFolder, Content, HandIn, IntakeError, Unpacker, Upload, folder_name, uploads};
 use crate::lab::Services;
 use crate::owned::{self, InTheWay};
@@ -87,7 +87,7 @@ impl Intake {
         let parent = elsewhere.as_ref().map_or(&*folder.path, tempfile::TempDir::path);
         let work = WorkFolder::new(parent, ".raftlab-unpacked")?;
         let out = folder.path.canonicalize().unwrap_or_else(|_| folder.path.clone());
-        let unpacker = Unpacker::new(&work.0, labs::skeleton(args, &folder.class)?)?;
+        let unpacker = Unpacker::new(&work.0, terms::skeleton(args, &folder.class)?)?;
         let is_single = args.is_for_autograder() || args.student.is_some();
         let mut all = uploads(&args.submissions, !is_single, &work.0, &out, &mut |text| output::warning(&text))?;
         if all.is_empty() {
@@ -128,9 +128,14 @@ impl Intake {
         Ok(Intake { names, slice, hand_ins, editions, renamed, work, _elsewhere: elsewhere })
     }
 
-    /// Unpacks an upload as a command without a skeleton would.
-    pub(super) fn without_skeleton(&self, upload: &Upload) -> Result<HandIn, Failed> {
-        Ok(Unpacker::new(&self.work.0.join("without-skeleton"), None)?.hand_in(upload)?)
+    /// Unpacks an upload as a command with another skeleton would. Its files last as long as the folder.
+    pub(super) fn with_skeleton(
+        &self,
+        upload: &Upload,
+        skeleton: Option<&Path>,
+    ) -> Result<(HandIn, WorkFolder), Failed> {
+        let work = WorkFolder::new(&self.work.0, "other-skeleton")?;
+        Ok((Unpacker::new(&work.0, skeleton)?.hand_in(upload)?, work))
     }
 
     /// Returns whether the command grades this submission.

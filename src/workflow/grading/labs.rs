@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::super::error::Failed;
 use super::super::grade_options::GradeArgs;
+use super::terms::skeleton;
 use crate::cluster::TesterSettings;
 use crate::golang::Solution;
 use crate::grade::{ClassFile, ClassTerms, PUBLISHED, TestTerms};
@@ -28,17 +29,6 @@ pub(crate) struct Labs {
 /// Names the parts, such as `3A (Leader election)`.
 pub(crate) fn titles(lab: &Lab) -> String {
     lab.parts.iter().map(|part| format!("{} ({})", part.name, part.title)).collect::<Vec<_>>().join(", ")
-}
-
-/// Returns the course's repository: that of the command, or else that of the class.
-pub(super) fn skeleton<'a>(args: &'a GradeArgs, class: &'a ClassFile) -> Result<Option<&'a Path>, Failed> {
-    match (&args.skeleton, &class.terms.runs.skeleton) {
-        (None, Some(stored)) if !stored.is_dir() => Err(Failed::usage(format!(
-            "the class has been graded with the skeleton {}, which is not there; name it with --skeleton",
-            stored.display()
-        ))),
-        (named, stored) => Ok(named.as_deref().or(stored.as_deref())),
-    }
 }
 
 impl Labs {

@@ -14,7 +14,7 @@ use super::parts::{self, Part};
 use super::replaced::{self, Relation};
 use super::student;
 use crate::grade::internal::{
-    Adjustment, ClassFile, ClassFolder, Delivery, Details, Effect, Grade, check_copy, check_room_for_reports,
+    Adjustment, ClassFile, ClassFolder, Decision, Delivery, Details, Effect, Grade, check_copy, check_room_for_reports,
     copy_grade, sources_of,
 };
 use crate::runner::{StoredCampaign, TestPlan};
@@ -66,6 +66,7 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
         )));
     }
     let before = folder.class.clone();
+    check_same_runs(&before, &joined, out)?;
     folder.class = with_decisions_of(&before, joined, out);
     folder.class.submissions.clone_from(&before.submissions);
     folder.class.add(names);
@@ -97,6 +98,22 @@ pub(crate) fn merge(folders: &[PathBuf], out: &Path) -> Result<Exit, Failed> {
     merged.rewrite_all();
     add_missing(&mut merged, &parts, &folder.class)?;
     write_all(Files::of_stored(folder, merged))
+}
+
+/// Refuses parts whose runs would replace those that the teacher has since made in the whole class.
+fn check_same_runs(whole: &ClassFile, joined: &ClassFile, out: &Path) -> Result<(), Failed> {
+    for (own, theirs) in whole.differences(joined) {
+        let is_changed = whole.history.origin(&own).is_some_and(|entry| entry.effect != Effect::Began);
+        if is_changed && matches!(own, Decision::Runs(_)) {
+            return Err(Failed::usage(format!(
+                "{} has been graded again, and now differs from the parts in {}. Grade the parts in the same way, or merge \
+                 them into another --out",
+                out.display(),
+                own.instead_of(&theirs)
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Decides what happens to each grade of the parts. `stored` are the grades of the whole class.
@@ -170,7 +187,7 @@ fn with_decisions_of(whole: &ClassFile, mut joined: ClassFile, out: &Path) -> Cl
     }
     let is_same_lab = whole.terms.counted.iter().all(|test| joined.terms.tests.contains_key(test));
     let mut kept = Vec::new();
-    for (own, theirs) in whole.differences(&joined) {
+    for (own, theirs) in whole.differences(&joined).into_iter().filter(|(own, _)| !matches!(own, Decision::Runs(_))) {
         let is_decided_here = match whole.history.origin(&own) {
             Some(entry) => entry.effect != Effect::Began,
             None => whole.history.is_incomplete,

@@ -44,9 +44,9 @@ pub(crate) fn class(args: &GradeArgs, labs: &Labs, intake: &Intake, folder: &mut
         }
         options.push(Manifest::REFERENCE_RAFT.to_owned());
     }
-    let secret = match &args.secret {
+    let secret = match secret::stated(args, &folder.class.terms)? {
         _ if !has_secrets => Seed(0),
-        Some(file) => secret::of_option(file)?,
+        Some(secret) => secret,
         None => secret::of_class(&mut folder.class.terms, &folder.path, args.dry_run)?,
     };
     Ok(Class { submissions, options, secret, ..empty(args, labs, &folder.class.terms, &folder.path)? })

@@ -24,7 +24,7 @@ pub(crate) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
     let mut folder = super::folder::open_for(args)?;
     let mut earlier = Earlier::read_whole(&mut folder)?;
     let before = folder.class.clone();
-    terms::update_gradebook(args, &mut folder.class)?;
+    terms::update_early(args, &mut folder.class)?;
     let scope = if args.student.is_some() { Scope::Students } else { Scope::Regrade };
     terms::update(args, &mut folder.class, scope, &[], &[])?;
     earlier.check_runs(&folder, &before, args.change_decisions)?;
@@ -33,13 +33,13 @@ pub(crate) fn run(args: &GradeArgs) -> Result<Exit, Failed> {
         adjust(args, typed.trim(), &mut folder, &mut earlier)?;
     }
     earlier.rewrite_all();
-    let class = folder.class.clone();
     let mut files = Files::of_stored(folder, earlier);
     files.add_scores(args, files.earlier.len())?;
     files.check_room()?;
     if args.dry_run {
         return Ok(dry_run::show(&before, &files, &[]));
     }
+    let class = &files.folder.class;
     if !args.quiet {
         output::say(&format!("policy: {}", class.terms.policy));
     }

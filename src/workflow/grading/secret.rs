@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 
 use super::super::error::Failed;
+use super::super::grade_options::GradeArgs;
 use crate::base::Seed;
 use crate::grade::{ClassTerms, secret_mark};
 use crate::trace::Digest;
@@ -21,6 +22,12 @@ pub(super) fn of_option(path: &Path) -> Result<Seed, Failed> {
     static READ: OnceLock<Result<Seed, Failed>> = OnceLock::new();
     let read = || read(path).map_err(|error| Failed::usage(format!("--secret {}: {error}", path.display())));
     READ.get_or_init(read).clone()
+}
+
+/// Returns the secret of `--secret`, if that is the one of the class.
+pub(super) fn stated(args: &GradeArgs, terms: &ClassTerms) -> Result<Option<Seed>, Failed> {
+    let (Some(file), Some(mark)) = (&args.secret, &terms.runs.secret) else { return Ok(None) };
+    Ok(Some(of_option(file)?).filter(|seed| secret_mark(*seed) == *mark))
 }
 
 /// Returns the secret of the class in `out`. If it has none yet, this draws one, and stores it unless `is_dry_run` is set.

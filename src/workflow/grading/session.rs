@@ -48,7 +48,7 @@ impl Session {
         let mut folder = folder::open_for(args)?;
         let mut earlier = Earlier::read(&mut folder)?;
         let before = folder.class.clone();
-        terms::update_gradebook(args, &mut folder.class)?;
+        terms::update_early(args, &mut folder.class)?;
         let mut intake = Intake::read(args, &folder)?;
         earlier.check_damage(|name| intake.has(name))?;
         let labs = update_terms(args, &mut folder, &intake, &earlier)?;
@@ -78,9 +78,12 @@ impl Session {
         }
 
         let class = plan::class(args, &labs, &intake, &mut folder)?;
-        let go_version = args.go_version.as_deref().and_then(|version| release_of(version).ok().flatten());
+        let go_version = terms::go_version(args, &folder.class).and_then(|version| release_of(&version).ok().flatten());
         let continued = check_stored(&class, &sources, folder.class.is_auto, go_version.as_deref()).map_err(wrong)?;
         planned.iter_mut().for_each(|one| one.keeps_runs = continued.contains(&one.name));
+        for grade in planned.iter().filter(|one| one.keeps_runs).filter_map(|one| one.stored.as_ref()) {
+            earlier::check_seeds(grade, &folder)?;
+        }
         // Feedback has the name from the roster as its title.
         if folder.class.roster != before.roster {
             earlier.rewrite_all();
@@ -102,8 +105,9 @@ impl Session {
 
     /// Sets up the tools, and stores the terms.
     pub(crate) fn begin(&mut self, args: &GradeArgs) -> Result<Setup, Failed> {
-        let earlier_go = earlier::go_version(&self.files.folder);
-        tools::provide(args, &mut self.class, &mut self.intake, earlier_go.as_deref())?;
+        let folder = &self.files.folder;
+        let go_version = terms::go_version(args, &folder.class).or_else(|| earlier::go_version(folder));
+        tools::provide(args, &mut self.class, &mut self.intake, go_version.as_deref())?;
         self.files.begin(&self.intake)?;
         let is_adjusting = adjusting::request(args)?.is_some();
         let mut adjustments = BTreeMap::new();
@@ -177,14 +181,20 @@ fn compare(
         let path = folder.path.join(name);
         let sources = fingerprint(name, hand_in, &labs.conditions, &launcher);
         let mut relation = replaced::relation(sources.as_deref().unwrap_or_default(), stored, &path);
-        // A skeleton changes the sources, so one that is added later would make a replaced hand-in look new.
-        if relation == Relation::Newer
-            && details.delivery == Delivery::Named
-            && folder.class.terms.runs.skeleton.is_some()
-        {
-            let plain = fingerprint(name, &intake.without_skeleton(upload)?, &labs.conditions, &launcher);
-            let is_older = plain.is_some_and(|plain| replaced::relation(&plain, stored, &path) == Relation::Older);
-            relation = if is_older { Relation::Older } else { Relation::Newer };
+        // A skeleton changes the sources. So another one can make a replaced hand-in look new, and the current one old.
+        if relation == Relation::Older || relation == Relation::Newer && details.delivery == Delivery::Named {
+            for skeleton in folder.class.earlier_skeletons() {
+                let (other, _files) = intake.with_skeleton(upload, skeleton)?;
+                let sources = fingerprint(name, &other, &labs.conditions, &launcher);
+                match sources.map(|sources| replaced::relation(&sources, stored, &path)) {
+                    Some(Relation::Same) => {
+                        relation = Relation::Newer;
+                        break;
+                    }
+                    Some(Relation::Older) => relation = Relation::Older,
+                    Some(Relation::Newer) | None => {}
+                }
+            }
         }
         if relation == Relation::Older
             && !replaced::is_requested(args, name, sources.as_deref().unwrap_or_default(), &path)?

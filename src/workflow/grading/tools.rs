@@ -19,19 +19,18 @@ const LANGUAGES: [Language; 2] = [Language::Go, Language::Rust];
 
 /// Gives the class the tools for its languages, checks them, and starts the time budget. If they fail for one of two
 /// languages, its hand-ins become unusable, so that one student cannot keep the others from their grades.
-/// `earlier_go` is the version of Go that the stored grades have.
 pub(crate) fn provide(
     args: &GradeArgs,
     class: &mut Class,
     intake: &mut Intake,
-    earlier_go: Option<&str>,
+    go_version: Option<&str>,
 ) -> Result<(), Failed> {
     let is_used =
         |language: &Language| intake.hand_ins.iter().any(|(_, hand_in)| hand_in.content.language() == Some(*language));
     let mut states: Vec<(Language, Result<(), Failed>)> = LANGUAGES
         .into_iter()
         .filter(is_used)
-        .map(|language| (language, add(args, class, language, earlier_go)))
+        .map(|language| (language, add(args, class, language, go_version)))
         .collect();
     // Tools are set up once for each machine, so that does not count.
     class.deadline = args.time_budget.and_then(|budget| Instant::now().checked_add(budget));
@@ -66,7 +65,7 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
         add(args, &mut class, Language::Rust, None)?;
     }
     if has_go {
-        add(args, &mut class, Language::Go, None)?;
+        add(args, &mut class, Language::Go, args.go_version.as_deref())?;
         if !args.no_self_check {
             self_check::run(args, &class, Language::Go)?;
         }
@@ -74,10 +73,10 @@ pub(crate) fn prepare(args: &GradeArgs) -> Result<Exit, Failed> {
     Ok(Exit::Passed)
 }
 
-fn add(args: &GradeArgs, class: &mut Class, language: Language, earlier_go: Option<&str>) -> Result<(), Failed> {
+fn add(args: &GradeArgs, class: &mut Class, language: Language, go_version: Option<&str>) -> Result<(), Failed> {
     match language {
         Language::Rust => class.library = Some(library(args, &class.conditions)?),
-        Language::Go => class.go = Some(go(args, earlier_go).map_err(|failed| Failed::trouble(failed.message))?),
+        Language::Go => class.go = Some(go(args, go_version).map_err(|failed| Failed::trouble(failed.message))?),
     }
     Ok(())
 }
@@ -91,12 +90,12 @@ fn library(args: &GradeArgs, conditions: &Conditions) -> Result<Library, Failed>
 }
 
 /// Returns the Go installation that compiles the Go submissions. Any download happens here, because they get no network.
-fn go(args: &GradeArgs, earlier: Option<&str>) -> Result<GoTools, Failed> {
+fn go(args: &GradeArgs, version: Option<&str>) -> Result<GoTools, Failed> {
     let cache = place::cache(args)?;
     std::fs::create_dir_all(&cache).map_err(|error| Failed::trouble(format!("{}: {error}", cache.display())))?;
     let set_up = |go: &Toolchain| prepare_compiler(go, &cache.join("go"), output::setting_up_go);
     // Not in a submission's folder, where a file could select another Go version.
-    let go = choose_with(&cache, args.go_version.as_deref().or(earlier), &set_up)?;
+    let go = choose_with(&cache, version, &set_up)?;
     let Toolchain { root, cache, .. } = set_up(&go)?;
     let named = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     let home = || Some(named("GOPATH").or_else(|| named("HOME").map(|home| home.join("go")))?.join("pkg/mod"));

@@ -40,6 +40,8 @@ pub(super) struct Judge<'a> {
     pub(super) scope: Scope,
     /// Whether `--change-decisions` says that everything is meant.
     pub(super) is_forced: bool,
+    /// Whether the command has `--keep-decisions`.
+    pub(super) keeps_decisions: bool,
     /// Whether a hand-in of the command has a grade without the runs of a selected test.
     pub(super) would_add_runs: bool,
 }
@@ -95,6 +97,8 @@ impl Judge<'_> {
     fn may_be_accident(&self, decision: &Decision, stated_in: StatedIn) -> bool {
         let is_of_file = stated_in == StatedIn::LabFile;
         match self.scope {
+            // The other stored grades refuse it, so there is nothing to choose.
+            Scope::Students if matches!(decision, Decision::Runs(_)) => self.keeps_decisions,
             Scope::Students => decision.affects_grades(),
             Scope::Class if self.class.history.is_incomplete => true,
             // The file is back at an earlier version, perhaps through git.

@@ -1,8 +1,10 @@
 //! The decisions that a command asks for. Its options override its lab files.
 
+use super::intent::Scope;
+use super::run_options;
 use super::selection::{Selection, conditions};
-use crate::grade::{ClassFile, Decision, StatedIn, read_roster};
-use crate::lab::{Clause, FailingRules, Inspection, LabTexts, Statement};
+use crate::grade::{BuildConditions, ClassFile, Decision, RunDecision, StatedIn, read_roster};
+use crate::lab::{Clause, FailingRules, Inspection, Lab, LabTexts, Statement};
 use crate::trace::Digest;
 use crate::workflow::error::Failed;
 use crate::workflow::grade_options::GradeArgs;
@@ -43,8 +45,13 @@ impl Request {
         Ok(request)
     }
 
-    /// Reads the options and the lab files about the tests and the policy.
-    pub(super) fn of_terms(args: &GradeArgs, selection: &Selection, class: &ClassFile) -> Result<Request, Failed> {
+    /// Reads the options and the lab files about the tests, their runs and the policy.
+    pub(super) fn of_terms(
+        args: &GradeArgs,
+        selection: &Selection,
+        class: &ClassFile,
+        scope: Scope,
+    ) -> Result<Request, Failed> {
         let options = Statement {
             policy: args.policy,
             rules: args.rules.map(FailingRules),
@@ -55,6 +62,9 @@ impl Request {
         for clause in options.clauses() {
             request.add(Decision::Policy(clause), StatedIn::Option);
         }
+        for decision in run_options::decisions(args, selection, class, scope)? {
+            request.add(Decision::Runs(decision), StatedIn::Option);
+        }
         let names = selection.names();
         if !args.tests.is_empty() || selection.files.is_none() && !names.is_empty() {
             request.add(Decision::Tests(names), StatedIn::Option);
@@ -62,9 +72,7 @@ impl Request {
         let Some(files) = &selection.files else { return Ok(request.with_digest()) };
 
         check_agreement(&files.texts, &options)?;
-        let needs_state = conditions(&selection.lab.parts).inspect == Inspection::Required;
-        request.add(Decision::Policy(Clause::NeedsState(needs_state)), StatedIn::LabFile);
-        for decision in decisions_in(&files.texts)? {
+        for decision in conditions_in(&selection.lab).into_iter().chain(decisions_in(&files.texts)?) {
             request.add(decision, StatedIn::LabFile);
         }
         let mut request = request.with_digest();
@@ -122,16 +130,25 @@ fn decisions_in(texts: &LabTexts) -> Result<Vec<Decision>, Failed> {
     let files = texts.stated().map_err(Failed::usage)?;
     let mut decisions = vec![Decision::Tests(lab.tests().map(|test| test.info.name.clone()).collect())];
     let mut clauses: Vec<Clause> = files.iter().flat_map(|file| file.statement.clauses()).collect();
-    clauses.push(Clause::NeedsState(conditions(&lab.parts).inspect == Inspection::Required));
+    decisions.extend(conditions_in(&lab));
     for test in lab.tests() {
         let name = &test.info.name;
         decisions.push(Decision::Points(name.clone(), test.points()));
         decisions.push(Decision::Title(name.clone(), test.info.title.clone()));
         decisions.push(Decision::Visibility(name.clone(), test.grading.visibility));
+        decisions.push(Decision::Runs(RunDecision::Seeds(name.clone(), test.grading.seeds)));
         clauses.extend(Clause::of_test(test, files.iter().any(|file| file.credited.contains(name))));
     }
     decisions.extend(clauses.into_iter().map(Decision::Policy));
     Ok(decisions)
+}
+
+/// Returns what the parts of a lab require of a hand-in.
+fn conditions_in(lab: &Lab) -> Vec<Decision> {
+    let conditions = conditions(&lab.parts);
+    let mut decisions = vec![Decision::Policy(Clause::NeedsState(conditions.inspect == Inspection::Required))];
+    decisions.extend(BuildConditions::from(&conditions).decisions().map(Decision::Runs));
+    decisions
 }
 
 /// Checks that the files agree on each key that applies to the whole grade, unless an option overrides it.

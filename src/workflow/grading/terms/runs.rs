@@ -1,18 +1,15 @@
-//! The terms that the runs depend on. A command inherits those that it does not state.
+//! The seed, the iterations and the test steps. A command inherits those that it does not state.
 //!
 //! This only notes other values. The stored grades refuse them later, unless new hand-ins replace all of them.
 
 use super::intent::Scope;
-use super::selection::{Selection, conditions, stored_path};
-use crate::cluster::TesterSettings;
-use crate::golang::Solution;
+use super::selection::{Selection, conditions};
 use crate::grade::auto::FIRST_RUNS;
-use crate::grade::{BuildConditions, ClassFile, TestTerms, secret_mark};
-use crate::lab::{Lab, Seeds, Test};
+use crate::grade::{BuildConditions, ClassFile, TestTerms};
+use crate::lab::{Lab, Test};
 use crate::workflow::campaign::plan::{SEED, fresh_seed};
 use crate::workflow::error::Failed;
 use crate::workflow::grade_options::{GradeArgs, Iterations};
-use crate::workflow::grading::secret;
 use crate::workflow::options::SeedChoice;
 
 /// Default number of iterations of each test.
@@ -36,7 +33,6 @@ pub(super) fn update(
     }
     update_tests(args, selection, class)?;
 
-    let has_secrets = class.terms.tests.values().any(|test| test.seeds == Seeds::Secret);
     let runs = &mut class.terms.runs;
     runs.services = Some(selection.services);
     match args.seed {
@@ -46,20 +42,8 @@ pub(super) fn update(
         }
         _ => runs.seed = runs.seed.or(Some(SEED)),
     }
-    if selection.files.is_some() || scope == Scope::NewClass {
+    if scope == Scope::NewClass || selection.files.is_some() && runs.conditions.is_none() {
         runs.conditions = Some(BuildConditions::from(&conditions(&selection.lab.parts)));
-    }
-    if let Some(skeleton) = &args.skeleton {
-        let tester = Solution::find(skeleton).as_ref().map(Solution::written_settings);
-        runs.tester = tester.map(TesterSettings::mark).unwrap_or_default();
-        // A skeleton that only one student needs would change the sources of the others.
-        if matches!(scope, Scope::NewClass | Scope::Class) || runs.skeleton.as_ref().is_some_and(|own| !own.exists()) {
-            runs.skeleton = stored_path(skeleton);
-        }
-    }
-    if has_secrets && let Some(file) = &args.secret {
-        runs.secret = Some(secret_mark(secret::of_option(file)?));
-        runs.secret_file = stored_path(file);
     }
     Ok(())
 }
@@ -75,9 +59,7 @@ fn update_tests(args: &GradeArgs, selection: &Selection, class: &mut ClassFile) 
         let stated = TestTerms::of(test, usual);
         let own = class.terms.tests.entry(test.info.name.clone()).or_insert_with(|| stated.clone());
         if defines_tests {
-            let title = own.info.title.clone();
-            *own = TestTerms { points: own.points, visibility: own.visibility, iterations: own.iterations, ..stated };
-            own.info.title = title;
+            own.define_like(&stated);
         }
         if args.iterations.is_none() && selection.files.is_some() {
             iterations.extend(new_iterations(test, last_version.as_ref()).map(|runs| (test.info.name.clone(), runs)));

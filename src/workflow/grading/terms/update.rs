@@ -2,9 +2,9 @@
 
 use super::intent::{Intent, Judge, Judged, Scope};
 use super::request::Request;
-use super::runs;
 use super::selection::select;
-use crate::grade::internal::{ClassFile, Effect, Entry, Grade, StatedIn};
+use super::{run_options, runs};
+use crate::grade::internal::{ClassFile, Decision, Effect, Entry, Grade, StatedIn};
 use crate::lab::Services;
 use crate::workflow::error::Failed;
 use crate::workflow::grade_options::GradeArgs;
@@ -18,8 +18,9 @@ pub(in crate::workflow::grading) fn of_new_class(args: &GradeArgs) -> Result<Cla
     Ok(class)
 }
 
-/// Applies the roster and the options for `canvas.csv`. This comes first, because the roster tells whose a hand-in is.
-pub(in crate::workflow::grading) fn update_gradebook(args: &GradeArgs, class: &mut ClassFile) -> Result<(), Failed> {
+/// Applies what is needed to read the hand-ins: the place of the skeleton, and the gradebook, whose roster tells whose they are.
+pub(in crate::workflow::grading) fn update_early(args: &GradeArgs, class: &mut ClassFile) -> Result<(), Failed> {
+    run_options::follow_skeleton(args, class);
     let scope = if class.terms.tests.is_empty() {
         Scope::NewClass
     } else if args.submissions.is_empty() && args.student.is_none() {
@@ -39,7 +40,7 @@ pub(in crate::workflow::grading) fn update(
     resumed: &[&Grade],
 ) -> Result<(), Failed> {
     let selection = select(args, editions, class)?;
-    let request = Request::of_terms(args, &selection, class)?;
+    let request = Request::of_terms(args, &selection, class, scope)?;
     let known = class.terms.tests.clone();
     let new_test = selection.lab.tests().find(|test| !known.contains_key(&test.info.name));
     if let Some(test) = new_test
@@ -57,8 +58,16 @@ pub(in crate::workflow::grading) fn update(
     runs::update(args, &selection, class, scope)?;
     let would_add_runs = selection.names().iter().any(|name| resumed.iter().any(|grade| grade.mark_of(name).is_none()));
     let has_changed = apply(args, &request, class, scope, would_add_runs)?;
+    run_options::note_files(args, class)?;
     let terms = &mut class.terms;
     terms.tests.retain(|name, _| known.contains_key(name) || terms.counted.contains(name));
+    // Nothing compares a test that is left out with its stored runs, so it has to stay as they have it.
+    for (name, earlier) in known.iter().filter(|(name, _)| !terms.counted.contains(name)) {
+        terms.tests.entry(name.clone()).and_modify(|test| {
+            test.define_like(earlier);
+            (test.seeds, test.iterations) = (earlier.seeds, earlier.iterations);
+        });
+    }
 
     if has_changed || scope == Scope::Regrade && !request.decisions.is_empty() {
         class.history.record_request(request.digest);
@@ -77,11 +86,16 @@ fn apply(
     scope: Scope,
     would_add_runs: bool,
 ) -> Result<bool, Failed> {
-    let judged = Judge { request, class, scope, is_forced: args.change_decisions, would_add_runs }.judge();
+    let (is_forced, keeps_decisions) = (args.change_decisions, args.keep_decisions);
+    let judged = Judge { request, class, scope, is_forced, keeps_decisions, would_add_runs }.judge();
     let mut kept = Vec::new();
     let mut doubts = Vec::new();
     let mut has_changed = false;
     for Judged { decision, stated_in, intent } in judged {
+        // A first value undoes nothing. Earlier releases have not stored all of these.
+        if matches!(decision, Decision::Runs(_)) && class.current(&decision).is_none() {
+            class.apply(decision.clone());
+        }
         let Some(current) = class.current(&decision) else { continue };
         let mut effect = Effect::Nothing;
         match intent {
@@ -105,7 +119,7 @@ fn apply(
     }
     if !doubts.is_empty() {
         let problem = format!(
-            "the tests, the points or the policy differ from those of the class in {}. This command asks for{}",
+            "the tests, their runs, the points or the policy differ from those of the class in {}. This command asks for{}",
             args.out.display(),
             indented(&doubts)
         );
