@@ -11,15 +11,34 @@ use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::runner::internal::Duty;
 use crate::trace::{Call, Variable};
 
-/// The time between two heartbeats at the highest rate that the labs allow.
-const HEARTBEAT: Duration = Duration::from_millis(100);
+/// The time between two heartbeats at the highest rate that the labs allow, less what late timers can take from it.
+const HEARTBEAT: Duration = Duration::from_micros(99_700);
 
 /// Requests that follow each other faster than this have had no sleep between them.
 const NO_PAUSE: Duration = Duration::from_micros(800);
 
+/// A loop whose requests are this far apart waits for more than their replies.
+const CLEAR_PAUSE: Duration = Duration::from_millis(10);
+
 /// Number of last commands whose delays are measured, and the usual delay from which a link counts as slow.
 const COMMANDS: usize = 21;
 const SLOW: Duration = Duration::from_millis(15);
+
+/// A request, with the step and the statement that have sent it.
+type Sent<'a> = (&'a Arc<Step>, &'a Statement, Call);
+
+/// Returns the average time between the requests of each goroutine that has waited for more than two of them.
+fn intervals(sends: &[Sent<'_>]) -> Vec<Duration> {
+    let mut loops: BTreeMap<u32, Vec<Instant>> = BTreeMap::new();
+    for (_, send, _) in sends {
+        loops.entry(send.act.history.waiter).or_default().push(send.at);
+    }
+    let interval = |times: &Vec<Instant>| {
+        let gaps = u32::try_from(times.len() - 1).ok().filter(|gaps| *gaps > 1)?;
+        Some(times.first()?.since(*times.last()?) / gaps)
+    };
+    loops.values().filter_map(interval).collect()
+}
 
 impl Chain<'_> {
     /// Explains requests without a pause: each reply causes the next one, or a loop does not wait for them.
@@ -33,31 +52,34 @@ impl Chain<'_> {
 
     /// Describes the wait that most requests to a follower have followed since `first`.
     pub(super) fn too_frequent(&self, leader: ServerId, to: ServerId, first: Instant) -> Option<WrongStep> {
-        let mut by_wait: BTreeMap<_, Vec<(&Arc<Step>, &Statement, Call)>> = BTreeMap::new();
+        let mut by_wait: BTreeMap<_, Vec<Sent<'_>>> = BTreeMap::new();
         for (step, rpc) in self.requests(leader, to).take_while(|(step, _)| step.end >= first) {
             if let Some(send) = step.statements.iter().find(|statement| statement.shown == Shown::Request(rpc.call)) {
                 by_wait.entry(&send.act.history.woke).or_default().push((step, send, rpc.call));
             }
         }
-        let sends = by_wait.into_values().max_by_key(Vec::len)?;
+        // One loop with a long enough pause does not explain the rate, however many of the requests it has sent.
+        let is_in_time = |sends: &[Sent<'_>]| {
+            let is_one_loop = sends.iter().all(|(_, send, _)| send.act.history.waiter == sends[0].1.act.history.waiter);
+            is_one_loop && matches!(intervals(sends)[..], [time] if time >= HEARTBEAT)
+        };
+        let waits = by_wait.len();
+        let sends = by_wait.into_values().max_by_key(|sends| (!is_in_time(sends), sends.len()))?;
+        if waits == 1 && is_in_time(&sends) {
+            return None;
+        }
         let (step, _, call) = sends[0];
         // A goroutine that a reply starts only inherits the wait of an earlier one, which is then not to blame.
         let reactions = sends.iter().filter(|(step, ..)| step.received_replies().any(|rpc| rpc.call.to == to)).count();
         let time = step.end.since(sends[sends.len() - 1].0.end);
-        if sends.len() > 2 && (2 * reactions > sends.len() || time < NO_PAUSE * sends.len() as u32) {
+        let intervals = intervals(&sends);
+        // Many loops with a pause are as fast as one without.
+        let all_pause = intervals.len() > 1 && intervals.iter().all(|interval| *interval >= CLEAR_PAUSE);
+        if sends.len() > 2 && !all_pause && (2 * reactions > sends.len() || time < NO_PAUSE * sends.len() as u32) {
             let wrong =
                 WrongStep::doubtful(step, Duty::WaitBetweenHeartbeats, format!("sends {to} requests without a pause"));
             return Some(wrong.at([Selector::Started(call), Selector::LastBranch, Selector::Sent(call)]));
         }
-        let mut loops: BTreeMap<u32, Vec<Instant>> = BTreeMap::new();
-        for (_, send, _) in &sends {
-            loops.entry(send.act.history.waiter).or_default().push(send.at);
-        }
-        let interval = |times: &Vec<Instant>| {
-            let gaps = u32::try_from(times.len() - 1).ok().filter(|gaps| *gaps > 1)?;
-            Some(times.first()?.since(*times.last()?) / gaps)
-        };
-        let intervals: Vec<Duration> = loops.values().filter_map(interval).collect();
         let what = match intervals[..] {
             [time] if time < HEARTBEAT => {
                 format!("waited too briefly: a request went to {to} every {} ms", time.as_millis())

@@ -12,12 +12,14 @@
 //! | `sight` | when the rules can look inside of the servers |
 //! | `stalls` | Clocks that stand still while goroutines stall |
 //! | `window` | At most ten sends in any second |
+//! | `excuses` | The requests that recent commands explain |
 //! | `suspects` | Suspicious events that are judged at the end of their instant |
 //! | `unanswered` | Requests whose handlers have not returned yet |
 
 pub(super) mod apply_times;
 pub(super) mod calm;
 pub(super) mod configurations;
+pub(super) mod excuses;
 pub(super) mod groups;
 pub(super) mod idle;
 pub(super) mod members;

@@ -12,9 +12,11 @@
 //!
 //! - The leader has just won. The paper demands a heartbeat then (Figure 2), independently of the leader's timer.
 //!   Until the peer answers it, the leader does not know what the peer has.
-//! - The leader accepts a command, or sends entries or a snapshot.
+//! - The leader sends entries or a snapshot.
 //! - The leader receives any reply before the peer has acknowledged these, or a late reply to an older request.
 //! - The leader sends the peer a higher commit index, or goes further back in the log after a reply.
+//!
+//! A command restarts the count, too, and excuses one request that has no other cause; see `Excuses`.
 //!
 //! A leader may also repeat a call that has failed (§5.5). That excuses one request in the next second, but does not
 //! restart the count. A rejection does the same for the other peers, because some leaders then start a round for all.
@@ -26,6 +28,7 @@ use std::time::Duration;
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::tracking::excuses::Excuses;
 use crate::oracle::tracking::window::{LIMIT, Window};
 use crate::trace::internal::{Call, Computed, Description, Event, Loss, ReplyDescription, RpcKind};
 
@@ -55,6 +58,8 @@ struct Tenure {
     reported: bool,
     /// The last index at which the leader accepted a command, or 0 if it has accepted none.
     accepted: Index,
+    /// Those for a peer that the leader has not spoken to yet.
+    commands: Excuses,
     /// By peer.
     peers: PerServer<Peer>,
 }
@@ -66,6 +71,7 @@ struct Peer {
     heartbeats: Window,
     /// Number of causes that no AppendEntries has followed yet.
     causes: u32,
+    commands: Excuses,
     /// Number of failed calls that no request has followed yet.
     failures: u32,
     /// When the last call failed.
@@ -202,13 +208,16 @@ impl HeartbeatRate {
         if !tenure.enter(call.from.life, term) {
             return Ok(());
         }
-        let peer = tenure.peer(call.to);
+        let peer = tenure.peers.of(call.to);
+        if !peer.spoken_to {
+            peer.commands = tenure.commands;
+        }
         if peer.failed_at.is_some_and(|failed| failed + RETRY < at) {
             peer.failures = 0;
         }
         let is_heartbeat = peer.appended(call.number, prev_log_index, entries, leader_commit);
         // A leader that follows a fixed schedule has missed its heartbeats during a pause, and sends them all now.
-        if !is_heartbeat || self.resumed == Some(at) {
+        if !is_heartbeat || peer.commands.take(at) || self.resumed == Some(at) {
             return Ok(());
         }
         let tenure = self.tenures.of(call.from.server);
@@ -234,13 +243,15 @@ impl HeartbeatRate {
         }
     }
 
-    fn accepted(&mut self, server: Incarnation, term: Term, index: Index) {
+    fn accepted(&mut self, at: Instant, server: Incarnation, term: Term, index: Index) {
         let tenure = self.tenure(server.server);
         if tenure.enter(server.life, term) {
             tenure.accepted = index;
+            tenure.commands.add(at);
             for peer in tenure.peers.values_mut() {
                 peer.is_behind = true;
-                peer.begin_anew();
+                peer.heartbeats.clear();
+                peer.commands.add(at);
             }
         }
     }
@@ -320,7 +331,7 @@ impl Oracle for HeartbeatRate {
             // A call to an unreachable server only fails later.
             Event::Lost { loss: Loss::Unreachable { .. }, .. } => {}
             Event::CallFailed { call } | Event::Lost { call, .. } => self.failed(at, call),
-            Event::CommandAccepted { server, index, term, .. } => self.accepted(server, term, index),
+            Event::CommandAccepted { server, index, term, .. } => self.accepted(at, server, term, index),
             Event::StateChanged { server, term, is_leader } => self.reported(at, server, term, is_leader),
             Event::Crashed { server } => self.tenure(server.server).end(),
             Event::Resumed { .. } => self.resumed = Some(at),
@@ -508,6 +519,7 @@ mod tests {
     fn beaten() -> History<HeartbeatRate> {
         let mut history = led();
         history.at(310).accept(0, 1, 1, 7).append(0, 1, 1, 5, 1, 0).replied().append(0, 1, 1, 6, 0, 1);
+        history.append(0, 1, 1, 6, 0, 1);
         (0..10).for_each(|number| {
             history.at(410 + 90 * number).append(0, 1, 1, 6, 0, 1);
         });
@@ -521,6 +533,21 @@ mod tests {
         history.at(310).accept(0, 7, 1, 9).append(0, 1, 1, 6, 0, 0).heartbeats(0, 1, 400, 2_000, 50);
         let says = "the last of them contained no entry after index 0, although S0.1 has accepted index 7";
         assert_says(&history.violation(), says);
+    }
+
+    #[test]
+    fn each_command_excuses_one_empty_request_for_a_second() {
+        let after_burst = |at: u64, requests: u64| {
+            let mut history = led();
+            history.heartbeat(0, 1, 1).at(310);
+            (1..=30).for_each(|index| _ = history.accept(0, index, 1, 7));
+            history.append(0, 1, 1, 0, 30, 0).at(at);
+            (0..requests).for_each(|_| _ = history.append(0, 1, 1, 30, 0, 0));
+            history
+        };
+        after_burst(1_310, 40).legal();
+        after_burst(1_310, 41).violation();
+        after_burst(1_311, 11).violation();
     }
 
     #[test]

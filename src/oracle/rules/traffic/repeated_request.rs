@@ -13,6 +13,7 @@ use std::collections::VecDeque;
 use crate::base::{Index, Instant, PerServer, Term};
 use crate::fact::internal::Fact;
 use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::tracking::excuses::Excuses;
 use crate::oracle::tracking::window::SECOND;
 use crate::trace::internal::{Call, Description, Event, ReplyDescription};
 
@@ -58,6 +59,7 @@ struct Latest {
     answer: Option<Answer>,
     /// When the request was sent again after an answer, within the last second.
     repeated: VecDeque<Instant>,
+    commands: Excuses,
 }
 
 impl Latest {
@@ -78,7 +80,7 @@ impl Latest {
             self.repeated.clear();
             (self.request, self.first, self.is_answered, self.answer) = (request, call, false, None);
         }
-        if !self.is_answered {
+        if !self.is_answered || self.commands.take(at) {
             return None;
         }
         self.repeated.push_back(at);
@@ -98,12 +100,15 @@ impl Oracle for RepeatedRequest {
         severity: Severity::Requirement,
         of_course: false,
     }];
-    const HEARS: Heard = Heard::SENT.and(Heard::RETURNED);
+    const HEARS: Heard = Heard::SENT.and(Heard::RETURNED).and(Heard::ACCEPTED);
 
     fn observe(&mut self, world: &World, at: Instant, event: &Event<'_>) -> Result<(), Violation> {
         match *event {
             Event::ReplyDelivered { call, description } => {
                 self.latest.of(call.from.server).of(call.to).answered(at, call, description);
+            }
+            Event::CommandAccepted { server, .. } => {
+                self.latest.of(server.server).values_mut().for_each(|latest| latest.commands.add(at));
             }
             Event::RequestSent {
                 call: call @ Call { from, to, number, .. },
