@@ -3,7 +3,9 @@
 //! Looking must be cheap, because it happens after every step:
 //!
 //! - The log is compared from its end, back to the first entry that has not changed.
-//! - Every save adds a few entries to a budget. When the budget covers the whole log, all entries are compared. A
+//! - If a server saves without a new end of its log, all entries are compared, because it may have overwritten some. The
+//!   same goes for each answer of a server that never saves.
+//! - Every save adds a few entries to a budget. When the budget covers the whole log, all entries are compared. Any other
 //!   change in the middle of the log is therefore found a little later.
 //! - Reading back a saved log has a similar budget. The rest of the saved state is read together with the log. It is
 //!   also read whenever the term, the vote or the log's base has changed, because these matter most.
@@ -88,6 +90,8 @@ pub(super) struct Viewer<'a> {
     pub(super) trace: &'a Trace,
     /// Whether the server's clock has never been slow. Otherwise, the rules cannot judge its deadlines.
     pub(super) has_true_time: bool,
+    /// Whether the server is about to answer a request.
+    pub(super) is_answering: bool,
 }
 
 impl GlassBox {
@@ -121,7 +125,8 @@ impl GlassBox {
         let news = first || is_news(&self.inspection, &inspection);
         let ends_otherwise = ends(&self.inspection) != ends(&inspection) || self.log.ends_otherwise(shown);
         self.inspection = inspection;
-        let kept = if saved || ends_otherwise { self.look_at_log(shown) } else { None };
+        let may_have_changed = saved || ends_otherwise || viewer.is_answering && self.saves == Some(0);
+        let kept = if may_have_changed { self.look_at_log(shown, !ends_otherwise) } else { None };
         let progressed = self.look_at_progress(shown, viewer.servers);
         if news || progressed || kept.is_some() {
             self.tell(kept.unwrap_or(inspection.last_index), viewer);
@@ -146,12 +151,12 @@ impl GlassBox {
 
     /// Updates the copy of the log. Returns the index through which the old copy was correct, or none if the log has
     /// not changed.
-    fn look_at_log(&mut self, shown: &dyn Inspect) -> Option<Index> {
+    fn look_at_log(&mut self, shown: &dyn Inspect, has_same_ends: bool) -> Option<Index> {
         let Inspection { base_index, last_index, .. } = self.inspection;
         let log = &mut self.log;
         let base_term = shown.log_term(base_index).unwrap_or_default();
         let rebased = log.rebase(base_index, base_term);
-        let everything = self.comparing.spend(log.terms.len());
+        let everything = self.comparing.spend(log.terms.len()) || has_same_ends;
         let kept = log.kept(shown, last_index, everything);
         let was_longer = kept < log.last_index();
         log.terms.truncate((kept - base_index) as usize);
@@ -347,7 +352,14 @@ mod tests {
         /// Looks at the server. Returns how many inspections and how many reads of saved state have been reported so
         /// far.
         fn look(&mut self) -> (usize, usize) {
-            let viewer = Viewer { server: S0, servers: 3, disk: &self.disk, trace: &self.trace, has_true_time: true };
+            let viewer = Viewer {
+                server: S0,
+                servers: 3,
+                disk: &self.disk,
+                trace: &self.trace,
+                has_true_time: true,
+                is_answering: true,
+            };
             self.glass.look(&self.shown, &viewer);
             let listener = self.listener.borrow();
             (listener.told, listener.read)
@@ -400,13 +412,28 @@ mod tests {
     }
 
     #[test]
-    fn change_inside_a_long_log_is_found_soon() {
+    fn entries_that_are_overwritten_inside_a_long_log_are_found_at_once() {
+        let mut fixture = Fixture::new();
+        let mut terms = vec![1; 200];
+        for place in 0..3 {
+            terms[place] = 9;
+            fixture.shown.set(0, &terms);
+            fixture.look();
+            assert_eq!(fixture.listener.borrow().terms, terms, "without any save");
+        }
+        terms[7] = 9;
+        fixture.follows(0, &terms);
+    }
+
+    #[test]
+    fn change_inside_a_growing_log_is_found_soon() {
         let mut fixture = Fixture::new();
         let mut terms = vec![1; 200];
         fixture.follows(0, &terms);
         terms[7] = 9;
-        fixture.shown.set(0, &terms);
         let found = (1..=40).position(|_| {
+            terms.push(1);
+            fixture.shown.set(0, &terms);
             fixture.save();
             fixture.look();
             fixture.listener.borrow().terms == terms

@@ -179,7 +179,14 @@ impl Sampler {
         };
         let Sampler { servers, disk, trace, .. } = self;
         let has_true_time = self.sim.has_true_time(self.group);
-        let viewer = Viewer { server: self.incarnation, servers: *servers, disk, trace, has_true_time };
+        let viewer = Viewer {
+            server: self.incarnation,
+            servers: *servers,
+            disk,
+            trace,
+            has_true_time,
+            is_answering: self.answering.get(),
+        };
         self.glass_box.borrow_mut().look(shown, &viewer);
     }
 }
@@ -202,9 +209,9 @@ impl Observer for Sampler {
     /// Samples the state before the reply that reveals it. The handler does nothing after its reply, so `after_poll`
     /// does not have to sample again.
     fn before_answer(&self) {
+        self.answering.set(true);
         self.sample();
         self.show_shards();
-        self.answering.set(true);
     }
 
     /// Its actions take effect when it has finished, so for the other servers it seems to be paused.
