@@ -9,9 +9,6 @@ use crate::cluster::{Check, Retry, Step};
 use crate::fact::internal::Fact;
 use crate::scenario::Tester;
 
-/// The index of the entry that may still be replaced.
-const CONTESTED: u64 = 2;
-
 /// An entry of an earlier term reaches a majority of five servers. It may still be replaced, because no entry of the
 /// leader's own term has reached a majority (§5.4.2).
 pub(in crate::scenario) async fn figure8_steps(t: Tester) -> Step {
@@ -22,7 +19,7 @@ pub(in crate::scenario) async fn figure8_steps(t: Tester) -> Step {
 
     // (a) The first leader replicates an entry to only one follower, and crashes.
     others.iter().for_each(|other| t.disconnect(*other));
-    t.submit(first, Command::integer(200)).await;
+    let contested = t.submit(first, Command::integer(200)).await;
     t.sleep_elections(1).await;
     t.crash(first);
     t.disconnect(follower);
@@ -42,8 +39,10 @@ pub(in crate::scenario) async fn figure8_steps(t: Tester) -> Step {
     t.check_one_leader().await?;
     t.sleep_elections(1).await;
     // A library commits it together with an empty entry of the new term.
-    if t.applies(Check::NotCommitted, !t.profile().adds_own_entries) {
-        check_not_committed(&t, CONTESTED, Fact::OnlyEarlierTermThere {})?;
+    if t.applies(Check::NotCommitted, !t.profile().adds_own_entries)
+        && let Some(contested) = contested
+    {
+        check_not_committed(&t, contested.index, Fact::OnlyEarlierTermThere {})?;
     }
 
     // (d) The second leader restarts, wins the election with its newer entry, and replaces the old one.
