@@ -79,8 +79,16 @@ impl<'a> Chain<'a> {
         last.and_then(|step| step.outputs.deliveries.last()).map_or(0, |delivery| delivery.index())
     }
 
+    /// Returns the commit index of a server. If raftlab cannot read it, returns what it must be at least.
     fn committed(&self, last: &Step) -> Index {
-        last.after.commit.unwrap_or_else(|| self.delivered(last.server.server))
+        last.after.commit.unwrap_or_else(|| {
+            let life = self.of(last.server.server).take_while(|step| step.server == last.server);
+            let announced = life.flat_map(|step| &step.outputs.requests).filter_map(|rpc| match rpc.request {
+                Description::AppendEntries { leader_commit, .. } => Some(leader_commit),
+                _ => None,
+            });
+            announced.fold(self.delivered(last.server.server), Index::max)
+        })
     }
 
     /// Returns the first step in which the leader has heard that a follower has an entry.
@@ -129,10 +137,15 @@ impl<'a> Chain<'a> {
             }
         }
         let (step, rpc) = confirmations.last()?;
+        let verb = if leader.after.commit.is_some() { "commit" } else { "apply" };
         let what = format!(
-            "knows that {holders} of {} servers have entry {index}, but does not commit it",
+            "knows that {holders} of {} servers have entry {index}, but does not {verb} it",
             self.servers.len()
         );
+        if leader.after.commit.is_none() {
+            // The mistake can be in the counting, or in the code that applies.
+            return Some(WrongStep::doubtful(step, Duty::Commit, what).using([Datum::entry(index)]));
+        }
         let wrong = WrongStep::doubtful(step, Duty::Commit, what).at([
             Selector::Changed(Commit),
             Selector::Counted,
@@ -264,6 +277,9 @@ impl<'a> Chain<'a> {
                 Selector::Field(rpc.call, Argument::Term),
                 Selector::Sent(rpc.call),
             ])
+        } else if last.after.commit.is_none() {
+            let what = format!("heard that index {index} is committed, but did not apply it");
+            WrongStep::doubtful(self.handler(rpc.call)?, Duty::AdoptCommit, what).at([Selector::LastBranch])
         } else {
             let handler = self.handler(rpc.call)?;
             let commit = self.committed(last);
