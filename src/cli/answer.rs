@@ -15,7 +15,7 @@ pub(super) fn show(
     let plan = &campaign.plan;
     // Ctrl-C during the experiment leaves the campaign complete.
     let is_interrupted = campaign.is_interrupted();
-    let mut notes = Vec::new();
+    let mut notes = Vec::from_iter(plan.edited_tester(summary));
     if failed_build.is_none() && !has_only_gone_back {
         notes.extend(super::experiment::run(campaign, summary).into_iter().next());
     }

@@ -246,6 +246,11 @@ impl<'a> Reporter<'a> {
                 (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom, &summary.locations))?
             });
         }
+        if self.shows_details
+            && let Some(note) = plan.edited_tester(summary)
+        {
+            self.human.line(&format!("note: {note}"));
+        }
         // The report does not wait for `go vet`. But a quiet one has to end with its summary.
         if self.shows_details && !plan.output.quiet {
             self.human.show_summary(summary, self.before, *elapsed, traces);

@@ -1,4 +1,4 @@
-//! Tells whether a declaration in a test file does what MIT's does. Comments, layout, texts and prints make no difference.
+//! Tells whether a declaration in a test file or in the tester does what MIT's does. Comments, layout, texts and prints make no difference.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -46,6 +46,7 @@ fn essence(name: &str, code: &str) -> String {
     let own = if code.starts_with("func") {
         code.split_once('{').map(|(_, body)| body)
     } else {
+        let name = name.rsplit('/').next().unwrap_or(name);
         let mut assignments = code.lines().filter_map(|line| line.split_once('='));
         assignments.find(|(left, _)| left.split_whitespace().any(|word| word == name)).map(|(_, value)| value)
     };
@@ -111,6 +112,7 @@ fn call(tokens: &[&str]) -> Option<(String, usize)> {
 mod tests {
     use std::path::Path;
 
+    use super::super::edited_tester::{compared, key, tester_files};
     use super::super::source::{Source, is_test, sources};
     use super::*;
 
@@ -145,6 +147,9 @@ mod tests {
     fn collect(folder: &Path, all: &mut BTreeSet<(String, String)>) {
         for (_, source) in sources(folder).iter().filter(|(file, _)| is_test(file)) {
             all.extend(source.declarations().map(|(name, code)| (stem(name).to_owned(), fingerprint(name, code))));
+        }
+        for (_, source) in tester_files(folder) {
+            all.extend(compared(&source).map(|(name, code)| (key(stem(name)), fingerprint(name, code))));
         }
         for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
             collect(&entry.path(), all);

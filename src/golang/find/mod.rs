@@ -9,6 +9,7 @@
 //! | `course` | the tests of an edition |
 //! | `interface`, `syllabus` | the signatures and the tests of other courses |
 //! | `deviations`, `fingerprint` | the tests that a repository has added or changed |
+//! | `edited_tester` | its changes to `labrpc` and to the tester |
 //! | `assemble` | single files on top of a skeleton |
 //! | `files` | the files that its servers can read |
 //! | `module` | `go.mod` |
@@ -21,6 +22,7 @@ pub(super) mod adapter;
 pub(crate) mod assemble;
 pub(super) mod course;
 mod deviations;
+mod edited_tester;
 mod edition;
 #[cfg(feature = "go")]
 pub(crate) mod files;

@@ -45,3 +45,24 @@ pub(super) fn notes(solution: &Solution, tests: &[Arc<Test>], names: &[String]) 
     }
     notes
 }
+
+/// Maximum number of edits that a note names.
+const NAMED: usize = 3;
+
+/// Returns a note if `go test` uses an edited tester for one of these tests, which have failed.
+pub(super) fn edited_tester<'a>(solution: &Solution, failed: impl Iterator<Item = &'a Test>) -> Option<String> {
+    let labs: BTreeSet<LabKind> = failed.filter(|test| test.info.is_of_course()).map(Test::lab).collect();
+    let mut edits: Vec<String> = Vec::new();
+    for edit in labs.into_iter().flat_map(|lab| solution.tester_edits(lab)) {
+        if !edits.contains(&edit) {
+            edits.push(edit);
+        }
+    }
+    if edits.len() > NAMED {
+        let more = edits.split_off(NAMED).len();
+        edits.push(format!("and {more} more"));
+    }
+    (!edits.is_empty()).then(|| {
+        format!("`go test` may give another verdict, because your tester differs from MIT's: {}.", edits.join(", "))
+    })
+}

@@ -13,6 +13,7 @@ use crate::base::Seed;
 use crate::diagnosis::step_watch;
 use crate::lab::{Services, Test};
 use crate::report::{Outline, ReplayCommand};
+use crate::runner::internal::Summary;
 use crate::runner::{Cache, CampaignSpec, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::{history, runs};
@@ -162,6 +163,14 @@ impl Output {
 }
 
 impl Plan {
+    /// Returns a note if a test of the course has failed, and `go test` would run it with an edited tester.
+    pub(crate) fn edited_tester(&self, summary: &Summary) -> Option<String> {
+        let has_failed = |test: &&Test| {
+            summary.tests.iter().any(|runs| runs.test == test.info && runs.checks_met + runs.cut_short < runs.played)
+        };
+        self.subject.edited_tester(self.selection.tests.iter().map(|planned| &*planned.test).filter(has_failed))
+    }
+
     pub(crate) fn config(&self) -> RunConfig {
         self.config_of(&self.subject)
     }

@@ -250,6 +250,11 @@ impl Subject {
         }
     }
 
+    /// Returns a note if the student has edited the tester of these failed tests.
+    pub(super) fn edited_tester<'a>(&self, failed: impl Iterator<Item = &'a Test>) -> Option<String> {
+        deviations::edited_tester(self.solution.as_ref().filter(|solution| !solution.has_adapter())?, failed)
+    }
+
     /// Returns whether the implementation has the service that a test needs, if it needs one.
     pub(crate) fn has_service_of(&self, test: &Test) -> bool {
         self.implementation.0.has(test.lab())
