@@ -17,7 +17,7 @@ use super::sources::Sources;
 use super::toolchain::{OLDEST, Toolchain, advice, errors_of, output_of, with_language};
 use super::trouble::Trouble;
 use super::vet::Vet;
-use super::workspace::Workspace;
+use super::workspace::{Workspace, join_modules};
 use super::{compiler, guest, list, other_systems, rewriter, runtime};
 use crate::cluster::LabKind;
 use crate::golang::Solution;
@@ -166,7 +166,7 @@ impl Build {
         if embeds || self.workspace.is_some() || !self.sources.libraries.is_empty() {
             return None;
         }
-        let language = self.solution.module().map(|module| module.language);
+        let language = self.solution.module().or_else(|| self.solution.package_module()).map(|module| module.language);
         let settings = format!("{:?}", (&self.go.version, &self.module, language, &self.environment, &self.names));
         Some(format!(
             "{:016x}",
@@ -307,7 +307,7 @@ impl Build {
 
     /// Writes the `go.mod` and `go.sum` that Go reads and updates instead of the student's.
     fn describe_module(&mut self, tell: &mut dyn FnMut(String)) -> Result<(), Trouble> {
-        let module = self.solution.module();
+        let module = self.solution.module().or_else(|| self.solution.package_module());
         let language = module.as_ref().map_or_else(|| self.assume_language(tell), |module| module.language.clone());
         if !self.go.knows(&language) {
             return Err(Trouble::GoFailed(format!(
@@ -319,7 +319,7 @@ impl Build {
         let language = self.go.at_most_own(language);
         // Go would try to download all listed libraries, also those that only the course's tester needs.
         let reduced = format!("module {}\n\ngo {language}\n", self.module);
-        if module.is_none() {
+        if self.solution.module().is_none() {
             self.sources.overlay.put(self.solution.root.join("go.mod"), reduced.clone());
         }
         let needed = module.filter(|_| !self.sources.libraries.is_empty());
@@ -333,6 +333,10 @@ impl Build {
                 text.extend(&workspace.sums);
             }
             write_once(&copy, &text).map_err(|error| Trouble::Cache(copy, error))?;
+        }
+        if let Some(of_package) = needed.filter(|_| self.solution.module().is_none()) {
+            let paths = Paths::of(&self.solution, &self.go.root);
+            join_modules(&of_package, &self.module_file(), &paths, &self.go, &self.folder)?;
         }
         self.workspace.as_ref().map_or(Ok(()), |workspace| workspace.apply(&self.module_file(), &self.go, &self.folder))
     }

@@ -81,7 +81,8 @@ impl<'a> Paths<'a> {
     pub(super) fn is_library(&self, import: &str) -> bool {
         let has_host = import.split('/').next().is_some_and(|host| host.find('.') > Some(0));
         let is_required = || {
-            let text = std::fs::read(self.folder.join("go.mod")).unwrap_or_default();
+            let file = self.solution.package_module().map_or_else(|| self.folder.join("go.mod"), |module| module.file);
+            let text = std::fs::read(file).unwrap_or_default();
             let mut names = text.split(u8::is_ascii_whitespace).filter_map(|word| std::str::from_utf8(word).ok());
             names.any(|name| !name.is_empty() && Path::new(import).starts_with(name))
         };

@@ -53,6 +53,15 @@ impl Sources {
         for file in folders.iter().flat_map(|folder| go_files(folder)) {
             all.overlay.hide(file);
         }
+        if paths.solution.module().is_none() {
+            let nested = folders
+                .iter()
+                .flat_map(|folder| folder.ancestors().take_while(|above| above.starts_with(&paths.folder)));
+            nested
+                .map(|folder| folder.join("go.mod"))
+                .filter(|file| file.is_file())
+                .for_each(|file| all.overlay.hide(file));
+        }
         // Only the imports of raftlab's own packages change, so they can all count as one.
         let added = guest::files("raftlab/").map(|(name, text)| guest_file(paths, name.to_owned(), text)).collect();
         folders.push(paths.guest());

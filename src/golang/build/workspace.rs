@@ -1,4 +1,4 @@
-//! Reads the `go.work` that the user's own Go would use.
+//! Reads the `go.work` that the user's own Go would use, and the `replace` lines between the modules of single packages.
 //!
 //! Go refuses `-modfile` in a workspace, and raftlab needs that to leave the user's files alone. So the workspace's modules become
 //! replacements in the build's own `go.mod`.
@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
+use super::paths::Paths;
 use super::toolchain::{Toolchain, output_of};
 use super::trouble::Trouble;
 use crate::golang::find::module::Module;
@@ -98,4 +99,25 @@ impl Workspace {
         let edits = self.replacements.iter().map(|(old, new)| format!("-replace={old}={new}"));
         output_of(go.command(cache, cache).args(["mod", "edit"]).args(edits).arg(module)).map(drop)
     }
+}
+
+/// Turns the build's `copy` of one package's `go.mod` into that of the whole solution, which contains its other packages.
+pub(super) fn join_modules(
+    own: &Module,
+    copy: &Path,
+    paths: &Paths<'_>,
+    go: &Toolchain,
+    cache: &Path,
+) -> Result<(), Trouble> {
+    let folder = own.file.parent().unwrap_or(&own.file);
+    let mut edits = vec![format!("-module={}", paths.module)];
+    for (old, new) in Directives::read("mod", &own.file, go, cache)?.replacements(folder) {
+        let name = old.split('@').next().unwrap_or(&old);
+        if paths.target(name, folder).is_some() {
+            edits.extend([format!("-dropreplace={old}"), format!("-droprequire={name}")]);
+        } else {
+            edits.push(format!("-replace={old}={new}"));
+        }
+    }
+    output_of(go.command(cache, cache).args(["mod", "edit"]).args(edits).arg(copy)).map(drop)
 }

@@ -9,6 +9,12 @@ impl Solution {
     pub(in crate::golang) fn module(&self) -> Option<Module> {
         self.root.ancestors().take(ABOVE).find_map(Module::in_folder)
     }
+
+    /// The module of the Raft package alone, if each package has its own `go.mod`. A build joins them into one module.
+    #[cfg(feature = "go")]
+    pub(in crate::golang) fn package_module(&self) -> Option<Module> {
+        Module::in_folder(&self.root.join(&self.package)).filter(|_| self.module().is_none())
+    }
 }
 
 /// Returns what reports call a file of a compiled program. Those of other modules keep their import path without the version.
