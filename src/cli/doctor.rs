@@ -9,7 +9,7 @@ use comfy_table::{Table, presets};
 use super::args::DoctorArgs;
 use crate::base::Seed;
 use crate::cluster::LabKind;
-use crate::golang::{Loader, Mapping, Programs, Solution};
+use crate::golang::{Loader, Mapping, Programs, Solution, Unknown};
 use crate::lab::{Edition, Lab};
 use crate::oracle::{Needs, RuleSet, rules};
 use crate::report::blindness::blind_rules;
@@ -43,6 +43,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     loader.prepare(output::setting_up_go)?;
     let (mut is_well, mut notes, mut shown) = (true, Vec::new(), None);
     let mut is_complete = true;
+    let mut has_seen_all = true;
     let programs = Programs::new(&solution);
     for part in targets {
         let tell = &mut |note| notes.push(format!("note: {note}\n"));
@@ -57,6 +58,7 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
         };
         let mappings = programs.mappings(part);
         is_well &= !mappings.iter().any(Mapping::is_missing);
+        has_seen_all &= !mappings.iter().any(|mapping| is_unseen(mapping, &solution));
         // A service usually has the same Raft.
         let table = table(&mappings);
         if !mappings.is_empty() && shown.replace(table.clone()).as_ref() != Some(&table) {
@@ -85,13 +87,21 @@ pub(super) fn run(args: DoctorArgs) -> Result<Exit, Failed> {
     }
     let mut told = BTreeSet::new();
     notes.retain(|note| !note.is_empty() && told.insert(note.clone()));
-    let end = if is_well && is_complete {
+    let end = if is_well && is_complete && has_seen_all {
         "raftlab can read all that is written"
+    } else if is_well && is_complete {
+        "raftlab can read what it has seen working; the rules cannot use the variables that it has not seen"
     } else {
         "some tests or rules cannot work; the lines above say why"
     };
     print(&format!("\n{}{end}\n", notes.concat()))?;
     Ok(if is_well { Exit::Passed } else { Exit::Failed })
+}
+
+/// Returns whether the calibration has not come to a variable, which the solution may still have.
+fn is_unseen(mapping: &Mapping, solution: &Solution) -> bool {
+    let is_of_edition = solution.has_snapshots() || mapping.variable != "lastIncludedIndex";
+    is_of_edition && matches!(mapping.field, Err(Unknown::NotWritten(_) | Unknown::Unfinished(_)))
 }
 
 /// Plays tests with elections, commands and restarts, and one with snapshots if the solution has them.

@@ -71,6 +71,8 @@ pub(crate) struct Concurrency {
     /// Whether the run ends if a server starts goroutines without a pause, and the server that has done so.
     pub(crate) ends_storms: Cell<bool>,
     pub(crate) storm: RefCell<Option<Observation>>,
+    /// Why the reading of a variable has become unconfirmed, by the name that [`Fact::Unconfirmed`] gives it.
+    pub(crate) doubts: RefCell<std::collections::BTreeMap<String, Fact>>,
     probes: RefCell<Vec<Weak<dyn Probe>>>,
     /// The first one of each rule, and of each pair of lines that race.
     pub(crate) observations: RefCell<Vec<Observation>>,

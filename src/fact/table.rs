@@ -865,7 +865,7 @@ facts! {
             value.as_ref().map_or_else(|| format!("removed {path}"), |value| format!("set {path} to {value}")),
             index.map(|index| format!(" at index {index}")).unwrap_or_default();
     Unconfirmed { variables: Vec<String> }
-        => "this is only a warning: raftlab has found {} by name, and could not confirm that; see `raftlab doctor`",
+        => "this is only a warning: raftlab could not confirm that it reads {} from the right field; see `raftlab doctor`",
             variables.join(" and ");
     TimerRestarted { at: Instant, server: Incarnation }
         => "at {at} {server} restarted its election timer";
@@ -886,7 +886,7 @@ facts! {
     GoroutineStorm { count: usize, place: String, started: String }
         => "{count} goroutines have started within a second and not ended, the last one at {started}";
     StormEndedRun {}
-        => "raftlab has ended the run here; `--rules none` lets it go on to the test's verdict";
+        => "raftlab has ended the run early; `--rules none` lets it go on to the test's verdict";
     EvenCluster { servers: usize }
         => "this test has {servers} servers, so a majority is {}; the course never uses an even number", servers / 2 + 1;
     ShardNotDeleted { shard: u64, gid: u64, number: u64, since: Instant }
@@ -925,6 +925,9 @@ facts! {
         => "at {at} it is a follower, but still in term {term}: only a higher term ends a leadership";
     NothingNew { since: Instant, time: Duration }
         => "for at least {time:?} after {since}, no call has returned, the tester has only waited, and no answer has been new";
+    TwoReadings { variable: String, field: String, other: String, setting: String }
+        => "`{field}` and `{other}` both behave like {variable}, but differ in this run; if `{field}` is right, write \
+            `\"{setting}\" = \"{variable}\"` below `[names]` in raftlab.toml";
     HangEndedRun {}
         => "raftlab has ended the run here; `raftlab test` without a search lets it go on to the test's verdict";
 }

@@ -10,7 +10,7 @@ use super::build::toolchain::Toolchain;
 use super::coverage::Measurement;
 use super::coverage::probes::Probes;
 use super::find::files::SolutionFiles;
-use super::inspect::infer;
+use super::inspect::FieldNotes;
 use super::run::calibration::calibrate;
 use super::run::engine::Program;
 use super::run::native::Usage;
@@ -214,12 +214,13 @@ fn start(
     let mut program = Program::load(solution, part, &compiled, cache, usage, measured).map_err(Trouble::Engine)?;
     // An adapter says itself what its state and its messages mean.
     if part.has_raft() && !solution.has_adapter() {
-        let record = calibrate(&program, compiled.names);
+        let inert = compiled.syntax.into_values().flat_map(|file| file.inert_fields).collect();
+        let (record, glass) = calibrate(&program, &FieldNotes { names: compiled.names, inert });
         let unused = record.catalogue.unused_names();
         if !unused.is_empty() {
             return Err(Settings::unknown(solution, &unused).into());
         }
-        program.glass = Arc::new(infer(&record));
+        program.glass = Arc::new(glass);
     }
     // The calibration is no run.
     program.measurement.iter().for_each(|measurement| measurement.probes.forget());

@@ -46,7 +46,7 @@ impl File {
     }
 
     fn line<'a>(&'a self, file: &'a str, number: u32, text: &'a str) -> Line<'a> {
-        let Syntax { declarations, lines } = self.syntax();
+        let Syntax { declarations, lines, .. } = self.syntax();
         let owner =
             declarations.iter().rfind(|owner| (owner.first..=owner.last).contains(&number)).unwrap_or(&NOTHING.1);
         Line { file, number, text, function: &owner.name, syntax: lines.get(&number).unwrap_or(&NOTHING.0), owner }

@@ -13,6 +13,8 @@ pub(crate) struct Syntax {
     pub(crate) declarations: Vec<Declaration>,
     /// By their numbers. A line can be missing if nothing is true of it.
     pub(crate) lines: BTreeMap<u32, LineSyntax>,
+    /// The fields whose values cannot influence a server, such as `Raft.lastSeen`.
+    pub(crate) inert_fields: Vec<String>,
 }
 
 /// A function, a type or a variable.

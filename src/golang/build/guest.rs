@@ -130,6 +130,7 @@ pub(super) const REWRITER: &[(&str, &str)] = embed![
     "rewriter/borrowed.go",
     "rewriter/file.go",
     "rewriter/hooks.go",
+    "rewriter/influence.go",
     "rewriter/package.go",
     "rewriter/persister.go",
     "rewriter/interfaces.go",

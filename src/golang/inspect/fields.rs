@@ -54,10 +54,24 @@ pub(super) struct Field {
     pub(super) name: String,
     /// The name for comparisons: in lower case, without underscores, and with the names from `raftlab.toml`.
     pub(super) key: String,
+    /// How `raftlab.toml` names it, such as `Log.Base`. For a value in the elements of a list, that is their field.
+    pub(super) setting: String,
+    /// Whether `raftlab.toml` does so.
+    pub(super) is_named_by_user: bool,
+    /// Whether it cannot influence the server.
+    pub(super) is_inert: bool,
     pub(super) kind: Kind,
     pub(super) route: Vec<Step>,
     /// If `route` leads to a list: its elements, and the route within each.
     pub(super) list: Option<(Elements, Vec<Step>)>,
+}
+
+/// What is known about fields such as `Raft.highest` before a server runs.
+#[derive(Clone, Debug, Default)]
+pub(in crate::golang) struct FieldNotes {
+    /// The paper's names from `raftlab.toml`.
+    pub(in crate::golang) names: BTreeMap<String, String>,
+    pub(in crate::golang) inert: BTreeSet<String>,
 }
 
 impl Field {
@@ -74,13 +88,14 @@ impl Field {
         matches!(self.kind, Kind::Integer(_) | Kind::Bool | Kind::Text | Kind::Type) && self.list.is_none()
     }
 
-    /// Parses what follows the word `field`. `names` are those of `raftlab.toml`.
-    fn parse(text: &str, id: usize, names: &BTreeMap<String, String>) -> Option<Field> {
+    /// Parses what follows the word `field`.
+    fn parse(text: &str, id: usize, FieldNotes { names, inert }: &FieldNotes) -> Option<Field> {
         let mut words = text.split(' ');
-        let (mut written, mut given) = (vec![], vec![]);
+        let (mut written, mut given, mut path) = (vec![], vec![], vec![]);
         for segment in words.next()?.split('/') {
             let (full, brackets) = segment.split_at(segment.find('[').unwrap_or(segment.len()));
             let own = full.split_once('.')?.1;
+            path.push(full);
             written.push(format!("{own}{brackets}"));
             given.push(format!("{}{brackets}", names.get(full).map_or(own, String::as_str)));
         }
@@ -100,7 +115,11 @@ impl Field {
         let name = written.join(".");
         let name = name.strip_suffix("[]").unwrap_or(&name).replace("[]", "[i]");
         let key = given.join(".").to_lowercase().replace('_', "");
-        let mut field = Field { id, name, key, kind, route: vec![], list: None };
+        let setting = (*path.last()?).to_owned();
+        let is_named_by_user = names.contains_key(&setting);
+        let is_inert =
+            path.iter().any(|part| inert.contains(*part)) && !path.iter().any(|part| names.contains_key(*part));
+        let mut field = Field { id, name, key, setting, is_named_by_user, is_inert, kind, route: vec![], list: None };
         words.try_for_each(|step| field.add(step))?;
         Some(field)
     }
@@ -128,7 +147,7 @@ impl Field {
 
     #[cfg(test)]
     pub(super) fn of(text: &str) -> Field {
-        Field::parse(text, 0, &BTreeMap::new()).expect("it is a field")
+        Field::parse(text, 0, &FieldNotes::default()).expect("it is a field")
     }
 }
 
@@ -147,13 +166,12 @@ pub(in crate::golang) struct Catalogue {
     pub(super) structs: BTreeMap<u32, Struct>,
     /// The types of the arguments and of the reply of each method.
     pub(super) handlers: BTreeMap<String, [u32; 2]>,
-    /// The paper's names of fields such as `Raft.highest`, from `raftlab.toml`.
-    names: BTreeMap<String, String>,
+    notes: FieldNotes,
 }
 
 impl Catalogue {
-    pub(in crate::golang) fn new(names: BTreeMap<String, String>) -> Catalogue {
-        Catalogue { names, ..Catalogue::default() }
+    pub(in crate::golang) fn new(notes: FieldNotes) -> Catalogue {
+        Catalogue { notes, ..Catalogue::default() }
     }
 
     /// Adds a listing. Fields that are known keep their positions.
@@ -169,7 +187,7 @@ impl Catalogue {
                 name.clone_into(&mut known.name);
                 for line in lines.filter_map(|line| line.strip_prefix("field ")) {
                     if known.lines.len() < FIELDS && known.lines.insert(line.to_owned()) {
-                        known.fields.extend(Field::parse(line, known.fields.len(), &self.names));
+                        known.fields.extend(Field::parse(line, known.fields.len(), &self.notes));
                     }
                 }
             }
@@ -186,7 +204,7 @@ impl Catalogue {
     pub(in crate::golang) fn unused_names(&self) -> Vec<String> {
         let paths = || self.structs.values().flat_map(|known| &known.lines).filter_map(|line| line.split(' ').next());
         let is_used = |name: &str| paths().any(|path| path.split(['/', '[']).any(|segment| segment == name));
-        self.names.keys().filter(|name| self.structs.contains_key(&0) && !is_used(name)).cloned().collect()
+        self.notes.names.keys().filter(|name| self.structs.contains_key(&0) && !is_used(name)).cloned().collect()
     }
 }
 
@@ -197,7 +215,8 @@ mod tests {
     #[test]
     fn fields_have_the_students_names_and_those_of_the_settings() {
         let names = [("Raft.my_entries", "log"), ("Raft.absent", "state")];
-        let mut catalogue = Catalogue::new(names.map(|(field, name)| (field.to_owned(), name.to_owned())).into());
+        let names = names.map(|(field, name)| (field.to_owned(), name.to_owned())).into();
+        let mut catalogue = Catalogue::new(FieldNotes { names, ..FieldNotes::default() });
         let listing =
             "struct 0 Raft\nfield Raft.my_entries[]/Entry.Term int8 +8 [24\nfield Raft.Next_Index[] int4 [4\nfield ?";
         catalogue.add(listing);

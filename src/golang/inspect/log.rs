@@ -65,8 +65,12 @@ pub(super) struct Start {
 
 impl Start {
     pub(super) fn stored(&self, values: &impl Values) -> Option<i64> {
-        if self.field.list.is_some() { values.first(&self.field) } else { values.number(&self.field) }
+        number_or_first(values, &self.field)
     }
+}
+
+fn number_or_first(values: &impl Values, field: &Field) -> Option<i64> {
+    if field.list.is_some() { values.first(field) } else { values.number(field) }
 }
 
 /// The entry before a log.
@@ -88,7 +92,7 @@ impl Log {
             return LogBase { stored: start.initial.unwrap_or_default(), ..first };
         };
         let index = natural(stored.saturating_add(start.offset).saturating_sub(i64::from(!start.has_dummy)));
-        let term = start.term.as_ref().map_or_else(|| values.first(&self.terms), |term| values.number(term));
+        let term = number_or_first(values, start.term.as_ref().unwrap_or(&self.terms));
         // Index 0 is no entry, whatever term the solution gives it.
         let term = term.filter(|_| index > 0).map_or(0, natural);
         LogBase { index, term, stored, has_dummy: if index > 0 { start.has_dummy } else { self.has_dummy } }

@@ -28,7 +28,7 @@ impl Mapping {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Unknown {
-    /// The solution does not do yet what would show it. The text says what is missing.
+    /// The calibration has not seen what would show it, probably because that is not written. The text says what it is.
     NotWritten(&'static str),
     /// The calibration run has not come far enough. The text says how it ended.
     Unfinished(String),
@@ -47,7 +47,7 @@ pub enum Unknown {
 impl fmt::Display for Unknown {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Unknown::NotWritten(missing) => write!(f, "not written yet: {missing}"),
+            Unknown::NotWritten(missing) => write!(f, "not seen: in a short run, {missing}"),
             Unknown::Unfinished(end) => write!(f, "in a run with few faults, {end}"),
             Unknown::NoField => f.write_str("no field follows it"),
             Unknown::Contradicted(field) => write!(f, "`{field}` has a fitting name, but does not follow it"),

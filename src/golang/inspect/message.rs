@@ -61,7 +61,7 @@ pub(super) struct Plan {
 }
 
 /// How to read all messages of a Raft.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(in crate::golang) struct Messages(pub(super) Vec<Plan>);
 
 /// What is known about one message.
@@ -69,13 +69,13 @@ pub(in crate::golang) struct Messages(pub(super) Vec<Plan>);
 pub(in crate::golang) struct Facts {
     /// With the sender's term.
     kind: Option<(RpcKind, Term)>,
-    is_reply: bool,
+    pub(super) is_reply: bool,
     candidate: Option<u64>,
-    entry: Option<(Index, Term)>,
+    pub(super) entry: Option<(Index, Term)>,
     /// Whether that index is counted from a snapshot. Nothing tells from which.
     is_relative: bool,
     amount: Option<usize>,
-    commit: Index,
+    pub(super) commit: Index,
     verdict: Option<bool>,
 }
 
@@ -122,6 +122,8 @@ impl Plan {
         match (index, term) {
             // Heartbeats can leave both at 0, even where that is the index of an entry.
             (1, 0) if value == 0 => Some((0, 0)),
+            // No entry has such a term, so the candidate's log is empty, whatever index stands for that.
+            (1, ..=0) if self.kind == RpcKind::RequestVote => Some((0, 0)),
             // A request without entries claims nothing if it names no entry.
             (..0, _) if is_empty => Some((0, 0)),
             // Index 0 is no entry. Solutions give it the term -1, 0 or 1, and any real entry is more up to date.
@@ -166,6 +168,10 @@ impl Facts {
 
     pub(in crate::golang) fn kind(&self) -> RpcKind {
         self.kind.map_or(RpcKind::Other, |(kind, _)| kind)
+    }
+
+    pub(in crate::golang) fn has_entries(&self) -> bool {
+        self.kind() == RpcKind::AppendEntries && self.amount > Some(0)
     }
 
     /// Whether this is a request that only leaders send.

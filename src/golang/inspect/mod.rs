@@ -11,6 +11,7 @@
 //! | Finding out what the fields mean | `infer`, with `names` |
 //! | The result for people | `mapping` |
 //! | Reading the state | `state`, with `log` and `timer` |
+//! | Other fields that fit a variable equally well | `rivals` |
 //! | Reading messages | `message` |
 //! | Reading what a server has saved | `saved`, with `gob` |
 //! | Reading all fields of a service | `walk`, with `types` |
@@ -24,6 +25,7 @@ mod maps;
 mod message;
 mod names;
 pub(super) mod record;
+mod rivals;
 mod saved;
 mod state;
 mod timer;
@@ -31,7 +33,7 @@ mod types;
 mod value;
 mod walk;
 
-pub(super) use fields::Catalogue;
+pub(super) use fields::{Catalogue, FieldNotes};
 pub(super) use gob::commands::CommandTypes;
 pub(super) use gob::fields::{Scalar, fields_of};
 pub(super) use gob::overhead::type_bytes;
@@ -40,16 +42,19 @@ pub(super) use infer::infer;
 pub(super) use log::LogBase;
 pub use mapping::{Mapping, Unknown};
 pub(super) use message::{Facts, Messages, Place};
+pub(super) use rivals::{Doubt, Evidence, settle};
 pub(super) use state::{Layout, State, Watched, Whereabouts};
 pub(super) use walk::{Arguments, Objects, Position};
 
 use crate::trace::Variables;
 
 /// How to read the servers of a program.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Glass {
     /// None if not even the term was found.
     pub(super) layout: Option<Layout>,
+    /// Other readings of its variables that nothing has contradicted.
+    pub(super) rivals: Vec<rivals::Rival>,
     pub(super) messages: Messages,
     /// The methods with which its Raft handles requests.
     pub(super) handlers: Vec<String>,

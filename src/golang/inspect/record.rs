@@ -123,6 +123,10 @@ pub(in crate::golang) struct Record {
     pub(in crate::golang) saves: Vec<(Vec<u8>, Sample)>,
     /// The terms of the entries that servers have applied.
     pub(in crate::golang) committed: BTreeMap<Index, Term>,
+    /// The Raft of each server at the end of the run, and after a restart.
+    pub(in crate::golang) restarts: Vec<[Sample; 2]>,
+    /// Those of all servers.
+    pub(in crate::golang) instructions: u64,
     /// What went wrong, if the run has not come to its end.
     pub(in crate::golang) trouble: Option<String>,
 }

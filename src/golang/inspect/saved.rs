@@ -17,7 +17,7 @@ pub(super) enum Stored<T> {
 }
 
 /// The format of the state that a solution saves.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(in crate::golang) struct Form {
     /// How many numbers it has, if that is always the same. A state with more or fewer has another format.
     pub(super) numbers: Option<usize>,

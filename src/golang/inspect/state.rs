@@ -79,6 +79,8 @@ pub(in crate::golang) struct State {
     /// When its election timer ends, if that is known.
     pub(in crate::golang) deadline: Option<Instant>,
     pub(in crate::golang) base: LogBase,
+    /// The index and the term of the last entry that has become the base, as the log had it before.
+    pub(super) compacted: Option<(Index, Term)>,
     /// The terms of the entries after the base.
     pub(in crate::golang) terms: Vec<Term>,
     pub(in crate::golang) progress: Vec<Progress>,
@@ -118,10 +120,11 @@ impl State {
 
     /// Copies another state, and reuses the memory of this one.
     pub(in crate::golang) fn copy(&mut self, other: &State) {
-        let State { inspection, role, own_vote, deadline, base, terms, progress, is_torn, extent } = other;
+        let State { inspection, role, own_vote, deadline, base, compacted, terms, progress, is_torn, extent } = other;
         (self.inspection, self.role, self.base, self.is_torn, self.extent) =
             (*inspection, *role, *base, *is_torn, *extent);
         (self.own_vote, self.deadline) = (*own_vote, *deadline);
+        self.compacted = *compacted;
         self.terms.clone_from(terms);
         self.progress.clone_from(progress);
     }
@@ -205,6 +208,9 @@ impl Layout {
         let mut dropped = 0;
         if let Some(log) = &self.log {
             let (base, extent) = (log.base(values), values.extent(&log.terms));
+            if base.index > state.base.index {
+                state.compacted = state.term_at(base.index).map(|term| (base.index, term));
+            }
             // New entries may overwrite old elements without changing the length.
             let ends_otherwise =
                 || state.terms.last().is_some_and(|last| Some(*last) != values.last(&log.terms).map(natural));

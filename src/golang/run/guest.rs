@@ -22,7 +22,7 @@ use super::thread_cell::ThreadCell;
 use crate::api::ServerState;
 use crate::base::{Index, Instant, Random, Seed, ServerId, Term};
 use crate::golang::inspect::record::Recorder;
-use crate::golang::inspect::{Glass, Layout, State, Whereabouts};
+use crate::golang::inspect::{Doubt, Facts, Glass, Layout, State, Whereabouts};
 use crate::golang::monitor::hooks::Monitored;
 use crate::golang::monitor::symbols::Code;
 use crate::golang::monitor::{Monitor, Stack};
@@ -58,10 +58,16 @@ pub(in crate::golang) struct Mailbox {
     pub(in crate::golang) whereabouts: Whereabouts,
     /// The server's state when all of its goroutines last waited.
     pub(super) state: State,
-    /// Whether it has saved something since then.
-    pub(super) has_saved: bool,
+    /// Whether it has saved something since then, or has got entries. Its log may then have changed anywhere.
+    pub(super) may_have_new_entries: bool,
+    /// Whether it has saved a snapshot, in this life or an earlier one.
+    pub(super) has_snapshot: bool,
+    /// Those that the rules have not heard of yet.
+    pub(super) doubts: Vec<Doubt>,
     /// The snapshots of leaders that it has not answered yet.
     pub(super) open_snapshots: Vec<u32>,
+    /// The last of them, answered or not.
+    pub(super) offered_snapshot: Facts,
     pub(super) questions: Questions,
     /// Only in the calibration run.
     pub(super) recorder: Option<Recorder>,
@@ -114,9 +120,12 @@ impl Mailbox {
             glass,
             whereabouts,
             state: State::default(),
-            has_saved: false,
+            may_have_new_entries: false,
+            has_snapshot: false,
+            doubts: Vec::new(),
             questions: Questions::default(),
             open_snapshots: Vec::new(),
+            offered_snapshot: Facts::default(),
             recorder: None,
             stacks: String::new(),
             deeds: Vec::new(),
@@ -190,7 +199,7 @@ impl Mailbox {
 
     /// Records what the server saves.
     pub(super) fn saves(&mut self, memory: &[u8], state: Vec<u8>, snapshot: Option<Bytes>) {
-        self.has_saved = true;
+        self.may_have_new_entries = true;
         self.clock.saves();
         self.clock.copies(state.len() + snapshot.as_ref().map_or(0, Bytes::len));
         self.clock.uses_entries(self.frames.len() < BACKLOG);
@@ -202,6 +211,7 @@ impl Mailbox {
         }
         self.pass_acts();
         let base = self.glass.layout.as_ref().and_then(|layout| layout.base(memory, &self.whereabouts));
+        self.has_snapshot |= snapshot.as_ref().is_some_and(|snapshot| !snapshot.is_empty());
         self.deeds.push(Deed::Saved { state, snapshot, base });
     }
 

@@ -155,6 +155,11 @@ impl Instance {
         self.reporter.executed(act);
     }
 
+    pub(super) fn report_doubts(&self) {
+        let doubts = std::mem::take(&mut self.guest.open().doubts);
+        doubts.into_iter().for_each(|doubt| self.reporter.doubts(doubt));
+    }
+
     pub(super) fn crossed(&self, crossing: &Crossing) {
         self.reporter.crossed(crossing);
     }

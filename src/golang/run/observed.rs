@@ -1,9 +1,9 @@
 //! What raftlab reads from the memory of a server: its messages when it sends or gets them, and its state when it waits.
 
-use super::frame::Deed;
+use super::frame::{Call, Deed};
 use super::guest::Mailbox;
-use crate::api::ApplyMsg;
-use crate::golang::inspect::{Facts, Place};
+use crate::api::{ApplyMsg, Started};
+use crate::golang::inspect::{Evidence, Facts, Place, settle};
 use crate::trace::{Inspection, Role, RpcKind};
 
 impl Mailbox {
@@ -51,7 +51,9 @@ impl Mailbox {
         }
         if facts.kind() == RpcKind::InstallSnapshot && !is_reply {
             self.open_snapshots.push(id);
+            self.offered_snapshot = facts;
         }
+        self.may_have_new_entries |= facts.has_entries();
         if facts.is_of_leader() && facts.term() == Some(self.state.inspection.current_term) {
             self.ends_campaign();
         }
@@ -80,7 +82,7 @@ impl Mailbox {
         self.pass_path();
         let Some(layout) = &self.glass.layout else { return };
         let is_first = !self.state.was_read();
-        layout.read(memory, &self.whereabouts, std::mem::take(&mut self.has_saved), &mut self.state);
+        layout.read(memory, &self.whereabouts, std::mem::take(&mut self.may_have_new_entries), &mut self.state);
         // Without a field for the role, only its requests show that a server has not restored its term, but begun it.
         let asks_for_votes =
             |deed: &Deed| matches!(deed, Deed::Called(call) if call.facts.kind() == RpcKind::RequestVote);
@@ -97,6 +99,14 @@ impl Mailbox {
         let is_held = self.monitor.is_raft_locked()
             || layout.is_locked(memory, self.whereabouts.root).unwrap_or_else(|| self.monitor.has_waiting_sender());
         self.state.is_torn = is_held && (self.state.is_torn || self.looks_unfinished());
+        if !self.state.is_torn && self.whereabouts.root != 0 {
+            let evidence = || Evidence {
+                has_snapshot: self.has_snapshot,
+                offered_snapshot: self.offered_snapshot,
+                ..evidence_in(&self.deeds)
+            };
+            self.doubts.extend(settle(&mut self.glass, memory, &self.whereabouts, &mut self.state, evidence));
+        }
     }
 
     /// Returns whether a goroutine that waits with the lock may be in the middle of a change. Most of them only wait for the
@@ -133,4 +143,19 @@ impl Mailbox {
             self.deeds.extend(journal.interfaces.crossings.drain(..).map(|one| Deed::Crossed(Box::new(one))));
         }
     }
+}
+
+fn evidence_in(deeds: &[Deed]) -> Evidence {
+    let mut evidence = Evidence::default();
+    for deed in deeds {
+        match deed {
+            Deed::Called(Call { facts, .. }) | Deed::Answered { facts, .. } => evidence.sent.push(*facts),
+            Deed::Started { answer: Some(Started { index, .. }), .. } | Deed::Accepted { index, .. } => {
+                evidence.accepted = *index;
+            }
+            Deed::Applied(ApplyMsg::Command { index, .. }) => evidence.applied = *index,
+            _ => {}
+        }
+    }
+    evidence
 }

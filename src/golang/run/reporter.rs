@@ -7,6 +7,7 @@ use crate::api::Environment;
 use crate::base::Incarnation;
 use crate::cluster::{Concurrency, Observation, Probe, Wait};
 use crate::fact::internal::Fact;
+use crate::golang::inspect::Doubt;
 use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
 use crate::trace::internal::{Act, Crossing, CrossingKind, Effect, Event};
@@ -73,6 +74,13 @@ impl Reporter {
             }
             (None, _) => {}
         }
+    }
+
+    /// Tells the rules that they cannot rely on a variable any more.
+    pub(super) fn doubts(&self, Doubt { variables, fact }: Doubt) {
+        let Some(server) = self.server else { return };
+        self.run.show(server, |server| Event::Unconfirmed { server, variables });
+        self.run.doubts.borrow_mut().entry(variables.names().concat()).or_insert(fact);
     }
 
     pub(super) fn crossed(&self, crossing: &Crossing) {

@@ -119,9 +119,8 @@ impl Living for Server {
             self.state.set(ServerState { term: self.saved_term(), is_leader: false });
         }
         let before = self.state.get();
-        let compacts =
-            |deed: &Deed| matches!(deed, Deed::Saved { snapshot: Some(snapshot), .. } if !snapshot.is_empty());
-        self.has_compacted.set(self.has_compacted.get() || deeds.iter().any(compacts));
+        self.has_compacted.set(self.instance.guest.open().has_snapshot);
+        self.instance.report_doubts();
         let (reports, mut others): (Vec<Deed>, Vec<Deed>) =
             deeds.into_iter().partition(|deed| matches!(deed, Deed::Reported { .. }));
         reports.into_iter().for_each(|deed| self.happens(deed));
@@ -159,15 +158,18 @@ impl Server {
     /// Creates a server that has not begun to work.
     pub(super) fn new(program: Arc<Program>, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
         let whereabouts = Whereabouts { root: 0, me: boot.me, servers: boot.peers.len() };
+        let instance = Instance::new(program, boot.ctx.environment(), whereabouts);
+        let has_snapshot = !boot.persister.snapshot().is_empty();
+        instance.guest.open().has_snapshot = has_snapshot;
         Rc::new(Server {
-            instance: Instance::new(program, boot.ctx.environment(), whereabouts),
+            instance,
             state: Cell::new(ServerState { term: 0, is_leader: false }),
             lagging: Cell::new(None),
             shown: RefCell::default(),
             saved_base: Cell::new(None),
             base_at_save: Cell::new(None),
             base_after_save: Cell::new(None),
-            has_compacted: Cell::new(!boot.persister.snapshot().is_empty()),
+            has_compacted: Cell::new(has_snapshot),
             has_limit: Cell::new(false),
             accepted: Cell::new(None),
             command_types: RefCell::default(),

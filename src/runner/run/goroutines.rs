@@ -64,8 +64,19 @@ pub(super) fn conclude(run: &Concurrency, test: &Test, rules: Rules, outcome: &m
     let warnings =
         also.iter().position(|finding| finding.severity_in(&test.info) == Severity::Advice).unwrap_or(also.len());
     also.splice(warnings..warnings, found);
+    outcome.finding_mut().into_iter().chain(also).for_each(|finding| explain_doubts(run, finding));
     if let Some(finding) = outcome.finding_mut() {
         finding.evidence.extend(run.stalls.facts(finding.at));
+    }
+}
+
+/// Names the fields between which raftlab cannot decide, if a finding rests on one of them.
+fn explain_doubts(run: &Concurrency, finding: &mut Finding) {
+    for (variable, reason) in run.doubts.borrow().iter() {
+        let rests_on_it = |fact: &Fact| matches!(fact, Fact::Unconfirmed { variables } if variables.contains(variable));
+        if finding.evidence.iter().any(rests_on_it) {
+            finding.evidence.push(reason.clone());
+        }
     }
 }
 

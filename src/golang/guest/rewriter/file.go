@@ -2,8 +2,11 @@ package rewriter
 
 import (
 	"go/ast"
+	"go/build"
 	"go/parser"
 	"go/token"
+	"io"
+	"path"
 	"sort"
 	"strconv"
 	"strings"
@@ -36,10 +39,27 @@ func parse(file File) *parsedFile {
 	return &parsedFile{File: file, tree: tree, isValid: err == nil, start: start}
 }
 
+// canBeBuilt asks Go whether a file belongs to its package on one of the systems whose files build/other_systems.rs uses.
+func canBeBuilt(file File) bool {
+	context := build.Default
+	context.CgoEnabled = false
+	context.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(file.Text)), nil }
+	for _, system := range [][2]string{{"wasip1", "wasm"}, {"js", "wasm"}, {"linux", "mips64le"}} {
+		context.GOOS, context.GOARCH = system[0], system[1]
+		// The build reports an error.
+		if matches, err := context.MatchFile("", path.Base(file.Name)); matches || err != nil {
+			return true
+		}
+	}
+	return false
+}
+
 func parseAll(files []File) []*parsedFile {
 	var parsed []*parsedFile
 	for _, file := range files {
-		parsed = append(parsed, parse(file))
+		if canBeBuilt(file) {
+			parsed = append(parsed, parse(file))
+		}
 	}
 	return parsed
 }

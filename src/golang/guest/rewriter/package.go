@@ -71,7 +71,7 @@ func (p *parsedPackage) check() {
 		return
 	}
 
-	// The checker skips files of another package, such as a program with "//go:build ignore". So the majority decides.
+	// The checker skips files of another package, which the build then reports. So the majority decides.
 	var trees []*ast.File
 	counts, name := map[string]int{}, ""
 	for _, file := range slices.Concat(p.own, p.added, p.tester) {

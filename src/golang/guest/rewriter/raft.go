@@ -4,6 +4,7 @@ package rewriter
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 )
@@ -76,6 +77,21 @@ func (p *parsedPackage) isRaftMethod(f *function, name string) bool {
 	owner := declarationOf(receiverOf(p.raft, name))
 	written := p.checked.Scope().Lookup(typeName(f.Recv.List[0].Type))
 	return owner != nil && written != nil && owner == declarationOf(written.Type())
+}
+
+// commandAlias returns the edit that turns "type Command interface{}" into an alias, if Start takes that type. The course's
+// tester can call such a Start directly, but raftlab calls it through an interface.
+func (p *parsedPackage) commandAlias(file *parsedFile) []edit {
+	start, _, _ := types.LookupFieldOrMethod(p.raft, true, nil, "Start")
+	method, isMethod := start.(*types.Func)
+	if !isMethod || method.Type().(*types.Signature).Params().Len() != 1 {
+		return nil
+	}
+	command := declarationOf(method.Type().(*types.Signature).Params().At(0).Type())
+	if command == nil || !file.contains(command.Pos()) || !types.IsInterface(command.Type()) {
+		return nil
+	}
+	return []edit{insert(command.Pos()+token.Pos(len(command.Name())), " =")}
 }
 
 // constructs returns the positions of the apply channel and of the result, if a function turns the one into a Raft. Services do

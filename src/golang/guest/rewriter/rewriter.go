@@ -101,15 +101,21 @@ func parsePackages(request Request) []*parsedPackage {
 // syntaxOfAll returns the syntax of the student's files by their names.
 func syntaxOfAll(request Request) map[string]Syntax {
 	all := map[string]Syntax{}
-	for _, pkg := range parsePackages(request) {
+	packages := parsePackages(request)
+	for _, pkg := range packages {
 		if pkg.checked == nil {
 			pkg.check()
 		}
+	}
+	influences := influential(packages)
+	for _, pkg := range packages {
 		pkg.raft = pkg.findRaft()
 		for _, file := range pkg.own {
 			// A file for another system can have errors, although the build has succeeded.
 			if file.isValid {
-				all[file.Name] = pkg.syntaxOf(file)
+				syntax := pkg.syntaxOf(file)
+				syntax.InertFields = inertFields(file, influences)
+				all[file.Name] = syntax
 			}
 		}
 	}
@@ -151,6 +157,7 @@ func rewrite(request Request) Response {
 			edits := file.importEdits()
 			if pkg.Hooks != nil && file.isValid {
 				edits = append(edits, pkg.hooks(file, request.Observe, countsClerks)...)
+				edits = append(edits, pkg.commandAlias(file)...)
 			}
 			results = append(results, Result{Name: file.Name, Shown: file.Text, Built: file.edited(edits)})
 		}

@@ -87,7 +87,7 @@ func TestOnlyTheRightPlacesGetCalls(t *testing.T) {
 func TestRaftIsFoundByItsTypes(t *testing.T) {
 	const start = " Start(any) (int, int, bool)"
 	const raft = "type Raft struct{ sync.Mutex }\nfunc (*Raft)" + start + " {}\n"
-	api := Package{Path: "lab/raftapi", Own: []File{{Text: "package raftapi\ntype ApplyMsg struct{}\n" +
+	api := Package{Path: "lab/raftapi", Own: []File{{Name: "api.go", Text: "package raftapi\ntype ApplyMsg struct{}\n" +
 		"type Raft interface{" + start + "}\ntype Core struct{}\nfunc (*Core)" + start + " {}"}}}
 	for _, example := range []struct{ code, unhooked string }{
 		{raft + "func New(chan api.ApplyMsg) api.Raft {}", ""},

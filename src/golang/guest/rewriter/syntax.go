@@ -14,6 +14,7 @@ import (
 type Syntax struct {
 	Declarations []*Declaration
 	Lines        map[int]*Line
+	InertFields  []string `json:",omitempty"`
 }
 
 // Declaration describes a function, a type or a variable at the top of a file.

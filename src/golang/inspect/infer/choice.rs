@@ -89,9 +89,15 @@ pub(super) struct Found<T> {
     pub(super) value: T,
     pub(super) field: String,
     pub(super) remark: Option<String>,
+    /// How to read the other candidates that fit as well, and have only lost by their names.
+    pub(super) rivals: Vec<T>,
 }
 
 impl<T> Found<T> {
+    pub(super) fn new(value: T, field: String) -> Found<T> {
+        Found { value, field, remark: None, rivals: vec![] }
+    }
+
     pub(super) fn with(self, remark: impl FnOnce(&T) -> Option<String>) -> Found<T> {
         Found { remark: remark(&self.value), ..self }
     }
@@ -106,7 +112,7 @@ pub(super) fn choose<'a, T>(
     are_alike: impl Fn(&Field, &Field) -> bool,
 ) -> Result<Found<T>, Unknown> {
     let fields: Vec<&Field> = fields.into_iter().collect();
-    let candidates: Vec<Candidate<'_, T>> = fields.iter().filter_map(|field| candidate(field)).collect();
+    let mut candidates: Vec<Candidate<'_, T>> = fields.iter().filter_map(|field| candidate(field)).collect();
     // Lower is better.
     let order = |one: &Candidate<'_, T>| {
         let rank = pattern.rank(one.field);
@@ -119,6 +125,7 @@ pub(super) fn choose<'a, T>(
             _ => return None,
         };
         Some((
+            !(one.field.is_named_by_user && rank == Some(0)),
             class,
             rank.is_none() && pattern.excludes(one.field),
             std::cmp::Reverse((one.fit, one.score)),
@@ -126,6 +133,13 @@ pub(super) fn choose<'a, T>(
             one.field.key.matches('.').count(),
         ))
     };
+    // An unfinished receiver ignores fields of its messages, so an inert one can be the only candidate.
+    let used = candidates.iter().filter(|one| !one.field.is_inert && order(one).is_some());
+    let used: Vec<(bool, usize)> = used.map(|one| (pattern.rank(one.field).is_some(), one.score)).collect();
+    candidates.retain(|one| {
+        let has_substitute = used.iter().any(|(is_named, score)| *is_named || *score >= one.score);
+        !one.field.is_inert || !has_substitute || pattern.rank(one.field) == Some(0)
+    });
     let Some(best) = candidates.iter().filter_map(order).min() else {
         let possible =
             candidates.iter().filter(|one| one.fit == Fit::Plausible && one.score > 0 && !pattern.excludes(one.field));
@@ -137,12 +151,14 @@ pub(super) fn choose<'a, T>(
             None => Unknown::NoField,
         });
     };
-    let mut equals: Vec<Candidate<'_, T>> = candidates.into_iter().filter(|one| order(one) == Some(best)).collect();
+    let mut equals: Vec<Candidate<'_, T>> = candidates.extract_if(.., |one| order(one) == Some(best)).collect();
     if equals[1..].iter().any(|other| !are_alike(equals[0].field, other.field)) {
         return Err(Unknown::Ambiguous(equals.iter().map(|one| one.field.name.clone()).collect()));
     }
-    let Candidate { field, value, .. } = equals.swap_remove(0);
-    Ok(Found { value, field: field.name.clone(), remark: None })
+    let Candidate { field, value, score, .. } = equals.remove(0);
+    let is_rival = |one: &Candidate<'_, T>| one.fit == Fit::Follows && one.score >= score;
+    let rivals = equals.into_iter().chain(candidates).filter(is_rival).map(|one| one.value).collect();
+    Ok(Found { rivals, ..Found::new(value, field.name.clone()) })
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use crate::golang::inspect::fields::Field;
 use crate::golang::inspect::log::natural;
 use crate::golang::inspect::names::{CURRENT_TERM, ROLE};
 use crate::golang::inspect::record::{Moment, Step};
+use crate::golang::inspect::rivals::Reading;
 use crate::golang::inspect::value::Values as _;
 use crate::trace::Variables;
 
@@ -45,6 +46,7 @@ impl<'a> Inference<'a> {
         };
         let term =
             self.or_named(self.term(), &CURRENT_TERM, Variables::TERM, |field| is_term(field).then(|| field.clone()));
+        self.note_rivals(&term, Reading::Term);
         let mut elections =
             Elections { term: self.note("currentTerm", term, true), campaigns: vec![], followers: vec![] };
         let mut terms = vec![0; self.record.servers];

@@ -8,6 +8,7 @@ use crate::golang::inspect::fields::Field;
 use crate::golang::inspect::log::{Log, Number};
 use crate::golang::inspect::names::{COMMIT_INDEX, LAST_APPLIED, MATCH_INDEX, NEXT_INDEX, Pattern};
 use crate::golang::inspect::record::{Moment, Step};
+use crate::golang::inspect::rivals::Reading;
 use crate::golang::inspect::value::Values as _;
 use crate::trace::Variables;
 
@@ -81,6 +82,7 @@ impl<'a> Inference<'a> {
                     first?.state.number(field).filter(|initial| field.is_number() && [-1, 0].contains(initial))?;
                 Some(Number { field: field.clone(), offset: -initial, is_relative: false })
             });
+        self.note_rivals(&found, Reading::Commit);
         self.note("commitIndex", found, true)
     }
 
@@ -110,9 +112,11 @@ impl<'a> Inference<'a> {
         };
         let next =
             self.or_named(self.for_followers(&NEXT_INDEX, 1, log, usual), &NEXT_INDEX, Variables::PROGRESS, reading);
+        self.note_rivals(&next, Reading::Next);
         let next = self.note("nextIndex", next, false);
         let matched =
             self.or_named(self.for_followers(&MATCH_INDEX, 0, log, usual), &MATCH_INDEX, Variables::PROGRESS, reading);
+        self.note_rivals(&matched, Reading::Match);
         let is_needed = next.is_none() && matched.is_err();
         [next, self.note("matchIndex", matched, is_needed)]
     }

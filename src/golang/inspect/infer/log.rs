@@ -8,6 +8,7 @@ use crate::golang::inspect::fields::Field;
 use crate::golang::inspect::log::{Log, Number, Start, natural};
 use crate::golang::inspect::names::{LAST_INCLUDED_INDEX, LAST_INCLUDED_TERM, LAST_LOG_INDEX, LOG};
 use crate::golang::inspect::record::{Moment, Step};
+use crate::golang::inspect::rivals::Reading;
 use crate::trace::Variables;
 
 /// A step at whose end the log is known to end at this index.
@@ -45,9 +46,11 @@ impl<'a> Inference<'a> {
         // Without a snapshot in this run, the rules work until the first one.
         let start = self.start(&log);
         let is_needed = !matches!(start, Err(Unknown::Unfinished(_)));
+        self.note_rivals(&start, Reading::Start);
         log.start = self.note("lastIncludedIndex", start, is_needed);
         if let Some(start) = &log.start {
             let term = self.base_term(&log, start);
+            self.note_rivals(&term, Reading::BaseTerm);
             let term = self.note("lastIncludedTerm", term, true);
             log.start = term.zip(log.start).map(|(term, start)| Start { term, ..start });
         }
@@ -126,8 +129,9 @@ impl<'a> Inference<'a> {
             let score = self.record.steps.iter().filter(|step| last_index(step) >= step.applied).count();
             fits.then_some(Candidate { field, fit: Fit::Follows, score, value })
         };
-        let fields =
-            self.free().filter(|field| field.is_number() || field.is_list_of_numbers() && is_beside_terms(field));
+        // A list of snapshots begins with the current one.
+        let can_have_it = |list: &Field| is_beside_terms(list) || LAST_INCLUDED_INDEX.rank(list).is_some();
+        let fields = self.free().filter(|field| field.is_number() || field.is_list_of_numbers() && can_have_it(field));
         // They all describe the same beginning.
         let found = choose(&LAST_INCLUDED_INDEX, fields, candidate, |_, _| true)?;
         let remark = |start: &Start| {
@@ -151,17 +155,19 @@ impl<'a> Inference<'a> {
             let fit = if tally.is_always() { tally.fit() } else { Fit::Doubtful };
             Some(Candidate { field, fit, score: tally.right, value: Some(field.clone()) })
         };
-        let fields = self.free().filter(|field| field.is_number());
+        let is_beside_index = |list: &Field| list.route == start.field.route && list.route != log.terms.route;
+        let fields =
+            self.free().filter(|field| field.is_number() || field.is_list_of_numbers() && is_beside_index(field));
         let found = choose(&LAST_INCLUDED_TERM, fields, candidate, |_, _| true);
         let is_right = found.as_ref().is_ok_and(|found| tally(found.value.as_ref()).is_always());
         if start.has_dummy && !is_right && (found.is_err() || tally(None).is_always()) && tally(None).is_often() {
-            return Ok(Found {
-                value: None,
-                field: log.terms.name.clone(),
-                remark: Some("of the first element".to_owned()),
-            });
+            return Ok(Found::new(None, log.terms.name.clone()).with(|_| Some("of the first element".to_owned())));
         }
-        found
+        let mut found = found?;
+        if start.has_dummy && tally(None).is_always() {
+            found.rivals.push(None);
+        }
+        Ok(found)
     }
 
     /// Finds a variable that says where the log ends, or where the next entry goes. Solutions that have one can leave old entries behind it.

@@ -13,6 +13,7 @@
 //! | `indices` | `commitIndex`, `lastApplied`, `nextIndex` and `matchIndex` |
 //! | `timer` | the election timer |
 //! | `named` | what a broken solution has not shown |
+//! | `rivals` | other fields that fit as well |
 //! | `requests`, `replies` | the fields of messages |
 //! | `saved` | the saved state |
 
@@ -23,6 +24,7 @@ mod log;
 mod named;
 mod replies;
 mod requests;
+mod rivals;
 mod saved;
 mod timer;
 mod vote;
@@ -30,6 +32,7 @@ mod vote;
 use self::choice::Found;
 use super::fields::{Field, Kind};
 use super::record::{Record, Step};
+use super::rivals::Reading;
 use super::state::{Layout, State, Whereabouts};
 use super::{Glass, Mapping, Messages, Unknown};
 use crate::base::ServerId;
@@ -42,6 +45,8 @@ struct Inference<'a> {
     fields: &'a [Field],
     mappings: Vec<Mapping>,
     unconfirmed: Variables,
+    /// Those that have only lost by their names.
+    readings: Vec<Reading>,
 }
 
 /// A step, with the state that the layout reads from it.
@@ -56,15 +61,21 @@ struct Seen<'a> {
 
 /// Returns how to read the servers of a program.
 pub(in crate::golang) fn infer(record: &Record) -> Glass {
-    let mut inference =
-        Inference { record, fields: record.catalogue.fields(0), mappings: vec![], unconfirmed: Variables::NONE };
+    let mut inference = Inference {
+        record,
+        fields: record.catalogue.fields(0),
+        mappings: vec![],
+        unconfirmed: Variables::NONE,
+        readings: vec![],
+    };
     let elections = inference.elections();
-    let layout = elections.term.clone().map(|term| inference.layout(term, &elections));
+    let mut layout = elections.term.clone().map(|term| inference.layout(term, &elections));
+    let rivals = layout.as_mut().map(|layout| inference.rivals(layout)).unwrap_or_default();
     let seen = inference.seen(layout.as_ref(), &elections.campaigns);
     let messages = Messages(inference.messages(&seen, layout.as_ref()));
     let saved = layout.as_ref().and_then(|layout| inference.saved(layout));
     let handlers = record.catalogue.handlers.keys().cloned().collect();
-    Glass { layout, messages, handlers, saved, mappings: inference.mappings }
+    Glass { layout, rivals, messages, handlers, saved, mappings: inference.mappings }
 }
 
 impl<'a> Inference<'a> {
@@ -100,10 +111,10 @@ impl<'a> Inference<'a> {
         }
     }
 
-    /// Returns the fields of the Raft that are no variable yet. One field has one role.
+    /// Returns the fields of the Raft that can influence it, and are no variable yet. One field has one role.
     fn free(&self) -> impl Iterator<Item = &'a Field> {
         let is_taken = |field: &Field| self.mappings.iter().any(|mapping| mapping.field.as_ref() == Ok(&field.name));
-        self.fields.iter().filter(move |field| !is_taken(field))
+        self.fields.iter().filter(move |field| !field.is_inert && !is_taken(field))
     }
 
     /// Returns the lock that the course calls `mu`. If there is none with such a name, returns all locks.
@@ -113,7 +124,7 @@ impl<'a> Inference<'a> {
         let has_main = all().any(|lock| is_main(&lock));
         let locks: Vec<Field> = all().filter(|lock| !has_main || is_main(lock)).cloned().collect();
         let names: Vec<&str> = locks.iter().map(|lock| &*lock.name).collect();
-        let found = (!names.is_empty()).then(|| Found { value: (), field: names.join(", "), remark: None });
+        let found = (!names.is_empty()).then(|| Found::new((), names.join(", ")));
         self.note("mu", found.ok_or(Unknown::Unsupported("there is no mutex")), false);
         self.instead("raftlab reads the state whenever all goroutines wait");
         locks
@@ -135,7 +146,7 @@ impl<'a> Inference<'a> {
         self.record.steps.iter().map(see).collect()
     }
 
-    /// Returns the reason why the run has shown too little. If the run has had no trouble, this part is not written.
+    /// Returns the reason why the run has shown too little. If the run has had no trouble, this part may not be written.
     fn too_little(&self, missing: &'static str) -> Unknown {
         // Many solutions accept commands before they can apply any.
         let is_begun =
@@ -156,7 +167,7 @@ impl<'a> Inference<'a> {
         is_needed: bool,
     ) -> Option<T> {
         let (value, field, remark) = match found {
-            Ok(Found { value, field, remark }) => (Some(value), Ok(field), remark),
+            Ok(Found { value, field, remark, .. }) => (Some(value), Ok(field), remark),
             Err(unknown) => (None, Err(unknown), None),
         };
         self.mappings.push(Mapping { owner: owner.to_owned(), variable, field, remark, is_needed });

@@ -27,7 +27,7 @@ impl Inference<'_> {
         let best = named.iter().map(|(rank, ..)| *rank).min();
         named.retain(|(rank, ..)| Some(*rank) == best);
         let Ok([(_, field, value)]) = <[_; 1]>::try_from(named) else { return found };
-        Ok(self.doubt(Found { value, field: field.name.clone(), remark: None }, variable))
+        Ok(self.doubt(Found::new(value, field.name.clone()), variable))
     }
 
     /// Notes that only its name speaks for a field.

@@ -70,9 +70,7 @@ impl Shape<'_> {
         let fields: Vec<&Field> =
             self.free.iter().copied().filter(|field| kinds.contains(&field.kind) && field.list.is_none()).collect();
         match fields[..] {
-            [only] if only.kind != Kind::Pointer => {
-                Ok(Found { value: only.clone(), field: only.name.clone(), remark: None })
-            }
+            [only] if only.kind != Kind::Pointer => Ok(Found::new(only.clone(), only.name.clone())),
             _ => choose(pattern, fields, candidate, |_, _| false),
         }
     }
@@ -206,11 +204,12 @@ impl<'a> Inference<'a> {
                         && (field.key.contains("pre") || seen.sent.iter().any(is_set))
                 };
                 plan.other_uses = shape.free.iter().filter(is_trial).map(|field| (*field).clone()).collect();
-                let last = |seen: &Seen<'_>| seen.state.inspection.last_index;
+                // Solutions describe an empty log in many ways.
+                let last = |seen: &Seen<'_>| Some(seen.state.inspection.last_index).filter(|last| *last > 0);
                 (
                     [&names::LAST_INDEX, &names::LAST_TERM],
-                    of_log(&|seen| Some(last(seen))),
-                    of_log(&|seen| seen.state.term_at(last(seen))),
+                    of_log(&last),
+                    of_log(&|seen| seen.state.term_at(last(seen)?)),
                 )
             }
             RpcKind::InstallSnapshot => {
@@ -283,11 +282,25 @@ impl<'a> Inference<'a> {
             index = Err(Unknown::Unsupported("heartbeats carry an entry that is not in the log"));
         }
         let term = shape.number(patterns[1], &terms, &[0]);
+        let has_own_numbers = |found: &Result<Found<Number>, Unknown>, expected| {
+            found.as_ref().is_ok_and(|found| only_keeps_order(&found.value, expected))
+        };
+        if is_vote && log.is_some() && (has_own_numbers(&index, &indices) || has_own_numbers(&term, &terms)) {
+            index = Err(Unknown::Unsupported("its numbering is unknown, so the rules compare the two logs themselves"));
+        }
         let is_needed = plan.amount.is_some() && seen.kind == RpcKind::AppendEntries;
         let index = self.note_in(shape.name, patterns[0].name, index, is_needed);
         plan.entry = index.zip(self.note_in(shape.name, patterns[1].name, term, is_needed).map(|term| term.field));
         Some(plan)
     }
+}
+
+/// Returns whether a field has other values than the expected ones, but in the same order. Voters only compare them.
+fn only_keeps_order(number: &Number, expected: &[Expected<'_>]) -> bool {
+    let fits = Tally::of(expected.iter().map(|(values, real)| (number.read(*values, 0), *real))).is_usually();
+    let pairs: BTreeSet<_> = expected.iter().map(|(values, real)| (*real, values.number(&number.field))).collect();
+    let mut neighbours = pairs.iter().zip(pairs.iter().skip(1));
+    !fits && neighbours.all(|(lower, higher)| lower.0 < higher.0 && lower.1 < higher.1)
 }
 
 /// Returns the index and the term of the entry before the new ones, for each request that has extended a log before

@@ -107,9 +107,9 @@ impl Inference<'_> {
         is_needed: bool,
     ) {
         let found = match stored {
-            Stored::Found(place) => Ok(Found { value: (), field: describe(place), remark: None }),
+            Stored::Found(place) => Ok(Found::new((), describe(place))),
             Stored::Missing => {
-                Ok(Found { value: (), field: "not saved".to_owned(), remark: Some("a restart loses it".to_owned()) })
+                Ok(Found::new((), "not saved".to_owned()).with(|()| Some("a restart loses it".to_owned())))
             }
             Stored::Hidden => Err(Unknown::Unsupported("raftlab cannot find it in the saved bytes")),
         };

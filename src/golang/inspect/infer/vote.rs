@@ -6,8 +6,12 @@ use super::election::Elections;
 use crate::golang::inspect::fields::{Field, Kind};
 use crate::golang::inspect::names::VOTED_FOR;
 use crate::golang::inspect::record::Step;
+use crate::golang::inspect::rivals::Reading;
 use crate::golang::inspect::state::Vote;
 use crate::trace::Variables;
+
+/// The last rank of a name like `votedFor`. Later ones only mention a vote.
+const CLOSE_NAME: usize = 3;
 
 fn plain(field: &Field, offset: i64) -> Vote {
     Vote { field: field.clone(), offset, guard: None, hides_own_vote: false }
@@ -35,7 +39,12 @@ impl<'a> Inference<'a> {
             let readings = [-1, 0].into_iter().filter_map(|offset| self.as_vote(field, offset, elections));
             readings.max_by_key(|one| (one.fit, one.score))
         };
-        let fields = self.free().filter(|field| matches!(field.kind, Kind::Integer(_)));
+        // Ignoring the vote is a common mistake, and must not hide it.
+        let ignored = self
+            .fields
+            .iter()
+            .filter(|field| field.is_inert && VOTED_FOR.rank(field).is_some_and(|rank| rank <= CLOSE_NAME));
+        let fields = self.free().chain(ignored).filter(|field| matches!(field.kind, Kind::Integer(_)));
         let found = choose(&VOTED_FOR, fields, candidate, self.are_alike()).map(|mut found| {
             let (own, given) = (self.own_votes(&found.value, elections), self.given_votes(&found.value, elections));
             let is_reused = self.is_reused_by_candidates(&found.value, elections);
@@ -45,6 +54,7 @@ impl<'a> Inference<'a> {
                 if is_reused { has_role && given.is_always() } else { own.is_usually() || given.is_always() };
             if is_confirmed { found.with(remark) } else { self.doubt(found, Variables::VOTE) }
         });
+        self.note_rivals(&found, Reading::Vote);
         self.note("votedFor", found, true)
     }
 

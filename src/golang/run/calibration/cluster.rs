@@ -6,16 +6,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::node::{DATE, Node};
+use super::node::{DATE, Node, SERVERS};
 use crate::api::{ApplyMsg, Started};
 use crate::base::{Command, Index, Instant, Term};
 use crate::cluster::encode_snapshot;
-use crate::golang::inspect::Catalogue;
 use crate::golang::inspect::record::{Moment, Record, Recorder, Step};
+use crate::golang::inspect::{Catalogue, FieldNotes};
 use crate::golang::run::engine::Program;
 use crate::golang::run::frame::{Call, Deed, Frame, Kind};
-
-pub(super) const SERVERS: usize = 3;
 
 /// Time that a message takes, that the service takes for a command, and after which a call without a connection fails.
 const LATENCY: Duration = Duration::from_micros(500);
@@ -57,14 +55,15 @@ pub(super) struct Cluster<'a> {
     last: Index,
     /// The applied commands, from index 0 on.
     commands: Vec<Option<Command>>,
-    instructions: u64,
+    /// The state and the snapshot that each server has saved.
+    saved: [[Bytes; 2]; SERVERS],
     record: Record,
 }
 
 impl<'a> Cluster<'a> {
-    pub(super) fn new(program: &'a Program, names: BTreeMap<String, String>) -> Cluster<'a> {
-        let catalogue = Arc::new(Mutex::new(Catalogue::new(names)));
-        let node = |number| Node::new(program, number, SERVERS, Recorder::new(catalogue.clone()));
+    pub(super) fn new(program: &'a Program, notes: FieldNotes, attempt: u64) -> Cluster<'a> {
+        let catalogue = Arc::new(Mutex::new(Catalogue::new(notes)));
+        let node = |number| Node::new(program, number, attempt, Default::default(), Recorder::new(catalogue.clone()));
         let mut cluster = Cluster {
             program,
             nodes: (0..SERVERS).map(node).collect(),
@@ -79,20 +78,37 @@ impl<'a> Cluster<'a> {
             accepted: BTreeMap::new(),
             last: 0,
             commands: vec![None],
-            instructions: 0,
+            saved: Default::default(),
             record: Record { servers: SERVERS, date: DATE, ..Record::default() },
         };
         (0..SERVERS).for_each(|server| cluster.step(server, Moment::First));
         cluster
     }
 
-    pub(super) fn finish(self, trouble: Option<&str>) -> Record {
+    pub(super) fn finish(mut self, trouble: Option<&str>) -> Record {
         let end = self.nodes.iter().find_map(|node| node.end.clone());
         let trouble = end
             .or(trouble
                 .map(|trouble| if self.is_spent() { "the servers compute too much" } else { trouble }.to_owned()));
+        (0..SERVERS).for_each(|server| self.restart(server));
         let catalogue = std::mem::take(&mut *self.catalogue.lock().unwrap_or_else(PoisonError::into_inner));
         Record { catalogue, trouble, ..self.record }
+    }
+
+    /// Records what a server restores. It gets no step, because a mistake in persistence must not hide any variable.
+    fn restart(&mut self, server: usize) {
+        let last = self.record.steps.iter().rfind(|step| step.server == server);
+        let saved = std::mem::take(&mut self.saved[server]);
+        let Some(before) = last.filter(|_| !saved[0].is_empty() && !self.is_spent()).map(|step| step.state.clone())
+        else {
+            return;
+        };
+        self.nodes[server] = Node::new(self.program, server, 0, saved, Recorder::new(self.catalogue.clone()));
+        self.work(server);
+        let node = &self.nodes[server];
+        if let Some(recorder) = node.guest.open().recorder.take().filter(|_| node.end.is_none()) {
+            self.record.restarts.push([before, recorder.state]);
+        }
     }
 
     /// Disconnects one server, and connects all others.
@@ -174,7 +190,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn is_spent(&self) -> bool {
-        self.instructions > INSTRUCTIONS || self.record.steps.len() > STEPS
+        self.record.instructions > INSTRUCTIONS || self.record.steps.len() > STEPS
     }
 
     /// Lets virtual time pass until `is_done`, but at most this much.
@@ -199,7 +215,7 @@ impl<'a> Cluster<'a> {
 
     fn work(&mut self, server: usize) -> Vec<Deed> {
         let (deeds, instructions) = self.nodes[server].work(self.now, &self.program.name);
-        self.instructions += instructions;
+        self.record.instructions += instructions;
         deeds
     }
 
@@ -254,6 +270,10 @@ impl<'a> Cluster<'a> {
                     );
                 }
             }
+            Deed::Saved { state, snapshot, .. } => {
+                let snapshot = snapshot.unwrap_or_else(|| self.saved[server][1].clone());
+                self.saved[server] = [state.into(), snapshot];
+            }
             Deed::Applied(message) => {
                 self.applied(server, message);
                 self.post(SERVICE, server, Frame::new(Kind::Applied));
@@ -271,9 +291,14 @@ impl<'a> Cluster<'a> {
             }
             ApplyMsg::Command { index, command } if index == known.applied + 1 => {
                 let accepted = command.as_integer().and_then(|number| self.accepted.get(&number));
-                let Some((_, term)) = accepted.filter(|(at, _)| *at == index) else { return };
+                match accepted {
+                    Some(&(at, term)) if at == index => _ = self.record.committed.insert(index, term),
+                    // Some leaders begin their term with an entry of their own.
+                    None if !self.accepted.values().any(|place| *place == (index, known.term)) => {}
+                    _ => return,
+                }
                 known.applied = index;
-                if self.record.committed.insert(index, *term).is_none() {
+                if index as usize == self.commands.len() {
                     self.commands.push(Some(command));
                 }
             }

@@ -7,12 +7,13 @@
 mod cluster;
 mod node;
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use self::cluster::{Cluster, SERVERS};
+use self::cluster::Cluster;
+use self::node::SERVERS;
 use super::engine::Program;
 use crate::golang::inspect::record::{Moment, Record};
+use crate::golang::inspect::{FieldNotes, Glass, Mapping, infer};
 
 /// Virtual time within which the labs demand a leader, and within which commands are applied.
 const ELECTION: Duration = Duration::from_secs(6);
@@ -21,23 +22,57 @@ const AGREEMENT: Duration = Duration::from_secs(3);
 /// Time for the replies that are still on their way.
 const QUIET: Duration = Duration::from_millis(10);
 
-/// Plays the run. `names` are those of `raftlab.toml`.
-pub(in crate::golang) fn calibrate(program: &Program, names: BTreeMap<String, String>) -> Record {
-    let mut cluster = Cluster::new(program, names);
-    let trouble = play(&mut cluster, program.snapshot_format.is_some()).err();
-    cluster.finish(trouble)
+/// Maximum number of runs, each with other random numbers, and the instructions after which no further one begins.
+const ATTEMPTS: u64 = 3;
+const INSTRUCTIONS: u64 = 1_000_000_000;
+
+/// Maximum number of leaders that get the same commands.
+const TRIES: usize = 3;
+
+/// Returns the run that has shown the most, and what follows from it. Many mistakes only end some of the runs.
+pub(in crate::golang) fn calibrate(program: &Program, notes: &FieldNotes) -> (Record, Glass) {
+    let attempt = |number| {
+        let mut cluster = Cluster::new(program, notes.clone(), number);
+        let trouble = play(&mut cluster, program.snapshot_format.is_some()).err();
+        let record = cluster.finish(trouble);
+        let glass = infer(&record);
+        (record, glass)
+    };
+    let mut best = attempt(0);
+    let mut instructions = best.0.instructions;
+    for number in 1..ATTEMPTS {
+        let (record, glass) = &best;
+        let is_complete = record.trouble.is_none() && !glass.mappings.iter().any(Mapping::is_missing);
+        if is_complete || instructions > INSTRUCTIONS {
+            break;
+        }
+        let other = attempt(number);
+        instructions += other.0.instructions;
+        if worth(&other) > worth(&best) {
+            best = other;
+        }
+    }
+    best
+}
+
+/// A run that ends earlier has less that could contradict a field, so its length counts first.
+fn worth((record, glass): &(Record, Glass)) -> (usize, usize) {
+    let length =
+        if record.trouble.is_none() && !record.committed.is_empty() { usize::MAX } else { record.committed.len() };
+    (length, glass.mappings.iter().filter(|mapping| mapping.field.is_ok()).count())
 }
 
 fn play(cluster: &mut Cluster<'_>, has_snapshots: bool) -> Result<(), &'static str> {
-    let first = elect(cluster)?;
+    elect(cluster)?;
     // Followers have to answer a heartbeat, even if nothing else is written.
     cluster.run(Duration::from_millis(250), |_| false);
-    if !cluster.submit(first) {
+    if !accepts_command(cluster)? {
         elect_another(cluster);
         return Ok(());
     }
     agree(cluster, 0).inspect_err(|_| elect_another(cluster))?;
     agree(cluster, 5)?;
+    let first = elect(cluster)?;
 
     // The first leader gets entries that are never committed.
     cluster.cut_off(Some(first));
@@ -81,6 +116,17 @@ fn elect(cluster: &mut Cluster<'_>) -> Result<usize, &'static str> {
     cluster.leader().ok_or("no leader is elected")
 }
 
+/// Submits the first command. A leader can be replaced just then, or wait for its followers before it accepts any.
+fn accepts_command(cluster: &mut Cluster<'_>) -> Result<bool, &'static str> {
+    for _ in 0..TRIES {
+        let leader = elect(cluster)?;
+        if cluster.submit(leader) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Ends a run in which only elections work. After one election, the term and the vote can be equal. A second one is a
 /// help, and no demand.
 fn elect_another(cluster: &mut Cluster<'_>) {
@@ -93,7 +139,7 @@ fn elect_another(cluster: &mut Cluster<'_>) {
 /// Submits commands, and waits until all connected servers have applied everything.
 fn agree(cluster: &mut Cluster<'_>, mut commands: usize) -> Result<(), &'static str> {
     // A server that comes back can depose the leader.
-    for _ in 0..3 {
+    for tried in 0..TRIES {
         let leader = elect(cluster)?;
         (0..commands).for_each(|_| _ = cluster.submit(leader));
         cluster.run(AGREEMENT, |cluster| cluster.has_agreed() || cluster.leader() != Some(leader));
@@ -102,7 +148,8 @@ fn agree(cluster: &mut Cluster<'_>, mut commands: usize) -> Result<(), &'static 
             cluster.settle();
             return Ok(());
         }
-        if cluster.leader() == Some(leader) {
+        // The course's tester submits a command again, too, so solutions that need this pass its tests.
+        if cluster.leader() == Some(leader) && tried > 0 {
             break;
         }
         commands = 1;

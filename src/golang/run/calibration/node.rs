@@ -4,6 +4,8 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Waker};
 
+use bytes::Bytes;
+
 use crate::base::{Instant, ServerId};
 use crate::golang::inspect::Whereabouts;
 use crate::golang::inspect::record::Recorder;
@@ -13,6 +15,8 @@ use crate::golang::run::frame::{Deed, Frame};
 use crate::golang::run::guest::{Guest, Mailbox};
 use crate::golang::run::shared::Shared;
 use crate::sources::Listing;
+
+pub(super) const SERVERS: usize = 3;
 
 /// Number of slices after which raftlab gives up on a server that still does not wait.
 const SLICES: usize = 100;
@@ -28,13 +32,15 @@ pub(super) struct Node {
 }
 
 impl Node {
-    pub(super) fn new(program: &Program, number: usize, servers: usize, recorder: Recorder) -> Node {
-        let (me, seed) = (ServerId::new(number), number as u64);
+    /// `saved` has the state and the snapshot with which it starts.
+    pub(super) fn new(program: &Program, number: usize, attempt: u64, saved: [Bytes; 2], recorder: Recorder) -> Node {
+        let (me, servers) = (ServerId::new(number), SERVERS);
+        let seed = 100 * attempt + number as u64;
         let at = Whereabouts { root: 0, me, servers };
         let mut mailbox =
             Mailbox::new(Shared::default(), [seed + 1, seed + 11], DATE + seed * 6_007, Arc::default(), at);
         mailbox.recorder = Some(recorder);
-        let mut boot = Frame::boot(me, servers, None, &[], Default::default());
+        let mut boot = Frame::boot(me, servers, None, &[], saved);
         boot.numbers[2] = 1;
         mailbox.frames.push_back(boot);
         let guest = Guest::new(mailbox);
