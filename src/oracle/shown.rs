@@ -1,6 +1,6 @@
 //! What an implementation has shown to the rules. Summaries use this to say why a rule has judged nothing.
 
-use super::rules::go::goroutines::{BLOCKED_KILL, LOOP_AFTER_KILL};
+use super::rules::go::goroutines::{BLOCKED_KILL, LOOP_AFTER_KILL, REQUEST_STORM};
 use super::{Needs, Rule};
 use crate::base::Profile;
 use crate::fact::Terms;
@@ -139,7 +139,9 @@ impl Shown {
     /// Returns what a rule lacks, in words, or none if it could be checked.
     pub(crate) fn lack_of(self, rule: &Rule, profile: Profile, terms: &Terms) -> Option<String> {
         let is_for_students = super::properties(rule.name).is_some_and(|properties| properties.is_for_students);
-        if !profile.has_course_interface && (is_for_students || [LOOP_AFTER_KILL, BLOCKED_KILL].contains(&rule.name)) {
+        if !profile.has_course_interface
+            && (is_for_students || [LOOP_AFTER_KILL, BLOCKED_KILL, REQUEST_STORM].contains(&rule.name))
+        {
             return Some("the course's interface and budgets".to_owned());
         }
         let reads = super::properties(rule.name).map_or(Variables::NONE, |properties| properties.reads);

@@ -78,6 +78,7 @@ const RULES: &[(&str, &str, &str)] = &[
     ("changed command", "a command that changes in the log", "the code changed a command that is in the log"),
     ("lock order", "locks that are taken in different orders", "goroutines took locks in different orders"),
     ("busy waiting", "a loop that waits without sleeping", "a loop waited without sleeping"),
+    ("request storm", "far more requests than commands", "a server sent far more requests than its commands need"),
     ("blocked kill", "a Kill that does not return", "a call of Kill did not return"),
     ("loop after kill", "a loop that goes on after Kill", "a goroutine went on working after Kill"),
     ("goroutine leak", "goroutines that never end", "the code started goroutines that never end"),

@@ -124,6 +124,9 @@ fn reason(problem: &Problem<'_>) -> &'static str {
         _ if problem.unwritten.is_some() => "not written yet",
         Rank::CourseFailure => "fails a course test",
         Rank::Safety if is_rule(problem.lead()) && breaks_safety => "can lose data",
+        Rank::Safety if problem.all_symptoms().any(|symptom| symptom.finding.has_ended_run()) => {
+            "leaves a test without a verdict"
+        }
         Rank::Safety => "fails a test",
         Rank::Race => "race",
         Rank::Limit => "breaks a limit",

@@ -127,7 +127,7 @@ duties! {
         SendHeartbeats "send heartbeats": row("A leader sends each follower a request at once, and then regularly.", "Figure 2")
             .rules(&["first heartbeat", "leader silence"]);
         WaitBetweenHeartbeats "wait between heartbeats": row("A leader sends at most ten heartbeats per second.", "the handout")
-            .rules(&["heartbeat rate", "idle traffic"]);
+            .rules(&["heartbeat rate", "idle traffic", "request storm"]);
         SendEntries "send the entries": row("A leader sends a follower the entries that it lacks.", "Figure 2").rules(&["catch-up"]);
         AnnounceCommit "announce the commit": row("A leader tells its followers its commit index.", "Figure 2").rules(&["catch-up"]);
     } others {

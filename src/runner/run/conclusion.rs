@@ -15,6 +15,7 @@ use crate::base::{Incarnation, OrderBy as _, ServerId};
 use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, LabKind, Phase, RunLimit};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
+use crate::oracle::goroutines::REQUEST_STORM;
 use crate::oracle::internal::{Judged, Measured, Shown, Subject, Watch, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
 use crate::trace::internal::{Event, Trace};
@@ -38,6 +39,11 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     let checks_met = verdict::checks_met(test, own.as_ref(), history);
     if checks_met == Some(true) {
         verdict::keep_chosen(&mut violations, parts.rules);
+        if parts.rules.watching.has(REQUEST_STORM)
+            && !violations.iter().any(|finding| finding.is_about(Subject::Traffic))
+        {
+            violations.extend(parts.storm.as_ref().and_then(|storm| storm.borrow().warning()));
+        }
     }
     let (outcome, mut also) = verdict::judge(test, parts.rules, own, violations);
     let mut outcome = match outcome {
@@ -119,10 +125,11 @@ impl RunParts {
     /// Returns how the run ended, regardless of the rules. Returns none if a broken rule ended it.
     fn own_outcome(&self, test: &Test, ended: Result<End, Panic>) -> Option<Outcome> {
         let of_goroutines = self.sim.shared::<Concurrency>().storm.take().map(Finding::from);
-        if let Some(storm) = of_goroutines.or_else(|| self.storm.as_ref()?.borrow_mut().found.take()) {
+        if let Some(storm) = of_goroutines.or_else(|| self.storm.as_ref()?.borrow().limit()) {
             return Some(Outcome::OverLimit(storm));
         }
-        match (ended, self.nothing_new().filter(|_| self.ends_hangs)) {
+        let has_ended_hang = self.ends_hangs && self.hang.as_ref().is_some_and(|hang| hang.borrow().has_given_up());
+        match (ended, self.nothing_new().filter(|_| has_ended_hang)) {
             (Err(panic), _) => Some(self.panicked(&panic)),
             (Ok(End::Stopped), Some(hang)) => {
                 let calls = self.deployment.first().unfinished_operations();

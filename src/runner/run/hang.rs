@@ -1,7 +1,7 @@
 //! Notices that the calls of a service's clients will not return. Playing such a run to its time limit can take minutes.
 //!
 //! A correct solution can wait for a long timeout, and raftlab cannot see that. So the less a run shows that nobody waits
-//! for anything, the longer nothing must be new.
+//! for anything, the longer nothing must be new. After that, the run still gets an [`Overtime`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher as _;
@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
+use super::overtime::Overtime;
 use crate::base::{ClientId, Instant, ServerId};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
@@ -36,7 +37,7 @@ const ANSWERS: usize = 1_000;
 pub(super) trait Surroundings {
     /// Returns whether a timer will wake the tester. It may then end a fault, or give its own verdict.
     fn tester_sleeps(&self) -> bool;
-    fn found_hang(&self);
+    fn give_up(&self);
 }
 
 /// When any server has last answered a client, and when a server with a Raft has.
@@ -66,6 +67,7 @@ pub(super) struct HangWatch {
     next_look: Instant,
     /// None unless the run hangs now.
     pub(super) found: Option<Fact>,
+    overtime: Overtime,
 }
 
 impl HangWatch {
@@ -84,6 +86,7 @@ impl HangWatch {
             applied: 0,
             next_look: Instant::START,
             found: None,
+            overtime: Overtime::default(),
         }
     }
 
@@ -91,6 +94,7 @@ impl HangWatch {
         self.since = self.since.max(at);
         self.applied = 0;
         self.found = None;
+        self.overtime = Overtime::default();
     }
 
     /// After such an event, the same answers mean something else.
@@ -148,8 +152,22 @@ impl HangWatch {
         time.saturating_mul(u32::try_from(factor).unwrap_or(u32::MAX))
     }
 
+    pub(super) fn has_given_up(&self) -> bool {
+        self.overtime.is_over()
+    }
+
+    fn sent(&mut self, at: Instant, bytes: &[u8]) {
+        if self.found.is_none() {
+            return self.look(at);
+        }
+        self.overtime.add_request(bytes);
+        if self.has_given_up() {
+            self.surroundings.give_up();
+        }
+    }
+
     fn look(&mut self, at: Instant) {
-        if at < self.next_look || at < self.since + PAUSE || self.open.is_empty() || self.found.is_some() {
+        if at < self.next_look || at < self.since + PAUSE || self.open.is_empty() {
             return;
         }
         self.next_look = at + PAUSE / 2;
@@ -159,7 +177,6 @@ impl HangWatch {
         let time = self.patience(at);
         if at.since(self.since) >= time {
             self.found = Some(Fact::NothingNew { since: self.since, time });
-            self.surroundings.found_hang();
         }
     }
 }
@@ -195,7 +212,9 @@ impl Sink for HangWatch {
             | Event::CalmChanged { .. }
             | Event::Fault { .. } => self.changes(at),
             // A task sends these, so the timers of the simulator can be read.
-            Event::RequestSent { .. } | Event::Client { message: ClientMessage::Sent { .. }, .. } => self.look(at),
+            Event::RequestSent { bytes, .. } | Event::Client { message: ClientMessage::Sent { bytes, .. }, .. } => {
+                self.sent(at, bytes)
+            }
             _ => {}
         }
     }
@@ -217,7 +236,7 @@ mod tests {
             self.sleeps
         }
 
-        fn found_hang(&self) {}
+        fn give_up(&self) {}
     }
 
     /// Two clients ask S0 ten times a second.

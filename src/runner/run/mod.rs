@@ -12,6 +12,7 @@
 //! | `member` | the clusters of a run, each with its rules |
 //! | `referee` | ends a run when a rule is broken, or notes it in the trace |
 //! | `storm` | ends a run whose servers send requests without a pause |
+//! | `overtime` | How long a run goes on after a storm or a hang |
 //! | `hang` | notices that the calls of clients will not return |
 //! | `verdict` | the course's verdict on a run, and its outcome |
 //! | `outcome` | how a run can end |
@@ -40,6 +41,7 @@ pub(super) mod machine;
 pub(super) mod member;
 pub(super) mod migrate;
 pub(super) mod outcome;
+mod overtime;
 pub(super) mod panics;
 pub(super) mod parts;
 pub(super) mod play;

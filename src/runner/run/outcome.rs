@@ -123,6 +123,11 @@ impl Finding {
         self.evidence.contains(&Fact::HangEndedRun {})
     }
 
+    /// Returns whether raftlab has ended the run, although its test might still have passed.
+    pub(crate) fn has_ended_run(&self) -> bool {
+        self.is_ended_hang() || self.evidence.contains(&Fact::StormEndedRun {})
+    }
+
     pub(crate) fn is_request_storm(&self) -> bool {
         matches!(self.evidence.first(), Some(Fact::RequestStorm { .. }))
     }

@@ -178,7 +178,7 @@ impl Surroundings for TesterTasks {
         groups.any(|group| self.sim.sleeps(group))
     }
 
-    fn found_hang(&self) {
+    fn give_up(&self) {
         if self.ends_hangs {
             self.sim.stop();
         }

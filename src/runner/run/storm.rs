@@ -1,4 +1,5 @@
-//! Ends a run whose servers send requests without a pause. Playing it to its end can take minutes, and shows nothing new.
+//! Notices a server that sends far too many requests. Playing such a run to its end can take minutes, so it only gets an
+//! [`Overtime`]. If its test passes within that, the traffic is a warning.
 //!
 //! Each request adds to the excess of its link. Time and new commands, which explain requests, reduce it.
 
@@ -7,9 +8,11 @@ use std::hash::BuildHasher as _;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::outcome::Finding;
+use super::overtime::Overtime;
 use crate::base::{Instant, ServerId};
 use crate::cluster::RunLimit;
 use crate::fact::internal::Fact;
+use crate::oracle::goroutines::REQUEST_STORM;
 use crate::sim::Sim;
 use crate::trace::internal::{Call, Event, Loss, Sink};
 
@@ -25,7 +28,7 @@ const HEAVIEST: u64 = 4;
 /// What a new command takes away. A microsecond takes away 1, so 250 equal requests per second build up no excess.
 const COMMAND: u64 = 10 * REPEATED;
 
-/// The excess of all links of one server at which the run ends.
+/// The excess of all links of one server that makes a storm.
 const STORM: u64 = 2_500 * REPEATED;
 
 /// Number of a link's last requests with which a new one is compared.
@@ -76,7 +79,7 @@ impl Link {
 pub(super) struct RequestStorm {
     sim: Sim,
     links: FxHashMap<(ServerId, ServerId), Link>,
-    pub(super) found: Option<Finding>,
+    found: Option<(Finding, Overtime)>,
 }
 
 impl RequestStorm {
@@ -84,12 +87,31 @@ impl RequestStorm {
         RequestStorm { sim, links: FxHashMap::default(), found: None }
     }
 
+    /// Returns the warning about the traffic, if there was a storm.
+    pub(super) fn warning(&self) -> Option<Finding> {
+        self.found.as_ref().map(|(finding, _)| finding.clone())
+    }
+
+    /// Returns the limit, if a storm has ended the run.
+    pub(super) fn limit(&self) -> Option<Finding> {
+        let (mut finding, _) = self.found.clone().filter(|(_, overtime)| overtime.is_over())?;
+        finding.evidence.push(Fact::StormEndedRun {});
+        Some(Finding { rule: RunLimit::Messages.name().to_owned(), ..finding })
+    }
+
     fn sent(&mut self, at: Instant, Call { from, to, name, .. }: Call, bytes: &[u8]) {
+        if let Some((_, overtime)) = &mut self.found {
+            overtime.add_request(bytes);
+            if overtime.is_over() {
+                self.sim.stop();
+            }
+            return;
+        }
         let excess = self.links.entry((from.server, to)).or_default().add(at, bytes);
         let all =
             || self.links.iter().filter(|((sender, _), _)| *sender == from.server).map(|(_, link)| link.excess_at(at));
         // The finding names the worst link.
-        if all().sum::<u64>() >= STORM && all().all(|other| other <= excess) && self.found.is_none() {
+        if all().sum::<u64>() >= STORM && all().all(|other| other <= excess) {
             let link = &self.links[&(from.server, to)];
             let storm = Fact::RequestStorm {
                 server: from,
@@ -98,9 +120,9 @@ impl RequestStorm {
                 count: link.requests,
                 since: link.since,
             };
-            let finding = Finding::new(RunLimit::Messages.name(), vec![storm, Fact::StormEndedRun {}]);
-            self.found = Some(Finding { at: Some(at), servers: vec![from.server, to], ..finding });
-            self.sim.stop();
+            let finding =
+                Finding { at: Some(at), servers: vec![from.server, to], ..Finding::new(REQUEST_STORM, vec![storm]) };
+            self.found = Some((finding, Overtime::default()));
         }
     }
 }
@@ -116,6 +138,9 @@ impl Sink for RequestStorm {
                 for (_, link) in self.links.iter_mut().filter(|((from, _), _)| *from == server.server) {
                     link.excess = link.excess.saturating_sub(COMMAND);
                 }
+            }
+            Event::Applied { .. } => {
+                self.found.iter_mut().for_each(|(_, overtime)| overtime.note_progress());
             }
             _ => {}
         }

@@ -42,7 +42,7 @@ pub(super) fn keep_chosen(findings: &mut Vec<Finding>, chosen: Rules) {
 pub(super) fn checks_met(test: &Test, own: Option<&Outcome>, history: Option<bool>) -> Option<bool> {
     match own {
         _ if history == Some(false) => history,
-        Some(own) if own.finding().is_some_and(Finding::is_ended_hang) => None,
+        Some(own) if own.finding().is_some_and(Finding::has_ended_run) => None,
         // The course's tester does not have raftlab's limits.
         Some(Outcome::OverLimit(_)) if test.has(Variant::OnlyCourseChecks) => None,
         Some(Outcome::Passed) => history,

@@ -13,6 +13,7 @@ pub(crate) const BUSY_WAITING: &str = "busy waiting";
 pub(crate) const BLOCKED_KILL: &str = "blocked kill";
 pub(crate) const LOOP_AFTER_KILL: &str = "loop after kill";
 pub(crate) const GOROUTINE_LEAK: &str = "goroutine leak";
+pub(crate) const REQUEST_STORM: &str = "request storm";
 
 pub(in crate::oracle) const fn rule(
     name: &'static str,
@@ -47,6 +48,12 @@ pub const OF_GOROUTINES: &[Rule] = &[
         Severity::Advice,
     ),
     rule(BLOCKED_KILL, "`Kill` returns.", "the course's tester", Severity::Advice),
+    rule(
+        REQUEST_STORM,
+        "A server does not send thousands of requests that no command explains.",
+        "lab 2B",
+        Severity::Advice,
+    ),
 ];
 
 /// Gives these rules their place in the table, so that users can list and choose them.
