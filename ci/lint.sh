@@ -14,14 +14,16 @@ unformatted=$(lint '\.go$' gofmt -l)
 [ -z "$unformatted" ] || { echo "run gofmt on $unformatted"; exit 1; }
 GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
 go vet benches/mutants/mistakes.go
-go vet tests/cases/rewrite.go
+go vet tests/cases/{rewrite,styles}.go
 
-# Adapters import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
+# Adapters and the drawn Raft import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
 gopath=$(mktemp -d)
 trap 'rm -rf "$gopath"' EXIT
-mkdir -p "$gopath"/src/{adapters,example.com}
+mkdir -p "$gopath"/src/{adapters,example.com,6.5840}
 cp -r src/golang/guest/raftlab "$gopath/src"
 cp -r tests/golang/tinykv "$gopath/src/example.com"
+cp -r src/golang/guest/{labgob,labrpc} tests/golang/designs "$gopath/src/6.5840"
+sed 's/^package tester/package raft/' src/golang/guest/tester1/persister.go >"$gopath/src/6.5840/designs/persister.go"
 cp -r labs/libraries/empty "$gopath/src/adapters"
 mv "$gopath/src/raftlab/cmd/_tinykv" "$gopath/src/adapters/tinykv"
 find "$gopath" -name '*.go' -exec sed -i -e '1i //go:build go1.22\n' -e '/^\/\/go:wasmimport/d' \
@@ -32,7 +34,7 @@ touch "$gopath"/src/raftlab/{host,library}/empty.s
 for library in etcd hashicorp; do
     ci/debian-adapter.sh $library "$gopath/src/adapters/$library" || skip "Debian's package of $library is not installed"
 done
-GO111MODULE=off CGO_ENABLED=0 GOPATH=$gopath:/usr/share/gocode go vet adapters/... example.com/...
+GO111MODULE=off CGO_ENABLED=0 GOPATH=$gopath:/usr/share/gocode go vet adapters/... example.com/... 6.5840/designs
 
 lint '\.sh$|^\.ci/run$' shellcheck --external-sources
 lint '\.py$' ruff check --quiet --no-cache

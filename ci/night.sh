@@ -69,7 +69,7 @@ case "$*" in
         source ci/tools.sh
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go
         "$RAFTLAB" test all -n 5 --traces failed --go labs/go2026
-        TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test golang --test grade -- planted_bugs habits:: fairness::
+        DESIGNS=0..200 TEST_WHOLE_GALLERY=1 exec cargo test --locked --features grade --test golang --test grade -- planted_bugs habits:: designs:: fairness::
         ;;
     slurm)
         source ci/tools.sh

@@ -1,7 +1,8 @@
-// Rewrite changes how a solution is written, and not what it does. It gives functions and fields misleading names, and wraps
-// conditions in helpers. Every statement stays on its line.
+// Rewrite changes how a solution is written, and not what it does. Every statement stays on its line.
 //
-// Usage: go run rewrite.go SEED FOLDER
+// Usage: go run rewrite.go styles.go SEED FOLDER names|styles
+//
+// With "names", it gives functions and fields misleading names, and wraps conditions in helpers. styles.go has the other changes.
 package main
 
 import (
@@ -31,8 +32,9 @@ var (
 )
 
 type file struct {
-	path string
-	tree *ast.File
+	path   string
+	tree   *ast.File
+	source []byte
 }
 
 // An edit replaces a range of bytes.
@@ -46,22 +48,29 @@ type rewriter struct {
 	positions *token.FileSet
 	// Names are replaced in the whole solution, whatever they stand for. So one use that must stay keeps them all.
 	declared, kept map[string]bool
+	// By the path of their file.
+	edits map[string][]edit
 }
 
 func main() {
-	if len(os.Args) != 3 {
-		log.Fatal("usage: go run rewrite.go SEED FOLDER")
+	passes := map[string][]func(*rewriter, []file){"names": {(*rewriter).mislead}, "styles": styles}
+	if len(os.Args) != 4 || passes[os.Args[3]] == nil {
+		log.Fatal("usage: go run rewrite.go styles.go SEED FOLDER names|styles")
 	}
-	r := rewriter{os.Args[1], token.NewFileSet(), map[string]bool{}, map[string]bool{}}
-	r.keep(courseNames...)
-	r.keep(types.Universe.Names()...)
-	files, err := r.read(os.Args[2])
-	if err != nil {
-		log.Fatal(err)
-	}
-	for _, file := range files {
-		if err := r.rewrite(file); err != nil {
+	// Each pass reads what the last one has written, so that their edits cannot overlap.
+	for _, pass := range passes[os.Args[3]] {
+		r := &rewriter{os.Args[1], token.NewFileSet(), map[string]bool{}, map[string]bool{}, map[string][]edit{}}
+		r.keep(courseNames...)
+		r.keep(types.Universe.Names()...)
+		files, err := r.read(os.Args[2])
+		if err != nil {
 			log.Fatal(err)
+		}
+		pass(r, files)
+		for _, file := range files {
+			if err := r.write(file); err != nil {
+				log.Fatal(err)
+			}
 		}
 	}
 }
@@ -85,20 +94,22 @@ func (r *rewriter) keepAll(root ast.Node) {
 // read returns the student's files, and collects the names of all.
 func (r *rewriter) read(folder string) (files []file, err error) {
 	err = filepath.WalkDir(folder, func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() || filepath.Ext(name) != ".go" {
+		if err != nil || !entry.Type().IsRegular() || filepath.Ext(name) != ".go" {
 			return err
 		}
-		tree, err := parser.ParseFile(r.positions, name, nil, parser.SkipObjectResolution)
+		source, err := os.ReadFile(name)
 		if err != nil {
 			return err
 		}
-		if slices.Contains(courseFiles, entry.Name()) || slices.Contains(courseFiles, tree.Name.Name) {
+		// Repositories have unfinished files in other labs.
+		tree, err := parser.ParseFile(r.positions, name, source, parser.SkipObjectResolution)
+		if err != nil || slices.Contains(courseFiles, entry.Name()) || slices.Contains(courseFiles, tree.Name.Name) {
 			r.keepAll(tree)
 			return nil
 		}
 		r.keep(tree.Name.Name)
 		ast.Inspect(tree, r.collect)
-		files = append(files, file{name, tree})
+		files = append(files, file{name, tree, source})
 		return nil
 	})
 	return files, err
@@ -154,39 +165,48 @@ func (r *rewriter) rename(name string) string {
 	return fmt.Sprint(first, title(second), r.draw("number", name)%1000)
 }
 
-func (r *rewriter) rewrite(file file) error {
-	offset := func(position token.Pos) int { return r.positions.Position(position).Offset }
-	helper := fmt.Sprint("persistAndCommit", r.draw(filepath.Base(file.path)))
-	var edits []edit
-	ast.Inspect(file.tree, func(node ast.Node) bool {
-		switch node := node.(type) {
-		case *ast.Ident:
-			edits = append(edits, edit{offset(node.Pos()), offset(node.End()), r.rename(node.Name)})
-		case *ast.IfStmt:
-			start, end := offset(node.Cond.Pos()), offset(node.Cond.End())
-			switch r.draw(filepath.Base(file.path), start) % 4 {
-			case 0:
-				edits = append(edits, edit{start, start, helper + "("}, edit{end, end, ")"})
-			case 1:
-				edits = append(edits, edit{start, start, "func() bool { return "}, edit{end, end, " }()"})
-			}
-		}
-		return true
-	})
-	slices.SortStableFunc(edits, func(one, other edit) int { return one.start - other.start })
+func (r *rewriter) offset(position token.Pos) int { return r.positions.Position(position).Offset }
 
-	source, err := os.ReadFile(file.path)
-	if err != nil {
-		return err
+func (r *rewriter) replace(start, end token.Pos, text string) {
+	path := r.positions.File(start).Name()
+	r.edits[path] = append(r.edits[path], edit{r.offset(start), r.offset(end), text})
+}
+
+func (r *rewriter) insert(at token.Pos, text string) { r.replace(at, at, text) }
+
+func (r *rewriter) mislead(files []file) {
+	for _, file := range files {
+		helper := fmt.Sprint("persistAndCommit", r.draw(filepath.Base(file.path)))
+		ast.Inspect(file.tree, func(node ast.Node) bool {
+			switch node := node.(type) {
+			case *ast.Ident:
+				r.replace(node.Pos(), node.End(), r.rename(node.Name))
+			case *ast.IfStmt:
+				switch r.draw(filepath.Base(file.path), r.offset(node.Cond.Pos())) % 4 {
+				case 0:
+					r.insert(node.Cond.Pos(), helper+"(")
+					r.insert(node.Cond.End(), ")")
+				case 1:
+					r.insert(node.Cond.Pos(), "func() bool { return ")
+					r.insert(node.Cond.End(), " }()")
+				}
+			}
+			return true
+		})
+		r.insert(file.tree.FileEnd, fmt.Sprintf("\nfunc %s(holds bool) bool {\n\treturn holds\n}\n", helper))
 	}
+}
+
+func (r *rewriter) write(file file) error {
+	edits := r.edits[file.path]
+	slices.SortStableFunc(edits, func(one, other edit) int { return one.start - other.start })
 	var text strings.Builder
 	done := 0
 	for _, edit := range edits {
-		text.Write(source[done:edit.start])
+		text.Write(file.source[done:edit.start])
 		text.WriteString(edit.text)
 		done = edit.end
 	}
-	text.Write(source[done:])
-	fmt.Fprintf(&text, "\nfunc %s(holds bool) bool {\n\treturn holds\n}\n", helper)
+	text.Write(file.source[done:])
 	return os.WriteFile(file.path, []byte(text.String()), 0o644)
 }

@@ -35,7 +35,8 @@ impl Solution {
     /// Renames functions and fields, and wraps conditions in helpers.
     pub(crate) fn rewrite(&self, seed: &str) -> Result<(), String> {
         let mut go = Command::new("go");
-        go.args(["run", "rewrite.go", seed]).arg(self.0.path("")).current_dir(Path::new(ROOT).join("tests/cases"));
+        go.args(["run", "rewrite.go", "styles.go", seed]).arg(self.0.path("")).arg("names");
+        go.current_dir(Path::new(ROOT).join("tests/cases"));
         let ended = common::run(go);
         if ended.code == Some(0) { Ok(()) } else { Err(format!("rewrite.go has failed:\n{}", ended.stderr)) }
     }

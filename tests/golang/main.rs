@@ -2,12 +2,14 @@
 #![cfg(feature = "go")]
 
 mod adapters;
+mod alarms;
 mod cached;
 #[path = "../common/mod.rs"]
 mod common;
 mod concurrency;
 mod courses;
 mod coverage;
+mod designs;
 mod duties;
 mod explained;
 mod going_back;

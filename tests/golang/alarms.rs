@@ -1,0 +1,70 @@
+//! What raftlab cannot know is no error, and the report says what would settle it.
+
+use super::Solution;
+
+#[test]
+fn finding_that_depends_on_the_choice_of_a_field_is_a_warning_until_the_user_decides() {
+    // A leader's copy of the commit index runs ahead with five servers, which the calibration does not have.
+    let solution = Solution::new()
+        .renamed("commitIndex", "horizon")
+        .with("raft/raft.go", "\tlastApplied ", "\tcommitIndex int\n\tlastApplied ")
+        .with("raft/raft.go", "\tindex = rf.log.append(", "\tif len(rf.peers) == 5 && rf.commitIndex >= 0 {\nrf.commitIndex = rf.log.lastIndex()\nrf.canApply.Signal()\n}\n\tindex = rf.log.append(")
+        .with("raft/replication.go", "rf.canApply.Broadcast()", "rf.commitIndex = rf.horizon\nrf.canApply.Broadcast()")
+        .with("raft/snapshot.go", "rf.canApply.Broadcast()", "rf.commitIndex = rf.horizon\nrf.canApply.Broadcast()");
+    let setting = "\"Raft.commitIndex\" = \"commitIndex\"";
+    solution.test("backup").says(0, &["WARNING", "`commitIndex` and `horizon` both behave like commitIndex", setting]);
+    let solution = solution.with_settings(&format!("[names]\n{setting}"));
+    solution.test("backup").says(1, &["commit certificate"]);
+    let solution = solution.with_settings("[names]\n\"Raft.horizon\" = \"commitIndex\"");
+    solution.test("backup").says(0, &["rules: no findings"]);
+}
+
+#[test]
+fn run_replaces_a_field_that_it_contradicts() {
+    // Only the first entry has the index of a snapshot that comes later than all of the calibration's.
+    let choices = include_str!("designs/choices.go").replacen("= \"fields\"", "= \"both\"", 1);
+    let solution = Solution::with_design(&choices);
+    assert!(solution.run(&["doctor"]).text().contains("`lastIncludedIndex` fits, too, but a restart loses it"));
+    let solution = solution
+        .with(
+            "raft/log.go",
+            "rf.commitIndex, rf.lastApplied =",
+            "rf.lastIncludedIndex = rf.baseIndex()\nrf.commitIndex, rf.lastApplied =",
+        )
+        .with("raft/log.go", "base != \"entry\"", "index < 25");
+    solution.test("snapshot-basic").says(0, &["rules: no findings"]);
+}
+
+#[test]
+fn each_package_can_have_its_own_module_and_commands_their_own_type() {
+    let solution = Solution::new().with("raft/raft.go", "\t\"sync\"\n", "\t\"sync\"\n\t_ \"example.com/tools\"\n");
+    let solution = solution.with(
+        "raft/raft.go",
+        "func (rf *Raft) Start(command interface{})",
+        "type Order interface{}\nfunc (rf *Raft) Start(command Order)",
+    );
+    std::fs::remove_file(solution.0.path("src/go.mod")).expect("it is there");
+    let mut of_raft = "module 6.5840/raft\ngo 1.22\n".to_owned();
+    for (folder, name) in [("labrpc", "6.5840/labrpc"), ("labgob", "6.5840/labgob"), ("tools", "example.com/tools")] {
+        std::fs::create_dir(solution.0.path("src").join(folder)).expect("it can be made");
+        solution.0.write(&format!("src/{folder}/go.mod"), &format!("module {name}\ngo 1.22\n"));
+        of_raft += &format!("require {name} v0.0.0\nreplace {name} => ../{folder}\n");
+    }
+    solution.0.write("src/tools/tools.go", "package tools\n");
+    solution.0.write("src/raft/go.mod", &of_raft);
+    let ended = solution.test("initial-election");
+    ended.says(0, &[]);
+    assert!(!ended.stderr.contains("no go.mod"), "{}", ended.stderr);
+}
+
+#[test]
+fn edited_network_is_named_beside_a_failure() {
+    let solution = Solution::new().with("raft/raft.go", "go rf.apply()", "");
+    std::fs::create_dir(solution.0.path("src/labrpc")).expect("it can be made");
+    let network =
+        "package labrpc\ntype ClientEnd struct{}\nfunc (e *ClientEnd) Call(string, any, any) bool { return false }\n";
+    solution.0.write("src/labrpc/labrpc.go", network);
+    assert!(!solution.test("initial-election").stderr.contains("ClientEnd.Call"));
+    solution.test("basic-agree").says(1, &["your tester differs from MIT's: ClientEnd.Call in labrpc/labrpc.go"]);
+    solution.run(&["check", "basic-agree", "-n", "1"]).says(1, &["ClientEnd.Call"]);
+}

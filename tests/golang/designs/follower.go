@@ -1,0 +1,64 @@
+package raft
+
+// These are the messages of Figures 2 and 13.
+type (
+	AppendEntriesArgs struct {
+		Term         int
+		PrevLogIndex int
+		PrevLogTerm  int
+		Entries      []Entry
+		LeaderCommit int
+	}
+	AppendEntriesReply struct {
+		Term          int
+		Success       bool
+		ConflictIndex int
+	}
+	InstallSnapshotArgs struct {
+		Term              int
+		LastIncludedIndex int
+		LastIncludedTerm  int
+		Data              []byte
+	}
+	InstallSnapshotReply struct {
+		Term int
+	}
+)
+
+// follow returns whether a request comes from the current leader.
+func (rf *Raft) follow(term int) bool {
+	rf.seeTerm(term)
+	if term == rf.currentTerm {
+		rf.role = follower
+		rf.restartTimer()
+	}
+	return term == rf.currentTerm
+}
+
+// AppendEntries is the handler of Figure 2.
+func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply) {
+	rf.mu.Lock()
+	defer rf.endHandler()
+	isCurrent := rf.follow(args.Term)
+	reply.Term = rf.currentTerm
+	switch prev := args.PrevLogIndex - prevOffset; {
+	case !isCurrent:
+	case prev < rf.baseIndex() || rf.has(prev, args.PrevLogTerm):
+		rf.merge(prev, args.Entries)
+		rf.commitThrough(min(args.LeaderCommit, prev+len(args.Entries)))
+		reply.Success = true
+	default:
+		reply.ConflictIndex = rf.commitIndex + 1
+	}
+}
+
+// InstallSnapshot is the handler of Figure 13.
+func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *InstallSnapshotReply) {
+	rf.mu.Lock()
+	defer rf.endHandler()
+	if rf.follow(args.Term) && args.LastIncludedIndex > rf.commitIndex {
+		rf.compact(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)
+		rf.commitThrough(args.LastIncludedIndex)
+	}
+	reply.Term = rf.currentTerm
+}

@@ -1,0 +1,162 @@
+package raft
+
+import (
+	"slices"
+	"time"
+)
+
+const pause = interval * time.Millisecond
+
+// startSenders starts the loops that last as long as the server.
+func (rf *Raft) startSenders() {
+	if heartbeats == "per server" {
+		go func() {
+			for ; !rf.dead.Load(); time.Sleep(pause) {
+				rf.round()
+			}
+		}()
+	}
+	switch sender {
+	case "queue":
+		go func() {
+			for ; <-rf.commands && !rf.dead.Load(); time.Sleep(time.Millisecond) {
+				rf.round()
+			}
+		}()
+	case "replicator":
+		rf.eachPeer(func(peer int) { go rf.replicate(peer) })
+	}
+}
+
+func (rf *Raft) lead() {
+	rf.role = leader
+	rf.nextIndex, rf.matchIndex = make([]int, len(rf.peers)), make([]int, len(rf.peers))
+	rf.eachPeer(func(peer int) { rf.nextIndex[peer] = rf.lastIndex() + 1 })
+	switch heartbeats {
+	case "per term":
+		go rf.beat(rf.currentTerm, func() { rf.eachPeer(rf.send) })
+	case "per peer":
+		rf.eachPeer(func(peer int) { go rf.beat(rf.currentTerm, func() { rf.send(peer) }) })
+	case "per server":
+		rf.eachPeer(rf.send)
+	}
+}
+
+func (rf *Raft) leads(term int) bool {
+	return rf.role == leader && rf.currentTerm == term && !rf.dead.Load()
+}
+
+func (rf *Raft) beat(term int, send func()) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	for rf.leads(term) {
+		send()
+		rf.mu.Unlock()
+		time.Sleep(pause)
+		rf.mu.Lock()
+	}
+}
+
+func (rf *Raft) round() {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if rf.role == leader {
+		rf.eachPeer(rf.send)
+	}
+}
+
+// replicate has one call open at a time.
+func (rf *Raft) replicate(peer int) {
+	for !rf.dead.Load() {
+		rf.mu.Lock()
+		for rf.role != leader || rf.nextIndex[peer] > rf.lastIndex() {
+			rf.hasCommands.Wait()
+		}
+		call := rf.request(peer)
+		rf.mu.Unlock()
+		if !call() {
+			time.Sleep(tick)
+		}
+	}
+}
+
+func (rf *Raft) send(peer int) {
+	call := rf.request(peer)
+	go func() {
+		if !call() && retriesFailure && !rf.dead.Load() {
+			call()
+		}
+	}()
+}
+
+// request returns a function that makes the next call, and tells whether a reply has come.
+func (rf *Raft) request(peer int) func() bool {
+	term, prev, last := rf.currentTerm, rf.nextIndex[peer]-1, rf.lastIndex()
+	if index := rf.baseIndex(); prev < index {
+		args := InstallSnapshotArgs{term, index, rf.termAt(index), rf.snapshot}
+		return func() bool {
+			var reply InstallSnapshotReply
+			ok := rf.peers[peer].Call("Raft.InstallSnapshot", &args, &reply)
+			if ok {
+				rf.hear(peer, term, prev, index, AppendEntriesReply{Term: reply.Term, Success: true})
+			}
+			return ok
+		}
+	}
+	args := AppendEntriesArgs{term, prev + prevOffset, rf.termAt(prev), slices.Clone(rf.log[rf.position(prev+1):]), rf.commitIndex}
+	return func() bool {
+		var reply AppendEntriesReply
+		ok := rf.peers[peer].Call("Raft.AppendEntries", &args, &reply)
+		if ok {
+			rf.hear(peer, term, prev, last, reply)
+		}
+		return ok
+	}
+}
+
+func (rf *Raft) hear(peer, term, prev, last int, reply AppendEntriesReply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	rf.seeTerm(reply.Term)
+	switch {
+	case !rf.leads(term):
+	case reply.Success && last > rf.matchIndex[peer]:
+		rf.matchIndex[peer], rf.nextIndex[peer] = last, last+1
+		before := rf.commitIndex
+		if index := rf.replicated(); index > before && rf.termAt(index) == term {
+			rf.commitThrough(index)
+		}
+		if announcesCommit && rf.commitIndex > before {
+			rf.eachPeer(rf.send)
+		} else if retry == "missing entries" && last < rf.lastIndex() {
+			rf.send(peer)
+		}
+	case !reply.Success && prev+1 == rf.nextIndex[peer] && prev > rf.matchIndex[peer]:
+		rf.nextIndex[peer] = max(reply.ConflictIndex, rf.matchIndex[peer]+1)
+		if retry != "nothing" {
+			rf.send(peer)
+		}
+	}
+}
+
+// replicated returns the highest index that a majority has.
+func (rf *Raft) replicated() int {
+	if commit == "sort" {
+		sorted := slices.Clone(rf.matchIndex)
+		sorted[rf.me] = rf.lastIndex()
+		slices.Sort(sorted)
+		return sorted[(len(sorted)-1)/2]
+	}
+	for index := rf.lastIndex(); index > rf.commitIndex; index-- {
+		count := 1
+		for _, matched := range rf.matchIndex {
+			if matched >= index {
+				count++
+			}
+		}
+		if 2*count > len(rf.peers) {
+			return index
+		}
+	}
+	return rf.commitIndex
+}
