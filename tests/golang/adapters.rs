@@ -40,7 +40,7 @@ fn etcd_passes_and_mistakes_of_its_adapter_do_not() {
     let tests =
         "3B/count 3C/persist1 3X/swarm-3 3X/figure8-steps L/swarm-1 L/transfers L/new-leader-reads L/missed-changes";
     let ended = once(&etcd, &format!("{tests} --strict --verdict-only"));
-    ended.says(0, &["8 runs passed", "6 rules could not check", "1000 ms counts as 250 ms"]);
+    ended.says(0, &["8 runs passed", "7 rules could not check", "1000 ms counts as 250 ms"]);
     ended.says(0, &["with the library go.etcd.io from ./_debian/go.etcd.io"]);
     assert!(!ended.stderr.contains("course tests"), "{}", ended.stderr);
 

@@ -68,3 +68,20 @@ fn edited_network_is_named_beside_a_failure() {
     solution.test("basic-agree").says(1, &["your tester differs from MIT's: ClientEnd.Call in labrpc/labrpc.go"]);
     solution.run(&["check", "basic-agree", "-n", "1"]).says(1, &["ClientEnd.Call"]);
 }
+
+#[test]
+fn own_entries_own_numbers_in_votes_and_a_list_of_snapshots_blind_no_rule() {
+    let solution = Solution::with_design(include_str!("designs/choices.go"))
+        .with(
+            "raft/leader.go",
+            "\tswitch heartbeats",
+            "rf.log = append(rf.log, newEntry(0, rf.currentTerm, 0))\nrf.persist()\nswitch heartbeats",
+        )
+        .with("raft/election.go", "return index, term", "return 10*index - 3, term + 5")
+        .with("raft/raft.go", "\trole ", "snapshots [2]struct{ index, term int }\nrole ")
+        .renamed("rf.lastIncludedIndex", "rf.snapshots[0].index")
+        .renamed("rf.lastIncludedTerm", "rf.snapshots[0].term");
+    let ended = solution.test("rejoin snapshot-install --message-format json");
+    ended.says(0, &["rules: no findings"]);
+    assert_eq!(ended.json_of("summary")[0]["rules_not_watched"], serde_json::json!([]), "{}", ended.stderr);
+}

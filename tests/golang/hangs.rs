@@ -14,7 +14,7 @@ fn check_ends_a_hang_without_a_verdict_and_replay_repeats_that() {
     ended.says(1, &["has no verdict in 1 of 1", "--> src/shardkv1/shardgrp/shards.go:48"]);
     let run = ended.json_of("run").remove(0);
     assert_eq!((&run["failure"]["rule"], &run["checks_met"]), (&"limit hang".into(), &serde_json::Value::Null));
-    assert!(run["virtual_time_us"].as_u64().is_some_and(|time| time < 30_000_000), "{run}");
+    assert!(run["virtual_time_us"].as_u64().is_some_and(|time| time < 24_000_000), "{run}");
     assert!(ended.text().contains(" --end-hangs"), "{}", ended.text());
     let replay = solution.run(&["replay", "--only", "test"]);
     replay.says(1, &["shards.go:48", " --end-hangs"]);

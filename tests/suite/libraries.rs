@@ -418,7 +418,7 @@ fn raft_rs_passes_and_a_new_adapter_says_what_to_write() {
     // take longer than these runs.
     let arguments = "--config profile.release.package.raftlab.opt-level=0 -- test all -n 1 --strict --traces none";
     let ended = cargo_run(&root.join("labs/libraries/raft-rs"), arguments);
-    ended.says(0, &["runs passed, 0 failed", "6 rules could not check"]);
+    ended.says(0, &["runs passed, 0 failed", "7 rules could not check"]);
     ended.says(0, &["checks that do not apply", "`RPC bytes` in 2B/rpc-bytes", "`RPC count` in 2B/count"]);
 
     let bench = Bench::new();

@@ -128,7 +128,7 @@ impl RunParts {
         if let Some(storm) = of_goroutines.or_else(|| self.storm.as_ref()?.borrow().limit()) {
             return Some(Outcome::OverLimit(storm));
         }
-        let has_ended_hang = self.ends_hangs && self.hang.as_ref().is_some_and(|hang| hang.borrow().has_given_up());
+        let has_ended_hang = self.hang.as_ref().is_some_and(|hang| hang.borrow().has_ended_run);
         match (ended, self.nothing_new().filter(|_| has_ended_hang)) {
             (Err(panic), _) => Some(self.panicked(&panic)),
             (Ok(End::Stopped), Some(hang)) => {

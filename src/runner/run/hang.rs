@@ -27,6 +27,9 @@ const USUAL_LIMIT: Duration = Duration::from_secs(120);
 /// A client that has had no answer for so long may wait for a timeout. The same goes for a call that takes so long to fail.
 const PAUSE: Duration = Duration::from_millis(500);
 
+/// Most hangs are real, and a check should name them soon. For a clerk that pauses, this is about ten more seconds.
+const OVERTIME: Overtime = Overtime::new(3_000);
+
 /// Number of applied entries which show that requests are executed.
 const EXECUTED: u64 = 30;
 
@@ -37,7 +40,8 @@ const ANSWERS: usize = 1_000;
 pub(super) trait Surroundings {
     /// Returns whether a timer will wake the tester. It may then end a fault, or give its own verdict.
     fn tester_sleeps(&self) -> bool;
-    fn give_up(&self);
+    /// Ends the run, if hangs do that. Returns whether it has.
+    fn end_run(&self) -> bool;
 }
 
 /// When any server has last answered a client, and when a server with a Raft has.
@@ -68,6 +72,7 @@ pub(super) struct HangWatch {
     /// None unless the run hangs now.
     pub(super) found: Option<Fact>,
     overtime: Overtime,
+    pub(super) has_ended_run: bool,
 }
 
 impl HangWatch {
@@ -86,7 +91,8 @@ impl HangWatch {
             applied: 0,
             next_look: Instant::START,
             found: None,
-            overtime: Overtime::default(),
+            overtime: OVERTIME,
+            has_ended_run: false,
         }
     }
 
@@ -94,7 +100,7 @@ impl HangWatch {
         self.since = self.since.max(at);
         self.applied = 0;
         self.found = None;
-        self.overtime = Overtime::default();
+        self.overtime = OVERTIME;
     }
 
     /// After such an event, the same answers mean something else.
@@ -152,18 +158,12 @@ impl HangWatch {
         time.saturating_mul(u32::try_from(factor).unwrap_or(u32::MAX))
     }
 
-    pub(super) fn has_given_up(&self) -> bool {
-        self.overtime.is_over()
-    }
-
     fn sent(&mut self, at: Instant, bytes: &[u8]) {
         if self.found.is_none() {
             return self.look(at);
         }
         self.overtime.add_request(bytes);
-        if self.has_given_up() {
-            self.surroundings.give_up();
-        }
+        self.has_ended_run = self.overtime.is_over() && self.surroundings.end_run();
     }
 
     fn look(&mut self, at: Instant) {
@@ -184,6 +184,8 @@ impl HangWatch {
 impl Sink for HangWatch {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         match *event {
+            // The rest of the last step must not take back the reason for the end.
+            _ if self.has_ended_run => {}
             Event::OperationBegan { client, .. } | Event::ControllerCalled { client, .. } => {
                 self.call(at, client, true)
             }
@@ -236,7 +238,9 @@ mod tests {
             self.sleeps
         }
 
-        fn give_up(&self) {}
+        fn end_run(&self) -> bool {
+            false
+        }
     }
 
     /// Two clients ask S0 ten times a second.

@@ -3,20 +3,25 @@
 //! Wasteful or slow code can pass its test, so the run goes on at first. Work is counted in requests, so that neither the
 //! machine nor a print moves the end of the run.
 
-/// The work after which a run ends if its test has not advanced meanwhile, and after which it ends in any case.
-const WITHOUT_PROGRESS: usize = 15_000;
+/// The work after which a run ends, even if its test still advances.
 const MOST: usize = 300_000;
 
 /// A request counts once more for each so many bytes.
 const BYTES: usize = 4_000;
 
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub(super) struct Overtime {
+    /// The work after which the run ends if its test has not advanced meanwhile.
+    patience: usize,
     work: usize,
     work_at_last_progress: usize,
 }
 
 impl Overtime {
+    pub(super) const fn new(patience: usize) -> Overtime {
+        Overtime { patience, work: 0, work_at_last_progress: 0 }
+    }
+
     pub(super) fn add_request(&mut self, bytes: &[u8]) {
         self.work += 1 + bytes.len() / BYTES;
     }
@@ -29,7 +34,7 @@ impl Overtime {
     }
 
     pub(super) fn is_over(self) -> bool {
-        self.work - self.work_at_last_progress >= WITHOUT_PROGRESS || self.work >= MOST
+        self.work - self.work_at_last_progress >= self.patience || self.work >= MOST
     }
 }
 
@@ -40,7 +45,7 @@ mod tests {
     #[test]
     fn progress_extends_the_overtime_up_to_a_limit() {
         let requests = |bytes: &[u8], advances: bool| {
-            let mut overtime = Overtime::default();
+            let mut overtime = Overtime::new(7);
             (1..).find(|_| {
                 overtime.add_request(bytes);
                 if advances {
@@ -49,7 +54,7 @@ mod tests {
                 overtime.is_over()
             })
         };
-        assert_eq!([requests(&[], false), requests(&[], true)], [Some(WITHOUT_PROGRESS), Some(MOST)]);
+        assert_eq!([requests(&[], false), requests(&[], true)], [Some(7), Some(MOST)]);
         assert_eq!(requests(&[0; BYTES], true), Some(MOST / 2));
     }
 }

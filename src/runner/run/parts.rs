@@ -36,7 +36,6 @@ pub(super) struct RunParts {
     pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
     pub(super) storm: Option<Rc<RefCell<RequestStorm>>>,
     pub(super) hang: Option<Rc<RefCell<HangWatch>>>,
-    pub(super) ends_hangs: bool,
     /// The group of the task that plays the test's script.
     pub(super) script_group: Rc<OnceCell<GroupId>>,
     pub(super) step_watch: Option<Rc<RefCell<dyn StepWatch>>>,
@@ -128,7 +127,6 @@ impl RunParts {
             history,
             storm,
             hang,
-            ends_hangs,
             script_group,
             step_watch,
             tester,
@@ -178,10 +176,11 @@ impl Surroundings for TesterTasks {
         groups.any(|group| self.sim.sleeps(group))
     }
 
-    fn give_up(&self) {
+    fn end_run(&self) -> bool {
         if self.ends_hangs {
             self.sim.stop();
         }
+        self.ends_hangs
     }
 }
 

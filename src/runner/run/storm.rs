@@ -31,6 +31,9 @@ const COMMAND: u64 = 10 * REPEATED;
 /// The excess of all links of one server that makes a storm.
 const STORM: u64 = 2_500 * REPEATED;
 
+/// A partition of some seconds fits into this.
+const OVERTIME: Overtime = Overtime::new(15_000);
+
 /// Number of a link's last requests with which a new one is compared.
 const RECENT: usize = 4;
 
@@ -122,7 +125,7 @@ impl RequestStorm {
             };
             let finding =
                 Finding { at: Some(at), servers: vec![from.server, to], ..Finding::new(REQUEST_STORM, vec![storm]) };
-            self.found = Some((finding, Overtime::default()));
+            self.found = Some((finding, OVERTIME));
         }
     }
 }
