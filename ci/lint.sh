@@ -16,14 +16,12 @@ GOOS=wasip1 GOARCH=wasm go -C src/golang/guest vet ./...
 go vet benches/mutants/mistakes.go
 go vet tests/cases/{rewrite,styles}.go
 
-# Adapters and the drawn Raft import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
+# Adapters import packages that raftlab only supplies when it builds them. Here, a GOPATH does that.
 gopath=$(mktemp -d)
 trap 'rm -rf "$gopath"' EXIT
-mkdir -p "$gopath"/src/{adapters,example.com,6.5840}
+mkdir -p "$gopath"/src/{adapters,example.com}
 cp -r src/golang/guest/raftlab "$gopath/src"
 cp -r tests/golang/tinykv "$gopath/src/example.com"
-cp -r src/golang/guest/{labgob,labrpc} tests/golang/designs "$gopath/src/6.5840"
-sed 's/^package tester/package raft/' src/golang/guest/tester1/persister.go >"$gopath/src/6.5840/designs/persister.go"
 cp -r labs/libraries/empty "$gopath/src/adapters"
 mv "$gopath/src/raftlab/cmd/_tinykv" "$gopath/src/adapters/tinykv"
 find "$gopath" -name '*.go' -exec sed -i -e '1i //go:build go1.22\n' -e '/^\/\/go:wasmimport/d' \
@@ -34,7 +32,14 @@ touch "$gopath"/src/raftlab/{host,library}/empty.s
 for library in etcd hashicorp; do
     ci/debian-adapter.sh $library "$gopath/src/adapters/$library" || skip "Debian's package of $library is not installed"
 done
-GO111MODULE=off CGO_ENABLED=0 GOPATH=$gopath:/usr/share/gocode go vet adapters/... example.com/... 6.5840/designs
+GO111MODULE=off CGO_ENABLED=0 GOPATH=$gopath:/usr/share/gocode go vet adapters/... example.com/...
+
+# The drawn Raft needs the course's packages and its persister.
+cp -r src/golang/guest "$gopath"
+cp -r tests/golang/designs "$gopath/guest"
+cp src/golang/guest/tester1/persister.go "$gopath/guest/designs"
+sed -i 's|"6.5840/|"guest/|; s/^package tester/package raft/' "$gopath"/guest/designs/*.go
+GOOS=wasip1 GOARCH=wasm go -C "$gopath/guest" vet ./designs
 
 lint '\.sh$|^\.ci/run$' shellcheck --external-sources
 lint '\.py$' ruff check --quiet --no-cache
