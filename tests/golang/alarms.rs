@@ -85,3 +85,17 @@ fn own_entries_own_numbers_in_votes_and_a_list_of_snapshots_blind_no_rule() {
     ended.says(0, &["rules: no findings"]);
     assert_eq!(ended.json_of("summary")[0]["rules_not_watched"], serde_json::json!([]), "{}", ended.stderr);
 }
+
+/// This Raft saves where its log begins in a form that raftlab does not recognise. Its saved commit index is often the same.
+#[test]
+fn saved_commit_index_is_not_taken_for_the_beginning_of_the_log() {
+    let saved = "negated := -rf.lastIncludedIndex
+        defer func() { rf.lastIncludedIndex = -negated }()
+        fields = append(fields, &rf.commitIndex, &negated,";
+    let solution = Solution::with_design(include_str!("designs/choices.go")).with(
+        "raft/log.go",
+        "fields = append(fields, &rf.lastIncludedIndex,",
+        saved,
+    );
+    solution.test("snapshot-install").says(0, &["rules: no findings"]);
+}

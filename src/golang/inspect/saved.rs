@@ -24,6 +24,8 @@ pub(in crate::golang) struct Form {
     /// The positions among the numbers. The term is none if it is not saved.
     pub(super) term: Option<usize>,
     pub(super) vote: Stored<(usize, i64)>,
+    /// The positions of numbers that are not the base of the log, although they may equal it by chance.
+    pub(super) other_numbers: Vec<usize>,
     /// The name of the field with the term of an entry, and whether the saved log lacks the dummy that is in memory.
     pub(super) entry_term: String,
     pub(super) log: Stored<bool>,
@@ -53,6 +55,7 @@ impl Form {
         let place_of_vote = if let Stored::Found((place, _)) = self.vote { Some(place) } else { None };
         let others =
             numbers.iter().enumerate().filter(|(place, _)| ![self.term, place_of_vote].contains(&Some(*place)));
+        let others = others.filter(|(place, _)| !self.other_numbers.contains(place));
         let others = others.map(|(_, number)| number).chain(&of_first);
         let is_saved = |base: &&LogBase| base.index > 0 && others.clone().any(|number| *number == base.stored);
         let is_compacted = recent.first()?.index > 0;
@@ -86,7 +89,14 @@ mod tests {
     }
 
     fn form(vote: Stored<(usize, i64)>) -> Form {
-        Form { numbers: Some(3), term: Some(0), vote, entry_term: "term".to_owned(), log: Stored::Hidden }
+        Form {
+            numbers: Some(3),
+            term: Some(0),
+            vote,
+            other_numbers: vec![],
+            entry_term: "term".to_owned(),
+            log: Stored::Hidden,
+        }
     }
 
     fn state(index: u64) -> [LogBase; 1] {

@@ -96,7 +96,18 @@ impl Inference<'_> {
             Stored::Missing => None,
             Stored::Hidden => return None,
         };
-        Some(Form { numbers: counts.first().copied().filter(|_| counts.len() == 1), term, vote, entry_term, log })
+        let numbers = counts.first().copied().filter(|_| counts.len() == 1);
+        let other_numbers = self.other_numbers(layout, &saves, numbers.unwrap_or(0));
+        Some(Form { numbers, term, vote, other_numbers, entry_term, log })
+    }
+
+    /// Returns those of the first `count` positions that have had a value at which no log has begun, such as a commit index.
+    fn other_numbers(&self, layout: &Layout, saves: &[(Values, &Sample)], count: usize) -> Vec<usize> {
+        let Some(log) = &layout.log else { return vec![] };
+        let states = self.record.steps.iter().map(|step| &step.state).chain(saves.iter().map(|(_, state)| *state));
+        let bases: BTreeSet<i64> = states.map(|state| log.base(state).stored).collect();
+        let is_other = |number: i64| number > 0 && !bases.contains(&number);
+        (0..count).filter(|place| saves.iter().any(|(saved, _)| is_other(saved.numbers[*place]))).collect()
     }
 
     fn note_stored<T>(
