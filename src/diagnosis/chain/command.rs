@@ -279,7 +279,7 @@ impl<'a> Chain<'a> {
             ])
         } else if last.after.commit.is_none() {
             let what = format!("heard that index {index} is committed, but did not apply it");
-            WrongStep::doubtful(self.handler(rpc.call)?, Duty::AdoptCommit, what).at([Selector::LastBranch])
+            WrongStep::doubtful(self.handler(rpc.call)?, Duty::AdoptCommit, what)
         } else {
             let handler = self.handler(rpc.call)?;
             let commit = self.committed(last);

@@ -45,7 +45,10 @@ impl Chain<'_> {
     pub(super) fn storm(&self, server: ServerId, to: ServerId, first: Instant) -> Option<WrongStep> {
         match self.requests(server, to).next().filter(|(step, _)| step.end >= first) {
             None => self.hasty_election(server),
-            Some((step, _)) if step.received_replies().next().is_some() => self.transfer(server, to),
+            // If the follower accepts the requests, nothing shows that the leader handles its replies wrongly.
+            Some((step, _)) if step.received_replies().any(|rpc| rpc.approves() != Some(true)) => {
+                self.transfer(server, to)
+            }
             Some(_) => self.too_frequent(server, to, first),
         }
     }
