@@ -99,3 +99,13 @@ fn saved_commit_index_is_not_taken_for_the_beginning_of_the_log() {
     );
     solution.test("snapshot-install").says(0, &["rules: no findings"]);
 }
+
+#[test]
+fn variable_that_the_calibration_has_not_seen_stays_unknown() {
+    let solution =
+        Solution::new().with("raft/replication.go", "rf.commitIndex = majority", "").renamed("commitIndex", "horizon");
+    solution.test("basic-agree").says(1, &["servers have entry 1, but does not apply it"]);
+    let doctor = solution.run(&["doctor"]).text().to_owned();
+    assert!(doctor.contains("not seen: in a short run, no command is applied"), "{doctor}");
+    assert!(doctor.contains("raftlab can read what it has seen working"), "{doctor}");
+}
