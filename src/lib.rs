@@ -75,6 +75,8 @@ pub mod grade;
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod lab;
 #[cfg(not(target_family = "wasm"))]
+mod memory;
+#[cfg(not(target_family = "wasm"))]
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod net;
 #[cfg(not(target_family = "wasm"))]
@@ -99,6 +101,8 @@ pub mod sim;
 #[cfg(not(target_family = "wasm"))]
 #[cfg_attr(not(feature = "harness-docs"), doc(hidden))]
 pub mod sources;
+#[cfg(not(target_family = "wasm"))]
+mod verdict;
 #[cfg(all(not(target_family = "wasm"), feature = "grade"))]
 mod wasm;
 #[cfg(not(target_family = "wasm"))]

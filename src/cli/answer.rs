@@ -1,7 +1,7 @@
 //! Ends `raftlab check` with its last screen.
 
-use crate::diagnosis::Changed;
 use crate::report::{Answer, Outline, Page, count, terminal_width};
+use crate::verdict::Verdict;
 use crate::workflow::campaign::steps::{Campaign, Finished};
 use crate::workflow::output;
 
@@ -9,7 +9,7 @@ pub(super) fn show(
     campaign: &Campaign,
     outline: &Outline,
     Finished { summary, failed_build, .. }: &Finished,
-    changes: Vec<Changed<'_>>,
+    verdict: &Verdict<'_>,
     has_only_gone_back: bool,
 ) {
     let plan = &campaign.plan;
@@ -33,7 +33,7 @@ pub(super) fn show(
         page: Page::new(terminal_width(), &plan.subject.listing()),
         outline,
         summary,
-        changes,
+        verdict,
         early_end: has_only_gone_back.then_some(early_end),
         rules: plan.selection.rules.watching,
         is_interrupted,

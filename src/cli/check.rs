@@ -13,6 +13,7 @@ pub(super) fn run(args: TestArgs, own: Own<'_>) -> Result<Exit, Failed> {
         ("--resume", args.resume),
         ("--partition", args.partition.is_some()),
         ("--baseline", args.gate.baseline.is_some()),
+        ("--against", args.gate.against.is_some()),
         ("--save-baseline", args.gate.save_baseline.is_some()),
     ];
     if let Some((option, _)) = only_for_test.into_iter().find(|(_, is_used)| *is_used) {

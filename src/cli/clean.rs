@@ -13,6 +13,9 @@ pub(super) fn run(args: &CleanArgs) -> Result<Exit, Failed> {
     if args.results || cleans_both {
         let here = std::env::current_dir()
             .map_err(|error| Failed::trouble(format!("cannot read the current folder: {error}")))?;
+        if cleans_both {
+            all.extend(clean::records(&here, args.dry_run));
+        }
         all.extend(clean::campaigns(&here, args.dry_run));
     }
     if args.cache || cleans_both {

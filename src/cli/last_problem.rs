@@ -14,8 +14,14 @@ use crate::workflow::folders::history::campaigns_of;
 use crate::workflow::folders::runs::RUNS;
 use crate::workflow::output;
 
-/// Returns the example of the problem with this number, counted from 1, and its campaign. Adds the campaign's options to `args`.
-pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(Symptom, StoredCampaign), Failed> {
+pub(super) struct LastProblem {
+    pub(super) example: Symptom,
+    pub(super) is_error: bool,
+    pub(super) campaign: StoredCampaign,
+}
+
+/// Returns the problem with this number, counted from 1. Adds the campaign's options to `args`.
+pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<LastProblem, Failed> {
     let solution = Subject::find(&args.subject, own)?;
     let Some(campaign) = last_campaign(&solution) else {
         return Err(Failed::usage(
@@ -48,7 +54,7 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<(S
         result.test.path(),
         result.seed
     ));
-    Ok((problem.lead().clone(), campaign))
+    Ok(LastProblem { example: problem.lead().clone(), is_error: problem.is_error, campaign })
 }
 
 /// Returns how a run has failed in the last campaign, and that campaign, if that has had another program than `subject`,

@@ -4,6 +4,7 @@ use super::args::MergeArgs;
 use crate::oracle::RuleSet;
 use crate::report::{Human, Json, ReplayCommand};
 use crate::runner::internal::Merged;
+use crate::verdict::{Status, Verdict};
 use crate::workflow::error::{Exit, Failed, wrong};
 use crate::workflow::folders::runs;
 use crate::workflow::options::MessageFormat;
@@ -21,17 +22,18 @@ pub(super) fn run(args: &MergeArgs) -> Result<Exit, Failed> {
         let _ = runs::note_name(folder);
     }
     let replay = ReplayCommand::of_this_program(&merged.manifest.options);
+    let verdict = Verdict::of_runs(&merged.summary);
     if args.message_format == MessageFormat::Json {
-        Json::new(std::io::stdout(), replay.clone()).write_summary(&merged.summary);
+        Json::new(std::io::stdout(), replay.clone()).write_summary(&merged.summary, &verdict);
     }
     let human =
         Human::new(None, false, args.quiet, false, replay).checking(merged.manifest.rule_set().unwrap_or(RuleSet::ALL));
     human.show_merged(&merged.summary);
-    Ok(say_what_is_wrong(&merged))
+    Ok(say_what_is_wrong(&merged, verdict.status))
 }
 
 /// Reports problems with the slices. A failed run determines the exit code even if other runs are missing.
-fn say_what_is_wrong(merged: &Merged) -> Exit {
+fn say_what_is_wrong(merged: &Merged, status: Status) -> Exit {
     for contradiction in &merged.contradictions {
         let [one, other] = &contradiction.folders;
         output::error(&format!(
@@ -47,10 +49,8 @@ fn say_what_is_wrong(merged: &Merged) -> Exit {
     }
     merged.missing.iter().for_each(|text| output::error(text));
     let whole = merged.missing.is_empty() && merged.contradictions.is_empty() && !merged.summary.is_incomplete();
-    match (merged.summary.failed(), whole) {
-        (0, true) => Exit::Passed,
-        (0, false) => Exit::Trouble,
-        _ if merged.summary.is_only_unsupported() => Exit::Trouble,
-        _ => Exit::Failed,
+    match Exit::of(status) {
+        Exit::Passed if !whole => Exit::Trouble,
+        exit => exit,
     }
 }

@@ -1,4 +1,4 @@
-//! Layer 13: the command line.
+//! Layer 14: the command line.
 //!
 //! A command parses its arguments, calls the layers below, prints the results, and returns an exit code. raftlab's own binary
 //! and every submission have the same command line. A submission's `main` only calls [`main`].

@@ -14,6 +14,7 @@ use crate::cluster::Figures;
 use crate::report::{Fields, Page, Prints, ReplayCommand, View, run_text, terminal_width};
 use crate::runner::internal::{Diagnosis, Excerpt, Explanation, Outcome, RunResult, Summary, Symptom};
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
+use crate::verdict::Verdict;
 use crate::workflow::campaign::locate::summary_of;
 use crate::workflow::campaign::subject::Own;
 use crate::workflow::error::{Exit, Failed};
@@ -101,18 +102,20 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
-    let problems = summary.problems();
-    match problems.iter().position(|problem| problem.all_symptoms().any(|symptom| Some(&symptom.finding) == wanted)) {
+    let mut verdict = Verdict::of_runs(&summary);
+    let is_wanted = |symptom: &Symptom| Some(&symptom.finding) == wanted;
+    match verdict.problems.iter().position(|problem| problem.all_symptoms().any(is_wanted)) {
         Some(place) => {
-            let text = Page::new(terminal_width(), &single.listing).problem(&problems, place, &summary, usize::MAX);
+            if single.is_error {
+                verdict.keep_error(place);
+            }
+            let text =
+                Page::new(terminal_width(), &single.listing).problem(&verdict.problems, place, &summary, usize::MAX);
             output::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
         }
         None => tell(&result, &summary, explanation.as_ref(), &single.replay),
     }
-    if summary.is_only_unsupported() {
-        return Ok(Exit::Trouble);
-    }
-    Ok(if result.run.outcome.passed() { Exit::Passed } else { Exit::Failed })
+    Ok(Exit::of(verdict.status))
 }
 
 /// Returns whether a person reads the trace, and has not chosen its lines.

@@ -9,6 +9,7 @@ use super::drawings;
 use crate::gate::Comparison;
 use crate::report::internal::{Account, ReplayCommand, annotations, html, junit, markdown};
 use crate::runner::StoredCampaign;
+use crate::verdict::{Context, Verdict};
 use crate::workflow::campaign::gate;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::folders::outputs;
@@ -31,7 +32,8 @@ pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
     let comparison = baseline.map(|baseline| compare(args, baseline)).transpose()?;
     let replay = ReplayCommand::of_this_program(&stored.manifest.options);
     let (manifest, comparison) = (&stored.manifest, comparison.as_ref());
-    let account = Account { manifest, summary: &summary, replay: &replay, comparison };
+    let verdict = Verdict::new(&summary, Context { comparison, allows_known: args.allow_known, ..Context::default() });
+    let account = Account { manifest, summary: &summary, replay: &replay, comparison, verdict };
     Ok(if write(&args.reports, &account) { Exit::Passed } else { Exit::Trouble })
 }
 

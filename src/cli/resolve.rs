@@ -14,7 +14,7 @@ use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::{Outline, ReplayCommand, count};
 use crate::runner::StoreError;
-use crate::runner::{Keep, Planned, Rules, Slice, Store, TraceOptions};
+use crate::runner::{Keep, Mode, Planned, Rules, Slice, Store, StoredCampaign, TraceOptions};
 use crate::workflow::campaign::plan::{
     Budget, Caching, GoingBack, Output, Plan, SEED, Schedule, Screen, Selection, Storage, cores, fresh_seed,
 };
@@ -27,6 +27,10 @@ use crate::workflow::{output, partition};
 
 /// Default number of iterations of each test.
 const ITERATIONS: u64 = 100;
+
+/// With `--against`, the runs of a test have about this many events, and there are at most this many.
+const GATE_EVENTS: u64 = 6_000;
+const GATE_ITERATIONS: u64 = 5;
 
 /// Turns arguments into a plan. `own` is the implementation that this program was built with.
 pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> {
@@ -84,7 +88,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let rules = Rules::from(args.rules);
     let options = [args.subject.options(), args.lab.options(), args.rules.options()].concat();
     let folder = args.out.clone().unwrap_or_else(|| new_folder(&tests));
-    let tests: Vec<Planned> = tests.into_iter().map(|test| Planned { test, iterations }).collect();
+    let tests: Vec<Planned> = tests.into_iter().map(|test| planned(test, &args)).collect();
     let (first, mut note) = match &last {
         None => (vec![], None),
         Some(None) => (vec![], Some(format!("there is no campaign in {RUNS} yet"))),
@@ -106,6 +110,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     }
     let skips_later_parts = args.names.is_empty() && args.filter.is_none() && args.lab.labs.is_empty();
     let schedule = Schedule {
+        mode: mode(&args),
         seed,
         budget: if args.is_check { Budget::EqualWork { skips_later_parts } } else { Budget::Iterations },
         first,
@@ -114,6 +119,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
             limit: args.iterations,
             may_end_early: !args.no_fail_fast && !args.confirm,
             only_confirms: args.confirm,
+            includes_warnings: true,
         }),
         until_new: args.until_new,
         slice,
@@ -123,7 +129,7 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
         max_failures: args.max_fail.or((args.fail_fast || args.until_failure).then_some(1)),
         time_budget: args.time_budget,
         patience: args.stuck_after,
-        is_watching: false,
+        compared_seeds: Vec::new(),
     };
     let storage = Storage {
         traces: TraceOptions { keep, folder, budget: args.trace_budget },
@@ -153,6 +159,25 @@ pub(super) fn resolve(mut args: TestArgs, own: Own<'_>) -> Result<Plan, Failed> 
     let labs = subject.labs(&args.lab);
     let selection = Selection { labs, rules, tests, added, arguments, solution_options, options };
     Ok(Plan { subject, selection, schedule, storage, output, cache: None })
+}
+
+fn mode(args: &TestArgs) -> Mode {
+    // All runs of a campaign must be judged alike.
+    if args.resume
+        && let Some(stored) = args.out.as_ref().and_then(|folder| StoredCampaign::open(folder).ok()?.mode())
+    {
+        return stored;
+    }
+    // A baseline has the course's verdict of each run.
+    let has_baseline = args.gate.baseline.is_some() || args.gate.save_baseline.is_some();
+    let is_search = args.until_failure || args.until_new || args.gate.against.is_some();
+    if args.is_check {
+        Mode::Check
+    } else if is_search && !has_baseline {
+        Mode::Search
+    } else {
+        Mode::Test
+    }
 }
 
 fn caching(args: &TestArgs) -> Caching {
@@ -204,6 +229,16 @@ fn check_stdout(args: &TestArgs) -> Result<(), Failed> {
 /// Returns the number of iterations of each test, or none if the campaign continues until a run fails.
 fn iterations(args: &TestArgs) -> Option<u64> {
     args.iterations.or((!args.until_failure && !args.until_new).then_some(ITERATIONS))
+}
+
+/// A gate runs two programs for each push, so by default only its short tests get several runs.
+fn planned(test: Arc<Test>, args: &TestArgs) -> Planned {
+    let iterations = if args.gate.against.is_some() && args.iterations.is_none() {
+        Some((GATE_EVENTS / test.prospect().events.max(1)).clamp(1, GATE_ITERATIONS))
+    } else {
+        iterations(args)
+    };
+    Planned { test, iterations }
 }
 
 /// Returns the paths of the X tests that come with the named parts.
@@ -301,6 +336,9 @@ fn title(tests: &[Arc<Test>], args: &TestArgs, name: &str, (seed, slice): (Seed,
     let slice = if slice == Slice::WHOLE { String::new() } else { format!(", {slice}") };
     let often = match iterations(args) {
         _ if args.is_check => String::new(),
+        _ if args.gate.against.is_some() && args.iterations.is_none() => {
+            format!(" x 1 to {GATE_ITERATIONS} iterations")
+        }
         Some(often) => format!(" x {often} iterations"),
         None if args.until_new => " until a new error,".to_owned(),
         None => " until a run fails,".to_owned(),

@@ -6,11 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::args::RunArgs;
-use super::last_problem;
+use super::last_problem::{self, LastProblem};
 use super::resolve::without_snapshots;
 use crate::base::{Seed, shortened};
 use crate::diagnosis::Diagnoser;
 use crate::lab::Test;
+use crate::oracle::SAMPLED_RULES;
 use crate::report::{ReplayCommand, count};
 use crate::runner::internal::{
     Diagnosis, Explanation, Finding, Manifest, Pulse, Run, RunConfig, RunResult, Summary, Suspects, Symptom, confirm,
@@ -39,6 +40,8 @@ pub(super) struct SingleRun {
     pub(super) replay: ReplayCommand,
     /// The problem that the user has asked for by its number, as its campaign has seen it.
     pub(super) problem: Option<Symptom>,
+    /// Whether that campaign has called it an error. A single run does not know the later parts.
+    pub(super) is_error: bool,
     /// For a run that the user has named: how it has failed in the last campaign, and what has changed since.
     before_change: Option<(Finding, String)>,
 }
@@ -65,8 +68,8 @@ impl SingleRun {
                         "which run of {name}? Add --seed or --iteration, or give the number of a problem instead"
                     ))
                 };
-                let (problem, campaign) = last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
-                (problem.result.test.path(), Some((problem, campaign)))
+                let last = last_problem::find(name.parse().map_err(lacks_seed)?, args, own)?;
+                (last.example.result.test.path(), Some(last))
             }
         };
         let mut names = vec![name];
@@ -92,13 +95,17 @@ impl SingleRun {
             replay: ReplayCommand::of_this_program(&args.options()),
             test,
             problem: None,
+            is_error: earlier.as_ref().is_some_and(|last| last.is_error),
             before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign.raftlab))),
         };
-        single.problem = match earlier {
-            Some((problem, campaign)) if subject.differs_from(&campaign) => {
-                single.find_again(problem, &campaign.manifest)?
-            }
-            unchanged => unchanged.map(|(problem, _)| problem),
+        let Some(LastProblem { example, campaign, .. }) = earlier else { return Ok(single) };
+        if SAMPLED_RULES.contains(&&*example.finding.rule) && !single.config.has_in_sample(&single.test, seed) {
+            single.config = single.config.with_compared_seeds(vec![seed]);
+        }
+        single.problem = if subject.differs_from(&campaign) {
+            single.find_again(example, &campaign.manifest)?
+        } else {
+            Some(example)
         };
         Ok(single)
     }

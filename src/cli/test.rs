@@ -8,19 +8,21 @@ use std::time::Duration;
 
 use super::shrink::{Destination, FailedRun, shrink_to};
 use super::{report, revisit, until_new};
-use crate::diagnosis::{Changed, Recheck};
-use crate::gate::{Comparison, Verdict};
+use crate::gate::Comparison;
 use crate::lab::Test;
+use crate::memory::{Changes, Tracker};
 use crate::report::internal::{
-    Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, terminal_width,
-    vet_text, wrap,
+    Account, Human, Json, Page, Prints, comparison_text, count, first_text, fixes_text, quoted, settled_line,
+    terminal_width, vet_text, wrap,
 };
 use crate::runner::internal::{
     Diagnosis, Effort, Explanation, Listener, Locations, Opening, RunResult, Summary, Symptom, Work, explain, play,
     write_whole,
 };
+use crate::verdict::{Context, Status, Verdict};
 use crate::workflow::campaign::estimate;
 use crate::workflow::campaign::locate::{EarlyLines, diagnose};
+use crate::workflow::campaign::memory::Memory;
 use crate::workflow::campaign::plan::{Plan, Screen};
 use crate::workflow::campaign::results::Results;
 use crate::workflow::campaign::revisit::Revisit;
@@ -42,37 +44,53 @@ const SOON: f64 = 3.0;
 const SHORT_CHECK: Duration = Duration::from_secs(8);
 
 pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
-    let (campaign, Start { progress, results, recheck, revisit }) = Campaign::open(plan)?;
-    let mut reporter = Reporter::new(&campaign, results, progress.played(), recheck, revisit);
+    let (campaign, Start { progress, results, mut memory, tracker, revisit }) = Campaign::open(plan)?;
+    let plan = &campaign.plan;
+    let mut reporter = Reporter::new(&campaign, results, progress.played(), tracker, revisit);
     reporter.show_plan();
 
     let mut finished = campaign.run(progress, reporter.human.bar(), &mut reporter)?;
     reporter.store(|results| results.set_ending(&finished.summary));
     campaign.locate(&mut finished.summary, reporter.early.take().unwrap_or_default().found);
     reporter.store(|results| results.add_locations(&finished.summary));
+    let changes = reporter.remember(&mut memory, &finished.summary);
 
     reporter.show_findings(&mut finished);
-    if reporter.shows_details && campaign.known.is_none() && !campaign.plan.output.quiet {
-        reporter.show_fixes(&finished.summary);
+    let Finished { manifest, summary, failed_build, .. } = &finished;
+    let comparison = reporter.compare(summary, &memory);
+    let comparison = comparison.as_ref();
+    let context = Context {
+        comparison,
+        allows_known: plan.output.gate.allows_known(),
+        is_interrupted: campaign.is_interrupted(),
+        changes: Some(changes),
+    };
+    let verdict = Verdict::new(summary, context);
+    if let Some(json) = &mut reporter.json {
+        json.write_summary(summary, &verdict);
     }
-    if campaign.plan.output.shrinks {
-        shrink_groups(&campaign, &finished.summary);
+    if reporter.shows_details && !plan.schedule.until_new && !plan.storage.resume {
+        for line in fixes_text(memory.previous.as_deref(), &verdict).lines() {
+            reporter.human.begin(line);
+        }
     }
-    if let Some(known) = &campaign.known {
-        reporter.human.begin(&until_new::result(known, &campaign.plan, &finished.summary));
+    if plan.output.shrinks {
+        shrink_groups(&campaign, summary);
     }
-    let comparison = reporter.compare(&finished.summary);
-    reporter.conclude(&finished, comparison.as_ref());
+    if plan.schedule.until_new {
+        reporter.human.begin(&until_new::result(&reporter.tracker, plan, summary));
+    }
+    let account = Account { manifest, summary, replay: &plan.output.replay, comparison, verdict };
+    reporter.conclude(&account);
     // A quiet report has to end with its summary.
-    if let Screen::Answer(outline) = &campaign.plan.output.screen
-        && !campaign.plan.output.quiet
+    if let Screen::Answer(outline) = &plan.output.screen
+        && !plan.output.quiet
     {
-        let changes = reporter.changes(&finished.summary);
-        super::answer::show(&campaign, outline, &finished, changes, reporter.has_only_gone_back());
+        super::answer::show(&campaign, outline, &finished, &account.verdict, reporter.has_only_gone_back());
     }
-    match finished.failed_build {
-        Some(failed) => Err(failed),
-        None => Ok(reporter.exit(&finished.summary, comparison.as_ref())),
+    match failed_build {
+        Some(failed) => Err(failed.clone()),
+        None => Ok(reporter.exit(account.verdict.status)),
     }
 }
 
@@ -129,7 +147,7 @@ fn shrink_groups(campaign: &Campaign, summary: &Summary) {
 struct Reporter<'a> {
     campaign: &'a Campaign,
     results: Results,
-    recheck: Recheck,
+    tracker: Tracker,
     revisit: Option<Revisit>,
     /// Number of runs that an earlier command has stored.
     before: u64,
@@ -156,7 +174,7 @@ impl<'a> Reporter<'a> {
         campaign: &'a Campaign,
         results: Results,
         before: u64,
-        recheck: Recheck,
+        tracker: Tracker,
         revisit: Option<Revisit>,
     ) -> Reporter<'a> {
         let plan = &campaign.plan;
@@ -183,7 +201,7 @@ impl<'a> Reporter<'a> {
         Reporter {
             campaign,
             results,
-            recheck,
+            tracker,
             revisit,
             before,
             shows_details,
@@ -208,8 +226,13 @@ impl<'a> Reporter<'a> {
         if let Some(note) = &plan.output.note {
             self.human.begin(note);
         }
-        if let Some(known) = &self.campaign.known {
-            self.human.begin(&until_new::opening(known));
+        if plan.storage.keeps_results
+            && let Some(note) = runs::size_note()
+        {
+            self.human.begin(&wrap(note, terminal_width(), 2));
+        }
+        if plan.schedule.until_new {
+            self.human.begin(&until_new::opening(&self.tracker, plan));
         }
         if self.before > 0 {
             let of = plan.runs().map_or_else(String::new, |runs| format!(" of {runs}"));
@@ -227,17 +250,19 @@ impl<'a> Reporter<'a> {
         self.revisit.as_ref().is_some_and(Revisit::ends_check)
     }
 
-    /// Returns what has become of the problems of earlier campaigns.
-    fn changes<'b>(&'b self, summary: &'b Summary) -> Vec<Changed<'b>> {
-        let previous = self.campaign.earlier.as_ref().and_then(|earlier| earlier.previous.as_ref());
-        let mut changes = self.recheck.changes(previous, summary);
-        changes.retain(|one| self.revisit.as_ref().is_none_or(|revisit| revisit.is_worth_telling(one.change)));
+    /// Adds the campaign to the solution's record, and returns what has become of its problems.
+    fn remember(&mut self, memory: &mut Memory, summary: &Summary) -> Changes {
+        self.human.bar().finish_and_clear();
+        let is_complete = !self.has_only_gone_back() && !self.human.is_going_back;
+        let mut changes = memory.conclude(&mut self.tracker, summary, &self.campaign.plan, is_complete);
+        if let Some(revisit) = &self.revisit {
+            changes.earlier.retain(|changed| revisit.is_worth_telling(changed));
+        }
         changes
     }
 
     fn show_findings(&mut self, Finished { summary, elapsed, coverage, .. }: &mut Finished) {
         let Campaign { plan, traces, .. } = self.campaign;
-        self.human.bar().finish_and_clear();
         if let (Some(most), Some(first)) = (plan.output.prints, summary.problems().first()) {
             self.human.line(&prints_before(plan, first.lead(), most));
         }
@@ -265,74 +290,53 @@ impl<'a> Reporter<'a> {
         if plan.output.quiet {
             self.human.show_summary(summary, self.before, *elapsed, traces);
         }
-        if let Some(json) = &mut self.json {
-            json.write_summary(summary);
-        }
         if let Some(folder) = self.results.folder().filter(|_| traces.path().is_none() && !plan.output.quiet) {
             self.human.line(&format!("results in {}", folder.display()));
         }
     }
 
     /// Writes the requested reports, and the last lines.
-    fn conclude(&mut self, Finished { manifest, summary, .. }: &Finished, comparison: Option<&Comparison>) {
+    fn conclude(&mut self, account: &Account<'_>) {
         let plan = &self.campaign.plan;
-        let account = Account { manifest, summary, replay: &plan.output.replay, comparison };
-        self.lost_something |= !report::write(&plan.output.reports, &account);
-        if let Some(comparison) = comparison {
-            self.show_comparison(comparison);
+        self.lost_something |= !report::write(&plan.output.reports, account);
+        if let Some(comparison) = account.comparison {
+            self.show_comparison(comparison, &account.verdict);
         } else if self.shows_details && (!plan.output.quiet || plan.output.shrinks) {
             self.human.line(&format!("tested {}", plan.subject.full_name()));
         }
     }
 
     /// A verdict on the submission takes precedence over problems of the environment.
-    fn exit(&self, summary: &Summary, comparison: Option<&Comparison>) -> Exit {
+    fn exit(&self, status: Status) -> Exit {
         let json_error = self.json.as_ref().and_then(Json::error);
         if let Some(error) = json_error {
             output::warning(&format!("cannot write JSON to stdout: {error}; the summary above is complete"));
         }
-        let are_failures_known = self.campaign.plan.output.gate.allow_known
-            && comparison.is_some_and(|comparison| !comparison.has_more_problems());
-        // The last screen of a check calls this an error.
-        let has_later_error =
-            self.campaign.plan.output.has_answer() && summary.problems().iter().any(|problem| problem.is_error_later);
-        if self.campaign.is_interrupted() {
-            Exit::Interrupted
-        } else if summary.is_only_unsupported() {
-            Exit::Trouble
-        } else if summary.failed() > 0 && !are_failures_known || has_later_error {
-            Exit::Failed
-        } else if comparison.is_some_and(|comparison| comparison.verdict() == Verdict::Worse) {
-            Exit::Worse
-        } else if self.lost_something || json_error.is_some() {
-            Exit::Trouble
-        } else {
-            Exit::Passed
+        match Exit::of(status) {
+            _ if self.campaign.is_interrupted() => Exit::Interrupted,
+            Exit::Passed if self.lost_something || json_error.is_some() => Exit::Trouble,
+            exit => exit,
         }
     }
 
-    fn show_comparison(&mut self, comparison: &Comparison) {
+    fn show_comparison(&mut self, comparison: &Comparison, verdict: &Verdict<'_>) {
         let plan = &self.campaign.plan;
         if let Some(json) = &mut self.json {
             json.comparison(comparison);
         }
         self.human.begin("");
-        if !comparison.failures.shared.is_empty() && !comparison.has_more_problems() {
-            self.human.begin(if plan.output.gate.allow_known {
-                "the baseline has these problems, too, so --allow-known lets them pass"
-            } else {
-                "the baseline has failures, too; with --allow-known, only new or more frequent problems fail"
+        if verdict.allows_errors {
+            self.human.begin(&match &plan.output.gate.against {
+                Some(revision) => format!("{revision} has these problems, too, so they pass"),
+                None => "the baseline has these problems, too, so --allow-known lets them pass".to_owned(),
             });
+        } else if !comparison.failures.shared.is_empty() && !comparison.has_more_problems() {
+            self.human
+                .begin("the baseline has failures, too; with --allow-known, only new or more frequent problems fail");
         }
         // Scripts read the verdict of the comparison from the last line.
         let text = comparison_text(comparison, plan.output.verbose, plan.output.quiet, &plan.output.replay);
         self.human.line(&format!("{} · tested {}", text.trim_end(), plan.subject.full_name()));
-    }
-
-    fn show_fixes(&self, summary: &Summary) {
-        let Some(earlier) = &self.campaign.earlier else { return };
-        let text = fixes_text(&earlier.folder, &self.changes(summary));
-        text.lines().for_each(|line| self.human.line(line));
     }
 
     /// Describes the most urgent mistake of a failed run, while the campaign goes on.
@@ -372,8 +376,10 @@ impl<'a> Reporter<'a> {
     }
 
     /// An error does not change the verdict on the submission.
-    fn compare(&mut self, summary: &Summary) -> Option<Comparison> {
-        self.results.compare(summary).unwrap_or_else(|failed| {
+    fn compare(&mut self, summary: &Summary, memory: &Memory) -> Option<Comparison> {
+        let Campaign { plan, interrupted, .. } = self.campaign;
+        let gate = self.results.take_gate()?;
+        gate.close(plan, memory.known_findings(), summary.is_incomplete(), interrupted).unwrap_or_else(|failed| {
             output::error(&failed.message);
             self.lost_something = true;
             None
@@ -411,17 +417,15 @@ impl Listener for Reporter<'_> {
         if let Some(json) = &mut self.json {
             json.write_run(result);
         }
-        self.recheck.add(summary.place_of(result), result);
+        self.tracker.add(result);
         // Each round of going back ends with a search for lines.
         if self.human.is_going_back {
             return;
         }
-        let Campaign { plan, interrupted, known, .. } = self.campaign;
+        let Campaign { plan, interrupted, .. } = self.campaign;
         let Some(early) = &mut self.early else { return };
-        if early.add(plan, result, summary, interrupted)
-            && let Some(known) = known
-        {
-            self.has_found_new |= until_new::has_found(known, summary, &early.found);
+        if early.add(plan, result, summary, interrupted) && plan.schedule.until_new {
+            self.has_found_new |= until_new::has_found(&self.tracker, plan, summary, &early.found);
         }
         let is_first_error = !result.run.outcome.passed() && std::mem::take(&mut self.explains_early);
         let is_first_failed_test =
@@ -437,22 +441,15 @@ impl Listener for Reporter<'_> {
 
     fn opening(&mut self, summary: &Summary, spent: Work) -> Opening {
         let Some(revisit) = &mut self.revisit else { return Opening::GoOn };
-        // The tests of a lab that does not compile would be asked for again and again.
-        if self.campaign.plan.subject.failed_build().is_some() {
-            revisit.give_up();
+        let Campaign { plan, interrupted, .. } = self.campaign;
+        let (opening, settled) = revisit.next(plan, &mut self.tracker, summary, spent, interrupted);
+        for line in settled.iter().filter_map(|changed| settled_line(changed, &summary.terms)) {
+            self.human.begin(&wrap(&line, terminal_width(), 2));
         }
-        // The identity of a problem depends on its diagnosis.
-        let mut summary = summary.clone();
-        let known = self.early.as_ref().map(|early| early.found.clone()).unwrap_or_default();
-        self.campaign.locate(&mut summary, known);
         if let Some(early) = &mut self.early {
-            early.found = summary.locations.clone();
+            early.found = revisit.locations.clone();
         }
-        let opening = revisit::next_runs(revisit, &mut self.recheck, &summary, spent, &self.human);
         self.human.is_going_back = revisit.waiting() > 0;
-        if !self.human.is_going_back {
-            self.campaign.store_open_problems(&self.recheck.problems, Some(revisit));
-        }
         opening
     }
 

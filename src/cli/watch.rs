@@ -63,8 +63,8 @@ pub(super) fn run(args: WatchArgs, own: Own<'_>) -> Result<Exit, Failed> {
                 recv(process.messages) -> message => {
                     match message {
                         Ok(Message::News(news)) => {
-                            saves.add_data(&news.2);
-                            (status, task.failures, _) = *news;
+                            saves.add_data(&news.1);
+                            status = news.0;
                         }
                         Ok(Message::Note(note)) => notes.extend((notes.len() < NOTES).then_some(note)),
                         Err(_) => {

@@ -29,7 +29,7 @@ pub(crate) struct Diagnoser<'a> {
     pub(crate) config: &'a RunConfig,
     /// Its files.
     pub(crate) listing: &'a Listing,
-    /// Real time that one step of a play can take before the play is given up.
+    /// Real time that one step of native code can take before the play is given up.
     pub(crate) patience: Duration,
     /// Advances with every step of a play, if another thread watches it.
     pub(crate) pulse: Option<&'a Pulse>,
@@ -116,7 +116,7 @@ impl Diagnoser<'_> {
         findings.iter().map(diagnose).collect()
     }
 
-    fn is_go(&self) -> bool {
+    pub(super) fn is_go(&self) -> bool {
         self.config.factory.terms() != Terms::Rust
     }
 

@@ -20,17 +20,14 @@
 //! | `services/` | Calls that do not return, and wrong results |
 //! | `hints` | The known mistakes that belong to a diagnosis |
 //! | `problems` | The problems of a campaign, in the order in which to fix them |
-//! | `open_problem`, `fixes` | What is remembered of them, and whether a later campaign confirms a fix |
 
 mod builder;
 mod cause;
 mod chain;
 mod compare;
 mod diagnoser;
-mod fixes;
 mod hints;
 mod named;
-mod open_problem;
 mod panic;
 mod path;
 mod problems;
@@ -47,8 +44,6 @@ mod words;
 mod wrong_step;
 
 pub(crate) use diagnoser::{Diagnoser, loss_behind};
-pub(crate) use fixes::{Change, Changed, Recheck};
 pub(crate) use hints::{hint, likely, needs_signs, possible_mistakes, supported};
-pub(crate) use open_problem::{OpenProblem, Sighting};
-pub(crate) use problems::Problem;
+pub(crate) use problems::{Harm, Problem};
 pub(crate) use watch::step_watch;

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::OrderBy as _;
 use crate::oracle::{Rank, properties};
-use crate::runner::internal::{Diagnosis, Kind, Location, NOT_WRITTEN, Piece, ProblemId, Summary, Symptom};
+use crate::runner::internal::{Diagnosis, Kind, Location, Mode, NOT_WRITTEN, Piece, ProblemId, Summary, Symptom};
 
 /// One mistake, as far as raftlab can tell.
 pub(crate) struct Problem<'a> {
@@ -19,7 +19,25 @@ pub(crate) struct Problem<'a> {
     /// What the student has not written yet, if that is all that is wrong.
     pub(crate) unwritten: Option<Piece>,
     /// Whether it is only a warning in its own tests, but an error in a later part that has run, too.
-    pub(crate) is_error_later: bool,
+    is_error_later: bool,
+    /// Whether it fails the campaign. Otherwise, it is a warning. Every report takes the severity from here.
+    pub(crate) is_error: bool,
+}
+
+/// Why a problem has its place in the order.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Harm {
+    Unwritten,
+    FailsCourseTest,
+    LosesData,
+    LeavesNoVerdict,
+    FailsTest,
+    Race,
+    BreaksLimit,
+    ErrorInLaterPart,
+    /// A warning that `--strict` has made an error.
+    StrictWarning,
+    Warning,
 }
 
 impl<'a> Problem<'a> {
@@ -35,7 +53,7 @@ impl<'a> Problem<'a> {
         &self.diagnosis().locations
     }
 
-    pub(super) fn ids(&self) -> impl Iterator<Item = ProblemId<'a>> {
+    pub(crate) fn ids(&self) -> impl Iterator<Item = ProblemId<'a>> {
         self.symptoms.iter().map(|(symptom, diagnosis)| ProblemId::with(&symptom.finding, diagnosis))
     }
 
@@ -68,9 +86,27 @@ impl<'a> Problem<'a> {
         self.unwritten.is_some() || self.lead().finding.rule == NOT_WRITTEN
     }
 
+    pub(crate) fn harm(&self) -> Harm {
+        // A failed check has the same rank as a rule of safety, and passes it on to its cause.
+        let is_rule = |symptom: &Symptom| properties(&symptom.finding.rule).is_some();
+        let breaks_safety = self.all_symptoms().any(|symptom| is_rule(symptom) && symptom.rank == Rank::Safety);
+        match self.rank {
+            _ if self.unwritten.is_some() => Harm::Unwritten,
+            Rank::CourseFailure => Harm::FailsCourseTest,
+            Rank::Safety if is_rule(self.lead()) && breaks_safety => Harm::LosesData,
+            Rank::Safety if self.all_symptoms().any(|symptom| symptom.finding.has_ended_run()) => Harm::LeavesNoVerdict,
+            Rank::Safety => Harm::FailsTest,
+            Rank::Race => Harm::Race,
+            Rank::Limit => Harm::BreaksLimit,
+            Rank::Warning if !self.is_error => Harm::Warning,
+            Rank::Warning if self.is_error_later => Harm::ErrorInLaterPart,
+            Rank::Warning => Harm::StrictWarning,
+        }
+    }
+
     fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
         let pairs = || self.ids().flat_map(|own| other.ids().map(move |theirs| (own, theirs)));
-        // A symptom without a diagnosis must not join two proven mistakes.
+        // A symptom without a diagnosis must not join two different mistakes.
         pairs().any(|(own, theirs)| own.can_be(theirs)) && !pairs().any(|(own, theirs)| own.has_other_cause(theirs))
     }
 }
@@ -110,6 +146,7 @@ impl Summary {
             let mut problem = Problem {
                 unwritten: diagnosis.unwritten,
                 is_error_later: false,
+                is_error: false,
                 rank: symptom.rank,
                 symptoms: vec![(symptom, diagnosis)],
                 consequences: followers.map(|(other, _)| &self.symptoms.0[*other]).collect(),
@@ -161,6 +198,9 @@ impl Summary {
             problem.is_error_later = problem.rank == Rank::Warning
                 && !self.shown.lacks_saves()
                 && tests.any(|test| finding.severity_in(&test.test).is_error());
+            let has_failed_run = problem.all_symptoms().any(Symptom::has_failed_run);
+            problem.is_error =
+                problem.rank != Rank::Warning || has_failed_run || problem.is_error_later && self.mode == Mode::Check;
         }
         problems.order_by_key(|problem| {
             let part = self.first_part(problem.runs().into_keys());

@@ -16,7 +16,7 @@ use super::wrong_step::WrongStep;
 use crate::base::{Instant, Seed, SourcePlace};
 use crate::lab::Test;
 use crate::oracle::Subject;
-use crate::runner::internal::{Finding, Patience, Run, Search, Watch, play_until};
+use crate::runner::internal::{Finding, Patience, Pulse, Run, Search, Watch, play_until};
 use crate::trace::internal::{Event, Sink};
 
 /// How often the waiting thread looks at the replay.
@@ -24,6 +24,9 @@ const INTERVAL: Duration = Duration::from_millis(50);
 
 /// Number of values of its service that each server may read. This takes a few seconds.
 const FIELD_BUDGET: u64 = 20_000_000;
+
+/// A replay is given up after this many events, which include the statements of a solution in Go.
+const EVENT_BUDGET: u64 = 200_000_000;
 
 /// What a replay has shown.
 #[derive(Default)]
@@ -77,6 +80,9 @@ struct Recordings {
     /// One for each finding.
     steps: Vec<Recording>,
     service: Option<ServiceRecord>,
+    events: u64,
+    /// Stops the run once the budget is spent.
+    pulse: Pulse,
 }
 
 impl Sink for Recordings {
@@ -85,6 +91,11 @@ impl Sink for Recordings {
     }
 
     fn event(&mut self, at: Instant, event: &Event<'_>) {
+        self.events += 1;
+        if self.events > EVENT_BUDGET {
+            self.pulse.cancel();
+            return;
+        }
         for recording in &mut self.steps {
             recording.recorder.event(at, event);
             recording.compare();
@@ -97,8 +108,8 @@ impl Sink for Recordings {
 }
 
 impl Diagnoser<'_> {
-    /// Returns the steps before each finding, which must have an instant. The replay ends after the last one. It can take as
-    /// long as the run, so only a single step that takes too long ends it, or `gives_up`.
+    /// Returns the steps before each finding, which must have an instant. The replay ends after the last one. Work limits it,
+    /// so the load of the machine changes no diagnosis.
     pub(super) fn replay(
         &self,
         test: &Arc<Test>,
@@ -133,13 +144,19 @@ impl Diagnoser<'_> {
             let recordings = Rc::new(RefCell::new(Recordings {
                 steps: steps.collect(),
                 service: ServiceRecord::of(&test, &config.factory),
+                events: 0,
+                pulse: beat.clone(),
             }));
             let until = findings.iter().map(at).max().unwrap_or_default() + LONGEST_STEP;
             let (again, final_state) = play_until(&test, &config, seed, until, recordings.clone(), beat);
             // Only a whole run has a digest to compare.
             let is_same =
                 if until < end { Instant::START + again.figures.virtual_time >= until } else { again.digest == digest };
-            let Recordings { steps, mut service } = recordings.take();
+            let Recordings { steps, mut service, events, .. } = recordings.take();
+            if events > EVENT_BUDGET {
+                let _ = sender.send(Err(Search::GivenUp));
+                return;
+            }
             let finish = |(recording, finding): (Recording, _)| recording.finish(finding, &final_state.callers);
             let histories = steps.into_iter().zip(&findings).map(finish).collect();
             if let Some(service) = &mut service {
@@ -157,7 +174,9 @@ impl Diagnoser<'_> {
                 Err(RecvTimeoutError::Disconnected) => return Err(Search::GivenUp),
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            if gives_up() || watch.check(&[Patience::RealTime(self.patience)]).is_some() {
+            // Each step in Go has a limit of instructions. Native code can block, which only a clock shows.
+            let is_blocked = !self.is_go() && watch.check(&[Patience::RealTime(self.patience)]).is_some();
+            if gives_up() || is_blocked {
                 pulse.cancel();
                 return Err(Search::GivenUp);
             }

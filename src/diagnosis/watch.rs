@@ -2,16 +2,19 @@
 
 use std::cell::RefCell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::cause::causes;
 use super::compare::Comparison;
+use super::diagnoser::Diagnoser;
 use super::record::Recorder;
 use super::wrong_step::WrongStep;
-use crate::base::{Instant, ServerId};
+use crate::base::{Instant, Seed, ServerId};
+use crate::cluster::LabKind;
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::{RuleSet, Stage, WRONG_STEP};
-use crate::runner::internal::{Finding, RunConfig, StepWatch};
+use crate::runner::internal::{Diagnosis, Finding, RunConfig, StepWatch, play};
 use crate::trace::internal::{Event, Sink};
 
 struct Watch {
@@ -22,6 +25,10 @@ struct Watch {
 }
 
 pub(crate) fn step_watch(test: &Test, config: &RunConfig) -> Rc<RefCell<dyn StepWatch>> {
+    new_watch(test, config)
+}
+
+fn new_watch(test: &Test, config: &RunConfig) -> Rc<RefCell<Watch>> {
     let servers: Vec<ServerId> = (0..test.servers).map(ServerId::new).collect();
     Rc::new(RefCell::new(Watch {
         recorder: Recorder::new(Instant::from_micros(u64::MAX)),
@@ -47,18 +54,42 @@ impl Sink for Watch {
 impl StepWatch for Watch {
     fn finish(&mut self, reported: &[&Finding]) -> Option<Finding> {
         let wrong = self.comparison.finish();
-        let first = first_unreported(&wrong, reported, self.stage, self.turned_off)?;
-        let row = first.duty.row();
-        let evidence = vec![
-            Fact::MissedDuty { duty: first.duty.name().to_owned(), step: first.sentence.clone() },
-            Fact::DutyDemands { demand: row.demand.to_owned(), source: row.source.to_owned() },
-        ];
-        let servers = vec![first.step.server.server];
-        Some(Finding { at: Some(first.step.end), servers, ..Finding::new(WRONG_STEP, evidence) })
+        first_unreported(&wrong, reported, self.stage, self.turned_off).map(finding_of)
     }
 
     fn occasions(&self) -> Vec<String> {
         self.comparison.occasions.lines(self.stage)
+    }
+}
+
+fn finding_of(wrong: &WrongStep) -> Finding {
+    let row = wrong.duty.row();
+    let evidence = vec![
+        Fact::MissedDuty { duty: wrong.duty.name().to_owned(), step: wrong.sentence.clone() },
+        Fact::DutyDemands { demand: row.demand.to_owned(), source: row.source.to_owned() },
+    ];
+    Finding { at: Some(wrong.step.end), servers: vec![wrong.step.server.server], ..Finding::new(WRONG_STEP, evidence) }
+}
+
+impl Diagnoser<'_> {
+    /// Returns the line at which a run of Raft still takes the proven wrong step of an `earlier` diagnosis. A repair elsewhere
+    /// can remove the symptom, and leave the mistake.
+    pub(crate) fn line_of_same_step(&self, test: &Arc<Test>, seed: Seed, earlier: &Diagnosis) -> Option<u32> {
+        /// Maximum number of steps with the same duty whose functions are looked up.
+        const LOCATED: usize = 4;
+        if !earlier.is_proven() || test.lab() != LabKind::Raft || !self.config.factory.profile().has_course_interface {
+            return None;
+        }
+        let (duty, place) = (earlier.step.as_ref()?.duty, earlier.locations.first()?);
+        let watch = new_watch(test, self.config);
+        let run = play(test, self.config.clone().with_step_watch(None), seed, Some(watch.clone()), None);
+        let wrong = watch.borrow_mut().comparison.finish();
+        let alike = wrong.iter().filter(|step| step.is_certain && step.duty == duty);
+        let findings: Vec<Finding> = alike.take(LOCATED).map(finding_of).collect();
+        let diagnoses = self.findings(test, seed, &run, &Vec::from_iter(&findings), &|| false);
+        let same_duty = diagnoses.iter().filter(|later| later.step.as_ref().is_some_and(|step| step.duty == duty));
+        let mut lines = same_duty.filter_map(|later| later.locations.first());
+        lines.find(|line| line.is_in_function_of(place)).map(|line| line.line)
     }
 }
 

@@ -14,7 +14,9 @@ use serde_json::json;
 
 use super::details::{Detail, Details};
 use super::kept::{Digests, Kept};
+use super::program::Program;
 use crate::lab::utf8;
+use crate::oracle::WRONG_STEP;
 use crate::runner::internal::{Ending, Histogram, Manifest, RunResult, StoreError, StoredCampaign, write_whole};
 use crate::trace::Digest;
 
@@ -122,6 +124,7 @@ pub(crate) struct Detailed {
     pub(crate) baseline: Baseline,
     /// For each test, in the manifest's order. None if they were not stored.
     pub(crate) details: Option<Vec<Details>>,
+    pub(crate) program: Program,
 }
 
 impl Detailed {
@@ -133,6 +136,20 @@ impl Detailed {
     pub(super) fn lacks_times_to_apply(&self) -> bool {
         let has_ops = self.baseline.tests.iter().flat_map(|test| test.runs.values()).any(|run| run.ops > 0);
         has_ops && self.details.iter().flatten().flatten().all(|(_, run)| run.time_to_apply_us.is_none())
+    }
+
+    /// Removes the warnings about wrong steps, for a comparison with a campaign that has not looked for any.
+    pub(crate) fn forget_wrong_steps(&mut self) {
+        for (test, details) in self.baseline.tests.iter_mut().zip(self.details.iter_mut().flatten()) {
+            for (iteration, detail) in details {
+                if let Some(run) = test.runs.get_mut(iteration)
+                    && detail.problems.remove(WRONG_STEP)
+                {
+                    run.warnings = run.warnings.saturating_sub(1);
+                    detail.identities.retain(|name| !name.starts_with(WRONG_STEP));
+                }
+            }
+        }
     }
 
     /// Converts it to the type that programs get.
@@ -147,7 +164,7 @@ impl Detailed {
     /// Reverses [`Detailed::released`].
     pub(crate) fn of_released(baseline: &Baseline) -> Detailed {
         let details = baseline.tests.iter().map(|test| test.reelections.kept?.of_runs(&test.digests())).collect();
-        Detailed { baseline: baseline.clone(), details }
+        Detailed { baseline: baseline.clone(), details, program: Program::default() }
     }
 
     pub(crate) fn open(path: &Path) -> Result<Detailed, BaselineError> {
@@ -183,6 +200,9 @@ impl Detailed {
         let mut text = String::from("{\n");
         // Writing into a string cannot fail.
         let _ = writeln!(text, "\"campaign\": {},", serde_json::to_string_pretty(&self.baseline.manifest)?);
+        if self.program != Program::default() {
+            let _ = writeln!(text, "\"program\": {},", serde_json::to_string_pretty(&self.program)?);
+        }
         let _ = writeln!(text, "\"columns\": {},\n\"tests\": [", json!(COLUMNS));
         for (place, test) in self.baseline.tests.iter().enumerate() {
             let (path, sums) = (self.baseline.manifest.tests[place].info.path(), serde_json::to_string(&test.sums())?);
@@ -297,6 +317,8 @@ struct Version {
 #[derive(Deserialize)]
 struct BaselineFile {
     campaign: Manifest,
+    #[serde(default)]
+    program: Program,
     columns: Vec<String>,
     tests: Vec<TestFile>,
 }
@@ -334,7 +356,7 @@ fn parse(text: &[u8]) -> Result<Detailed, String> {
     });
     let baseline = Baseline { tests: tests.collect(), manifest: file.campaign };
     // Only complete campaigns are saved.
-    Ok(Detailed { baseline: if is_whole { baseline.ended() } else { baseline }, details })
+    Ok(Detailed { baseline: if is_whole { baseline.ended() } else { baseline }, details, program: file.program })
 }
 
 impl From<Played> for Line {
@@ -395,13 +417,13 @@ impl Played {
 }
 
 /// Builds a baseline while a campaign runs.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Collector {
     manifest: Manifest,
     tests: Vec<Collected>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Collected {
     runs: BTreeMap<u64, Played>,
     cpu_us: u64,
@@ -424,7 +446,14 @@ impl Collector {
     /// Adds a run. Ignores a run that was added before.
     pub(crate) fn add_run(&mut self, result: &RunResult) {
         let place = self.manifest.tests.iter().position(|test| test.info == result.test);
-        let Some(test) = place.map(|place| &mut self.tests[place]) else { return };
+        let Some(place) = place else { return };
+        // A check has repeated this run from another campaign, so no baseline has a partner for it.
+        if result.iteration == 0 {
+            let planned = &mut self.manifest.tests[place].iterations;
+            *planned = planned.map(|runs| runs.saturating_sub(1));
+            return;
+        }
+        let test = &mut self.tests[place];
         if test.runs.contains_key(&result.iteration) {
             return;
         }
@@ -451,6 +480,10 @@ impl Collector {
             let cpu_us = test.cpu_us / (test.runs.len() as u64).max(1);
             TestRuns { runs: test.runs, cpu_us, reelections }
         });
-        Detailed { baseline: Baseline { tests: tests.collect(), manifest: self.manifest }, details: Some(details) }
+        Detailed {
+            baseline: Baseline { tests: tests.collect(), manifest: self.manifest },
+            details: Some(details),
+            program: Program::default(),
+        }
     }
 }

@@ -89,6 +89,8 @@ pub struct Row {
     pub(crate) measure: Measure,
     /// If this is set, the row counts the runs without this problem instead of those that pass.
     pub(crate) problem: Option<String>,
+    /// Whether that problem is the failure of a test that the baseline lacks. It fails the gate even for the same program.
+    is_of_new_test: bool,
     /// Whether chance alone hardly explains the change.
     pub(crate) is_significant: bool,
     /// Whether a single test looks worse, although that is not certain among so many figures.
@@ -143,7 +145,16 @@ impl Comparison {
 
     /// Returns whether runs fail more often than in the baseline, or in a new way.
     pub(crate) fn has_more_problems(&self) -> bool {
-        self.rows().any(|(_, row)| row.measure == Measure::Of(Figure::Passed) && row.verdict == Some(Verdict::Worse))
+        self.rows().any(|(_, row)| {
+            row.is_of_new_test || row.measure == Measure::Of(Figure::Passed) && row.verdict == Some(Verdict::Worse)
+        })
+    }
+
+    /// Returns the problems that are worse because the baseline lacks them: altogether, or in the test with this path.
+    #[cfg(feature = "go")]
+    pub(crate) fn new_problems(&self) -> Vec<(String, Option<String>)> {
+        let rows = self.rows().filter(|(_, row)| row.evidence.is_proof && row.verdict == Some(Verdict::Worse));
+        rows.filter_map(|(test, row)| Some((row.problem.clone()?, test.map(|test| test.test.path())))).collect()
     }
 
     fn rows_mut(&mut self) -> impl Iterator<Item = &mut Row> {
@@ -199,7 +210,40 @@ pub(crate) fn compare_measures(
         add_problems(&mut comparison, occurrences(sides, &paired));
     }
     judge(&mut comparison, thresholds);
+    if have_same_program(sides, &paired) {
+        withdraw_verdicts(&mut comparison);
+    }
     Ok(comparison)
+}
+
+fn have_same_program([baseline, campaign]: [&Detailed; 2], paired: &[Paired<'_>]) -> bool {
+    if !campaign.program.code.is_empty() && campaign.program.code.is_subset(&baseline.program.code) {
+        return true;
+    }
+    // A program can also depend on files and variables, which only its runs show.
+    let has_same_runs = |test: &Paired<'_>| {
+        test.runs.iter().all(|pair| {
+            let iteration = pair.0.iteration;
+            is_identical(pair)
+                && baseline.detail(test.places[0], iteration) == campaign.detail(test.places[1], iteration)
+        })
+    };
+    baseline.baseline.manifest.has_program_of(&campaign.baseline.manifest) && paired.iter().all(has_same_runs)
+}
+
+/// A program is neither better nor worse than itself. Processor time also judges the machine, so it keeps its verdict.
+fn withdraw_verdicts(comparison: &mut Comparison) {
+    let mut has_differed = false;
+    for row in comparison.rows_mut().filter(|row| row.measure != CPU) {
+        has_differed |= row.verdict != Some(Verdict::Same);
+        row.verdict = Some(Verdict::Same);
+    }
+    if has_differed {
+        let remark = "both sides have the same program, so what only one of them shows is no change";
+        comparison.remarks.push(remark.to_owned());
+    }
+    let failed = comparison.overall.iter().filter(|row| row.is_of_new_test).flat_map(|row| &row.problem);
+    comparison.remarks.extend(failed.map(|problem| format!("the baseline does not allow {problem}")));
 }
 
 fn without_bytes(comparison: &mut Comparison) {
@@ -218,8 +262,8 @@ fn add_problems(comparison: &mut Comparison, problems: Vec<Occurrences>) {
         row.evidence.is_proof = false;
     }
     let is_paired = comparison.is_paired();
-    for Occurrences { problem, test, is_free, is_new } in problems {
-        let mut row = Row { problem: Some(problem), is_paired, ..share(Figure::Passed, &is_free) };
+    for Occurrences { problem, test, is_free, is_new, is_of_new_test } in problems {
+        let mut row = Row { problem: Some(problem), is_of_new_test, is_paired, ..share(Figure::Passed, &is_free) };
         row.evidence.is_proof = is_new;
         if !is_paired {
             (row.evidence.worse, row.evidence.better) = unpaired::chances_of_share(&is_free);
@@ -369,6 +413,7 @@ impl Row {
             chance: None,
             verdict: None,
             problem: None,
+            is_of_new_test: false,
             is_significant: false,
             is_suspect: false,
             evidence,

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `baseline` | the figures of a campaign, and their file |
 //! | `details`, `problems` | all findings of each run, and how often each one appears |
+//! | `program` | what a baseline knows about its program from other runs |
 //! | `kept` | lets the released `Baseline` keep the details |
 //! | `figure` | the figures that are compared |
 //! | `pairing` | finds the runs that two campaigns have in common |
@@ -15,7 +16,7 @@
 //!
 //! The same seed gives the same run, so the runs of two campaigns form pairs with the same test and iteration. If the
 //! digests of a pair are equal, nothing has changed in it. An implementation that was not changed can therefore never
-//! look worse. Only pairs that differ are evidence.
+//! look worse. Only pairs that differ are evidence. If both sides have the same program, runs without a partner are none either.
 //!
 //! *Runs that pass.* One failed run proves a mistake. So if the baseline passed all runs of a test, the test is worse
 //! as soon as one run fails. If the baseline failed, too, McNemar's exact test compares how many runs changed from
@@ -59,6 +60,7 @@ mod figure;
 mod kept;
 mod pairing;
 mod problems;
+mod program;
 mod stats;
 mod thresholds;
 mod unpaired;

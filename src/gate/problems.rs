@@ -21,6 +21,7 @@ pub(super) struct Occurrences {
     pub(super) is_free: Vec<(bool, bool)>,
     /// Whether it counts as worse without statistics.
     pub(super) is_new: bool,
+    pub(super) is_of_new_test: bool,
 }
 
 /// Returns the problems of two campaigns, for all tests and for each one. The baseline comes first.
@@ -30,10 +31,16 @@ pub(super) fn occurrences(sides: [&Detailed; 2], paired: &[Paired<'_>]) -> Vec<O
     let seen: BTreeSet<&String> = now.iter().flat_map(BTreeMap::values).flatten().collect();
     let mut all = failures_without_baseline(sides[1], paired);
     for &problem in known.union(&seen) {
-        if !known.contains(problem) {
+        if !known.contains(problem) && !sides[0].program.known_problems.contains(problem) {
             // Runs without a partner count, too. Otherwise, their errors would pass the gate.
             let is_free = now.iter().flat_map(BTreeMap::values).map(|run| (true, !run.contains(problem))).collect();
-            all.push(Occurrences { problem: problem.clone(), test: None, is_free, is_new: true });
+            all.push(Occurrences {
+                problem: problem.clone(),
+                test: None,
+                is_free,
+                is_new: true,
+                is_of_new_test: false,
+            });
             continue;
         }
         let mut overall = Vec::new();
@@ -43,12 +50,25 @@ pub(super) fn occurrences(sides: [&Detailed; 2], paired: &[Paired<'_>]) -> Vec<O
             let is_free: Vec<_> = test.runs.iter().map(|(one, other)| (lacks(old, one), lacks(new, other))).collect();
             overall.extend(&is_free);
             if is_free.iter().any(|pair| *pair != (true, true)) {
-                let is_new = is_free.len() >= ALWAYS && is_free.iter().all(|pair| *pair == (true, false));
-                all.push(Occurrences { problem: problem.clone(), test: Some(place), is_free, is_new });
+                let is_known = sides[0].program.known_in_test.contains(&(problem.clone(), test.test.path()));
+                let is_new = !is_known && is_free.len() >= ALWAYS && is_free.iter().all(|pair| *pair == (true, false));
+                all.push(Occurrences {
+                    problem: problem.clone(),
+                    test: Some(place),
+                    is_free,
+                    is_new,
+                    is_of_new_test: false,
+                });
             }
         }
         if paired.len() > 1 {
-            all.push(Occurrences { problem: problem.clone(), test: None, is_free: overall, is_new: false });
+            all.push(Occurrences {
+                problem: problem.clone(),
+                test: None,
+                is_free: overall,
+                is_new: false,
+                is_of_new_test: false,
+            });
         }
     }
     all
@@ -89,8 +109,21 @@ fn failures_without_baseline(campaign: &Detailed, paired: &[Paired<'_>]) -> Vec<
         if !test.runs.values().all(passes) {
             let problem = format!("a failure of the new test {}", campaign.baseline.manifest.tests[place].info.path());
             let is_free = test.runs.values().map(|run| (true, passes(run))).collect();
-            found.push(Occurrences { problem, test: None, is_free, is_new: true });
+            found.push(Occurrences { problem, test: None, is_free, is_new: true, is_of_new_test: true });
         }
     }
     found
+}
+
+#[cfg(feature = "go")]
+impl Detailed {
+    /// Returns in how many runs of the test with this path a problem has appeared, and the number of all its runs.
+    pub(crate) fn runs_with(&self, problem: &str, path: &str) -> (u64, u64) {
+        let Some(test) = self.baseline.manifest.tests.iter().position(|test| test.info.path() == path) else {
+            return (0, 0);
+        };
+        let runs = &self.baseline.tests[test].runs;
+        let with_problem = runs.keys().filter(|iteration| self.detail(test, **iteration).identities.contains(problem));
+        (with_problem.count() as u64, runs.len() as u64)
+    }
 }

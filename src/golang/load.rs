@@ -105,6 +105,16 @@ impl Prepared {
         self.build.digest()
     }
 
+    /// The same for the student's code alone, without its comments.
+    pub(crate) fn code_digest(&self) -> Option<String> {
+        self.build.code_digest()
+    }
+
+    /// Calls `each` with the file, the name and the code of each declaration, in the files that are not `done` yet.
+    pub(crate) fn declarations(&self, done: &mut BTreeSet<String>, each: &mut dyn FnMut(&str, &str, &str)) {
+        self.build.declarations(done, each);
+    }
+
     /// Returns the files that its servers can read.
     pub(crate) fn files(&self) -> Arc<SolutionFiles> {
         self.build.home.files.clone()

@@ -1,11 +1,22 @@
 //! How much each rule has judged. This is the evidence behind "no findings".
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::measured::Count;
 use super::rules::{COUNT, rules};
+use super::{REPLICA_STATE, WRONG_STEP};
+
+/// The rules that only judge a sample of the runs. One is for Raft alone, and the other for services, so no run has both.
+pub(crate) const SAMPLED_RULES: [&str; 2] = [WRONG_STEP, REPLICA_STATE];
+
+static SAMPLED_PLACES: LazyLock<[usize; 2]> = LazyLock::new(|| SAMPLED_RULES.map(place_of));
+
+fn place_of(name: &str) -> usize {
+    rules().position(|rule| rule.name == name).expect("the table has this rule")
+}
 
 /// The counts in the order of the rules. A rule has none if it was off, or had no occasion to judge anything. Runs of
 /// earlier releases have none at all.
@@ -29,6 +40,15 @@ impl Judged {
 
     pub(crate) fn of(&self, rule: &str) -> Option<Count> {
         self.iter().find(|(name, _)| *name == rule).map(|(_, count)| count)
+    }
+
+    /// Notes that one of the [`SAMPLED_RULES`] has judged the run.
+    pub(crate) fn note_sample(&mut self, rule: &str) {
+        self.0[place_of(rule)] = Some(Count { judged: 1, blind_us: 0 });
+    }
+
+    pub(crate) fn is_in_sample(&self) -> bool {
+        SAMPLED_PLACES.iter().any(|place| self.0[*place].is_some_and(|count| count.judged > 0))
     }
 
     pub(crate) fn add_run(&mut self, other: &Judged) {

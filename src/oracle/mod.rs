@@ -52,7 +52,7 @@ mod watch;
 mod world;
 
 pub use crate::compat::{ACROSS_GROUPS, AT_ONCE, LINEARIZABILITY, LIVENESS};
-pub(crate) use judged::Judged;
+pub(crate) use judged::{Judged, SAMPLED_RULES};
 pub(crate) use measured::Measured;
 #[cfg(test)]
 pub(crate) use properties::Properties;

@@ -154,6 +154,10 @@ impl Shown {
             .or_else(|| (!unknown.is_empty()).then(|| unknown.join(" and ")))
     }
 
+    pub(crate) fn unknown_variables(self) -> Vec<&'static str> {
+        self.unknown.names()
+    }
+
     /// Returns the unknown variables that only some checks of a rule need. Without commands, logs are empty.
     pub(crate) fn unchecked_by(self, rule: &Rule, has_commands: bool) -> Vec<&'static str> {
         let of_elections = Variables::VOTE.and(Variables::SAVED_VOTE).and(Variables::TIMEOUT);

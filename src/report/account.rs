@@ -7,14 +7,15 @@ use super::limits::{disabled_rules, limits};
 use super::plain::{clipped, line, plain};
 use super::problems::{self, describe};
 use super::side_by_side::SideBySide;
-use super::verdict::course_failures;
+use super::totals::course_failures;
 use crate::base::OrderBy as _;
-use crate::diagnosis::Problem;
+use crate::diagnosis::{Harm, Problem};
 use crate::gate::Comparison;
 #[cfg(feature = "grade")]
 use crate::lab::Mistake;
-use crate::oracle::{Rank, RuleSet};
+use crate::oracle::RuleSet;
 use crate::runner::internal::{Manifest, RunResult, Summary, TestSummary};
+use crate::verdict::{Status, Verdict};
 
 /// Maximum number of characters per failure in a report. A panic's message can have any length.
 pub(super) const BLOCK_MAX: usize = 4_000;
@@ -24,7 +25,6 @@ const LISTED: usize = 30;
 const LINE_MAX: usize = 500;
 
 /// The input of a report: a campaign and its results.
-#[derive(Clone, Copy)]
 pub(crate) struct Account<'a> {
     pub(crate) manifest: &'a Manifest,
     pub(crate) summary: &'a Summary,
@@ -32,6 +32,7 @@ pub(crate) struct Account<'a> {
     pub(crate) replay: &'a ReplayCommand,
     /// The comparison with an earlier campaign, if requested.
     pub(crate) comparison: Option<&'a Comparison>,
+    pub(crate) verdict: Verdict<'a>,
 }
 
 impl Account<'_> {
@@ -42,11 +43,20 @@ impl Account<'_> {
 
     /// Returns the campaign's state in one word.
     pub(super) fn state(&self) -> &'static str {
-        match (self.summary.failed(), self.summary.is_incomplete()) {
-            (0, false) => "passed",
-            (0, true) => "incomplete",
-            _ => "failed",
+        match self.verdict.status {
+            Status::Passed => "passed",
+            Status::Incomplete => "incomplete",
+            Status::Unsupported => "undecided",
+            Status::Failed | Status::Worse | Status::NotCompiled => "failed",
         }
+    }
+
+    /// Explains a state that the runs do not.
+    pub(super) fn reason(&self) -> Option<&'static str> {
+        if self.verdict.status == Status::NotCompiled {
+            return Some("a lab does not compile, so its tests have not run");
+        }
+        self.verdict.allows_errors.then_some("the errors do not count, because none is new or more frequent")
     }
 
     /// Returns the comparison with an earlier campaign, if there is one.
@@ -68,28 +78,29 @@ impl Account<'_> {
     /// Returns the lines that follow both verdicts: the course's tests that fail, the two limits, and the disabled rules.
     pub(super) fn remarks(&self) -> Vec<String> {
         let rules = self.manifest.rule_set().unwrap_or(RuleSet::ALL);
-        [course_failures(self.summary), limits(self.summary, rules), disabled_rules(self.summary, rules)].concat()
+        let reason = Vec::from_iter(self.reason().map(str::to_owned));
+        [reason, course_failures(self.summary), limits(self.summary, rules), disabled_rules(self.summary, rules)]
+            .concat()
     }
 
     /// Names the mistakes in the order in which to fix them, each in one line of plain text.
     pub(super) fn order_of_fixes(&self) -> Vec<String> {
-        let problems = self.summary.problems();
+        let problems = &self.verdict.problems;
         let lines = problems.iter().take(LISTED).map(|problem| problems::line(problem, self.summary));
         lines.map(|text| line(&clipped(&text, LINE_MAX))).collect()
     }
 
-    /// Returns the mistakes whose rank is wanted, each with its description as several lines of plain text.
-    pub(super) fn problems(&self, is_wanted: impl Fn(Rank) -> bool) -> Vec<(Problem<'_>, String)> {
-        let problems = self.summary.problems();
-        let text = |place| plain(&describe(&problems, place, self.summary).text(Detail::Full, self.replay));
-        let texts: Vec<String> =
-            (0..problems.len()).take(LISTED).map(|place| clipped(&text(place), BLOCK_MAX)).collect();
-        problems.into_iter().zip(texts).filter(|(problem, _)| is_wanted(problem.rank)).collect()
+    /// Returns the first mistakes that are wanted, each with its description as several lines of plain text.
+    pub(super) fn problems(&self, is_wanted: fn(&Problem<'_>) -> bool) -> Vec<(&Problem<'_>, String)> {
+        let problems = &self.verdict.problems;
+        let text = |place| plain(&describe(problems, place, self.summary).text(Detail::Full, self.replay));
+        let places = (0..problems.len()).take(LISTED).filter(|place| is_wanted(&problems[*place]));
+        places.map(|place| (&problems[place], clipped(&text(place), BLOCK_MAX))).collect()
     }
 
-    /// Describes each warning as several lines of plain text.
-    pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
-        self.problems(|rank| rank == Rank::Warning).into_iter().map(|(_, text)| text)
+    /// The same for the errors that have failed no run, because only a later part forbids them.
+    pub(super) fn later_errors(&self) -> Vec<(&Problem<'_>, String)> {
+        self.problems(|problem| problem.harm() == Harm::ErrorInLaterPart)
     }
 
     /// Describes a failed run and how to repeat it, as several lines of plain text.

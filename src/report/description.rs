@@ -39,6 +39,7 @@ pub(crate) struct Description<'a> {
     pub(crate) result: &'a RunResult,
     pub(crate) finding: &'a Finding,
     pub(crate) diagnosis: &'a Diagnosis,
+    pub(crate) is_error: bool,
     /// Its place in the order of fixing, and the reason.
     pub(crate) priority: Option<String>,
     pub(crate) frequency: Option<Frequency>,
@@ -65,6 +66,7 @@ impl<'a> Description<'a> {
             result,
             finding,
             diagnosis,
+            is_error: finding.severity_in(&result.test).is_error(),
             priority: None,
             frequency: None,
             fails: None,
@@ -120,7 +122,7 @@ impl<'a> Description<'a> {
             let (need, label) = if place == 0 { (Need::Always, "why") } else { (Need::First, "") };
             lines.labelled(need, label, Some(note));
         }
-        self.add_evidence(lines, detail);
+        self.add_evidence(lines, detail, [Need::First, Need::First, Need::Second, Need::Second]);
         if !self.diagnosis.locations.is_empty() {
             lines.labelled(Need::First, "note", self.unknown_cause());
         }
@@ -139,6 +141,9 @@ impl<'a> Description<'a> {
         {
             return None;
         }
+        if self.diagnosis.search == Search::GivenUp {
+            return Some("the search for the cause was given up; `replay` searches again".to_owned());
+        }
         let lines = if locations.is_empty() { "" } else { "; the code above took part, but may be correct" };
         Some(format!("the cause is unknown{lines}"))
     }
@@ -149,7 +154,7 @@ impl<'a> Description<'a> {
         match finding.evidence.first() {
             Some(Fact::WaitsWithLock { .. } | Fact::EndedWithLock { .. }) => "deadlock",
             _ if run.outcome.finding() == Some(finding) => run.outcome.name(),
-            _ if !finding.severity_in(&self.result.test).is_error() => "warning",
+            _ if !self.is_error => "warning",
             _ if rule_named(&finding.rule).is_some() => "violated",
             Some(Fact::Panicked { .. } | Fact::NotWritten { .. }) => "panicked",
             Some(Fact::LimitReached { .. }) => "over-limit",
@@ -219,8 +224,9 @@ impl<'a> Description<'a> {
         }
     }
 
-    /// Adds the evidence. A short description leaves out what the locations say, and most of a long text.
-    pub(super) fn add_evidence(&self, lines: &mut Lines, detail: Detail) {
+    /// Adds the evidence. A short description leaves out what the locations say, and most of a long text. `needs` are those of
+    /// the first lines.
+    pub(super) fn add_evidence(&self, lines: &mut Lines, detail: Detail, needs: [Need; 4]) {
         let terms = &self.result.wording.terms;
         let is_said = |fact: &&Fact| {
             self.diagnosis.locations.iter().take(2).any(|shown| match fact {
@@ -235,8 +241,7 @@ impl<'a> Description<'a> {
         let facts =
             facts.into_iter().filter(|fact| !is_step(fact)).filter(|fact| detail == Detail::Full || !is_said(fact));
         let text = facts.map(|fact| fact.text(terms)).collect::<Vec<_>>().join("\n");
-        let needs =
-            [Need::First, Need::First, Need::Second, Need::Second].into_iter().chain(std::iter::repeat(Need::Third));
+        let needs = needs.into_iter().chain(std::iter::repeat(Need::Third));
         let labels = std::iter::once("seen").chain(std::iter::repeat(""));
         for (place, ((line, need), label)) in text.lines().zip(needs).zip(labels).enumerate() {
             lines.labelled(if place < 8 { need } else { Need::OnlyFull }, label, Some(line.to_owned()));

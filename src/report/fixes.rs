@@ -5,54 +5,70 @@ use std::path::Path;
 use colored::Colorize as _;
 
 use super::failure::some_of;
-use super::headline::name_of_finding;
+use super::headline::full_name;
 use super::plain::line;
 use super::problems::name_with_function;
 use super::units::count;
-use crate::diagnosis::{Change, Changed};
 use crate::fact::Terms;
+use crate::memory::{Change, Changed};
+use crate::verdict::Verdict;
 
 /// Maximum number of mistakes that a line names.
 const NAMED: usize = 6;
 
-/// Says what has become of an earlier problem, as soon as a check knows it.
-pub(crate) fn settled_line(&Changed { change, finding, diagnosis }: &Changed<'_>, terms: &Terms) -> String {
-    let name = line(&name_of_finding(finding, diagnosis, terms));
-    match change {
-        Change::Gone { runs } => format!("{} {name} (not in {})", "Fixed:".green().bold(), count(runs, "new run")),
-        Change::Unconfirmed { runs, needed } => {
-            format!("{} {name} ({runs} of the {needed} new runs that confirm a fix)", "Not seen:".yellow().bold())
-        }
-        Change::NotReached => format!("{} {name} (no run got that far)", "Not checked:".yellow().bold()),
-        Change::Unchecked => format!("{} {name} (its rule was off or blind)", "Not checked:".yellow().bold()),
-        Change::StillThere | Change::Back | Change::New => format!("{} {name}", "Still there:".red().bold()),
-    }
+/// Says in brackets what an answer rests on, or why there is none.
+fn reason(change: Change, test: &str) -> String {
+    let text = match change {
+        Change::Fixed { runs } => &format!("not in {}", count(runs, "new run")),
+        Change::Unconfirmed { runs, needed } => &format!("{runs} of the {needed} new runs that confirm a fix"),
+        Change::NotRepeated => &format!("a fix also needs its reported run, which `check {}` repeats", line(test)),
+        Change::NotReached => "no run got that far",
+        Change::Unchecked => "its rule was off or blind",
+        Change::Hidden => "runs still fail in this way, perhaps for another reason",
+        Change::StepRemains { line } => &format!("no run fails for it now, but line {line} still makes the mistake"),
+        Change::Unchanged => "not in these runs, but the code is the same",
+        Change::StillThere | Change::Back | Change::New => return String::new(),
+    };
+    format!(" ({text})")
 }
 
-/// Lists the changes since the campaign in `folder`. Returns an empty text if there are none.
-pub(crate) fn fixes_text(folder: &Path, changes: &[Changed<'_>]) -> String {
+/// Says what has become of an earlier problem, as soon as a check knows it.
+pub(crate) fn settled_line(changed: &Changed, terms: &Terms) -> Option<String> {
+    let change = changed.change?;
+    let label = match change {
+        Change::Fixed { .. } => "Fixed:".green(),
+        Change::Unconfirmed { .. } | Change::NotRepeated => "Not seen:".yellow(),
+        Change::NotReached | Change::Unchecked | Change::Hidden => "Not checked:".yellow(),
+        Change::Unchanged | Change::StepRemains { .. } => "Still open:".yellow(),
+        Change::StillThere | Change::Back | Change::New => "Still there:".red(),
+    };
+    Some(format!("{} {}{}", label.bold(), full_name(&changed.name, terms), reason(change, &changed.test)))
+}
+
+/// Lists the changes since the campaign in `folder`, if that still exists. Returns an empty text if there are none.
+pub(crate) fn fixes_text(folder: Option<&Path>, verdict: &Verdict<'_>) -> String {
     let mut rows = [
         ("gone".green(), vec![]),
         ("not seen".normal(), vec![]),
         ("not checked".normal(), vec![]),
+        ("still open".yellow(), vec![]),
         ("still there".yellow(), vec![]),
         ("new".red(), vec![]),
     ];
-    for &Changed { change, finding, diagnosis } in changes {
-        let name = name_with_function(finding, diagnosis);
-        let (row, text) = match change {
-            Change::Gone { runs } => (0, format!("{name} (95 % confidence after {})", count(runs, "run"))),
-            Change::Unconfirmed { runs, needed } => {
-                (1, format!("{name} ({runs} of the {needed} runs that confirm a fix)"))
-            }
-            Change::NotReached => (2, format!("{name} (no run got that far)")),
-            Change::Unchecked => (2, name),
-            Change::StillThere | Change::Back => (3, name),
-            Change::New => (4, name),
+    for Changed { name, change, test, .. } in verdict.all_changes() {
+        let Some(change) = *change else { continue };
+        let (row, reason) = match change {
+            Change::Fixed { runs } => (0, format!(" (95 % confidence after {})", count(runs, "run"))),
+            Change::Unconfirmed { .. } | Change::NotRepeated => (1, reason(change, test)),
+            Change::NotReached | Change::Unchecked | Change::Hidden => (2, reason(change, test)),
+            Change::Unchanged | Change::StepRemains { .. } => (3, reason(change, test)),
+            Change::StillThere | Change::Back => (4, String::new()),
+            Change::New => (5, String::new()),
         };
-        rows[row].1.push(text);
+        rows[row].1.push(line(&name_with_function(&name.finding, &name.diagnosis)) + &reason);
     }
     let filled = rows.into_iter().filter(|(_, names)| !names.is_empty());
     let lines: String = filled.map(|(label, names)| format!("  {label}: {}\n", some_of(names, NAMED))).collect();
-    if lines.is_empty() { lines } else { format!("since {}:\n{lines}", folder.display()) }
+    let since = folder.map_or_else(|| "the last command".to_owned(), |folder| folder.display().to_string());
+    if lines.is_empty() { lines } else { format!("since {since}:\n{lines}") }
 }

@@ -1,11 +1,12 @@
 //! Says what a finding means, for readers who know the Raft paper but not raftlab's names. These texts say what was seen,
 //! and never guess why.
 
-use super::plain::rule_name;
+use super::plain::{line, rule_name};
 use crate::cluster::{Check, RunLimit};
 use crate::diagnosis::Problem;
 use crate::fact::Terms;
 use crate::fact::internal::Fact;
+use crate::memory::Name;
 use crate::runner::internal::{Diagnosis, Finding, ProblemId, Symptom};
 
 /// What has happened if a rule is broken: in a few words for lists, and in a sentence.
@@ -127,7 +128,23 @@ pub(super) fn name_of_symptom(symptom: &Symptom, diagnosis: &Diagnosis) -> Strin
     name_of_finding(&symptom.finding, diagnosis, &symptom.result.wording.terms)
 }
 
-pub(super) fn name_of_finding(finding: &Finding, diagnosis: &Diagnosis, terms: &Terms) -> String {
+/// Returns the name that a problem keeps from one command to the next. Two mistakes can break one rule, so it has the function
+/// of the wrong step.
+pub(crate) fn full_name(Name { finding, diagnosis, has_duty }: &Name, terms: &Terms) -> String {
+    let id = ProblemId::with(finding, diagnosis);
+    let mut name = name_of_finding(finding, diagnosis, terms);
+    if *has_duty && let Some(step) = &diagnosis.step {
+        name += &format!(" (duty: {})", step.duty.name());
+    }
+    let is_named = |function: &&str| id.unwritten().is_some() || id.functions().next() == Some(*function);
+    line(&match id.function_of_step().filter(|function| !is_named(function)) {
+        Some(function) if id.functions().next().is_some() => format!("{name}, after a mistake in {function}"),
+        Some(function) => format!("{name}, in {function}"),
+        None => name,
+    })
+}
+
+fn name_of_finding(finding: &Finding, diagnosis: &Diagnosis, terms: &Terms) -> String {
     if let Some(piece) = diagnosis.unwritten {
         return format!("missing code for {}", piece.name());
     }

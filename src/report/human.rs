@@ -17,10 +17,11 @@ use super::pairs::pairs_table;
 use super::problems::{full_text, short_text, vet_text};
 use super::replay::{program, quoted};
 use super::row::Row;
+use super::totals::{course_failures, note, rates, unfinished_runs, verdict, verdicts};
 use super::units::{count, seconds};
-use super::verdict::{course_failures, note, rates, unfinished_runs, verdict, verdicts};
 use crate::oracle::RuleSet;
 use crate::runner::internal::{Diagnosis, Explanation, RunResult, Summary, Symptom, TestSummary, TraceFolder};
+use crate::verdict::{Status, Verdict};
 
 /// Number of lines that the output of a campaign should have at most, and of those that are neither findings nor sums.
 const PAGE: usize = 80;
@@ -323,8 +324,12 @@ fn row(test: &TestSummary) -> [String; HEAD.len()] {
 }
 
 fn coloured_verdict(summary: &Summary, time: &str) -> String {
-    let (text, failed) = (verdict(summary), summary.failed());
-    let text = if failed == 0 { text.green() } else { text.red() };
+    let text = verdict(summary);
+    let text = if matches!(Verdict::of_runs(summary).status, Status::Passed | Status::Incomplete) {
+        text.green()
+    } else {
+        text.red()
+    };
     let mut text = format!("{}{time}", text.bold());
     if let Some(note) = note(summary) {
         text.push_str(&format!(" {}", format!("({note})").yellow()));

@@ -1,4 +1,4 @@
-//! Layer 11: all text and files for people and for other programs.
+//! Layer 12: all text and files for people and for other programs.
 //!
 //! People read stderr, programs read stdout. Lower layers do not print.
 //!
@@ -25,7 +25,7 @@
 //! | `fields` | the fields of a service during a run |
 //! | `pairs`, `coverage` | the aimed faults and the code that a campaign has reached |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
-//! | `verdict`, `row`, `units` | results and numbers as text |
+//! | `totals`, `row`, `units` | results and numbers as text |
 //! | `plain` | texts of implementations without colours and control characters |
 //! | `scenario` | a shrunk scenario as a test |
 //! | `replay` | the commands that repeat a run, and draw it |
@@ -64,8 +64,8 @@ mod row;
 mod scenario;
 mod side_by_side;
 mod snippet;
+mod totals;
 mod units;
-mod verdict;
 mod view;
 #[cfg(feature = "go")]
 pub(crate) mod watch;
@@ -74,7 +74,7 @@ mod wrap;
 pub(crate) use answer::{
     parts::Outline,
     problem::Page,
-    screen::{Answer, problem_names},
+    screen::{Answer, first_names},
 };
 pub use comparison::comparison_text;
 #[cfg(all(unix, feature = "grade"))]
@@ -88,6 +88,7 @@ pub use formats::json::Json;
 pub use grades::ClassroomContext;
 #[cfg(feature = "grade")]
 pub(crate) use grades::{Gradebook, Row, Verdicts, feedback_html};
+pub(crate) use headline::full_name;
 pub use human::Human;
 pub(crate) use plain::{link, without_commands};
 pub(crate) use prints::Prints;

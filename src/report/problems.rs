@@ -9,9 +9,9 @@ use super::description::{Description, Detail};
 use super::failure::{frequency, some_of};
 use super::snippet::{other_location, snippet};
 use super::units::count;
-use crate::diagnosis::Problem;
 use crate::diagnosis::possible_mistakes;
-use crate::oracle::{Rank, properties};
+use crate::diagnosis::{Harm, Problem};
+use crate::oracle::properties;
 use crate::runner::internal::{Diagnosis, Explanation, Finding, Location, ProblemId, Summary, Symptom};
 
 /// Maximum numbers of mistakes that are described, and of those that get one line.
@@ -106,6 +106,7 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
         frequency: Some(frequency(runs.values().sum(), &tests, summary)),
         fails: (!failed.is_empty()).then(|| some_of(failed, NAMED)),
         also: also(problem),
+        is_error: problem.is_error,
         options: problem
             .lead()
             .telling_options()
@@ -117,20 +118,17 @@ pub(super) fn describe<'a>(problems: &[Problem<'a>], place: usize, summary: &'a 
 
 /// Says why a mistake has its place in the order.
 fn reason(problem: &Problem<'_>) -> &'static str {
-    // A failed check has the same rank as a rule of safety, and passes it on to its cause.
-    let is_rule = |symptom: &Symptom| properties(&symptom.finding.rule).is_some();
-    let breaks_safety = problem.all_symptoms().any(|symptom| is_rule(symptom) && symptom.rank == Rank::Safety);
-    match problem.rank {
-        _ if problem.unwritten.is_some() => "not written yet",
-        Rank::CourseFailure => "fails a course test",
-        Rank::Safety if is_rule(problem.lead()) && breaks_safety => "can lose data",
-        Rank::Safety if problem.all_symptoms().any(|symptom| symptom.finding.has_ended_run()) => {
-            "leaves a test without a verdict"
-        }
-        Rank::Safety => "fails a test",
-        Rank::Race => "race",
-        Rank::Limit => "breaks a limit",
-        Rank::Warning => "warning",
+    match problem.harm() {
+        Harm::Unwritten => "not written yet",
+        Harm::FailsCourseTest => "fails a course test",
+        Harm::LosesData => "can lose data",
+        Harm::LeavesNoVerdict => "leaves a test without a verdict",
+        Harm::FailsTest => "fails a test",
+        Harm::Race => "race",
+        Harm::BreaksLimit => "breaks a limit",
+        Harm::ErrorInLaterPart => "a later part forbids it",
+        Harm::StrictWarning => "fails with --strict",
+        Harm::Warning => "warning",
     }
 }
 

@@ -1,8 +1,8 @@
 //! The row of a test in the summary, as text. Figures are means per run. `human`, `markdown` and `html` choose the
 //! columns that they show.
 
+use super::totals::bound;
 use super::units::percent;
-use super::verdict::bound;
 use crate::runner::internal::TestSummary;
 
 /// The cells of one test.

@@ -5,52 +5,40 @@ use std::io::{self, IsTerminal as _, Write as _};
 use colored::Colorize as _;
 use serde::{Deserialize, Serialize};
 
-use super::headline::title;
+use super::fixes::settled_line;
+use super::headline::full_name;
 use super::plain::plain;
 use super::units::{count, percent};
 use super::wrap::wrap;
-use crate::runner::internal::{ProblemId, RunResult, failure_rate_upper_95};
+use crate::fact::Terms;
+use crate::memory::{Change, Changed};
+use crate::runner::internal::failure_rate_upper_95;
 
 /// What is known since the last save.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Status {
     pub(crate) activity: Activity,
-    /// Earlier failures that count as fixed, each with the number of fresh runs that have passed.
-    pub(crate) fixed: Vec<(Symptom, u64)>,
+    /// The name of each earlier problem, and the line that says what has become of it.
+    answers: Vec<(String, String)>,
     /// The report of the first failure.
     pub(crate) cause: Option<String>,
 }
 
-/// A problem that a test has shown.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Symptom {
-    pub(crate) test: String,
-    rule: String,
-    /// The names of its [`ProblemId`], which survive an edit.
-    pub(crate) names: Vec<String>,
-    /// The function that has panicked, or that lacks a lock.
-    function: Option<String>,
-}
-
-impl Symptom {
-    /// Returns none if the run has passed.
-    pub(crate) fn of(result: &RunResult) -> Option<Symptom> {
-        let finding = result.run.outcome.finding()?;
-        let id = ProblemId::of(finding);
-        let function = id.functions().next().map(str::to_owned);
-        Some(Symptom { test: result.test.path(), rule: finding.rule.clone(), names: id.names(), function })
-    }
-
-    /// Returns whether a run of any test has failed with this problem.
-    pub(crate) fn has_ended(&self, result: &RunResult) -> bool {
-        Symptom::of(result).is_some_and(|other| other.names.iter().any(|name| self.names.contains(name)))
-    }
-
-    fn title(&self) -> String {
-        match &self.function {
-            Some(function) => format!("{} in {}", title(&self.rule), plain(function)),
-            None => title(&self.rule),
-        }
+impl Status {
+    /// Shows what has become of a problem, instead of an earlier answer.
+    pub(crate) fn answer(&mut self, changed: &Changed, terms: &Terms) {
+        let name = full_name(&changed.name, terms);
+        let line = match changed.change {
+            Some(Change::Fixed { runs }) => {
+                Some(format!("{} {name}: not in {}", "FIXED".green().bold(), count(runs, "fresh run")))
+            }
+            // The report of a failure needs the room.
+            Some(Change::New) => None,
+            Some(Change::StillThere) if !changed.is_edited => None,
+            _ => settled_line(changed, terms),
+        };
+        self.answers.retain(|(other, _)| *other != name);
+        self.answers.extend(line.map(|line| (name, line)));
     }
 }
 
@@ -59,11 +47,12 @@ impl Symptom {
 pub(crate) enum Activity {
     #[default]
     Building,
-    /// Nothing can be played. The notes say why.
+    /// Nothing more can be played. The notes or the cause say why.
     Broken,
-    Repeating(Symptom),
+    /// These have the name of a problem.
+    Repeating(String),
     Confirming {
-        symptom: Symptom,
+        name: String,
         passed: u64,
         needed: u64,
     },
@@ -88,13 +77,9 @@ impl Activity {
         match self {
             Activity::Building => "building".to_owned(),
             Activity::Broken => "waiting for the next save".red().to_string(),
-            Activity::Repeating(symptom) => format!("repeating {}: {}", symptom.test, symptom.title()),
-            Activity::Confirming { symptom, passed, needed } => {
-                format!(
-                    "may be fixed: {}; {passed} of {needed} fresh runs of {} have passed",
-                    symptom.title(),
-                    symptom.test
-                )
+            Activity::Repeating(name) => format!("repeating: {name}"),
+            Activity::Confirming { name, passed, needed } => {
+                format!("may be fixed: {name}; {passed} of {needed} fresh runs have passed")
             }
             Activity::Searching { passed, fewest } => {
                 let bound = failure_rate_upper_95(0, *fewest).map_or_else(
@@ -135,11 +120,7 @@ impl Screen {
 
     /// Shows a status. `notes` are the lines that the build has printed, such as errors and unrecognised fields.
     pub(crate) fn show(&mut self, status: &Status, notes: &[String]) {
-        let mut lines: Vec<String> = vec![];
-        lines.extend(status.fixed.iter().map(|(symptom, runs)| {
-            let runs = count(*runs, "fresh run");
-            format!("{} {}: {runs} of {} passed", "FIXED".green().bold(), symptom.title(), symptom.test)
-        }));
+        let mut lines: Vec<String> = status.answers.iter().map(|(_, line)| line.clone()).collect();
         lines.extend(status.cause.iter().flat_map(|cause| cause.lines()).map(str::to_owned));
         lines.extend(notes.iter().map(|note| plain(note)));
         let text = if io::stderr().is_terminal() { self.page(&lines, status) } else { self.log(lines, status) };

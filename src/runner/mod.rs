@@ -9,6 +9,7 @@
 //! | `results/` | Sums up runs, and keeps what is known about their findings |
 //! | `campaign` | what a campaign plays, and the results of its runs |
 //! | `ending` | why a campaign ended |
+//! | `mode` | what a campaign is for |
 //! | `explain` | plays a failed run again, to show what surrounds its failure |
 //! | `shrink` | finds the smallest scenario that fails like a run |
 //! | `slice` | splits a campaign between several machines |
@@ -18,6 +19,7 @@
 mod campaign;
 mod ending;
 mod explain;
+mod mode;
 mod replicas;
 mod results;
 mod run;
@@ -30,6 +32,7 @@ pub(crate) use campaign::CampaignSpec;
 pub use campaign::Planned;
 pub use ending::Ending;
 pub use explain::{Inevitable, LastLines};
+pub(crate) use mode::Mode;
 pub use results::cause::Cause;
 pub use results::diagnosis::Locations;
 pub(crate) use results::diagnosis::{Certainty, Diagnosis, MissedDuty, Search, Values};
@@ -66,7 +69,6 @@ pub(crate) use shrink::FewerFaults;
 pub use shrink::{Effort, Milestone, Obstacle, Story};
 pub use slice::Slice;
 pub use storage::files::write_whole;
-#[cfg(feature = "go")]
 pub(crate) use storage::manifest::this_program;
 pub use storage::manifest::{Manifest, TestPlan};
 pub use storage::merge::Contradiction;

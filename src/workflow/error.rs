@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use crate::runner::StoreError;
+use crate::verdict::Status;
 
 /// The exit code of the process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -21,6 +22,18 @@ pub enum Exit {
     Worse = 5,
     /// Interrupted by the user.
     Interrupted = 130,
+}
+
+impl Exit {
+    pub(crate) fn of(status: Status) -> Exit {
+        match status {
+            Status::Passed | Status::Incomplete => Exit::Passed,
+            Status::Failed => Exit::Failed,
+            Status::NotCompiled => Exit::Usage,
+            Status::Unsupported => Exit::Trouble,
+            Status::Worse => Exit::Worse,
+        }
+    }
 }
 
 impl From<Exit> for ExitCode {

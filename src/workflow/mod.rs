@@ -1,4 +1,4 @@
-//! Layer 12: the work of the commands that takes several steps. `cli` parses the arguments, calls this, and shows the results.
+//! Layer 13: the work of the commands that takes several steps. `cli` parses the arguments, calls this, and shows the results.
 //!
 //! | Module | Contents |
 //! |---|---|

@@ -147,11 +147,20 @@ impl From<RulesArgs> for Rules {
 #[derive(clap::Args, Clone)]
 pub(crate) struct GateArgs {
     /// Compare the campaign with this baseline or campaign folder. The exit code is 5 if anything got worse.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", group = "compared")]
     pub(crate) baseline: Option<PathBuf>,
 
+    /// Compare a solution in Go with this revision of its Git repository, such as main. The problems of that revision pass.
+    #[arg(long, value_name = "REVISION", group = "compared")]
+    #[arg(conflicts_with_all = ["save_baseline", "until_failure", "until_new", "time_budget", "fail_fast", "max_fail", "failed"])]
+    pub(crate) against: Option<String>,
+
+    /// Search that revision for about this much CPU time before a problem counts as new. The default is 60s.
+    #[arg(long, value_name = "TIME", requires = "against", value_parser = humantime::parse_duration)]
+    pub(crate) search_budget: Option<std::time::Duration>,
+
     /// Let the problems of the baseline pass. Only a new or more frequent one, or a worse figure, fails the command.
-    #[arg(long, requires = "baseline")]
+    #[arg(long, requires = "compared")]
     pub(crate) allow_known: bool,
 
     /// Save this campaign as a baseline, and create its folder. The file is compressed if its name ends in .zst.
@@ -159,8 +168,14 @@ pub(crate) struct GateArgs {
     pub(crate) save_baseline: Option<PathBuf>,
 
     /// Read from this file what counts as worse. The default is ci/gate.toml, or built-in values.
-    #[arg(long, value_name = "FILE", requires = "baseline")]
+    #[arg(long, value_name = "FILE", requires = "compared")]
     pub(crate) gate: Option<PathBuf>,
+}
+
+impl GateArgs {
+    pub(crate) fn allows_known(&self) -> bool {
+        self.allow_known || self.against.is_some()
+    }
 }
 
 /// Which reports are written, and where.

@@ -436,13 +436,13 @@ mod traces {
         campaign(&bench).says(2, &["error: out/initial-election: raftlab has not written this"]);
     }
 
-    /// Limits files to 512 bytes. As on a full disk, a write then fails in the middle.
+    /// Limits files to 1,024 bytes. As on a full disk, a write then fails in the middle.
     #[test]
     #[cfg(unix)]
     fn full_disk_leaves_no_partial_traces() {
         let bench = Bench::new();
         let ended =
-            bench.shell(&format!("trap '' XFSZ; ulimit -f 1; exec \"$PROGRAM\" test {CHEAP} -n 3 --out out -q"));
+            bench.shell(&format!("trap '' XFSZ; ulimit -f 2; exec \"$PROGRAM\" test {CHEAP} -n 3 --out out -q"));
         ended.says(3, &["error: cannot store a trace: out/initial-election/00000", "3 runs passed, 0 failed"]);
         assert_eq!(ended.stderr.matches("cannot store a trace").count(), 1, "{}", ended.stderr);
         assert_eq!(bench.traces("out"), Vec::<String>::new());

@@ -125,3 +125,44 @@ fn link_that_leads_nowhere_is_named() {
     shell(&bench, &format!("ln -s gone raftlab-runs; {TEST}"))
         .says(3, &["raftlab-runs is a link to gone, which does not exist"]);
 }
+
+/// Returns a crate in the folder `one`, whose first test fails.
+fn failing_crate() -> Bench {
+    let bench = Bench::impostor("forgets-votes");
+    fs::create_dir(bench.path("one")).expect("it can be made");
+    bench.write("one/Cargo.toml", "[package]\nname = \"impostors\"\n");
+    shell(&bench, "cd one; $PROGRAM test initial-election -n 2").says(1, &[]);
+    bench
+}
+
+#[test]
+fn open_problems_survive_all_but_a_whole_clean() {
+    let bench = failing_crate();
+    shell(&bench, "mv one other; cd other; $PROGRAM replay").says(1, &["problem 1 of"]);
+    let confirm = "$PROGRAM check initial-election --confirm";
+    for before in ["test basic-agree -n 1 --rules none --out night --resume", "clean --results"] {
+        shell(&bench, &format!("cd other; $PROGRAM {before} || test $? = 1; {confirm}")).says(1, &["Still there: "]);
+    }
+    shell(&bench, &format!("cd other; $PROGRAM clean; test ! -e raftlab-runs; {confirm}"))
+        .says(2, &["no earlier problem"]);
+}
+
+#[test]
+fn damaged_record_is_named_and_stays() {
+    let bench = failing_crate();
+    let line = "cd one; echo mine | tee raftlab-runs/.problems-*; $PROGRAM test initial-election -n 2";
+    shell(&bench, line).says(1, &["earlier problems are unknown: raftlab-runs/.problems-", "remove this file"]);
+    assert_eq!(lines(&bench, "cd one; $PROGRAM clean; cat raftlab-runs/.problems-*"), ["mine"]);
+}
+
+#[test]
+fn large_results_get_a_note_and_linked_files_count_once() {
+    let bench = Bench::new();
+    shell(&bench, "mkdir -p raftlab-runs/old").says(0, &[]);
+    let sparse = File::create(bench.path("raftlab-runs/old/a")).expect("it is new");
+    fs::hard_link(bench.path("raftlab-runs/old/a"), bench.path("raftlab-runs/old/b")).expect("links can be made");
+    for (bytes, has_note) in [(600_000_000, false), (1_100_000_000, true)] {
+        sparse.set_len(bytes).expect("it can grow");
+        assert_eq!(shell(&bench, TEST).stderr.contains("take more than 1 GB"), has_note);
+    }
+}

@@ -21,6 +21,10 @@ fn known_failures_pass_and_others_do_not() {
     bench.becomes("silent");
     test(&bench, gate).says(1, &["worse than base.json: runs without "]);
     test(&bench, "--save-baseline base.json").says(1, &[]);
+    let same_program = test(&bench, &format!("{gate} re-election"));
+    same_program.says(1, &["does not allow a failure of the new test 2A/re-election", "the same as base.json"]);
+    let baseline = std::fs::read_to_string(bench.path("base.json")).expect("it is there");
+    bench.write("base.json", &baseline.replace("\"silent\"", "\"another program\""));
     // The new test fails, but the problems that the baseline has stay known.
     let ended = test(&bench, &format!("{gate} re-election --message-format json"));
     ended.says(1, &["worse than base.json"]);

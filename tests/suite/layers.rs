@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 use sources::{Kind, Mention, Sources, module_of};
 
 /// The layer of every module. Modules in the same layer do not import from each other.
-const LAYERS: [(&str, u32); 25] = [
+const LAYERS: [(&str, u32); 27] = [
     ("base", 0),
     ("owned", 0),
     ("trace", 1),
@@ -35,10 +35,12 @@ const LAYERS: [(&str, u32); 25] = [
     ("diagnosis", 9),
     ("gate", 10),
     ("grade", 10),
-    ("report", 11),
-    ("workflow", 12),
-    ("cli", 13),
-    ("compat", 14),
+    ("memory", 10),
+    ("verdict", 11),
+    ("report", 12),
+    ("workflow", 13),
+    ("cli", 14),
+    ("compat", 15),
 ];
 
 /// The files and folders in `src` among whose files there is no circle. Add those that you write or redesign.
@@ -55,6 +57,7 @@ const WITHOUT_CIRCLES: &[&str] = &[
     "cluster/failure.rs",
     "cluster/faults.rs",
     "fact/",
+    "memory/",
     "oracle/measured.rs",
     "oracle/shown.rs",
     "oracle/watch.rs",

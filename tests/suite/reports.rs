@@ -343,7 +343,7 @@ mod baseline {
         let verdict =
             ended.stderr.lines().last().and_then(|line| line.strip_prefix("worse than base.json")).expect("it is");
         let verdict = verdict.strip_suffix(" · tested slow-elections").expect("the line names the implementation");
-        assert!(markdown.starts_with("## raftlab: slow-elections: passed, worse than base.json\n"), "{markdown}");
+        assert!(markdown.starts_with("## raftlab: slow-elections: failed, worse than base.json\n"), "{markdown}");
         let section = "\n### Compared with base.json\n\n**worse than base.json**";
         assert!(markdown.contains(&format!("{section}{verdict}\n")), "{verdict}: {markdown}");
         assert!(

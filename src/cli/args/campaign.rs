@@ -24,7 +24,8 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, help_heading = "Tests and runs")]
     pub(in crate::cli) with_x_tests: bool,
 
-    /// Number of runs per test. The default is 100, or no limit with --until-failure and --until-new.
+    /// Number of runs per test. The default is 100, or no limit with --until-failure and --until-new. With --against, it is
+    /// 1 for a long test, and up to 5 for a short one.
     #[arg(short = 'n', long, value_name = "N", value_parser = parse_positive::<u64>, help_heading = "Tests and runs")]
     pub(in crate::cli) iterations: Option<u64>,
 
@@ -84,7 +85,7 @@ pub(in crate::cli) struct TestArgs {
     #[arg(long, conflicts_with_all = ["fail_fast", "no_fail_fast"], help_heading = "When to stop")]
     pub(in crate::cli) until_failure: bool,
 
-    /// Run tests until one has an error that the solution's last campaign did not have. The known ones are only counted.
+    /// Run tests until one has an error that is not among the solution's open problems. The known ones are only counted.
     #[arg(
         long,
         conflicts_with_all = ["fail_fast", "no_fail_fast", "max_fail", "until_failure", "failed", "verdict_only"],
@@ -171,7 +172,9 @@ pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
         "names" => option.help(
             "Parts, tests or files of your own, as for `raftlab test`. The default is all labs that you have started",
         ),
-        "iterations" => option.help("Run each test at most N times. The default is 100"),
+        "iterations" => option.help(
+            "Run each test at most N times, apart from the runs that have shown earlier problems. The default is 100",
+        ),
         "with_x_tests" => {
             option.help("Add all of raftlab's own tests that apply to these parts, even the expensive ones")
         }
@@ -179,7 +182,7 @@ pub(super) fn for_check(option: clap::Arg) -> clap::Arg {
         "no_fail_fast" => option.help("Run all tests, even if the first problem of the last check is still there"),
         "confirm" | "no_cache" => option.hide(false),
         "failed" | "until_failure" | "until_new" | "resume" | "partition" | "baseline" | "allow_known"
-        | "save_baseline" | "gate" => option.hide(true),
+        | "save_baseline" | "against" | "search_budget" | "gate" => option.hide(true),
         _ => option,
     }
 }

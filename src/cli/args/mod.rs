@@ -15,8 +15,8 @@ use crate::workflow::grade_options::GradeArgs;
 /// Exit codes, shown below every help text.
 const EXIT_CODES: &str = "\
 Exit codes:
-    0  all runs passed            3  raftlab or its environment failed
-    1  a run failed               4  nothing was selected
+    0  passed                     3  raftlab or its environment failed
+    1  an error was found         4  nothing was selected
     2  wrong usage or input       5  worse than the baseline
                                 130  interrupted";
 

@@ -83,7 +83,7 @@ pub(in crate::cli) struct CleanArgs {
     #[arg(short = 'n', long)]
     pub(in crate::cli) dry_run: bool,
 
-    /// Only remove the campaigns.
+    /// Only remove the campaigns, and keep the record of open problems.
     #[arg(long)]
     pub(in crate::cli) results: bool,
 

@@ -11,6 +11,7 @@ use crate::compat::view::View;
 use crate::gate::Comparison;
 use crate::report::{Human, Json, ReplayCommand, internal as own};
 use crate::runner::{Explanation, Group, Manifest, RunResult, Summary, TraceFolder};
+use crate::verdict::{Context, Verdict};
 
 /// The input of a report: a campaign and its results.
 #[derive(Clone, Copy)]
@@ -28,7 +29,9 @@ pub struct Account<'a> {
 impl Account<'_> {
     fn write<T>(&self, report: impl FnOnce(&own::Account<'_>) -> T) -> T {
         let Account { manifest, summary, replay, comparison } = *self;
-        report(&own::Account { manifest, summary: &summary.own(), replay, comparison })
+        let summary = &summary.own();
+        let verdict = Verdict::new(summary, Context { comparison, ..Context::default() });
+        report(&own::Account { manifest, summary, replay, comparison, verdict })
     }
 }
 
@@ -86,7 +89,8 @@ impl<W: Write> Json<W> {
 
     /// Writes the results of a finished campaign: a line for each test, cause and broken rule, and then the summary.
     pub fn summary(&mut self, summary: &Summary) {
-        self.write_summary(&summary.own());
+        let summary = summary.own();
+        self.write_summary(&summary, &Verdict::of_runs(&summary));
     }
 }
 

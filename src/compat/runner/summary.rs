@@ -267,7 +267,7 @@ view! {
     same: test, planned, played, passed, checks_met, cut_short, virtual_time, cpu, rpcs, bytes, rpcs_per_run,
         bytes_per_run, ops, reelections, runs_with_errors, digest, not_applicable;
     viewed: failures;
-    others: cached = 0, has_first_run = false;
+    others: cached = 0, has_first_run = false, highest_iteration = 0, sampled = 0;
 }
 
 impl TestSummary {

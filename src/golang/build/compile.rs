@@ -24,7 +24,7 @@ use crate::golang::Solution;
 use crate::golang::coverage::assembly::Assembly;
 use crate::golang::coverage::blocks::{Block, blocks};
 use crate::golang::find::module::name_in_listing;
-use crate::golang::find::source::{pattern, sources};
+use crate::golang::find::source::{Source, pattern, sources};
 use crate::golang::find::tester;
 use crate::lab::Year;
 use crate::sources::Syntax;
@@ -172,6 +172,28 @@ impl Build {
             "{:016x}",
             self.sources.overlay.digest(&self.module_folder) ^ hash(settings.as_bytes()) ^ self.home.digest()
         ))
+    }
+
+    /// Like [`Build::digest`], but only for what the student has written, without comments and formatting. So it is the same
+    /// with every version of Go and of raftlab.
+    pub(in crate::golang) fn code_digest(&self) -> Option<String> {
+        self.digest()?;
+        let language = self.solution.module().or_else(|| self.solution.package_module()).map(|module| module.language);
+        let mut all = format!("{:?}", (language, &self.environment, &self.names));
+        for (name, text) in &self.sources.files {
+            all += name;
+            all += &Source::new(text.clone()).tokens(0..text.len());
+        }
+        Some(format!("{:016x}", hash(all.as_bytes())))
+    }
+
+    /// Calls `each` with the file, the name and the tokens of each declaration. It leaves out the files that are `done`, and adds the others.
+    pub(in crate::golang) fn declarations(&self, done: &mut BTreeSet<String>, each: &mut dyn FnMut(&str, &str, &str)) {
+        for (file, text) in self.sources.files.iter().filter(|(file, _)| done.insert((*file).clone())) {
+            for (name, tokens) in Source::new(text.clone()).declared_tokens() {
+                each(file, name, &tokens);
+            }
+        }
     }
 
     /// Compiles the part.

@@ -126,6 +126,21 @@ impl Source {
         self.declarations.iter().map(|(name, range)| (name.as_str(), &self.code[range.clone()]))
     }
 
+    /// Returns a part of the text with one word or sign in each line, so that comments and formatting do not change it.
+    #[cfg(feature = "go")]
+    pub(in crate::golang) fn tokens(&self, range: Range<usize>) -> String {
+        let text = &self.text[range.clone()];
+        let tokens = pattern!(r#"" *"|\w+|\S"#).find_iter(&self.code[range]);
+        tokens.flat_map(|token| [text.get(token.range()).unwrap_or_default(), "\n"]).collect()
+    }
+
+    /// Returns each declared name, without the type of a method, and its [tokens](Source::tokens).
+    #[cfg(feature = "go")]
+    pub(in crate::golang) fn declared_tokens(&self) -> impl Iterator<Item = (&str, String)> {
+        let declarations = self.declarations.iter();
+        declarations.map(|(name, range)| (name.rsplit('.').next().unwrap_or(name), self.tokens(range.clone())))
+    }
+
     /// Returns the code of the declaration of a name.
     pub(super) fn code_of(&self, name: &str) -> Option<&str> {
         self.declarations().find(|(own, _)| *own == name).map(|(_, code)| code)

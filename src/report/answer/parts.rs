@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use colored::{Color, Colorize as _};
 
-use crate::diagnosis::Problem;
+use crate::diagnosis::{Harm, Problem};
 use crate::lab::TestInfo;
 use crate::oracle::Stage;
 use crate::report::checklist::cache_mark;
@@ -19,6 +19,8 @@ const FEW_ROWS: usize = 5;
 /// Longer titles would leave no room for the results.
 const LONGEST_TITLE: usize = 26;
 
+const WITH_ERRORS: &str = "some runs have errors";
+
 /// What a summary does not know about the parts.
 #[derive(Default)]
 pub(crate) struct Outline {
@@ -31,6 +33,8 @@ pub(crate) struct Outline {
 enum State {
     /// With the number of its tests, and whether all their results come from the cache.
     Passed(usize, bool),
+    /// The same, if all tests pass although runs have errors.
+    WithErrors(usize, bool),
     Unwritten,
     /// These have the text of their row.
     NotRun(String),
@@ -44,14 +48,24 @@ pub(super) fn name_of(test: &TestInfo) -> String {
 }
 
 impl Outline {
-    pub(super) fn rows(&self, summary: &Summary, problems: &[Problem<'_>], width: usize) -> Vec<String> {
+    /// With `is_short`, neighbours in the same state share a row even among few parts.
+    pub(super) fn rows(
+        &self,
+        summary: &Summary,
+        problems: &[Problem<'_>],
+        width: usize,
+        is_short: bool,
+    ) -> Vec<String> {
         let parts: BTreeSet<&String> =
             summary.tests.iter().map(|test| &test.test.part).chain(self.not_started.keys()).collect();
         let mut groups: Vec<(Vec<&String>, State)> = Vec::new();
         for part in &parts {
             let state = self.state(part, summary, problems);
-            match (groups.last_mut().filter(|_| parts.len() > FEW_ROWS), state) {
-                (Some((names, State::Passed(sum, were_cached))), State::Passed(tests, is_cached)) => {
+            let may_share = parts.len() > FEW_ROWS || is_short && !part.ends_with('X');
+            let last = if may_share { groups.last_mut() } else { None };
+            match (last, state) {
+                (Some((names, State::WithErrors(sum, were_cached))), State::WithErrors(tests, is_cached))
+                | (Some((names, State::Passed(sum, were_cached))), State::Passed(tests, is_cached)) => {
                     *were_cached &= is_cached;
                     names.push(part);
                     *sum += tests;
@@ -67,6 +81,9 @@ impl Outline {
         let row = |(label, (_, state)): (&String, (_, State))| {
             let (text, colour) = match state {
                 State::Passed(tests, is_cached) => (passing(tests, tests) + cache_mark(is_cached), Color::Green),
+                State::WithErrors(tests, is_cached) => {
+                    (format!("{}; {WITH_ERRORS}{}", passing(tests, tests), cache_mark(is_cached)), Color::Yellow)
+                }
                 State::Unwritten => ("not written yet".to_owned(), Color::Yellow),
                 State::NotRun(text) | State::Open(text) => (text, Color::Yellow),
                 State::Failed(text) => (text, Color::Red),
@@ -107,10 +124,16 @@ impl Outline {
         let failing: Vec<&TestSummary> = played.iter().copied().filter(|test| test.checks_met < test.played).collect();
         let lacks_code =
             problems.iter().any(|problem| problem.is_unwritten() && problem.lead().result.test.part == part);
-        let has_errors = played.iter().any(|test| test.failed() > 0);
+        let is_here = |problem: &Problem<'_>| problem.runs().keys().any(|test| places.contains(test));
+        let has_errors = played.iter().any(|test| test.failed() > 0)
+            || problems.iter().any(|problem| problem.harm() == Harm::ErrorInLaterPart && is_here(problem));
         let is_cached = played.iter().all(|test| test.cached == test.played);
-        if failing.is_empty() && !lacks_code && !has_errors && played.len() == places.len() && not_started == 0 {
-            return State::Passed(places.len(), is_cached);
+        if failing.is_empty() && !lacks_code && played.len() == places.len() && not_started == 0 {
+            return if has_errors {
+                State::WithErrors(places.len(), is_cached)
+            } else {
+                State::Passed(places.len(), is_cached)
+            };
         }
         let mut texts = vec![passing(played.len() - failing.len(), places.len() + not_started)];
         if let Some(test) = failing.first() {
@@ -118,7 +141,7 @@ impl Outline {
         } else if lacks_code {
             texts.push("some code is not written yet".to_owned());
         } else if has_errors {
-            texts.push("some runs have errors".to_owned());
+            texts.push(WITH_ERRORS.to_owned());
         }
         if played.len() < places.len() {
             texts.push(format!("{} {not_run}", places.len() - played.len()));

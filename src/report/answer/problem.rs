@@ -1,10 +1,10 @@
-//! Shows one problem as a compiler does: a sentence, the line, and then as much evidence as there is room for.
+//! Shows one problem as a compiler does: a sentence, the line, the first evidence, and as much more as there is room for.
 
 use colored::Colorize as _;
 
 use super::parts::name_of;
 use crate::diagnosis::Problem;
-use crate::oracle::{Rank, rule_named};
+use crate::oracle::rule_named;
 use crate::report::ReplayCommand;
 use crate::report::description::{Description, Detail};
 use crate::report::headline::{headline, name_of_symptom, short_name};
@@ -19,6 +19,9 @@ use crate::sources::Listing;
 
 /// Maximum number of characters in a headline, which can quote the solution.
 const LONGEST_HEADLINE: usize = 300;
+
+/// The needs of the first lines of `why`, and of `seen`.
+const EVIDENCE: [Need; 4] = [Need::Always, Need::Evidence, Need::Evidence, Need::Evidence];
 
 /// Where a problem is shown.
 pub(crate) struct Page {
@@ -40,11 +43,22 @@ impl Page {
 
     /// Describes the problem at `place` in about so many rows.
     pub(crate) fn problem(&self, problems: &[Problem<'_>], place: usize, summary: &Summary, rows: usize) -> String {
+        self.lines(problems, place, summary).text_within(rows.saturating_add(problems[place].diagnosis().story.len()))
+    }
+
+    /// Returns the rows that the first problem needs with its evidence.
+    pub(super) fn rows_for_evidence(&self, problems: &[Problem<'_>], summary: &Summary) -> usize {
+        self.lines(problems, 0, summary).rows_for(Need::Evidence)
+    }
+
+    fn lines(&self, problems: &[Problem<'_>], place: usize, summary: &Summary) -> Lines {
         let (problem, description) = (&problems[place], describe(problems, place, summary));
-        let kind = match problem.rank {
-            _ if problem.is_unwritten() => "not written yet:".yellow(),
-            Rank::Warning if !problem.is_error_later => "warning:".yellow(),
-            _ => "error:".red(),
+        let kind = if problem.is_unwritten() {
+            "not written yet:".yellow()
+        } else if problem.is_error {
+            "error:".red()
+        } else {
+            "warning:".yellow()
         };
         let headline = line(&clipped(&headline(problem), LONGEST_HEADLINE));
         let mut lines = Lines::default();
@@ -61,7 +75,7 @@ impl Page {
             lines.add_wrapped(evidence(&description, &locations), self.width, LABEL_WIDTH);
             lines.add_wrapped(meaning(problem, summary), self.width, 2);
         }
-        lines.text_within(rows.saturating_add(problem.diagnosis().story.len()))
+        lines
     }
 
     fn seen_from_here(&self, location: &Location) -> Location {
@@ -76,15 +90,22 @@ impl Page {
 fn evidence(description: &Description<'_>, locations: &[Location]) -> Lines {
     let mut lines = Lines::default();
     for (place, detail) in description.diagnosis.details().enumerate() {
-        lines.labelled(Need::First, if place == 0 { "why" } else { "" }, Some(detail.trim_start().to_owned()));
+        let need = EVIDENCE.get(place).copied().unwrap_or(Need::First);
+        lines.labelled(need, if place == 0 { "why" } else { "" }, Some(detail.trim_start().to_owned()));
     }
     for (other, need) in locations.iter().skip(1).zip([Need::First, Need::Second, Need::Third]) {
         lines.add(need, &other_location(other, &locations[0]));
     }
-    description.add_evidence(&mut lines, Detail::Lines(MOST_LINES));
+    description.add_evidence(&mut lines, Detail::Lines(MOST_LINES), EVIDENCE);
     lines.labelled(Need::Always, "note", description.unknown_cause());
     lines.labelled(Need::Always, "note", description.not_demanded_yet());
-    lines.labelled(Need::Second, "hint", description.hint(Detail::Lines(MOST_LINES)));
+    // Without a wrong line, only the hint says what to change.
+    let has_wrong_line = description.diagnosis.step.is_some() || description.finding.place.is_some();
+    lines.labelled(
+        if has_wrong_line { Need::Second } else { Need::Always },
+        "hint",
+        description.hint(Detail::Lines(MOST_LINES)),
+    );
     lines
 }
 

@@ -4,17 +4,20 @@ use colored::Colorize as _;
 
 use super::parts::Outline;
 use super::problem::Page;
-use crate::diagnosis::{Change, Changed, Problem};
+use crate::base::OrderBy as _;
+use crate::diagnosis::Problem;
 use crate::fact::Terms;
-use crate::oracle::{Rank, RuleSet, rules};
+use crate::memory::{Change, Changed};
+use crate::oracle::{RuleSet, rules};
 use crate::report::ReplayCommand;
 use crate::report::blindness::partly_blind_rules;
-use crate::report::headline::{name_of_finding, short_name};
+use crate::report::headline::full_name;
 use crate::report::replay::{program, quoted};
+use crate::report::totals::unfinished_runs;
 use crate::report::units::count;
-use crate::report::verdict::unfinished_runs;
 use crate::report::wrap::wrap;
 use crate::runner::internal::Summary;
+use crate::verdict::{Status, Verdict};
 
 /// The rows of a small terminal, less one for the prompt.
 const ROWS: usize = 23;
@@ -22,13 +25,22 @@ const ROWS: usize = 23;
 /// Maximum number of problems that a line names.
 const NAMED: usize = 3;
 
+/// What is shortened so that the first problem keeps its evidence. Each includes those before it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Shortened {
+    Nothing,
+    Commands,
+    Lists,
+    Table,
+    EmptyRows,
+}
+
 /// What the last screen says.
 pub(crate) struct Answer<'a> {
     pub(crate) page: Page,
     pub(crate) outline: &'a Outline,
     pub(crate) summary: &'a Summary,
-    /// What has become of earlier problems, and which ones are new.
-    pub(crate) changes: Vec<Changed<'a>>,
+    pub(crate) verdict: &'a Verdict<'a>,
     /// Says why the check has only gone back to earlier problems, if it has. It then knows nothing about the parts.
     pub(crate) early_end: Option<&'static str>,
     pub(crate) rules: RuleSet,
@@ -44,39 +56,52 @@ pub(crate) struct Answer<'a> {
 
 impl Answer<'_> {
     pub(crate) fn text(&self) -> String {
-        let problems = self.summary.problems();
+        let all = [Shortened::Nothing, Shortened::Commands, Shortened::Lists, Shortened::Table, Shortened::EmptyRows];
+        all.into_iter().find_map(|shortened| self.layout(shortened)).expect("the shortest layout is always taken")
+    }
+
+    /// Returns none if the evidence needs a shorter layout, and there is one.
+    fn layout(&self, shortened: Shortened) -> Option<String> {
+        let problems = &self.verdict.problems;
         let mut top = match self.early_end {
             Some(reason) => vec![wrap(reason, self.page.width, 2)],
-            None => self.outline.rows(self.summary, &problems, self.page.width),
+            None => self.outline.rows(self.summary, problems, self.page.width, shortened >= Shortened::Table),
         };
         if self.is_interrupted {
             top.insert(0, "Interrupted. These are the results so far:".yellow().to_string());
             top.extend(unfinished_runs(self.summary).iter().map(|line| wrap(line, self.page.width, 2)));
         }
-        let notes = self.notes(&problems).iter().map(|note| wrap(note, self.page.width, 2)).collect();
-        let mut blocks: Vec<String> = [top, notes, self.commands(&problems)].map(|rows| rows.join("\n")).into();
+        let named = if shortened >= Shortened::Lists { 1 } else { NAMED };
+        let notes = self.notes(problems, named).iter().map(|note| wrap(note, self.page.width, 2)).collect();
+        let mut blocks: Vec<String> =
+            [top, notes, self.commands(problems, shortened)].map(|rows| rows.join("\n")).into();
         blocks.retain(|block| !block.is_empty());
+        let has_gaps = shortened < Shortened::EmptyRows;
         if !problems.is_empty() {
-            let taken: usize = blocks.iter().map(|block| block.lines().count() + 1).sum();
-            let first = self.page.problem(&problems, 0, self.summary, ROWS.saturating_sub(taken));
+            let taken: usize = blocks.iter().map(|block| block.lines().count() + usize::from(has_gaps)).sum();
+            if has_gaps && taken + self.page.rows_for_evidence(problems, self.summary) > ROWS {
+                return None;
+            }
+            let first = self.page.problem(problems, 0, self.summary, ROWS.saturating_sub(taken));
             blocks.insert(1, first.trim_end().to_owned());
         }
-        blocks.join("\n\n")
+        Some(blocks.join(if has_gaps { "\n\n" } else { "\n" }))
     }
 
-    fn notes(&self, problems: &[Problem<'_>]) -> Vec<String> {
+    /// Each list names so many problems.
+    fn notes(&self, problems: &[Problem<'_>], named: usize) -> Vec<String> {
         let mut notes = self.notes.clone();
+        let terms = &self.summary.terms;
         if let [_, others @ ..] = problems
             && !others.is_empty()
         {
-            let kind = if others[0].rank == Rank::Warning && !others[0].is_error_later {
-                "more warning"
-            } else {
-                "more problem"
-            };
-            notes.push(format!("{}: {}", count(others.len() as u64, kind), problem_names(others.iter())));
+            let kind = if others.iter().any(|other| other.is_error) { "more problem" } else { "more warning" };
+            let names = self.verdict.changes.current[1..].iter().map(|one| full_name(&one.name, terms)).collect();
+            notes.push(format!("{}: {}", count(others.len() as u64, kind), first_names(names, named)));
         }
-        notes.extend(changes_since_last_check(&self.changes, &self.summary.terms));
+        let mut changes: Vec<&Changed> = self.verdict.all_changes().collect();
+        changes.order_by_key(|one| !one.is_edited);
+        notes.extend(changes_since_last_check(&changes, terms, named));
         // Rules cannot watch what is not written.
         if !problems.iter().any(Problem::is_unwritten) {
             notes.extend(self.blindness());
@@ -91,10 +116,10 @@ impl Answer<'_> {
     }
 
     fn has_passed(&self, problems: &[Problem<'_>]) -> bool {
-        self.summary.failed() == 0
+        matches!(self.verdict.status, Status::Passed | Status::Incomplete)
             && self.early_end.is_none()
             && self.summary.unfinished.is_empty()
-            && !problems.iter().any(|problem| problem.is_unwritten() || problem.is_error_later)
+            && !problems.iter().any(Problem::is_unwritten)
             && self.summary.tests.iter().all(|test| test.played > 0)
     }
 
@@ -120,7 +145,7 @@ impl Answer<'_> {
     }
 
     /// Returns the rows with the next commands. They are never broken.
-    fn commands(&self, problems: &[Problem<'_>]) -> Vec<String> {
+    fn commands(&self, problems: &[Problem<'_>], shortened: Shortened) -> Vec<String> {
         let mut commands: Vec<(String, String)> = Vec::new();
         match (problems.first().filter(|first| !first.is_unwritten()), self.solution_options) {
             (Some(first), Some(options)) => {
@@ -134,11 +159,16 @@ impl Answer<'_> {
         if let Some(options) = self.solution_options.filter(|_| problems.len() > 1) {
             commands.push((command("replay 2", options), "show the next problem".to_owned()));
         }
+        if shortened >= Shortened::Commands && commands.len() > 1 {
+            let next = if problems.len() > 1 { " and `replay 2`" } else { "" };
+            commands.truncate(1);
+            commands[0].1 = format!("print this run; see also `view`{next}");
+        }
         let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
         let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
         let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();
         if self.solution_options.is_some()
-            && self.changes.iter().any(|one| matches!(one.change, Change::Unconfirmed { .. }))
+            && self.verdict.all_changes().any(|one| matches!(one.change, Some(Change::Unconfirmed { .. })))
         {
             rows.push(format!("To confirm the fix: {} --confirm", command("check", self.selection)));
         }
@@ -146,6 +176,7 @@ impl Answer<'_> {
         if self.summary.tests.iter().all(|test| test.checks_met > 0 || test.played > 0 && test.test.is_x_test())
             && !problems.iter().any(Problem::is_unwritten)
             && self.early_end.is_none()
+            && (shortened < Shortened::Lists || self.verdict.status == Status::Passed)
         {
             rows.push(format!("To search longer: {} --until-new --seed random", command("test", self.selection)));
         }
@@ -158,32 +189,36 @@ fn command(name: &str, arguments: &[String]) -> String {
     format!("{} {name}{arguments}", program())
 }
 
-/// Names the first few problems in one line.
-pub(crate) fn problem_names<'a>(problems: impl Iterator<Item = &'a Problem<'a>>) -> String {
-    first_names(problems.map(short_name))
-}
-
 /// Returns a line for each kind of change that has a problem.
-fn changes_since_last_check(changes: &[Changed<'_>], terms: &Terms) -> Vec<String> {
-    let line = |title: &str, is_meant: fn(&Change) -> bool| {
-        let meant = changes.iter().filter(|one| is_meant(&one.change));
-        let names = first_names(meant.map(|one| name_of_finding(one.finding, one.diagnosis, terms)));
+fn changes_since_last_check(changes: &[&Changed], terms: &Terms, named: usize) -> Vec<String> {
+    let line = |title: &str, is_meant: fn(Change) -> bool| {
+        let meant = changes.iter().filter(|one| one.change.is_some_and(is_meant));
+        // The student is waiting for the answers about what was just edited.
+        let named = meant.clone().filter(|one| one.is_edited).count().clamp(named, NAMED);
+        let names = first_names(meant.map(|one| full_name(&one.name, terms)).collect(), named);
         (!names.is_empty()).then(|| format!("{title} {names}"))
     };
     let lines = [
-        line("Fixed since the last check:", |change| matches!(change, Change::Gone { .. })),
-        line("Seemed fixed, but later runs show it, perhaps for another reason:", |change| *change == Change::Back),
-        line("Not seen this time, which can be luck:", |change| matches!(change, Change::Unconfirmed { .. })),
-        line("Not checked, because no run got that far:", |change| *change == Change::NotReached),
-        line("New since the last check:", |change| *change == Change::New),
+        line("Fixed since the last check:", |change| matches!(change, Change::Fixed { .. })),
+        line("Seemed fixed, but is back:", |change| change == Change::Back),
+        line("Not seen this time, which can be luck:", |change| {
+            matches!(change, Change::Unconfirmed { .. } | Change::NotRepeated)
+        }),
+        line("Not checked, because no run got that far:", |change| change == Change::NotReached),
+        line("Not checked, because its rule was off or blind:", |change| change == Change::Unchecked),
+        line("Not checked, because a similar problem can hide it:", |change| change == Change::Hidden),
+        line("Still open, although no run fails for it:", |change| {
+            matches!(change, Change::Unchanged | Change::StepRemains { .. })
+        }),
+        line("New since the last check:", |change| change == Change::New),
     ];
     lines.into_iter().flatten().collect()
 }
 
-fn first_names(names: impl Iterator<Item = String>) -> String {
-    let mut names: Vec<String> = names.collect();
-    if names.len() > NAMED {
-        names.splice(NAMED.., ["…".to_owned()]);
+/// Names so many problems in one line.
+pub(crate) fn first_names(mut names: Vec<String>, named: usize) -> String {
+    if names.len() > named {
+        names.splice(named.., ["…".to_owned()]);
     }
     names.join("; ")
 }
@@ -195,13 +230,17 @@ mod tests {
 
     #[test]
     fn problem_that_has_come_back_is_neither_fixed_nor_new() {
-        let (finding, diagnosis) = (Finding::new("heartbeat rate", vec![]), Diagnosis::UNKNOWN);
+        let name = crate::memory::Name::new(Finding::new("heartbeat rate", vec![]), Diagnosis::UNKNOWN);
         let lines = |change| {
-            changes_since_last_check(&[Changed { change, finding: &finding, diagnosis: &diagnosis }], &Terms::Rust)
+            changes_since_last_check(
+                &[&Changed { name: name.clone(), change: Some(change), is_edited: false, test: String::new() }],
+                &Terms::Rust,
+                NAMED,
+            )
         };
-        let expected = "Seemed fixed, but later runs show it, perhaps for another reason: too many heartbeats";
+        let expected = "Seemed fixed, but is back: too many heartbeats";
         assert_eq!(lines(Change::Back), [expected]);
-        assert_eq!(lines(Change::Gone { runs: 30 }), ["Fixed since the last check: too many heartbeats"]);
+        assert_eq!(lines(Change::Fixed { runs: 30 }), ["Fixed since the last check: too many heartbeats"]);
         assert!(lines(Change::StillThere).is_empty());
     }
 }

@@ -1,49 +1,52 @@
 //! Annotations for GitHub. These are workflow commands on stdout, which GitHub's runner interprets.
 
-use crate::diagnosis::Problem;
 use crate::gate::Verdict;
 use crate::report::internal::Account;
 use crate::report::plain::clipped;
+use crate::report::totals::{failed_runs, verdict};
 use crate::report::units::count;
-use crate::report::verdict::{failed_runs, verdict};
 use crate::runner::internal::{Location, TestSummary};
+use crate::verdict::Status;
 
 /// GitHub shows at most this many errors per step. The summary has more.
 const SHOWN: usize = 10;
 /// Maximum number of characters in an annotation. GitHub folds longer ones.
 const TEXT_MAX: usize = 1_500;
 
-/// Returns the annotations, one per line. There is an error if the campaign is worse than its baseline, an error with
-/// the first failure of each failed test, and a warning for each other broken rule. If there are too many errors, the
+/// Returns the annotations, one per line: one if the campaign is worse than its baseline, one with the first failure of each
+/// failed test, and one for each other problem. Errors that the gate allows are warnings. If there are too many errors, the
 /// last one says how many are missing.
 pub(crate) fn annotations(account: &Account<'_>) -> String {
-    let tests = account.failing().map(|test| failing(account, test));
-    let mut errors: Vec<String> = worse(account).into_iter().chain(tests).collect();
+    let mut errors = Vec::from_iter(worse(account));
+    if account.verdict.status == Status::NotCompiled {
+        errors.extend(account.reason().map(|reason| error("build", reason)));
+    }
+    let remarks = account.summary.locations.vet().iter();
+    let mut warnings: Vec<String> =
+        remarks.map(|remark| annotation("warning", "go vet", Some(remark), &remark.says)).collect();
+    let counts_errors = !account.verdict.allows_errors;
+    if counts_errors {
+        errors.extend(account.failing().map(|test| failing(account, test)));
+    }
     if errors.len() > SHOWN {
         let more = errors.len() - (SHOWN - 1);
         errors.truncate(SHOWN - 1);
         errors.push(error(&format!("{more} more tests failed"), &format!("In all, {}.", verdict(account.summary))));
     }
-    errors.concat() + &warnings(account)
-}
-
-/// Returns a warning for each mistake that the errors do not describe, because it was not the outcome of its run.
-fn warnings(account: &Account<'_>) -> String {
-    let is_hidden = |(problem, _): &(Problem<'_>, String)| {
-        problem.lead().result.run.outcome.finding() != Some(&problem.lead().finding)
-    };
-    let problems = account.problems(|_| true).into_iter().filter(is_hidden);
-    let warning = |(problem, text): (Problem<'_>, String)| {
-        let title = format!("{} in {}", problem.lead().finding.rule, count(problem.runs().values().sum(), "run"));
-        annotation("warning", &title, problem.locations().first(), &text)
-    };
-    let of_vet = account
-        .summary
-        .locations
-        .vet()
-        .iter()
-        .map(|remark| annotation("warning", "go vet", Some(remark), &remark.says));
-    of_vet.chain(problems.map(warning)).take(SHOWN).collect()
+    for (problem, text) in account.problems(|_| true) {
+        let lead = problem.lead();
+        let is_described = counts_errors && lead.result.run.outcome.finding() == Some(&lead.finding);
+        if is_described {
+            continue;
+        }
+        let title = format!("{} in {}", lead.finding.rule, count(problem.runs().values().sum(), "run"));
+        // A further error would not be shown at all.
+        let is_error = problem.is_error && counts_errors && errors.len() < SHOWN;
+        let (level, list) = if is_error { ("error", &mut errors) } else { ("warning", &mut warnings) };
+        list.push(annotation(level, &title, problem.locations().first(), &text));
+    }
+    warnings.truncate(SHOWN);
+    errors.concat() + &warnings.concat()
 }
 
 fn worse(account: &Account<'_>) -> Option<String> {

@@ -7,11 +7,13 @@ use serde_json::{Value, json};
 
 use crate::diagnosis::Problem;
 use crate::gate::{Comparison, FailedRun, Row, TestComparison, Verdict};
+use crate::memory::{Change, Changed};
 use crate::oracle::{Severity, severity};
-use crate::report::ReplayCommand;
+use crate::report::{ReplayCommand, full_name};
 use crate::runner::internal::{
     BrokenRule, Ending, Group, Record, RunResult, Summary, TestSummary, failure_rate_upper_95,
 };
+use crate::verdict::{self, Status};
 
 /// Writes JSON lines for another program. After an error, writes nothing more. The campaign still continues, because
 /// its exit code matters.
@@ -34,7 +36,7 @@ impl<W: Write> Json<W> {
     }
 
     /// Writes the results of a finished campaign: a line for each test, cause and broken rule, and then the summary.
-    pub(crate) fn write_summary(&mut self, summary: &Summary) {
+    pub(crate) fn write_summary(&mut self, summary: &Summary, verdict: &verdict::Verdict<'_>) {
         for test in &summary.tests {
             self.write(&test_object(test));
         }
@@ -45,8 +47,20 @@ impl<W: Write> Json<W> {
         for broken in summary.symptoms.broken_rules() {
             self.write(&rule_object(&broken, summary));
         }
+        let mut problems = Vec::new();
+        for (problem, changed) in verdict.problems.iter().zip(&verdict.changes.current) {
+            let mut object = self.problem_object(problem, summary);
+            object["name"] = json!(full_name(&changed.name, &summary.terms));
+            object["change"] = json!(changed.change.map(change_name));
+            problems.push(object);
+        }
+        let earlier: Vec<Value> =
+            verdict.changes.earlier.iter().map(|changed| earlier_object(changed, summary)).collect();
         self.write(&json!({
             "type": "summary",
+            "status": status_name(verdict.status),
+            "mode": summary.mode,
+            "earlier_problems": earlier,
             "seed": summary.seed.to_string(),
             "runs": summary.played(),
             "failed": summary.failed(),
@@ -54,7 +68,7 @@ impl<W: Write> Json<W> {
             "interrupted": summary.is_incomplete(),
             "ending": summary.ending.map(Ending::name),
             "digest": summary.digest().to_string(),
-            "problems": summary.problems().iter().map(|problem| self.problem_object(problem, summary)).collect::<Vec<_>>(),
+            "problems": problems,
             "most_heartbeats_per_second": summary.measured.heartbeats_per_second,
             "longest_limited_election_us": summary.measured.limited_election_us,
             "vet": summary.locations.vet(),
@@ -142,6 +156,7 @@ impl<W: Write> Json<W> {
         json!({
             "rule": lead.finding.rule,
             "rank": problem.rank,
+            "severity": if problem.is_error { "error" } else { "warning" },
             "runs": runs.values().sum::<u64>(),
             "tests": runs.keys().map(path).collect::<Vec<_>>(),
             "fails": problem.failed_tests().iter().map(path).collect::<Vec<_>>(),
@@ -176,6 +191,34 @@ impl<W: Write> Json<W> {
         }
         self.error = writeln!(self.output, "{line}").and_then(|()| self.output.flush()).err();
     }
+}
+
+fn status_name(status: Status) -> &'static str {
+    match status {
+        Status::Passed => "passed",
+        Status::Incomplete => "incomplete",
+        Status::Unsupported => "undecided",
+        Status::Failed => "failed",
+        Status::Worse => "worse",
+        Status::NotCompiled => "not-compiled",
+    }
+}
+
+fn change_name(change: Change) -> &'static str {
+    match change {
+        Change::Fixed { .. } => "fixed",
+        Change::Unconfirmed { .. } | Change::NotRepeated => "not-seen",
+        Change::NotReached | Change::Unchecked | Change::Hidden => "not-checked",
+        Change::Unchanged | Change::StepRemains { .. } => "still-open",
+        Change::StillThere => "still-there",
+        Change::Back => "back",
+        Change::New => "new",
+    }
+}
+
+/// Returns a problem of the record that is not among those of the campaign.
+fn earlier_object(Changed { name, change, .. }: &Changed, summary: &Summary) -> Value {
+    json!({ "name": full_name(name, &summary.terms), "rule": name.finding.rule, "change": change.map(change_name) })
 }
 
 /// Rounds to nine decimals, because mathematical libraries differ in the last ones.

@@ -10,9 +10,10 @@ use crate::gate::Verdict;
 use crate::lab::TestInfo;
 use crate::report::internal::Account;
 use crate::report::plain::{line, rule_name};
+use crate::report::totals::{failed_runs, share_of_failures};
 use crate::report::units::{count, percent};
-use crate::report::verdict::{failed_runs, share_of_failures};
 use crate::runner::internal::TestSummary;
+use crate::verdict::Status;
 
 /// Maximum number of failing seeds that are named.
 const NAMED: usize = 10;
@@ -106,10 +107,30 @@ pub(in crate::report) fn case(test: &TestSummary, status: TestCaseStatus) -> Tes
 }
 
 fn status(account: &Account<'_>, test: &TestSummary) -> TestCaseStatus {
-    failure(account, test).unwrap_or_else(|| match test.played {
-        0 => skipped("no run has finished"),
-        _ => TestCaseStatus::success(),
-    })
+    let Some(failure) = failure(account, test).or_else(|| later_error(account, test)) else {
+        return match account.reason() {
+            _ if test.played > 0 => TestCaseStatus::success(),
+            Some(reason) if account.verdict.status == Status::NotCompiled => {
+                let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+                status.set_message(reason);
+                status
+            }
+            _ => skipped("no run has finished"),
+        };
+    };
+    // JUnit has no expected failures, and a CI server fails the job for any other.
+    if account.verdict.allows_errors { skipped(&format!("known problem; {}", message(account, test))) } else { failure }
+}
+
+fn later_error(account: &Account<'_>, test: &TestSummary) -> Option<TestCaseStatus> {
+    let mut errors = account.later_errors().into_iter();
+    let (problem, text) = errors.find(|(problem, _)| problem.lead().result.test == test.test)?;
+    let lead = problem.lead();
+    let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
+    let command = account.replay.of_run(&lead.result);
+    status.set_type("violated").set_description(format!("\n{text}"));
+    status.set_message(format!("{}: a later part forbids this; {command}", rule_name(&lead.finding.rule)));
+    Some(status)
 }
 
 /// Returns the status of a test that was not run, and the reason.

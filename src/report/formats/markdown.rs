@@ -4,12 +4,13 @@
 
 use std::fmt::Write as _;
 
+use crate::diagnosis::Problem;
 use crate::gate::Verdict;
 use crate::report::internal::Account;
 use crate::report::plain::{clipped, line};
 use crate::report::row::Row;
 use crate::report::side_by_side::{Figures, SideBySide};
-use crate::report::verdict::{note, rates, share_of_failures, verdict, verdicts};
+use crate::report::totals::{note, rates, share_of_failures, verdict, verdicts};
 
 /// Maximum number of failures that are shown in full.
 const SHOWN: usize = 10;
@@ -48,7 +49,8 @@ pub(crate) fn markdown(account: &Account<'_>) -> String {
     page.push_str(&sides.as_ref().map_or_else(String::new, comparison));
     page.push_str(&order_of_fixes(account));
     page.push_str(&failures(account));
-    page.push_str(&warnings(account));
+    page.push_str(&section("Errors that a later part forbids", &account.later_errors()));
+    page.push_str(&section("Warnings", &account.problems(|problem| !problem.is_error)));
     let _ = writeln!(page, "\n{}", escaped(&account.origin()));
     page
 }
@@ -120,10 +122,10 @@ fn failures(account: &Account<'_>) -> String {
     text
 }
 
-/// Describes the rules that were broken but made no run fail.
-fn warnings(account: &Account<'_>) -> String {
-    let blocks: String = account.warnings().map(|block| format!("\n{}", fenced(&block))).collect();
-    if blocks.is_empty() { blocks } else { format!("\n### Warnings\n{blocks}") }
+/// Describes problems that have made no run fail.
+fn section(title: &str, problems: &[(&Problem<'_>, String)]) -> String {
+    let blocks: String = problems.iter().map(|(_, block)| format!("\n{}", fenced(block))).collect();
+    if blocks.is_empty() { blocks } else { format!("\n### {title}\n{blocks}") }
 }
 
 /// Returns a text unchanged between fences. The fences are longer than any in the text.

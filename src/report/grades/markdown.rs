@@ -12,7 +12,7 @@ use crate::oracle::{Rule, RuleSet};
 use crate::report::ReplayCommand;
 use crate::report::blindness::partly_blind_rules;
 use crate::report::formats::markdown::{escaped, fenced, table};
-use crate::report::verdict::{share_of_failures, verdict};
+use crate::report::totals::{share_of_failures, verdict};
 use crate::runner::internal::TestSummary;
 
 /// Maximum number of failures that are shown in full.

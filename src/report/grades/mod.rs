@@ -36,8 +36,15 @@ pub(crate) use verdicts::Verdicts;
 
 use super::internal::{Account, ReplayCommand};
 use crate::grade::internal::Grade;
+use crate::verdict::Verdict;
 
 /// Returns a grade as the input of a campaign's report.
 fn account<'a>(grade: &'a Grade, replay: &'a ReplayCommand) -> Account<'a> {
-    Account { manifest: &grade.manifest, summary: &grade.summary, replay, comparison: None }
+    Account {
+        manifest: &grade.manifest,
+        summary: &grade.summary,
+        replay,
+        comparison: None,
+        verdict: Verdict::of_runs(&grade.summary),
+    }
 }

@@ -1,8 +1,8 @@
 //! One mistake on the page about a campaign.
 
 use crate::diagnosis::Problem;
-use crate::oracle::Rank;
-use crate::report::headline::short_name;
+use crate::memory::Name;
+use crate::report::headline::full_name;
 use crate::report::internal::Account;
 use crate::report::plain::{clipped, line};
 use crate::report::units::count;
@@ -33,7 +33,13 @@ pub(super) struct Mistake {
 }
 
 impl Mistake {
-    pub(super) fn of(account: &Account<'_>, problem: &Problem<'_>, block: String, diagram: Option<String>) -> Mistake {
+    pub(super) fn of(
+        account: &Account<'_>,
+        problem: &Problem<'_>,
+        name: &Name,
+        block: String,
+        diagram: Option<String>,
+    ) -> Mistake {
         let (summary, Symptom { result, finding, .. }, runs) = (account.summary, problem.lead(), problem.runs());
         let played = summary.played_of(&runs.keys().copied().collect());
         let why = problem.diagnosis().why().into_iter().next();
@@ -42,8 +48,8 @@ impl Mistake {
         let (notes, facts): (Vec<_>, Vec<_>) = finding.evidence.iter().partition(|fact| fact.is_note());
         let seen = facts.into_iter().take(FACTS).chain(notes).map(|fact| fact.text(&result.wording.terms));
         Mistake {
-            heading: shortened(&short_name(problem)),
-            is_warning: problem.rank == Rank::Warning,
+            heading: shortened(&full_name(name, &result.wording.terms)),
+            is_warning: !problem.is_error,
             frequency: format!("{} of {}", runs.values().sum::<u64>(), count(played, "run")),
             test: result.test.path(),
             fails: problem.failed_tests().iter().map(|test| line(&summary.tests[*test].test.course_name)).collect(),

@@ -24,7 +24,7 @@ use self::plot::{Ridges, Shares};
 use super::internal::Account;
 use super::row::Row;
 use super::side_by_side::SideBySide;
-use super::verdict::{note, rates, verdict, verdicts};
+use super::totals::{note, rates, verdict, verdicts};
 use crate::base::in_order;
 use crate::diagnosis::Problem;
 use crate::gate::Verdict;
@@ -58,7 +58,7 @@ struct Compared {
 }
 
 /// Returns the mistakes that the page shows, each with its full description.
-pub(crate) fn shown_problems<'a>(account: &'a Account<'_>) -> Vec<(Problem<'a>, String)> {
+pub(crate) fn shown_problems<'a>(account: &'a Account<'_>) -> Vec<(&'a Problem<'a>, String)> {
     account.problems(|_| true)
 }
 
@@ -69,9 +69,10 @@ pub(crate) fn shown_problems<'a>(account: &'a Account<'_>) -> Vec<(Problem<'a>, 
 pub(crate) fn html(account: &Account<'_>, diagrams: &[Option<String>]) -> Result<String, askama::Error> {
     let summary = account.summary;
     let mut links = diagrams.iter().cloned();
-    let shown = shown_problems(account).into_iter();
-    let mistakes: Vec<Mistake> =
-        shown.map(|(problem, block)| Mistake::of(account, &problem, block, links.next().flatten())).collect();
+    let shown = shown_problems(account).into_iter().zip(&account.verdict.changes.current);
+    let mistakes: Vec<Mistake> = shown
+        .map(|((problem, block), changed)| Mistake::of(account, problem, &changed.name, block, links.next().flatten()))
+        .collect();
     let page = Page {
         name: account.name(),
         state: account.state(),
@@ -85,7 +86,7 @@ pub(crate) fn html(account: &Account<'_>, diagrams: &[Option<String>]) -> Result
         comparison: compared(account),
         shares: Shares::of(&summary.tests),
         ridges: ridges(account),
-        omitted: summary.problems().len() - mistakes.len(),
+        omitted: account.verdict.problems.len() - mistakes.len(),
         mistakes,
     };
     Ok(in_order(&page.render()?).into_owned())

@@ -17,11 +17,11 @@ const FIELD_BUDGET: u64 = 500_000;
 const SAMPLED_BUDGET: u64 = 100_000;
 
 /// Returns how many values each server may read for the rule. It is 0 if the rule does not watch this run.
-pub(super) fn field_budget(test: &Test, rules: RuleSet, is_strict: bool, mut random: Random) -> u64 {
+pub(super) fn field_budget(test: &Test, rules: RuleSet, is_demanded: bool, mut random: Random) -> u64 {
     if test.service().is_none() || !test.lab().has_raft() || !rules.has(REPLICA_STATE) {
         return 0;
     }
-    if is_strict || rules.iter().count() == 1 {
+    if is_demanded || rules.iter().count() == 1 {
         return FIELD_BUDGET;
     }
     if random.chance(1, SAMPLE) { SAMPLED_BUDGET } else { 0 }

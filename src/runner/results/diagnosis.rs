@@ -81,7 +81,7 @@ impl fmt::Display for Values {
 pub(crate) enum Search {
     #[default]
     Complete,
-    /// The user has interrupted the replay, or one of its steps has not ended.
+    /// The user has interrupted the replay, it has spent its budget, or one of its steps has not ended.
     GivenUp,
     /// The replay was not the same run.
     OtherRun,

@@ -33,8 +33,7 @@ impl<'a> ProblemId<'a> {
         ProblemId { finding, diagnosis }
     }
 
-    /// Returns whether nothing shows that both are different problems. Between two campaigns, this has to do: only one run
-    /// with each finding is diagnosed, and the others can have another cause.
+    /// Returns whether nothing shows that both are different problems.
     pub(crate) fn can_be(self, other: ProblemId<'_>) -> bool {
         if self.unwritten().is_some() || other.unwritten().is_some() {
             return self.unwritten() == other.unwritten();
@@ -42,12 +41,39 @@ impl<'a> ProblemId<'a> {
         self.shares_step(other) || self.shares_mistake(other) || self.has_same_demand(other) && self.shares_site(other)
     }
 
-    /// Returns whether both have a proven wrong step, but in different functions.
+    /// Returns whether both have a wrong step in different functions, and these are proven or miss different duties.
     pub(crate) fn has_other_cause(self, other: ProblemId<'_>) -> bool {
-        match (self.step(), other.step()) {
-            (Some((_, Certainty::Proven, own)), Some((_, Certainty::Proven, theirs))) => !own.is_in_function_of(theirs),
-            _ => false,
+        let (Some((duty, _, own)), Some((other_duty, _, theirs))) = (self.step(), other.step()) else { return false };
+        let are_proven = self.diagnosis.is_proven() && other.diagnosis.is_proven();
+        !own.is_in_function_of(theirs) && (are_proven || duty != other_duty)
+    }
+
+    /// Returns whether a `later` finding has everything by which this problem is named. Unlike [`ProblemId::can_be`], this
+    /// is enough to tell a student that the problem is still there.
+    pub(crate) fn recurs_in(self, later: ProblemId<'_>) -> bool {
+        if self.unwritten().is_some() || later.unwritten().is_some() {
+            return self.unwritten() == later.unwritten();
         }
+        let has_function = self.functions().next().is_none_or(|own| later.functions().any(|theirs| theirs == own));
+        let has_same_symptom = self.has_same_demand(later)
+            && self.shares_site(later)
+            && has_function
+            && self.finding.variable() == later.finding.variable();
+        let Some((duty, _, own)) = self.step() else { return has_same_symptom };
+        let Some((later_duty, _, theirs)) = later.step() else { return false };
+        if !own.is_in_function_of(theirs) {
+            return false;
+        }
+        if self.diagnosis.is_proven() && later.diagnosis.is_proven() {
+            return duty == later_duty;
+        }
+        has_same_symptom || duty == later_duty && own.text == theirs.text
+    }
+
+    /// Returns the function with the wrong step, if that is known.
+    pub(crate) fn function_of_step(self) -> Option<&'a str> {
+        let (_, _, location) = self.step()?;
+        (!location.function.is_empty()).then_some(&location.function)
     }
 
     /// Returns names that stay the same after an edit elsewhere, such as `panic in restore`. A race without any lock has two.
@@ -198,6 +224,28 @@ mod tests {
         assert!(are_one(&first, &race("role", [("lead", true), ("GetState", false)])));
         assert!(!are_one(&first, &race("term", [("Start", false), ("vote", true)])));
         assert_eq!(ProblemId::of(&first).names(), ["data race in GetState"]);
+    }
+
+    #[test]
+    fn different_duties_in_different_functions_are_never_one_problem() {
+        let finding = Finding::new("one", vec![]);
+        let proven = step(Duty::Save, Certainty::Proven, "vote", 5);
+        let differs = |other| ProblemId::with(&finding, &proven).has_other_cause(ProblemId::with(&finding, &other));
+        assert!(differs(step(Duty::SendHeartbeats, Certainty::Observed, "beat", 9)));
+        assert!(!differs(step(Duty::SendHeartbeats, Certainty::Observed, "vote", 9)));
+        assert!(!differs(Diagnosis::UNKNOWN));
+    }
+
+    #[test]
+    fn problem_only_recurs_with_its_step_and_its_function() {
+        let finding = Finding::new("durable before visible", vec![]);
+        let proven = |duty, function| step(duty, Certainty::Proven, function, 5);
+        let recurs = |own, later| ProblemId::with(&finding, &own).recurs_in(ProblemId::with(&finding, &later));
+        assert!(recurs(proven(Duty::Save, "vote"), proven(Duty::Save, "vote")));
+        assert!(!recurs(proven(Duty::Save, "vote"), proven(Duty::Save, "campaign")));
+        assert!(!recurs(proven(Duty::Save, "vote"), proven(Duty::VoteOnce, "vote")));
+        assert!(!recurs(proven(Duty::Save, "vote"), Diagnosis::UNKNOWN));
+        assert!(recurs(Diagnosis::UNKNOWN, proven(Duty::Save, "vote")));
     }
 
     #[test]

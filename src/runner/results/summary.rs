@@ -15,6 +15,7 @@ use crate::lab::TestInfo;
 use crate::oracle::internal::{Judged, Measured, Shown, severity};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
+use crate::runner::mode::Mode;
 use crate::runner::run::outcome::{Finding, UNSUPPORTED};
 use crate::trace::Digest;
 
@@ -25,6 +26,7 @@ const KEPT: usize = 10;
 #[derive(Clone, Debug)]
 pub(crate) struct Summary {
     pub(crate) seed: Seed,
+    pub(crate) mode: Mode,
     /// One summary per test, in the order of the plan.
     pub(crate) tests: Vec<TestSummary>,
     /// Which information the implementation gave to the rules in any run.
@@ -35,6 +37,8 @@ pub(crate) struct Summary {
     pub(crate) terms: Terms,
     /// Why the campaign ended, or none if that is unknown.
     pub(crate) ending: Option<Ending>,
+    /// Whether runs are missing because their lab does not compile.
+    pub(crate) has_failed_build: bool,
     /// Why runs are missing, if raftlab, its tools, the machine or the time budget have kept a grader from playing them.
     pub(crate) obstacle: Option<String>,
     /// The lines behind the findings that reports describe, as far as they are known.
@@ -83,6 +87,9 @@ pub(crate) struct TestSummary {
     pub(crate) cached: u64,
     /// Whether iteration 1 has been played. A check can begin with others.
     pub(crate) has_first_run: bool,
+    pub(crate) highest_iteration: u64,
+    /// Number of runs that a sampled rule has judged.
+    pub(crate) sampled: u64,
     /// The failures with the lowest iterations, in order.
     pub(crate) failures: Vec<RunResult>,
     pub(crate) virtual_time: Duration,
@@ -108,6 +115,7 @@ impl Summary {
         let tests = tests.map(|(test, planned)| TestSummary::new(test, planned)).collect();
         Summary {
             seed,
+            mode: Mode::Test,
             tests,
             shown: Shown::default(),
             judged: Judged::default(),
@@ -115,6 +123,7 @@ impl Summary {
             profile: Profile::COURSE,
             terms: Terms::Rust,
             ending: None,
+            has_failed_build: false,
             obstacle: None,
             locations: Locations::default(),
             symptoms: Symptoms::default(),
@@ -285,6 +294,8 @@ impl TestSummary {
             cut_short: 0,
             cached: 0,
             has_first_run: false,
+            highest_iteration: 0,
+            sampled: 0,
             failures: Vec::new(),
             virtual_time: Duration::ZERO,
             cpu: Duration::ZERO,
@@ -308,6 +319,8 @@ impl TestSummary {
             None => self.cut_short += 1,
         }
         self.has_first_run |= result.iteration == 1;
+        self.highest_iteration = self.highest_iteration.max(result.iteration);
+        self.sampled += u64::from(run.judged.is_in_sample());
         let is_error =
             |finding: &Finding| severity(&finding.rule).is_some() && finding.severity_in(&result.test).is_error();
         self.runs_with_errors += u64::from(run.findings().any(is_error));

@@ -4,13 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::cause::Cause;
 use super::diagnosis::Locations;
-use crate::base::Instant;
+use crate::base::{Instant, Seed};
 use crate::fact::internal::Fact;
 use crate::fact::race_in;
 use crate::oracle::{Rank, properties};
 use crate::runner::campaign::RunResult;
 use crate::runner::run::links::parent;
 use crate::runner::run::outcome::Finding;
+
+/// Maximum number of the runs of one test that a symptom names.
+const NAMED_RUNS: usize = 64;
 
 /// What findings of the same kind share.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -37,8 +40,8 @@ pub(crate) struct Symptom {
     pub(crate) runs: BTreeMap<usize, u64>,
     /// The last instant at which it has occurred in each of these tests.
     pub(crate) latest: BTreeMap<usize, Instant>,
-    /// The lowest iteration with it in each of them.
-    pub(crate) iterations: BTreeMap<usize, u64>,
+    /// The lowest iterations with it in each of them, in order and with their seeds.
+    pub(crate) iterations: BTreeMap<usize, Vec<(u64, Seed)>>,
     /// The tests of the course with a run whose failure it was, or has led to.
     pub(crate) failed_tests: BTreeSet<usize>,
     /// The number of runs in which it can follow from a finding of another kind.
@@ -256,8 +259,10 @@ impl Symptoms {
             *symptom.runs.entry(test).or_default() += 1;
             let latest = symptom.latest.entry(test).or_default();
             *latest = finding.at.unwrap_or_default().max(*latest);
-            let lowest = symptom.iterations.entry(test).or_insert(u64::MAX);
-            *lowest = result.iteration.min(*lowest);
+            let lowest = symptom.iterations.entry(test).or_default();
+            let run = (result.iteration, result.seed);
+            lowest.insert(lowest.partition_point(|other| *other < run), run);
+            lowest.truncate(NAMED_RUNS);
             if behind_failure.contains(&place) {
                 symptom.failed_tests.insert(test);
             }
@@ -269,6 +274,11 @@ impl Symptoms {
 }
 
 impl Symptom {
+    /// Returns whether it is the outcome of any run.
+    pub(crate) fn has_failed_run(&self) -> bool {
+        !self.failures.is_empty()
+    }
+
     /// Returns the variable of a data race.
     pub(crate) fn variable(&self) -> Option<&str> {
         self.finding.variable()

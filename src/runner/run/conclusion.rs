@@ -16,7 +16,7 @@ use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, L
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::goroutines::REQUEST_STORM;
-use crate::oracle::internal::{Judged, Measured, Shown, Subject, Watch, properties};
+use crate::oracle::internal::{Judged, Measured, REPLICA_STATE, Shown, Subject, Watch, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
 use crate::trace::internal::{Event, Trace};
 
@@ -61,15 +61,17 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
             finding.circumstances = Some(parts.circumstances(&finding.servers));
         }
     }
+    let mut judged = Judged::default();
     // In a run that fails, replicas often differ as a consequence, or the failure's own report names the difference.
     if let Some(replicas) =
         parts.replicas.as_ref().filter(|_| checks_met == Some(true) && !has_wrong_state(&outcome, &also))
     {
         parts.sim.shared::<Concurrency>().observations.borrow_mut().extend(replicas.borrow().violation(now));
+        judged.note_sample(REPLICA_STATE);
     }
     goroutines::conclude(&parts.sim.shared(), test, parts.rules, &mut outcome, &mut also);
     if let Some(watch) = &parts.step_watch {
-        step_watch::conclude(watch, &trace, parts.rules, &mut outcome, &mut also);
+        step_watch::conclude(watch, &trace, parts.rules, &mut outcome, &mut also, &mut judged);
     }
     if let Some(finding) = outcome.finding() {
         let text = parts.deployment.first().describe(&finding.rule, &finding.evidence);
@@ -90,7 +92,6 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     measured.pairs = parts.deployment.pairs.take();
     measured.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
     measured.time_to_apply_us = median(watches().flat_map(|watch| watch.apply_times_us().to_vec()).collect());
-    let mut judged = Judged::default();
     if is_watched {
         for watch in members.iter().map(|member| &member.watch).chain(&parts.across) {
             judged.add_group(&watch.borrow().judged(now));

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::referee::Rules;
 use super::step_watch::MakeStepWatch;
+use crate::base::Seed;
 use crate::cluster::{Factory, Implementation};
 use crate::lab::{Services, Wording};
 
@@ -23,6 +24,8 @@ pub struct RunConfig {
     pub(super) ends_hangs: bool,
     /// Compares the steps of some runs with Raft's duties.
     pub(super) step_watch: Option<MakeStepWatch>,
+    /// The runs that the sampled rules judge in addition to their sample, because they have broken one before.
+    pub(super) compared_seeds: Vec<Seed>,
     /// The labs of the user's year, if that is known.
     labs: Option<Services>,
 }
@@ -42,6 +45,7 @@ impl RunConfig {
             rules,
             field_budget: 0,
             step_watch: None,
+            compared_seeds: Vec::new(),
             labs: None,
         }
     }
@@ -54,9 +58,20 @@ impl RunConfig {
     /// Returns a text that changes with everything here that can change a result, apart from the programs.
     #[cfg(feature = "go")]
     pub(crate) fn settings(&self) -> String {
-        let RunConfig { factory, rules, field_budget, has_machines, ends_storms, ends_hangs, step_watch, labs } = self;
+        let RunConfig {
+            factory,
+            rules,
+            field_budget,
+            has_machines,
+            ends_storms,
+            ends_hangs,
+            step_watch,
+            compared_seeds,
+            labs,
+        } = self;
         let of_factory = (factory.tester(), factory.profile(), factory.offer(), factory.has_snapshots());
-        let own = (rules, field_budget, has_machines, ends_storms, ends_hangs, step_watch.is_some(), labs);
+        let own =
+            (rules, field_budget, has_machines, ends_storms, ends_hangs, step_watch.is_some(), compared_seeds, labs);
         format!("{of_factory:?} {own:?}")
     }
 
@@ -66,6 +81,10 @@ impl RunConfig {
 
     pub(crate) fn with_step_watch(self, step_watch: Option<MakeStepWatch>) -> RunConfig {
         RunConfig { step_watch, ..self }
+    }
+
+    pub(crate) fn with_compared_seeds(self, compared_seeds: Vec<Seed>) -> RunConfig {
+        RunConfig { compared_seeds, ..self }
     }
 
     pub(crate) fn wording(&self) -> Wording {

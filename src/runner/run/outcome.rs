@@ -82,7 +82,6 @@ impl Finding {
     }
 
     /// Returns whether only the slow machine has shown it.
-    #[cfg(any(test, feature = "grade"))]
     pub(crate) fn is_of_slow_machine(&self) -> bool {
         self.evidence.iter().any(Fact::is_of_slow_machine)
     }

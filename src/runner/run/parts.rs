@@ -15,7 +15,7 @@ use crate::cluster::{Concurrency, Deployment, LabKind, Layout, Omissions, Settin
 use crate::lab::Test;
 use crate::oracle::internal::{RuleSet, Scope, Subject, Watch};
 use crate::oracle::linearizability::internal::CourseHistory;
-use crate::runner::replicas::{self, state::States};
+use crate::runner::replicas::state::States;
 use crate::scenario::{Tester, Variant};
 use crate::sim::{GroupId, Sim};
 use crate::trace::internal::{Disturbed, Forward, Sink, Trace, Wants};
@@ -69,7 +69,7 @@ impl RunParts {
 
         // After a hidden snapshot, it is unknown to which index the fields of a service belong.
         let reads_fields = !(config.factory.hides_snapshots() && test.needs_snapshots());
-        let field_budget = replicas::field_budget(test, rules.watching, rules.strict, streams.stream("replicas"));
+        let field_budget = config.replica_budget(test, seed);
         let replicas = (reads_fields && field_budget > 0).then(|| Rc::new(RefCell::new(States::new(test.servers))));
         if reads_fields {
             sim.shared::<Concurrency>().field_budget.set(field_budget.max(config.field_budget));

@@ -9,7 +9,8 @@ use super::referee::Rules;
 use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::lab::Test;
-use crate::oracle::{WRONG_STEP, properties};
+use crate::oracle::{Judged, WRONG_STEP, properties};
+use crate::runner::replicas;
 use crate::trace::internal::{Event, Sink, Trace};
 
 /// Recording each statement is slow, so only one of this many runs is compared, unless the user asks for all.
@@ -41,6 +42,17 @@ impl Rules {
 }
 
 impl RunConfig {
+    /// Returns whether a run's steps, or the fields of its replicas, are compared.
+    pub(crate) fn has_in_sample(&self, test: &Test, seed: Seed) -> bool {
+        self.step_watch_of(test, seed).is_some() || self.replica_budget(test, seed) > 0
+    }
+
+    /// Returns how many values each server may read for the comparison of replicas.
+    pub(super) fn replica_budget(&self, test: &Test, seed: Seed) -> u64 {
+        let is_demanded = self.rules.strict || self.compared_seeds.contains(&seed);
+        replicas::field_budget(test, self.rules.watching, is_demanded, seed.stream("replicas"))
+    }
+
     /// Returns the comparison for a run, if its steps are compared.
     pub(in crate::runner) fn step_watch_of(&self, test: &Test, seed: Seed) -> Option<MakeStepWatch> {
         let make = self.step_watch?;
@@ -52,7 +64,7 @@ impl RunConfig {
         // The warnings of a run on the slow machine are not kept.
         let may_be_sampled = test.prospect().events <= LONGEST_SAMPLED && !seed.is_of_slow_machine();
         let is_sampled = may_be_sampled && seed.stream("compared steps").chance(1, SAMPLE);
-        (is_sampled || self.rules.compare_all_steps()).then_some(make)
+        (is_sampled || self.compared_seeds.contains(&seed) || self.rules.compare_all_steps()).then_some(make)
     }
 }
 
@@ -63,6 +75,7 @@ pub(super) fn conclude(
     rules: Rules,
     outcome: &mut Outcome,
     also: &mut Vec<Finding>,
+    judged: &mut Judged,
 ) {
     let reported: Vec<&Finding> = outcome.finding().into_iter().chain(also.iter()).collect();
     let found = watch.borrow_mut().finish(&reported);
@@ -78,7 +91,11 @@ pub(super) fn conclude(
         let is_of_go = properties(&finding.rule).is_some_and(|rule| rule.is_of_go());
         finding.severity().is_error() && !finding.is_only_traffic() && !is_of_go
     };
-    let Some(found) = found.filter(|_| !reported.iter().any(is_error_in_raft)) else { return };
+    if reported.iter().any(is_error_in_raft) {
+        return;
+    }
+    judged.note_sample(WRONG_STEP);
+    let Some(found) = found else { return };
     if outcome.passed() && rules.fail_for(WRONG_STEP) {
         *outcome = Outcome::Violated(found);
     } else {

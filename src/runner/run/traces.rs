@@ -129,7 +129,8 @@ impl TraceFolder {
         self.options.keep != Keep::Nothing && !self.broken.load(Ordering::Relaxed)
     }
 
-    /// Stores a run's trace, which is in zstd's format, and returns its path.
+    /// Stores a run's trace, which is in zstd's format, and returns its path. If `shared` has the same content, the trace
+    /// becomes a hard link to it. Otherwise, `shared` becomes one to the trace.
     pub(in crate::runner) fn store(
         &self,
         test: &TestInfo,
@@ -137,6 +138,7 @@ impl TraceFolder {
         seed: Seed,
         passed: bool,
         trace: Vec<u8>,
+        shared: Option<&Path>,
     ) -> io::Result<PathBuf> {
         let folder = self.options.folder.join(&test.name);
         let is_compressed = passed && self.compresses;
@@ -148,7 +150,10 @@ impl TraceFolder {
             let before = fs::metadata(&path).ok().map(|file| file.len());
             let bytes = if is_compressed { trace } else { zstd::decode_all(trace.as_slice())? };
             fs::create_dir_all(&folder)?;
-            write_whole(&path, &bytes)?;
+            match shared {
+                Some(shared) => write_shared(&path, &bytes, shared)?,
+                None => write_whole(&path, &bytes)?,
+            }
             Ok((before, bytes.len() as u64))
         };
         match write() {
@@ -217,6 +222,20 @@ fn is_trace(name: &str) -> bool {
     let Some((run, COMPRESSED | PLAIN)) = name.split_once('.') else { return false };
     let Some((iteration, seed)) = run.split_once("-0x") else { return false };
     iteration.parse::<u64>().is_ok() && u64::from_str_radix(seed, 16).is_ok()
+}
+
+fn write_shared(path: &Path, bytes: &[u8], shared: &Path) -> io::Result<()> {
+    // The user can have edited the trace through another of its links.
+    let is_file = fs::symlink_metadata(shared).is_ok_and(|found| found.is_file());
+    let is_equal = is_file && fs::read(shared).is_ok_and(|content| content == bytes);
+    if is_equal && fs::hard_link(shared, path).is_ok() {
+        return Ok(());
+    }
+    write_whole(path, bytes)?;
+    // Links do not work between file systems. Each campaign then has a copy.
+    let _ = fs::remove_file(shared);
+    let _ = fs::hard_link(path, shared);
+    Ok(())
 }
 
 /// Writes a file. Removes it after an error, because a partial trace would look like a complete one.

@@ -1,6 +1,6 @@
 //! Keeps the results of runs, so that a later campaign with the same program need not play them again.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,8 @@ pub(crate) trait Cache: Send + Sync {
     /// Returns what was written under this name, unless it is damaged or anything has changed.
     fn read(&self, test: &Test, name: &str) -> Option<Vec<u8>>;
     fn write(&self, test: &Test, name: &str, bytes: &[u8]);
+    /// Returns where the campaigns with an entry share the file of its trace.
+    fn trace_path(&self, test: &Test, name: &str) -> Option<PathBuf>;
 }
 
 /// All that a worker knows of a finished run.
@@ -47,7 +49,7 @@ pub(super) struct Key {
 }
 
 impl Key {
-    fn name(self) -> String {
+    pub(super) fn name(self) -> String {
         format!("run {} {} {}", self.iteration, self.seed, self.is_checked)
     }
 }

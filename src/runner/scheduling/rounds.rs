@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::budget::{Allowances, Budget, Work, is_expensive};
 use super::schedule::{Schedule, Todo};
 use super::session::{Listener, Opening, Played, Session};
+use crate::base::Seed;
 use crate::cluster::LabKind;
 use crate::runner::ending::Ending;
 use crate::runner::results::summary::Summary;
@@ -22,7 +23,7 @@ pub(super) fn play(
     summary: &mut Summary,
     listener: &mut dyn Listener,
 ) -> io::Result<()> {
-    let mut check = Check { session, budget, summary, listener, early: EarlyRuns::new() };
+    let mut check = Check { session, budget, summary, listener, early: EarlyRuns::new(), repeated: Vec::new() };
     if check.open()? {
         check.play_rounds()?;
     }
@@ -35,6 +36,8 @@ struct Check<'a> {
     summary: &'a mut Summary,
     listener: &'a mut dyn Listener,
     early: EarlyRuns,
+    /// The runs of other campaigns that the opening has played, each with the index of its test.
+    repeated: Vec<(usize, Seed)>,
 }
 
 impl Check<'_> {
@@ -44,6 +47,11 @@ impl Check<'_> {
         loop {
             let (test, iterations) = match self.listener.opening(self.summary, spent) {
                 Opening::Play(test, iterations) => (test, iterations),
+                Opening::Repeat(test, seed) if self.repeated.contains(&(test, seed)) => continue,
+                Opening::Repeat(test, seed) => {
+                    self.session.repeated_seed.store(Some(seed));
+                    (test, vec![0])
+                }
                 Opening::GoOn => return Ok(true),
                 Opening::End => {
                     self.announce(&BTreeSet::new());
@@ -62,6 +70,11 @@ impl Check<'_> {
                     early.insert((next.list, next.item), (run.clone(), work));
                 }
             })?;
+            if let Some(seed) = self.session.repeated_seed.take()
+                && self.early.remove(&(test, 0)).is_some()
+            {
+                self.repeated.push((test, seed));
+            }
             if self.session.stop.reason().is_some() {
                 return Ok(false);
             }
@@ -110,15 +123,16 @@ impl Check<'_> {
 
     /// Returns the number of runs that must have finished by now.
     fn due(&self) -> u64 {
-        self.budget.due() + self.early.len() as u64
+        self.budget.due() + (self.early.len() + self.repeated.len()) as u64
     }
 
     /// Tells the listener how many runs are planned. `coming` are further runs of the opening.
     fn announce(&mut self, coming: &BTreeSet<(usize, u64)>) {
         for (place, test) in self.summary.tests.iter_mut().enumerate() {
             let early = self.early.keys().chain(coming).filter(|(own, _)| *own == place).count() as u64;
+            let repeated = self.repeated.iter().filter(|(own, _)| *own == place).count() as u64;
             // A test that waits for a later round is still planned.
-            test.planned = Some((self.budget.planned(place) + early).max(1));
+            test.planned = Some((self.budget.planned(place) + early + repeated).max(1));
         }
         self.listener.planned(self.summary);
     }

@@ -1,11 +1,13 @@
 //! Plays the runs of a campaign in this process.
 #![expect(clippy::disallowed_types, reason = "a campaign measures real time, which no run sees")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
+
+use crossbeam::atomic::AtomicCell;
 
 use super::budget::{self, Allowances, Work};
 use super::cache::{Cache, Cost, FinishedRun, Key};
@@ -58,8 +60,6 @@ pub(crate) struct Options {
     pub(crate) builder: Option<Arc<dyn Builder>>,
     /// None if each run is played.
     pub(crate) cache: Option<Arc<dyn Cache>>,
-    /// The seed of iteration 0, by the index of its test. That iteration repeats a run of a campaign with another seed.
-    pub(crate) foreign_seeds: BTreeMap<usize, Seed>,
 }
 
 /// Things that a campaign shares with its surroundings.
@@ -74,6 +74,8 @@ pub struct Controls {
 pub(crate) enum Opening {
     /// It plays these iterations of the test with this index, and asks again.
     Play(usize, Vec<u64>),
+    /// The same for the run with this seed, which comes from another campaign. It gets the iteration 0.
+    Repeat(usize, Seed),
     GoOn,
     /// It plays nothing else.
     End,
@@ -125,6 +127,8 @@ pub(super) struct Session {
     traces: Arc<TraceFolder>,
     suspects: Suspects,
     repeats_first: bool,
+    /// The seed of the current [`Opening::Repeat`].
+    pub(super) repeated_seed: AtomicCell<Option<Seed>>,
 }
 
 impl Session {
@@ -144,6 +148,7 @@ impl Session {
             traces: controls.traces,
             suspects: Suspects::default(),
             repeats_first: progress.repeats_first,
+            repeated_seed: AtomicCell::new(None),
         })
     }
 
@@ -268,7 +273,9 @@ impl Session {
         let FinishedRun { mut result, cost, trace } = finished;
         worker.counted(next, result.run.events);
         let passed = result.run.outcome.passed();
-        match trace.map(|trace| self.traces.store(&test.info, next.item, result.seed, passed, trace)) {
+        let shared = cache.and_then(|cache| cache.trace_path(test, &key.name()));
+        match trace.map(|trace| self.traces.store(&test.info, next.item, result.seed, passed, trace, shared.as_deref()))
+        {
             Some(Ok(path)) => result.trace = Some(path),
             Some(Err(error)) => trace_error = Some(error),
             None => self.traces.note_unrecorded(passed),
@@ -356,8 +363,8 @@ impl Session {
     }
 
     fn seed_of(&self, next: Next) -> Seed {
-        match self.options.foreign_seeds.get(&next.list) {
-            Some(seed) if next.item == 0 => *seed,
+        match self.repeated_seed.load() {
+            Some(seed) if next.item == 0 => seed,
             _ => self.campaign.tests[next.list].test.info.seed_of_run(self.campaign.seed, next.item),
         }
     }

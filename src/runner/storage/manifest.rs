@@ -12,6 +12,7 @@ use crate::lab::{Services, TestInfo, Wording, Year};
 use crate::oracle::RuleSet;
 use crate::runner::campaign::CampaignSpec;
 use crate::runner::ending::Ending;
+use crate::runner::mode::Mode;
 use crate::runner::results::summary::Summary;
 use crate::runner::slice::Slice;
 use crate::trace::Digest;
@@ -57,6 +58,29 @@ pub struct Manifest {
     /// together.
     #[serde(default)]
     pub ending: Option<Ending>,
+}
+
+/// The further fields of `campaign.json`. Programs create a [`Manifest`] with all its fields, so that cannot get more.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Extension {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) mode: Option<Mode>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_failed_build: bool,
+}
+
+impl Extension {
+    pub(super) fn text_with(self, manifest: &Manifest) -> serde_json::Result<String> {
+        #[derive(Serialize)]
+        struct Whole<'a> {
+            #[serde(flatten)]
+            manifest: &'a Manifest,
+            #[serde(flatten)]
+            extension: Extension,
+        }
+        serde_json::to_string_pretty(&Whole { manifest, extension: self })
+    }
 }
 
 /// One test of a campaign.
@@ -129,6 +153,17 @@ impl Manifest {
 
     pub(crate) fn is_of_same_release(&self, other: &Manifest) -> bool {
         (&self.raftlab, self.format) == (&other.raftlab, other.format)
+    }
+
+    /// Returns whether both have tested the same code. For a solution in Go, raftlab itself can be another build.
+    pub(crate) fn has_program_of(&self, other: &Manifest) -> bool {
+        /// The digests of a solution follow that of raftlab's own file.
+        const OWN_DIGITS: usize = 16;
+        match self.program.get(OWN_DIGITS..) {
+            None => false,
+            Some("") => self.program == other.program && self.implementation == other.implementation,
+            solution => solution == other.program.get(OWN_DIGITS..),
+        }
     }
 
     /// Returns [`Manifest::rules`] without the option that lets runs continue, which changes no run that passes.

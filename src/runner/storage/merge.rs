@@ -76,6 +76,7 @@ impl Merged {
         }
         missing.extend(absent(&slices));
         let summary = &mut sums.progress.summary;
+        summary.mode = first.mode().unwrap_or_default();
         if summary.has_all() {
             summary.ending = Some(Ending::Complete);
         }
@@ -101,6 +102,7 @@ impl Merged {
     /// If the folder already contains a campaign, or those of the file system.
     pub(crate) fn write(&self, folder: &Path) -> Result<(), StoreError> {
         let mut store = Store::create(folder, &Manifest { format: Manifest::FORMAT, ..self.manifest.clone() })?;
+        store.describe(&self.summary)?;
         let mut runs: BTreeMap<(usize, u64), RunResult> = BTreeMap::new();
         for slice in self.slices.iter() {
             store.add_used_files(&slice.used_files()?).map_err(|error| StoreError::at(folder, error))?;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::manifest::Manifest;
 use crate::runner::campaign::{CampaignSpec, RunResult};
+use crate::runner::mode::Mode;
 use crate::runner::results::summary::Summary;
 
 /// The progress of a campaign, which can be played in several sessions.
@@ -49,7 +50,9 @@ impl Progress {
     /// Adds a run. Returns false if the run was added before.
     pub(crate) fn add(&mut self, result: &RunResult) -> bool {
         let test = self.summary.place_of(result);
-        let is_new = self.done[test].insert(result.iteration);
+        // A check can repeat several runs of other campaigns, which all have the iteration 0.
+        let is_new =
+            self.done[test].insert(result.iteration) || result.iteration == 0 && self.summary.mode == Mode::Check;
         if is_new {
             self.summary.add(result);
         }

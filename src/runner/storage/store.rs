@@ -9,13 +9,14 @@ use std::io::{self, BufRead as _, BufReader, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::manifest::{Format, Manifest};
+use super::manifest::{Extension, Format, Manifest};
 use super::progress::Progress;
 use super::record::Record;
 use crate::lab::{TestInfo, Wording, read_text, utf8};
 use crate::owned::{self, InTheWay, OwnFiles, remove_unfinished};
 use crate::runner::campaign::RunResult;
 use crate::runner::ending::Ending;
+use crate::runner::mode::Mode;
 use crate::runner::results::diagnosis::Locations;
 use crate::runner::results::summary::Summary;
 use crate::runner::run::migrate;
@@ -243,6 +244,16 @@ impl Store {
         Ok(())
     }
 
+    /// Stores what the verdict needs of a summary, and what its runs do not show.
+    pub(crate) fn describe(&self, summary: &Summary) -> Result<(), StoreError> {
+        let extension = Extension { mode: Some(summary.mode), has_failed_build: summary.has_failed_build };
+        if extension == extension_in(&self.folder) {
+            Ok(())
+        } else {
+            write_extended(&self.folder, &self.manifest, extension)
+        }
+    }
+
     /// Stores how many runs of each test are planned now.
     pub(crate) fn set_iterations(&mut self, summary: &Summary) -> Result<(), StoreError> {
         self.manifest.set_iterations(summary);
@@ -367,6 +378,11 @@ impl StoredCampaign {
         }
     }
 
+    /// Returns none for a grade, and for a campaign of a release up to 0.1.4.
+    pub(crate) fn mode(&self) -> Option<Mode> {
+        extension_in(&self.folder).mode
+    }
+
     /// Returns the traces in its folder.
     pub(crate) fn traces(&self) -> Vec<PathBuf> {
         traces_in(&self.folder)
@@ -414,16 +430,12 @@ impl StoredCampaign {
     /// # Errors
     /// If the results cannot be read, or a complete line is not a valid result.
     pub(crate) fn read_progress(&self) -> Result<Progress, StoreError> {
-        self.read_progress_with(|_, _| ())
-    }
-
-    /// Like [`StoredCampaign::read_progress`], but also calls `each` with every run and the index of its test.
-    pub(crate) fn read_progress_with(&self, mut each: impl FnMut(usize, &RunResult)) -> Result<Progress, StoreError> {
         let mut progress = Progress::planned(&self.manifest);
+        let Extension { mode, has_failed_build } = extension_in(&self.folder);
+        progress.summary.mode = mode.unwrap_or_default();
+        progress.summary.has_failed_build = has_failed_build;
         self.read_runs(|result| {
-            if progress.add(&result) {
-                each(progress.summary.place_of(&result), &result);
-            }
+            progress.add(&result);
         })?;
         progress.summary.set_locations(self.locations());
         Ok(progress)
@@ -483,9 +495,18 @@ fn locations_in(folder: &Path) -> Locations {
     fs::read(folder.join(LOCATIONS)).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default()
 }
 
+fn extension_in(folder: &Path) -> Extension {
+    read_text(&folder.join(MANIFEST)).ok().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+}
+
+/// Keeps the stored extension.
 fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), StoreError> {
+    write_extended(folder, manifest, extension_in(folder))
+}
+
+fn write_extended(folder: &Path, manifest: &Manifest, extension: Extension) -> Result<(), StoreError> {
     let path = folder.join(MANIFEST);
-    let text = serde_json::to_string_pretty(manifest).map_err(|error| at(&path)(error.into()))?;
+    let text = extension.text_with(manifest).map_err(|error| at(&path)(error.into()))?;
     campaign_files(folder).write(MANIFEST, (text + "\n").as_bytes()).map_err(at(&path))
 }
 

@@ -9,7 +9,8 @@ use crate::cluster::LabKind;
 use crate::golang::files::SolutionFiles;
 use crate::golang::{Loaded, Loader, Prepared, Programs, Solution};
 use crate::lab::Test;
-use crate::runner::{Builder, Work};
+use crate::memory::Code;
+use crate::runner::{Builder, Planned, Work};
 use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
 use crate::workflow::output;
@@ -57,17 +58,32 @@ impl Builds {
 
     /// Returns a text that changes with the programs. Compiles those for which their sources do not tell.
     pub(crate) fn digest(&self) -> String {
-        self.digests(&Vec::from_iter(self.parts.keys().copied())).join(" ")
+        let digests: Vec<String> =
+            self.parts.keys().filter_map(|target| self.digest_of(*target, Prepared::digest)).collect();
+        digests.join(" ")
     }
 
-    /// Returns the parts of [`Builds::digest`] that belong to these programs.
-    pub(super) fn digests(&self, targets: &[LabKind]) -> Vec<String> {
-        let mut digests = Vec::new();
-        for (target, part) in self.parts.iter().filter(|(target, _)| targets.contains(target)) {
-            let of_sources = part.prepared.as_ref().ok().and_then(|prepared| open(prepared).digest());
-            digests.extend(of_sources.or_else(|| self.load(*target).ok()));
+    fn digest_of(&self, target: LabKind, of_sources: fn(&Prepared) -> Option<String>) -> Option<String> {
+        let digest = of_sources(&open(self.parts.get(&target)?.prepared.as_ref().ok()?));
+        digest.or_else(|| self.load(target).ok())
+    }
+
+    /// Identifies the student's code for these tests.
+    pub(super) fn code(&self, tests: &[Planned]) -> Code {
+        let mut code = Code::default();
+        let mut digests = BTreeMap::new();
+        let mut done = BTreeSet::new();
+        for (target, part) in &self.parts {
+            digests.insert(*target, self.digest_of(*target, Prepared::code_digest).unwrap_or_default());
+            if let Ok(prepared) = &part.prepared {
+                open(prepared).declarations(&mut done, &mut |file, name, text| code.add_function(file, name, text));
+            }
         }
-        digests
+        for Planned { test, .. } in tests {
+            let program = test.lab().programs().iter().filter_map(|target| digests.get(target).cloned()).collect();
+            code.programs.insert(test.path(), program);
+        }
+        code
     }
 
     /// Returns a text that changes with the compiled programs of a test, and with their sources. None unless they are loaded.

@@ -75,6 +75,10 @@ impl Cache for CachedResults {
         Some(bytes[line_end + 1..].to_vec())
     }
 
+    fn trace_path(&self, test: &Test, name: &str) -> Option<PathBuf> {
+        Some(self.entry(test, name)?.0.with_extension("trace"))
+    }
+
     fn write(&self, test: &Test, name: &str, content: &[u8]) {
         let Some((path, entry)) = self.entry(test, name) else { return };
         // These include the files of other runs, which can only make the entry useless sooner.

@@ -1,11 +1,18 @@
 //! Functions for baselines that several commands share.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
+#[cfg(feature = "go")]
+use super::against::OldCode;
+use super::plan::Plan;
 use crate::gate::{BaselineError, Collector, Comparison, Detailed, Thresholds, check, compare_detailed};
-use crate::runner::internal::{Manifest, RunResult};
+use crate::oracle::RuleSet;
+use crate::runner::internal::{Manifest, Rules, RunResult, StoredCampaign};
+use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
-use crate::workflow::options::GateArgs;
 use crate::workflow::output;
 
 /// Default file for thresholds.
@@ -17,6 +24,11 @@ pub(crate) const HERE: &str = "this campaign";
 /// What to compare and save after all runs have finished.
 pub(crate) struct Gate {
     baseline: Option<(Detailed, String)>,
+    /// The revision of `--against`, until its runs have become the baseline.
+    #[cfg(feature = "go")]
+    old_code: Option<OldCode>,
+    /// What the search of that revision has found.
+    remarks: Vec<String>,
     allows_known: bool,
     thresholds: Thresholds,
     save: Option<PathBuf>,
@@ -26,14 +38,23 @@ pub(crate) struct Gate {
 impl Gate {
     /// Reads the baseline and the thresholds, so that errors are reported before any run is played. Returns none if
     /// there is nothing to compare or save.
-    pub(crate) fn open(args: &GateArgs, manifest: &Manifest) -> Result<Option<Gate>, Failed> {
-        if args.baseline.is_none() && args.save_baseline.is_none() {
+    pub(crate) fn open(plan: &Plan, manifest: &Manifest) -> Result<Option<Gate>, Failed> {
+        let args = &plan.output.gate;
+        if args.against.is_some() && !plan.subject.is_in_go() {
+            return Err(Failed::usage(
+                "--against is for a solution in Go, and there is none here; for Rust, use --baseline",
+            ));
+        }
+        if args.baseline.is_none() && args.against.is_none() && args.save_baseline.is_none() {
             return Ok(None);
         }
         let thresholds = thresholds(args.gate.as_deref())?;
         let mut baseline = None;
         if let Some(path) = &args.baseline {
-            let (read, name) = (open(path)?, path.display().to_string());
+            let (mut read, name) = (open(path)?, path.display().to_string());
+            if has_sampled_steps(path) {
+                read.forget_wrong_steps();
+            }
             check(&read.baseline.manifest, manifest, [&name, HERE]).map_err(Failed::usage)?;
             baseline = Some((read, name));
         }
@@ -48,7 +69,10 @@ impl Gate {
         }
         Ok(Some(Gate {
             baseline,
-            allows_known: args.allow_known,
+            #[cfg(feature = "go")]
+            old_code: args.against.as_ref().map(|revision| OldCode::open(revision, plan)).transpose()?.flatten(),
+            remarks: Vec::new(),
+            allows_known: args.allows_known(),
             thresholds,
             save: args.save_baseline.clone(),
             played: Collector::new(manifest.clone()),
@@ -59,22 +83,60 @@ impl Gate {
         self.played.add_run(result);
     }
 
-    /// Compares and saves the campaign. Does neither if the campaign is incomplete, because the missing runs could be
-    /// those that have become worse.
-    pub(crate) fn close(self, is_incomplete: bool) -> Result<Option<Comparison>, Failed> {
+    /// Plays the runs of the revision of `--against`, and searches it for the problems that only the campaign has.
+    #[cfg(feature = "go")]
+    fn run_old_code(&mut self, plan: &Plan, interrupted: &Arc<AtomicBool>) -> Result<(), Failed> {
+        let Some(old) = self.old_code.take() else { return Ok(()) };
+        let played = self.detailed(plan);
+        if old.has_code(&played.program.code) {
+            self.remarks.push(format!("{} has the same code, so it has the same runs", old.revision));
+            self.baseline = Some((played, old.revision));
+            return Ok(());
+        }
+        let Some(mut baseline) = old.run(plan, interrupted)? else { return Ok(()) };
+        let first = compare_detailed([&baseline, &played], [&old.revision, HERE], &self.thresholds, true);
+        let new = first.map_err(Failed::usage)?.new_problems();
+        let Some(remarks) = old.search(plan, new, &played, &mut baseline, interrupted)? else { return Ok(()) };
+        self.remarks = remarks;
+        self.baseline = Some((baseline, old.revision));
+        Ok(())
+    }
+
+    #[cfg(not(feature = "go"))]
+    fn run_old_code(&mut self, _: &Plan, _: &Arc<AtomicBool>) -> Result<(), Failed> {
+        Ok(())
+    }
+
+    fn detailed(&self, plan: &Plan) -> Detailed {
+        let mut played = self.played.clone().detailed();
+        played.baseline = played.baseline.ended();
+        if plan.subject.is_in_go() && plan.subject.used_files() == UsedFiles::default() {
+            played.program.code = plan.subject.code(&plan.selection.tests).programs.into_values().collect();
+        }
+        played
+    }
+
+    /// Compares and saves the campaign, whose program has the `known` findings. Does neither if the campaign is incomplete,
+    /// because the missing runs could be those that have become worse.
+    pub(crate) fn close(
+        mut self,
+        plan: &Plan,
+        known: BTreeSet<String>,
+        is_incomplete: bool,
+        interrupted: &Arc<AtomicBool>,
+    ) -> Result<Option<Comparison>, Failed> {
         if is_incomplete {
             self.not_done();
             return Ok(None);
         }
-        let mut played = self.played.detailed();
-        played.baseline = played.baseline.ended();
-        let comparison = match &self.baseline {
-            Some((baseline, name)) => Some(
-                compare_detailed([baseline, &played], [name, HERE], &self.thresholds, self.allows_known)
-                    .map_err(Failed::usage)?,
-            ),
-            None => None,
-        };
+        self.run_old_code(plan, interrupted)?;
+        let mut played = self.detailed(plan);
+        played.program.known_problems = known;
+        let mut comparison = None;
+        if let Some((baseline, name)) = &self.baseline {
+            let compared = compare_detailed([baseline, &played], [name, HERE], &self.thresholds, self.allows_known);
+            comparison.insert(compared.map_err(Failed::usage)?).remarks.extend(self.remarks);
+        }
         if let Some(path) = &self.save {
             save(&played, path)?;
         }
@@ -93,6 +155,10 @@ impl Gate {
 
 fn save(played: &Detailed, path: &Path) -> Result<(), Failed> {
     played.write(path).map_err(|error| Failed::trouble(format!("cannot save the baseline: {error}")))?;
+    let known = Vec::from_iter(played.program.known_problems.iter().map(String::as_str));
+    if !known.is_empty() {
+        output::note(&format!("the baseline names the known problems of this program: {}", known.join(", ")));
+    }
     let failed = played.baseline.failed();
     if failed > 0 {
         output::warning(&format!(
@@ -110,10 +176,23 @@ pub(crate) fn compare_stored(
     allows_known: bool,
 ) -> Result<(Comparison, Manifest), Failed> {
     let thresholds = self::thresholds(thresholds)?;
-    let (baseline, campaign) = (open(paths[0])?, open(paths[1])?);
+    let (mut baseline, mut campaign) = (open(paths[0])?, open(paths[1])?);
+    if has_sampled_steps(paths[0]) != has_sampled_steps(paths[1]) {
+        baseline.forget_wrong_steps();
+        campaign.forget_wrong_steps();
+    }
     let comparison =
         compare_detailed([&baseline, &campaign], names, &thresholds, allows_known).map_err(Failed::usage)?;
     Ok((comparison, campaign.baseline.manifest))
+}
+
+/// Returns whether this is a campaign that has compared steps with Raft's duties because of its mode. A baseline never has.
+fn has_sampled_steps(path: &Path) -> bool {
+    let Ok(stored) = StoredCampaign::open(path) else { return false };
+    let watching = stored.manifest.rule_set().unwrap_or(RuleSet::ALL);
+    let strict = stored.manifest.options.iter().any(|option| option == "--strict");
+    let compares_all = Rules { watching, strict, ..Rules::ALL }.compare_all_steps();
+    !compares_all && stored.mode().unwrap_or_default().looks_for_problems()
 }
 
 /// Opens a campaign's folder or a baseline file.

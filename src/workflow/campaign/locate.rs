@@ -10,6 +10,7 @@ use rayon::prelude::*;
 use super::plan::Plan;
 use crate::diagnosis::{Diagnoser, Problem};
 use crate::lab::Test;
+use crate::memory::{Change, Tracker};
 use crate::runner::internal::{Finding, Locations, RunResult, Summary};
 
 /// Maximum number of findings whose lines need another play of their run.
@@ -57,8 +58,31 @@ impl EarlyLines {
 /// Returns the summary of a failed run, with the source lines of its mistakes.
 pub(crate) fn diagnose(plan: &Plan, result: &RunResult, known: Locations, interrupted: &AtomicBool) -> Summary {
     let mut summary = summary_of(result);
+    summary.mode = plan.schedule.mode;
     summary.locations = locate(plan, &summary, known, interrupted);
     summary
+}
+
+/// Looks for the wrong step of a problem in its reported run, if the problem is about to count as fixed.
+pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize) {
+    let entry = tracker.entry(place);
+    if !entry.is_open() || !matches!(tracker.change(place), Some(Change::Fixed { .. })) {
+        return;
+    }
+    let Some(test) = plan.selection.place_of(&entry.reported().test) else { return };
+    let test = &plan.selection.tests[test].test;
+    if plan.subject.build(test).is_err() {
+        return;
+    }
+    let diagnoser = Diagnoser {
+        config: &plan.config(),
+        listing: &plan.subject.listing(),
+        patience: plan.schedule.patience,
+        pulse: None,
+    };
+    if let Some(line) = diagnoser.line_of_same_step(test, entry.reported().example.seed, &entry.name.diagnosis) {
+        tracker.note_wrong_step(place, line);
+    }
 }
 
 /// Returns the summary of a single run.

@@ -11,26 +11,27 @@
 //! | `deviations` | Where the tests of a repository differ from those that are played |
 //! | `estimate` | How long a campaign will take |
 //! | `cached` | The results that a check need not compute again |
-//! | `earlier`, `revisit` | The problems that do not count as fixed yet; the runs with which a check goes back to them |
-//! | `known` | The problems that `--until-new` goes past |
+//! | `memory` | Reads and stores the record of the solution's problems |
+//! | `revisit` | The runs with which a check goes back to the open ones |
 //! | `again` | One of its problems, after the code has changed |
 //! | `locate` | The source lines of its findings |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
-//! | `gate` | Its baseline |
+//! | `gate`, `against` | Its baseline; the runs of another commit as a baseline |
 
 pub(crate) mod again;
+#[cfg(feature = "go")]
+mod against;
 #[cfg(feature = "go")]
 pub(crate) mod builds;
 #[cfg(feature = "go")]
 mod cached;
 mod deviations;
-pub(crate) mod earlier;
 pub(crate) mod estimate;
 pub(crate) mod experiment;
 pub(crate) mod gate;
 pub(crate) mod go_version;
-pub(crate) mod known;
 pub(crate) mod locate;
+pub(crate) mod memory;
 mod new_go;
 pub(crate) mod plan;
 pub(crate) mod results;

@@ -14,7 +14,7 @@ use crate::diagnosis::step_watch;
 use crate::lab::{Services, Test};
 use crate::report::{Outline, ReplayCommand};
 use crate::runner::internal::Summary;
-use crate::runner::{Cache, CampaignSpec, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
+use crate::runner::{Cache, CampaignSpec, Manifest, Mode, Options, Planned, Rules, RunConfig, Slice, TraceOptions};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::{history, runs};
 use crate::workflow::options::{GateArgs, Reports};
@@ -53,6 +53,7 @@ pub(crate) struct Selection {
 
 /// Which runs it plays, in which order, and when it ends.
 pub(crate) struct Schedule {
+    pub(crate) mode: Mode,
     pub(crate) seed: Seed,
     pub(crate) budget: Budget,
     /// Runs that are played before all others. Each is a test's index in the selection, and an iteration.
@@ -61,7 +62,7 @@ pub(crate) struct Schedule {
     pub(crate) suspected: Vec<(usize, u64)>,
     /// None unless it begins with the problems of earlier campaigns.
     pub(crate) going_back: Option<GoingBack>,
-    /// Whether the campaign ends at an error that the last one did not have.
+    /// Whether the campaign ends at an error that is not in the record.
     pub(crate) until_new: bool,
     pub(crate) slice: Slice,
     pub(crate) jobs: usize,
@@ -71,19 +72,20 @@ pub(crate) struct Schedule {
     pub(crate) max_failures: Option<u64>,
     pub(crate) time_budget: Option<Duration>,
     pub(crate) patience: Duration,
-    /// Whether it is a part of a round of `watch`, whose campaigns must all judge a run alike.
-    pub(crate) is_watching: bool,
+    /// The runs that the sampled rules judge in addition to their sample.
+    pub(crate) compared_seeds: Vec<Seed>,
 }
 
 /// How a check goes back to earlier problems.
 #[derive(Clone, Copy)]
 pub(crate) struct GoingBack {
-    /// The highest iteration, if the user has set one.
+    /// The highest iteration of a new run, if the user has set one.
     pub(crate) limit: Option<u64>,
     /// Whether the check ends if the first problem is still there.
     pub(crate) may_end_early: bool,
     /// Whether it does nothing else, however long that takes.
     pub(crate) only_confirms: bool,
+    pub(crate) includes_warnings: bool,
 }
 
 /// What a campaign does with the results in the cache.
@@ -149,6 +151,13 @@ pub(crate) enum Screen {
     Answer(Outline),
 }
 
+impl Selection {
+    /// Returns the index of the test with this path.
+    pub(crate) fn place_of(&self, path: &str) -> Option<usize> {
+        self.tests.iter().position(|planned| planned.test.path() == path)
+    }
+}
+
 impl Schedule {
     /// Returns whether the number of runs is known before the campaign.
     pub(crate) fn has_fixed_runs(&self) -> bool {
@@ -178,18 +187,18 @@ impl Plan {
     /// Returns the same settings for another implementation.
     pub(super) fn config_of(&self, subject: &Subject) -> RunConfig {
         let config = RunConfig::new(subject.implementation.clone(), self.selection.rules).in_year(self.selection.labs);
-        let compares_steps = self.selection.rules.compare_all_steps() || self.looks_for_problems();
-        config.with_step_watch(compares_steps.then_some(step_watch)).ending_hangs(self.looks_for_problems())
+        let looks_for_problems = self.schedule.mode.looks_for_problems();
+        let compares_steps = self.selection.rules.compare_all_steps() || looks_for_problems;
+        config
+            .with_step_watch(compares_steps.then_some(step_watch))
+            .with_compared_seeds(self.schedule.compared_seeds.clone())
+            .ending_hangs(looks_for_problems)
     }
 
-    /// Returns whether this is a check or a search. A campaign with a number of runs has to be fast and to give the course's
-    /// verdicts, and a baseline has to contain all findings of its runs.
-    fn looks_for_problems(&self) -> bool {
-        let Schedule { time_budget, until_new, is_watching, .. } = self.schedule;
-        let has_no_end = self.selection.tests.iter().any(|planned| planned.iterations.is_none());
-        let is_search = is_watching || until_new || has_no_end || time_budget.is_some();
-        let has_baseline = self.output.gate.baseline.is_some() || self.output.gate.save_baseline.is_some();
-        (is_search || !self.schedule.has_fixed_runs()) && !has_baseline
+    pub(crate) fn manifest(&self) -> Manifest {
+        let mut manifest = Manifest::new(&self.campaign(), &self.subject.full_name(), &self.selection.options);
+        manifest.program.extend(self.subject.program.as_deref());
+        manifest
     }
 
     pub(super) fn cache_of(&self, subject: &Subject) -> Option<Arc<dyn Cache>> {
@@ -227,7 +236,6 @@ impl Plan {
             added: self.selection.added.clone(),
             builder: self.subject.builder(bar),
             cache: self.cache.clone(),
-            ..Options::default()
         }
     }
 

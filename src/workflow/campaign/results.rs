@@ -4,7 +4,6 @@ use std::path::Path;
 
 use super::gate::Gate;
 use super::plan::Plan;
-use crate::gate::Comparison;
 use crate::runner::internal::{Manifest, Progress, RunResult, Store, StoreError, StoredCampaign, Summary};
 use crate::sources::UsedFiles;
 use crate::workflow::error::Failed;
@@ -38,7 +37,7 @@ impl Results {
         } else {
             Store::create(&plan.storage.traces.folder, manifest)
         };
-        match store {
+        match store.and_then(|store| store.describe(&progress.summary).map(|()| store)) {
             Ok(store) => Ok(Results { store: Some(store), gate }),
             Err(error @ StoreError::Io { .. }) => {
                 Err(Failed::trouble(format!("cannot store results: {error}; choose another folder with --out")))
@@ -73,7 +72,8 @@ impl Results {
 
     pub(crate) fn set_ending(&mut self, summary: &Summary) -> Result<(), String> {
         let Some(store) = &mut self.store else { return Ok(()) };
-        store.set_ending(summary.ending).map_err(|error| format!("cannot save why the campaign ended: {error}"))
+        let stored = store.set_ending(summary.ending).and_then(|()| store.describe(summary));
+        stored.map_err(|error| format!("cannot save why the campaign ended: {error}"))
     }
 
     pub(crate) fn add_locations(&self, summary: &Summary) -> Result<(), String> {
@@ -82,9 +82,9 @@ impl Results {
         added.map_err(|error| format!("cannot store the source lines of the findings: {error}"))
     }
 
-    /// Compares the campaign with its baseline and saves it as one, if requested.
-    pub(crate) fn compare(&mut self, summary: &Summary) -> Result<Option<Comparison>, Failed> {
-        self.gate.take().map_or(Ok(None), |gate| gate.close(summary.is_incomplete()))
+    /// Returns the gate with all runs, if there is anything to compare or save.
+    pub(crate) fn take_gate(&mut self) -> Option<Gate> {
+        self.gate.take()
     }
 }
 

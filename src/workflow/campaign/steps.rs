@@ -1,7 +1,6 @@
 //! The steps of a campaign: open it, run it, and locate its findings. The caller prints between them.
 #![expect(clippy::disallowed_types, reason = "a campaign measures real time, which no run sees")]
 
-use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,32 +8,23 @@ use std::time::{Duration, Instant};
 
 use indicatif::ProgressBar;
 
-use super::earlier::{self, Earlier};
 use super::gate::Gate;
-use super::known::KnownProblems;
 use super::locate::locate;
+use super::memory::Memory;
 use super::plan::Plan;
 use super::results::Results;
 use super::revisit::Revisit;
-use crate::base::Seed;
-use crate::diagnosis::{OpenProblem, Recheck};
+use crate::memory::Tracker;
 use crate::runner::internal::{
-    Controls, Ending, Listener, Locations, MANIFEST, Manifest, Options, Progress, Summary, TraceFolder, run_with,
+    Controls, Ending, Listener, Locations, MANIFEST, Manifest, Progress, Summary, TraceFolder, run_with,
 };
 use crate::workflow::error::Failed;
 use crate::workflow::interrupt::stop_on_signals;
-use crate::workflow::output;
 
 /// A campaign whose subject is built, and whose folder exists.
 pub(crate) struct Campaign {
     pub(crate) plan: Plan,
     manifest: Manifest,
-    /// None if the solution has no earlier campaign, or if this one is continued.
-    pub(crate) earlier: Option<Earlier>,
-    /// The seeds of the runs of other campaigns that it repeats.
-    foreign_seeds: BTreeMap<usize, Seed>,
-    /// None unless the campaign searches for a new error.
-    pub(crate) known: Option<KnownProblems>,
     pub(crate) traces: Arc<TraceFolder>,
     pub(crate) interrupted: Arc<AtomicBool>,
 }
@@ -44,7 +34,8 @@ pub(crate) struct Start {
     /// The runs that are left.
     pub(crate) progress: Progress,
     pub(crate) results: Results,
-    pub(crate) recheck: Recheck,
+    pub(crate) memory: Memory,
+    pub(crate) tracker: Tracker,
     /// None unless it goes back to earlier problems.
     pub(crate) revisit: Option<Revisit>,
 }
@@ -63,15 +54,12 @@ pub(crate) struct Finished {
 impl Campaign {
     /// Does all that can fail before the first run.
     pub(crate) fn open(mut plan: Plan) -> Result<(Campaign, Start), Failed> {
-        let describe = |plan: &Plan| {
-            let mut manifest = Manifest::new(&plan.campaign(), &plan.subject.full_name(), &plan.selection.options);
-            manifest.program.extend(plan.subject.program.as_deref());
-            manifest
-        };
-        let manifest = describe(&plan);
-        let earlier = if plan.storage.resume { None } else { Earlier::read(&plan, &manifest) };
-        let problems = earlier.as_ref().map(|earlier| earlier.problems.clone()).unwrap_or_default();
-        let revisit = Revisit::plan(&plan, &problems, &manifest.program);
+        let mut memory = Memory::open(&plan, &plan.manifest(), plan.storage.keeps_results);
+        if plan.schedule.going_back.is_some() {
+            memory.adapt(&mut plan);
+        }
+        let tracker = memory.tracker(&plan);
+        let revisit = Revisit::plan(&plan, &tracker);
         if revisit.is_none() && plan.schedule.going_back.is_some_and(|how| how.only_confirms) {
             return Err(Failed::usage("these tests have no earlier problem that is still open; leave out --confirm"));
         }
@@ -79,11 +67,10 @@ impl Campaign {
             revisit.as_ref().map(|revisit| plan.selection.tests[revisit.first_test()].test.clone()),
         ))?;
         // The name of a library is only known once it is built.
-        let manifest = describe(&plan);
+        let manifest = plan.manifest();
         plan.cache = plan.cache_of(&plan.subject);
-        let known = plan.schedule.until_new.then(|| KnownProblems::read(&plan, &manifest));
         // A wrong baseline must not leave an empty folder behind.
-        let gate = Gate::open(&plan.output.gate, &manifest)?;
+        let gate = Gate::open(&plan, &manifest)?;
         plan.reserve_folder().map_err(|error| cannot_trace(&plan, &error))?;
         let is_continued = plan.storage.traces.folder.join(MANIFEST).exists();
         let traces = TraceFolder::create(plan.storage.traces.clone()).map_err(|error| cannot_trace(&plan, &error))?;
@@ -92,24 +79,10 @@ impl Campaign {
         let results = Results::open(&plan, &manifest, gate, &mut progress)?;
         let interrupted = stop_on_signals()?;
         plan.note_folder(is_continued);
-        let foreign_seeds = revisit.as_ref().map(Revisit::foreign_seeds).unwrap_or_default();
-        let recheck = Recheck::new(problems, plan.schedule.seed, plan.selection.rules.watching);
-        let campaign = Campaign { plan, manifest, earlier, foreign_seeds, known, traces, interrupted };
-        campaign.store_open_problems(&recheck.problems, revisit.as_ref());
-        Ok((campaign, Start { progress, results, recheck, revisit }))
-    }
-
-    /// Stores the problems with which it has begun, and how far it has gone back to them.
-    pub(crate) fn store_open_problems(&self, problems: &[OpenProblem], revisit: Option<&Revisit>) {
-        let storage = &self.plan.storage;
-        if !storage.keeps_results || storage.resume {
-            return;
+        if let Some(folder) = results.folder() {
+            memory.begin(folder);
         }
-        let has_gone_back = revisit.is_some_and(Revisit::has_tried_all);
-        let ends_there = revisit.is_some_and(|revisit| revisit.waiting() > 0 || revisit.ends_check());
-        if let Err(error) = earlier::store(&storage.traces.folder, problems, has_gone_back, ends_there) {
-            output::warning(&format!("the next check will not know the earlier problems: {error}"));
-        }
+        Ok((Campaign { plan, manifest, traces, interrupted }, Start { progress, results, memory, tracker, revisit }))
     }
 
     pub(crate) fn is_interrupted(&self) -> bool {
@@ -126,7 +99,7 @@ impl Campaign {
         let plan = &self.plan;
         let began = Instant::now();
         let controls = Controls { interrupted: self.interrupted.clone(), traces: self.traces.clone() };
-        let options = Options { foreign_seeds: self.foreign_seeds.clone(), ..plan.run_options(Some(bar)) };
+        let options = plan.run_options(Some(bar));
         let mut summary = run_with(plan.campaign(), progress, controls, options, listener).map_err(Failed::trouble)?;
 
         let failed_build = plan.subject.failed_build();
@@ -135,6 +108,7 @@ impl Campaign {
         }
         // Ctrl-C also ends Go's compiler, which is no error of the solution.
         let failed_build = failed_build.filter(|_| !self.is_interrupted());
+        summary.has_failed_build = failed_build.is_some();
         let mut manifest = self.manifest.clone();
         if !plan.schedule.has_fixed_runs() {
             manifest.set_iterations(&summary);
@@ -156,6 +130,7 @@ impl Campaign {
 
 fn order_runs(plan: &Plan) -> Progress {
     let mut progress = Progress::new(&plan.campaign());
+    progress.summary.mode = plan.schedule.mode;
     progress.repeats_first = !plan.schedule.verdict_only;
     for &(test, iteration) in &plan.schedule.first {
         progress.put_first(test, iteration);

@@ -22,7 +22,8 @@ use crate::golang::Solution;
 #[cfg(feature = "go")]
 use crate::golang::{Loader, Programs, Toolchain, Trouble};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
-use crate::runner::{Builder, Cache, Location, RunConfig, StoredCampaign};
+use crate::memory::Code;
+use crate::runner::{Builder, Cache, Location, Planned, RunConfig, StoredCampaign, this_program};
 use crate::sources::{Listing, Package, UsedFiles};
 use crate::workflow::error::Failed;
 #[cfg(feature = "go")]
@@ -104,7 +105,18 @@ impl Subject {
     /// Returns the same solution with the same Go on the reference Raft, unless it has that already or cannot have it.
     pub(super) fn on_reference_raft(&self) -> Option<Subject> {
         let solution = self.solution.clone().filter(|_| !self.has_reference_raft())?;
-        let subject = in_go(solution.on_reference_raft().ok()?).ok()?;
+        self.with_same_go(solution.on_reference_raft().ok()?)
+    }
+
+    /// Returns another version of the solution, whose Raft is in `package`, with the same Go and the same choice of Raft.
+    #[cfg(feature = "go")]
+    pub(super) fn version_in(&self, package: &Path) -> Option<Subject> {
+        let solution = Solution::find(package)?;
+        self.with_same_go(if self.has_reference_raft() { solution.on_reference_raft().ok()? } else { solution })
+    }
+
+    fn with_same_go(&self, solution: Solution) -> Option<Subject> {
+        let subject = in_go(solution).ok()?;
         #[cfg(feature = "go")]
         let subject = Subject { go: self.go.clone(), ..subject };
         Some(subject)
@@ -136,7 +148,7 @@ impl Subject {
         self.name.clone()
     }
 
-    pub(super) fn is_in_go(&self) -> bool {
+    pub(crate) fn is_in_go(&self) -> bool {
         self.solution.is_some()
     }
 
@@ -157,8 +169,23 @@ impl Subject {
     }
 
     /// Returns whether a file may have changed that the servers of an earlier campaign have used.
-    pub(super) fn has_other_files(&self, earlier: &StoredCampaign) -> bool {
+    fn has_other_files(&self, earlier: &StoredCampaign) -> bool {
         earlier.used_files().map_or(true, |used| self.changed_file(&used).is_some())
+    }
+
+    /// Identifies the code of the prepared tests. For Rust, this is the compiled program, without its functions.
+    pub(crate) fn code(&self, tests: &[Planned]) -> Code {
+        #[cfg(feature = "go")]
+        if let Some(builds) = &self.builds {
+            return builds.code(tests);
+        }
+        // One program can contain several implementations.
+        let own = || Some(format!("{} {}", this_program()?, self.name));
+        let mut code = Code::default();
+        if let Some(program) = self.program.clone().or_else(own) {
+            code.programs.extend(tests.iter().map(|planned| (planned.test.path(), program.clone())));
+        }
+        code
     }
 
     /// Returns the source files, as far as they are known. Those of a solution in Go are known once it is built.
@@ -466,7 +493,7 @@ impl Subject {
         None
     }
 
-    pub(super) fn has_program_of(&self, _: &Test, _: &str) -> Option<bool> {
+    pub(super) fn go_root(&self) -> Option<&Path> {
         None
     }
 
@@ -539,9 +566,9 @@ impl Subject {
         Some(Arc::new(super::cached::CachedResults::new(self.builds.clone()?, config, seed, is_fresh)?))
     }
 
-    /// Returns whether a test of a solution in Go has the same programs as in a campaign with this `earlier` program.
-    pub(super) fn has_program_of(&self, test: &Test, earlier: &str) -> Option<bool> {
-        Some(self.builds.as_ref()?.digests(&test.lab().programs()).iter().all(|hash| earlier.contains(hash)))
+    /// Returns the folder with the packages of a solution in Go.
+    pub(super) fn go_root(&self) -> Option<&Path> {
+        self.solution.as_ref().map(Solution::root)
     }
 
     /// Returns the error of the first lab that has not compiled.

@@ -126,7 +126,7 @@ fn mark_in_use(cache: &Path, entry: &Path) -> io::Result<File> {
 }
 
 /// Locks the whole cache, so that nobody begins to use an entry that is half removed.
-fn lock(cache: &Path) -> io::Result<File> {
+pub(super) fn lock(cache: &Path) -> io::Result<File> {
     let file = owned::open_lock(&cache.join(".raftlab-lock"))?;
     file.lock()?;
     Ok(file)

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::history::{SOLUTION, is_key};
 use super::runs::{IGNORE_ALL, NAME, RUNS, TARGETS, all_below, hand_in_around, has_own_name, is_own_link, remove_link};
-use super::{Cleaned, entries, is_locked, is_real_folder, is_regular, size_of, subfolders};
+use super::{Cleaned, entries, is_locked, is_real_folder, is_regular, problems, size_of, subfolders};
 use crate::owned::LIST;
 use crate::runner::{LOCK, MANIFEST, StoredCampaign, campaign_files};
 
@@ -23,6 +23,24 @@ pub(crate) fn campaigns(here: &Path, is_dry_run: bool) -> Vec<Cleaned> {
         }
     }
     cleaned
+}
+
+/// Removes the records of problems from the same folders.
+pub(crate) fn records(here: &Path, is_dry_run: bool) -> Vec<Cleaned> {
+    let folders: BTreeSet<PathBuf> =
+        parents(here).iter().filter_map(|parent| dunce::canonicalize(parent).ok()).collect();
+    let mut all = Vec::new();
+    for file in folders.iter().flat_map(|folder| problems::own_files(folder)) {
+        let mut cleaned = Cleaned::new(&file);
+        let size = size_of(&file);
+        if !is_dry_run && let Err(error) = fs::remove_file(&file) {
+            cleaned.error = Some(error);
+        } else {
+            cleaned.bytes = size;
+        }
+        all.push(cleaned);
+    }
+    all
 }
 
 /// Returns the folders that can contain campaigns. The targets of links come before the links.

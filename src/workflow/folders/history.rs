@@ -8,14 +8,16 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::runs::RUNS;
-use super::{cache, entries, is_hash, is_regular};
+use super::{cache, entries, hash_of, is_hash, is_regular, relative};
 use crate::base::OrderBy as _;
 use crate::owned::{self, InTheWay};
-use crate::runner::{MANIFEST, Manifest, StoredCampaign};
-use crate::trace::Digest;
+use crate::runner::{MANIFEST, Manifest, StoredCampaign, campaign_files};
 
 /// The file of a campaign that identifies its solution.
 pub(super) const SOLUTION: &str = ".solution";
+
+/// The same by the path from the campaign to its solution.
+const RELATIVE: &str = ".solution-from-here";
 
 /// Number of recent campaigns among which the previous one is searched.
 const RECENT: usize = 20;
@@ -45,7 +47,7 @@ pub(crate) fn campaigns_of(parent: &Path, sources: Option<&Path>, name: &str) ->
     let nearby: Vec<PathBuf> = candidates.iter().filter_map(|folder| dunce::canonicalize(folder).ok()).collect();
     candidates.extend(key.iter().flat_map(|key| listed(key)).filter(|folder| !nearby.contains(folder)));
     let is_same_solution = move |other: &StoredCampaign| match fs::read_to_string(other.folder.join(SOLUTION)) {
-        Ok(noted) => Some(noted) == key,
+        Ok(noted) => Some(noted) == key || sources.is_some_and(|sources| has_moved_with(&other.folder, sources)),
         // Earlier releases only stored the name, which means the same solution in the same current folder.
         Err(_) => (key.is_none() || other.folder.starts_with(RUNS)) && other.manifest.implementation == name,
     };
@@ -58,10 +60,24 @@ pub(crate) fn campaigns_of(parent: &Path, sources: Option<&Path>, name: &str) ->
 
 /// Notes that the campaign in `folder` tests the implementation in `sources`.
 pub(crate) fn remember(folder: &Path, sources: &Path) -> io::Result<()> {
+    replace_note(&folder.join(SOLUTION), key_of(sources).as_bytes(), is_key)?;
+    if let Some(key) = relative_key(folder, sources) {
+        campaign_files(folder).write(RELATIVE, key.as_bytes())?;
+    }
+    add_to_list(folder, sources)
+}
+
+/// Returns the recent folders with results of a solution, wherever they are.
+pub(super) fn recent_folders(sources: &Path) -> Vec<PathBuf> {
+    listed(&key_of(sources))
+}
+
+pub(super) fn add_to_list(folder: &Path, sources: &Path) -> io::Result<()> {
     let key = key_of(sources);
-    replace_note(&folder.join(SOLUTION), key.as_bytes(), is_key)?;
+    let folder = dunce::canonicalize(folder)?;
     let mut recent = listed(&key);
-    recent.insert(0, dunce::canonicalize(folder)?);
+    recent.retain(|other| *other != folder);
+    recent.insert(0, folder);
     recent.truncate(RECENT);
     fs::create_dir_all(cache::folder())?;
     replace_note(&list_of(&key), &serde_json::to_vec(&recent)?, cache::is_campaign_list)
@@ -82,9 +98,16 @@ fn replace_note(file: &Path, bytes: &[u8], is_own: fn(&Path) -> bool) -> io::Res
 /// Returns what identifies a solution. It is a hash, because campaigns are shared, and a path can contain a user's name.
 fn key_of(sources: &Path) -> String {
     let whole = dunce::canonicalize(sources).unwrap_or_else(|_| sources.to_owned());
-    let mut digest = Digest::EMPTY;
-    digest.bytes(whole.as_os_str().as_encoded_bytes());
-    digest.to_string()
+    hash_of(whole.as_os_str().as_encoded_bytes())
+}
+
+fn relative_key(campaign: &Path, sources: &Path) -> Option<String> {
+    Some(hash_of(relative(campaign, sources)?.as_os_str().as_encoded_bytes()))
+}
+
+/// Returns whether a campaign and its solution have moved together.
+fn has_moved_with(campaign: &Path, sources: &Path) -> bool {
+    fs::read_to_string(campaign.join(RELATIVE)).is_ok_and(|noted| Some(noted) == relative_key(campaign, sources))
 }
 
 fn list_of(key: &str) -> PathBuf {

@@ -5,6 +5,8 @@
 //! | `runs` | Creates the folders of campaigns outside of the hand-in |
 //! | `git` | Keeps them out of Git |
 //! | `history` | Finds earlier campaigns |
+//! | `problems` | The file with the record of a solution's problems |
+//! | `revision` | The files of another commit |
 //! | `cache` | Compiled solutions, and the limit of their size |
 //! | `clean` | Removes campaigns |
 //! | `outputs` | Recognises raftlab's reports, so that options replace no other file |
@@ -14,10 +16,15 @@ pub(crate) mod clean;
 mod git;
 pub(crate) mod history;
 pub(crate) mod outputs;
+pub(crate) mod problems;
+#[cfg(feature = "go")]
+pub(crate) mod revision;
 pub(crate) mod runs;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+
+use crate::trace::Digest;
 
 /// Returns what a folder contains, sorted by name. A folder that cannot be read counts as empty.
 fn entries(folder: &Path) -> Vec<PathBuf> {
@@ -59,8 +66,27 @@ fn size_of(path: &Path) -> u64 {
     }
 }
 
+/// Returns the path from one folder to another. It stays the same if a folder around both is renamed.
+fn relative(from: &Path, to: &Path) -> Option<PathBuf> {
+    let (from, to) = (dunce::canonicalize(from).ok()?, dunce::canonicalize(to).ok()?);
+    let mut way = PathBuf::new();
+    for shared in from.ancestors() {
+        match to.strip_prefix(shared) {
+            Ok(below) => return Some(way.join(below)),
+            Err(_) => way.push(".."),
+        }
+    }
+    Some(to)
+}
+
+fn hash_of(bytes: &[u8]) -> String {
+    let mut digest = Digest::EMPTY;
+    digest.bytes(bytes);
+    digest.to_string()
+}
+
 /// Returns whether a running command holds the lock of this file.
-fn is_locked(file: &Path) -> bool {
+pub(crate) fn is_locked(file: &Path) -> bool {
     // NFS only gives an exclusive lock to a writer.
     let opened = fs::File::options().write(true).open(file);
     opened.is_ok_and(|file| matches!(file.try_lock(), Err(fs::TryLockError::WouldBlock)))

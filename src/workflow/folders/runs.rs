@@ -6,6 +6,7 @@
 //!
 //! Scripts rely on paths such as `raftlab-runs/*/results.jsonl`, so the link has to stay, although some tools follow it.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 #[cfg(unix)]
@@ -215,6 +216,42 @@ pub(super) fn all_below(src: &Path) -> Vec<PathBuf> {
         }
     }
     found
+}
+
+/// Returns a note if the campaigns in [`RUNS`] take much space.
+pub(crate) fn size_note() -> Option<&'static str> {
+    const MUCH: u64 = 1_000_000_000;
+    const NOTE: &str = "the results in raftlab-runs take more than 1 GB. `raftlab clean --results` removes them, and keeps the record of your open problems";
+    let mut total: u64 = 0;
+    let mut counted = BTreeSet::new();
+    // A campaign's folder can be a link.
+    let mut open = super::entries(Path::new(RUNS));
+    while let Some(folder) = open.pop() {
+        for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
+            let Ok(found) = entry.metadata() else { continue };
+            if found.is_dir() {
+                open.push(entry.path());
+            } else if shared_inode(&found).is_none_or(|inode| counted.insert(inode)) {
+                total = total.saturating_add(found.len());
+            }
+        }
+        if total > MUCH {
+            return Some(NOTE);
+        }
+    }
+    None
+}
+
+/// Identifies a file that has several hard links.
+#[cfg(unix)]
+fn shared_inode(file: &fs::Metadata) -> Option<u64> {
+    use std::os::unix::fs::MetadataExt as _;
+    (file.nlink() > 1).then(|| file.ino())
+}
+
+#[cfg(not(unix))]
+fn shared_inode(_: &fs::Metadata) -> Option<u64> {
+    None
 }
 
 /// Returns warnings about results that the course's Makefile would pack with a solution. `campaign` is the current one.

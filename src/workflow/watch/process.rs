@@ -8,8 +8,7 @@ use crossbeam::channel::{self, Receiver, Sender};
 use serde::{Deserialize, Serialize};
 use tempfile::TempDir;
 
-use crate::diagnosis::Sighting;
-use crate::report::watch::{Status, Symptom};
+use crate::report::watch::Status;
 use crate::runner::end_group;
 use crate::sources::UsedFiles;
 use crate::workflow::error::Exit;
@@ -17,31 +16,19 @@ use crate::workflow::folders::cache::CACHE;
 
 const VARIABLE: &str = "RAFTLAB_WATCH_ROUND";
 
-/// What a round knows of the earlier ones.
+/// What a round needs besides the arguments of the command.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Task {
     /// The number of saves so far.
     pub(crate) number: u64,
     /// Where shrunk tests stay between rounds.
     pub(crate) folder: PathBuf,
-    /// The failures that do not count as fixed, the latest first.
-    pub(crate) failures: Vec<Known>,
     pub(crate) is_coloured: bool,
     /// The number of the terminal's columns.
     pub(crate) width: usize,
 }
 
-/// A failure that has been seen.
-#[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct Known {
-    pub(crate) symptom: Symptom,
-    pub(crate) sighting: Sighting,
-    /// Whether a round has had the time to measure its rate, and to try shrinking.
-    pub(super) is_studied: bool,
-    pub(crate) shrunk: Option<PathBuf>,
-}
-
-pub(crate) type News = (Status, Vec<Known>, UsedFiles);
+pub(crate) type News = (Status, UsedFiles);
 
 pub(crate) enum Message {
     News(Box<News>),
@@ -52,13 +39,7 @@ pub(crate) enum Message {
 impl Task {
     pub(crate) fn first(folder: &Path) -> Task {
         let is_coloured = colored::control::SHOULD_COLORIZE.should_colorize();
-        Task {
-            number: 0,
-            folder: folder.to_owned(),
-            failures: vec![],
-            is_coloured,
-            width: crate::report::terminal_width(),
-        }
+        Task { number: 0, folder: folder.to_owned(), is_coloured, width: crate::report::terminal_width() }
     }
 
     /// Returns the task if this process plays a round. It then ends with its parent, which holds its stdin open.

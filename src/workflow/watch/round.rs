@@ -1,31 +1,30 @@
-//! What happens after a save: build, repeat what has failed, confirm what seems fixed, check, and search.
+//! What happens after a save: build, go back to the open problems, check, and search.
 #![expect(clippy::disallowed_types, reason = "the screen is updated in real time, which no run sees")]
 
 use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use super::process::{Known, Task};
+use super::process::Task;
 use crate::base::Seed;
-use crate::diagnosis::Sighting;
 use crate::lab::Test;
-use crate::report::internal::{Origin, Page, ReplayCommand, scenario_file};
-use crate::report::watch::{Activity, Status, Symptom};
+use crate::memory::{Change, Entry, Tracker};
+use crate::report::internal::{Origin, Page, ReplayCommand, full_name, scenario_file};
+use crate::report::watch::{Activity, Status};
 use crate::runner::internal::{
-    CampaignSpec, Controls, Effort, Listener, Locations, Planned, Progress, RunResult, Shrunk, Summary, TraceFolder,
-    run_with, shrink, story, write_whole,
+    CampaignSpec, Controls, Effort, Listener, Locations, Opening, Planned, Progress, RunResult, Shrunk, Summary,
+    TraceFolder, Work, run_with, shrink, story, write_whole,
 };
-use crate::trace::Digest;
-use crate::workflow::campaign::locate::diagnose;
-use crate::workflow::campaign::plan;
-use crate::workflow::campaign::plan::{Budget, Plan};
+use crate::workflow::campaign::again::is_alike;
+use crate::workflow::campaign::locate::locate;
+use crate::workflow::campaign::memory::Memory;
+use crate::workflow::campaign::plan::{Budget, GoingBack, Plan, SEED};
+use crate::workflow::campaign::revisit::Revisit;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::options::LabArgs;
 use crate::workflow::output;
-
-/// Maximum number of failures that are remembered.
-const KNOWN: usize = 10;
 
 /// The rate of a failure is measured with this many runs, unless this many fail before, or the time is over.
 const SAMPLE: u64 = 100;
@@ -38,20 +37,15 @@ const SHRUNK_RUNS: u64 = 20;
 /// Time between two updates of a count.
 const INTERVAL: Duration = Duration::from_millis(200);
 
-/// A run that has failed, and the summary of its campaign.
-struct Failure {
-    result: RunResult,
-    summary: Summary,
-    /// Whether its seed was new, so that the summary says something about the rate.
-    is_fresh: bool,
-}
-
 struct Round {
     /// Its tests and its seed change with each campaign.
     plan: Plan,
     /// All tests, as `raftlab check` plans them.
     tests: Vec<Planned>,
     budget: Budget,
+    memory: Memory,
+    /// That of the current campaign, or else of the next one.
+    tracker: Tracker,
     task: Task,
     status: Status,
     /// Number of seeds that this round has drawn.
@@ -59,258 +53,270 @@ struct Round {
 }
 
 pub(crate) fn play(mut plan: Plan, task: Task) -> Result<Exit, Failed> {
-    plan.schedule.is_watching = true;
-    let tests = plan.selection.tests.clone();
-    let mut round = Round { budget: plan.schedule.budget, plan, tests, task, status: Status::default(), seeds: 0 };
-    round.play()?;
+    let memory = Memory::open(&plan, &plan.manifest(), true);
+    memory.adapt(&mut plan);
+    let tracker = memory.tracker(&plan);
+    let (tests, budget) = (plan.selection.tests.clone(), plan.schedule.budget);
+    Round { plan, tests, budget, memory, tracker, task, status: Status::default(), seeds: 0 }.play()?;
     Ok(Exit::Passed)
+}
+
+fn has_error(summary: &Summary) -> bool {
+    summary.problems().iter().any(|problem| problem.is_error)
 }
 
 impl Round {
     fn play(&mut self) -> Result<(), Failed> {
-        let mut known = self.task.failures.clone();
-        known.retain(|known| self.test_of(&known.symptom).is_some());
-        let urgent: Vec<Arc<Test>> = known.iter().filter_map(|known| self.test_of(&known.symptom)).collect();
-        self.plan.build(&urgent)?;
-        for known in &known {
-            self.tell(Activity::Repeating(known.symptom.clone()));
-            if let Some(failure) = self.repeat(known)? {
-                return self.pursue(failure);
+        let urgent = self.plan_revisit(false).map(|revisit| self.tests[revisit.first_test()].test.clone());
+        self.plan.build(urgent.as_slice())?;
+        let still_failing = self.play_shrunk_tests()?;
+        // A rare problem only gets all the runs that confirm its fix once no other one is in the way.
+        for only_confirms in [false, true] {
+            let Some(revisit) = self.plan_revisit(only_confirms) else { break };
+            let summary = self.campaign(Some(revisit), &mut |_, _, _| true)?;
+            if has_error(&summary) {
+                return self.pursue(&summary);
             }
-            if self.fails_shrunk(known)? {
-                self.wait(known);
+            if let Some(entry) = &still_failing {
+                self.wait(entry);
                 return Ok(());
             }
         }
-        for known in &known {
-            if let Some(failure) = self.confirm(known)? {
-                return self.pursue(failure);
-            }
-        }
-        self.search()?.map_or(Ok(()), |failure| self.pursue(failure))
+        self.search()
+    }
+
+    fn plan_revisit(&mut self, only_confirms: bool) -> Option<Revisit> {
+        self.prepare_check();
+        let includes_warnings = self.plan.selection.rules.strict;
+        self.plan.schedule.going_back =
+            Some(GoingBack { limit: None, may_end_early: true, only_confirms, includes_warnings });
+        Revisit::plan(&self.plan, &self.tracker)
     }
 
     /// Plays the runs of `raftlab check`, and then the most promising ones with new seeds, until one fails.
-    fn search(&mut self) -> Result<Option<Failure>, Failed> {
-        // The number of runs of each test in earlier campaigns.
-        let mut earlier = vec![0; self.tests.len()];
-        for budget in [self.budget, Budget::Iterations] {
-            self.prepare(self.tests.clone().into_iter().map(|planned| planned.test), None);
-            if budget != Budget::Iterations {
-                self.plan.schedule.budget = budget;
-                self.plan.selection.tests = self.tests.clone();
-                self.plan.schedule.seed = plan::SEED;
+    fn search(&mut self) -> Result<(), Failed> {
+        self.prepare_check();
+        let mut summary = self.until_failure(&vec![0; self.tests.len()])?;
+        if !has_error(&summary) {
+            self.prepare(self.tests.iter().map(|planned| planned.test.clone()).collect(), None);
+            summary = self.until_failure(&Vec::from_iter(summary.tests.iter().map(|test| test.played)))?;
+        }
+        self.pursue(&summary)
+    }
+
+    /// `earlier` has the number of runs of each test in the campaigns before.
+    fn until_failure(&mut self, earlier: &[u64]) -> Result<Summary, Failed> {
+        let mut told = None::<Instant>;
+        self.campaign(None, &mut |round, _, summary| {
+            if summary.failed() == 0 && told.is_none_or(|told| told.elapsed() >= INTERVAL) {
+                told = Some(Instant::now());
+                let played = summary.tests.iter().zip(earlier).map(|(test, earlier)| test.played + earlier);
+                round.tell(Activity::Searching {
+                    passed: played.clone().sum(),
+                    fewest: played.min().unwrap_or_default(),
+                });
             }
-            let mut played = earlier.clone();
-            let failure = self.until_failure(None, |summary| {
-                played = summary.tests.iter().zip(&earlier).map(|(test, earlier)| test.played + earlier).collect();
-                Activity::Searching {
-                    passed: played.iter().sum(),
-                    fewest: played.iter().copied().min().unwrap_or_default(),
-                }
-            })?;
-            if failure.is_some() {
-                return Ok(failure);
+            summary.failed() == 0
+        })
+    }
+
+    /// An empty file says that the problem could not be shrunk.
+    fn shrunk_file(&self, entry: &Entry) -> PathBuf {
+        self.task.folder.join(format!("shrunk-{:016x}.toml", entry.id))
+    }
+
+    fn is_shrunk(&self, entry: &Entry) -> bool {
+        self.shrunk_file(entry).metadata().is_ok_and(|file| file.len() > 0)
+    }
+
+    /// Returns the first problem that its shrunk test still shows. The record then knows that this program has it.
+    fn play_shrunk_tests(&mut self) -> Result<Option<Entry>, Failed> {
+        let open = self.tracker.open().map(|(_, entry)| entry);
+        let shrunk: Vec<Entry> = open.filter(|entry| self.is_shrunk(entry)).cloned().collect();
+        let mut first = None;
+        for entry in shrunk {
+            self.tell(Activity::Repeating(self.name_of(&entry)));
+            let lab = LabArgs { edition: None, labs: vec![self.shrunk_file(&entry)] };
+            let Some(summary) = self.failure_of_shrunk(&entry, &lab)? else { continue };
+            self.memory.note_seen(&entry);
+            if first.is_none() {
+                let options = [self.plan.selection.options.clone(), lab.options()].concat();
+                self.show_cause(&summary, &ReplayCommand::of_this_program(&options));
+                first = Some(entry);
             }
-            earlier = played;
+        }
+        self.tracker = self.memory.tracker(&self.plan);
+        Ok(first)
+    }
+
+    /// Only the same problem counts, because the test's steps name servers that may have other roles now.
+    fn failure_of_shrunk(&mut self, entry: &Entry, lab: &LabArgs) -> Result<Option<Summary>, Failed> {
+        let selected = self.plan.subject.select(lab, &[], None).ok();
+        let Some(own) = selected.and_then(|mut tests| tests.pop()) else { return Ok(None) };
+        let mut unseeded = (*own).clone();
+        Arc::make_mut(&mut unseeded.info).seed = None;
+        for (test, runs) in [(own, 1), (Arc::new(unseeded), SHRUNK_RUNS)] {
+            self.prepare(vec![test], Some(runs));
+            let summary = self.run(None, &mut |_, result, _| !may_show(result, entry))?;
+            if summary.problems().iter().any(|problem| entry.is_shown_by(problem)) {
+                return Ok(Some(summary));
+            }
         }
         Ok(None)
     }
 
-    fn test_of(&self, symptom: &Symptom) -> Option<Arc<Test>> {
-        self.tests.iter().find(|planned| planned.test.path() == symptom.test).map(|planned| planned.test.clone())
-    }
-
-    /// Plays the seed that has failed last.
-    fn repeat(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
-        self.prepare(self.test_of(&known.symptom), Some(0));
-        self.plan.schedule.seed = known.sighting.seed;
-        self.until_failure(Some(known.sighting.iteration), |_| Activity::Repeating(known.symptom.clone()))
-    }
-
-    /// Plays the shrunk test, if there is one, and shows its failure. Only the same problem counts, because its steps name
-    /// servers that may have other roles now.
-    fn fails_shrunk(&mut self, known: &Known) -> Result<bool, Failed> {
-        let lab = LabArgs { edition: None, labs: known.shrunk.iter().cloned().collect() };
-        let selected = known.shrunk.as_ref().and_then(|_| self.plan.subject.select(&lab, &[], None).ok());
-        let Some(own) = selected.and_then(|mut tests| tests.pop()) else { return Ok(false) };
-        let mut unseeded = (*own).clone();
-        Arc::make_mut(&mut unseeded.info).seed = None;
-        for (test, runs) in [(own, 1), (Arc::new(unseeded), SHRUNK_RUNS)] {
-            self.prepare([test], Some(runs));
-            let mut found = None;
-            self.campaign(None, |_, result, _| {
-                found = found.take().or_else(|| known.symptom.has_ended(result).then(|| result.clone()));
-                found.is_none()
-            })?;
-            if let Some(result) = found {
-                self.plan.output.replay =
-                    ReplayCommand::of_this_program(&[self.plan.selection.options.clone(), lab.options()].concat());
-                self.show_cause(&result);
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Plays enough new seeds for the rate of a failure. It is fixed if they all pass.
-    fn confirm(&mut self, known: &Known) -> Result<Option<Failure>, Failed> {
-        let needed = known.sighting.needed();
-        self.prepare(self.test_of(&known.symptom), Some(needed));
-        let count = |summary: &Summary| Activity::Confirming {
-            symptom: known.symptom.clone(),
-            passed: summary.played(),
-            needed,
+    /// Shows the first problem of a campaign, and learns what the next rounds need to confirm its fix.
+    fn pursue(&mut self, summary: &Summary) -> Result<(), Failed> {
+        let problems = summary.problems();
+        let Some(first) = problems.first() else { return Ok(()) };
+        self.show_cause(summary, &self.plan.output.replay.clone());
+        let entry_in =
+            |tracker: &Tracker| tracker.open().map(|(_, entry)| entry).find(|entry| entry.is_shown_by(first)).cloned();
+        let Some(entry) = entry_in(&self.tracker) else {
+            self.tell(Activity::Broken);
+            return Ok(());
         };
-        let failure = self.until_failure(None, count)?;
-        if failure.is_none() {
-            self.task.failures.retain(|other| other.symptom != known.symptom);
-            known.shrunk.iter().for_each(|file| _ = std::fs::remove_file(file));
-            self.status.fixed.push((known.symptom.clone(), needed));
-        }
-        Ok(failure)
-    }
-
-    /// Shows a failure, and learns what the next rounds need to confirm its fix.
-    fn pursue(&mut self, Failure { result, summary, is_fresh }: Failure) -> Result<(), Failed> {
-        let symptom = Symptom::of(&result).expect("the run has failed");
-        let is_same = |known: &mut Known| known.symptom.test == symptom.test && known.symptom.has_ended(&result);
-        let earlier = self.task.failures.extract_if(.., is_same).last();
-        let passed = if is_fresh { summary.tests[summary.place_of(&result)].passed } else { 0 };
-        let mut sighting = Sighting::of_run(&result, self.plan.schedule.seed, passed);
-        let known = match earlier {
-            Some(earlier) if !is_fresh => earlier,
-            Some(earlier) => {
-                sighting.keep_safer_rate(&earlier.sighting);
-                Known { symptom, sighting, is_studied: false, shrunk: earlier.shrunk }
-            }
-            None => Known { symptom, sighting, is_studied: false, shrunk: None },
-        };
-        self.task.failures.insert(0, known);
-        let forgotten = self.task.failures.split_off(KNOWN.min(self.task.failures.len()));
-        forgotten.iter().flat_map(|known| &known.shrunk).for_each(|file| _ = std::fs::remove_file(file));
-        self.show_cause(&result);
-        if !self.task.failures[0].is_studied {
+        if !self.shrunk_file(&entry).exists() {
+            let result = &first.lead().result;
+            let test = self.plan.selection.tests[summary.place_of(result)].test.clone();
             self.tell(Activity::Studying);
-            self.measure()?;
-            self.shrink(&result)?;
-            self.task.failures[0].is_studied = true;
+            self.measure(&entry, test.clone())?;
+            let text = self.shrunk_text(test, result).unwrap_or_default();
+            write_whole(&self.shrunk_file(&entry), text.as_bytes()).map_err(Failed::trouble)?;
         }
-        self.wait(&self.task.failures[0].clone());
+        self.wait(&entry_in(&self.tracker).unwrap_or(entry));
         Ok(())
     }
 
-    /// Measures the rate of the latest failure. Runs that end with another one say nothing about it.
-    fn measure(&mut self) -> Result<(), Failed> {
-        self.prepare(self.test_of(&self.task.failures[0].symptom), Some(SAMPLE));
+    /// Gives the record a better rate of a problem.
+    fn measure(&mut self, entry: &Entry, test: Arc<Test>) -> Result<Summary, Failed> {
+        self.prepare(vec![test], Some(SAMPLE));
         let began = Instant::now();
-        self.campaign(None, |round, result, _| {
-            let known = &mut round.task.failures[0];
-            let is_alike = known.symptom.has_ended(result);
-            known.sighting.failed += u64::from(is_alike);
-            known.sighting.played += u64::from(is_alike || result.run.outcome.passed());
-            let goes_on = known.sighting.failed < ENOUGH && began.elapsed() < STUDY_TIME;
-            round.tell(Activity::Studying);
-            goes_on
+        let mut failed = 0;
+        self.campaign(None, &mut |_, result, _| {
+            failed += u64::from(may_show(result, entry));
+            failed < ENOUGH && began.elapsed() < STUDY_TIME
         })
-        .map(drop)
     }
 
-    fn shrink(&mut self, result: &RunResult) -> Result<(), Failed> {
-        let symptom = &self.task.failures[0].symptom;
-        let (Some(test), config) = (self.test_of(symptom), &self.plan.config()) else { return Ok(()) };
+    fn shrunk_text(&self, test: Arc<Test>, result: &RunResult) -> Option<String> {
+        let config = &self.plan.config();
         let effort = Effort { jobs: self.plan.schedule.jobs, time_budget: STUDY_TIME, interrupted: Arc::default() };
-        let Shrunk::Found(found, run) = shrink(test, config, result.seed, &effort, |_, _| ()) else { return Ok(()) };
-        let mut name = Digest::EMPTY;
-        name.bytes(format!("{} {}", symptom.test, symptom.names.join(" ")).as_bytes());
-        let file = self.task.folder.join(format!("shrunk-{name}.toml"));
+        let Shrunk::Found(found, run) = shrink(test, config, result.seed, &effort, |_, _| ()) else { return None };
         let origin = Origin { test: &result.test, seed: result.seed, run: &run, wording: result.wording.clone() };
-        write_whole(&file, scenario_file(&found, &story(&found, config), &origin).as_bytes())
-            .map_err(Failed::trouble)?;
-        self.task.failures[0].shrunk = Some(file);
-        Ok(())
+        Some(scenario_file(&found, &story(&found, config), &origin))
     }
 
-    fn show_cause(&mut self, result: &RunResult) {
-        let summary = diagnose(&self.plan, result, Locations::default(), &AtomicBool::new(false));
-        let page = Page::new(self.task.width, &self.plan.subject.listing());
-        self.status.cause = Some(page.first_problem(&summary, &self.plan.output.replay));
+    fn show_cause(&mut self, summary: &Summary, replay: &ReplayCommand) {
+        self.status.cause =
+            Some(Page::new(self.task.width, &self.plan.subject.listing()).first_problem(summary, replay));
     }
 
-    fn wait(&mut self, Known { sighting, shrunk, .. }: &Known) {
+    fn wait(&mut self, entry: &Entry) {
+        let rate = entry.reported().rate;
         self.tell(Activity::Waiting {
-            failed: sighting.failed,
-            played: sighting.played,
-            needed: sighting.needed(),
-            is_shrunk: shrunk.is_some(),
+            failed: rate.failed,
+            played: rate.played,
+            needed: entry.needed(rate, self.tracker.code()),
+            is_shrunk: self.is_shrunk(entry),
         });
     }
 
+    fn name_of(&self, entry: &Entry) -> String {
+        full_name(&entry.name, &self.plan.config().wording().terms)
+    }
+
+    /// Lets the next campaign play the runs of `raftlab check`.
+    fn prepare_check(&mut self) {
+        self.plan.selection.tests = self.tests.clone();
+        self.plan.schedule.budget = self.budget;
+        self.plan.schedule.seed = SEED;
+    }
+
     /// Sets the tests of the next campaign, and gives it a seed that no earlier one has had.
-    fn prepare(&mut self, tests: impl IntoIterator<Item = Arc<Test>>, iterations: Option<u64>) {
+    fn prepare(&mut self, tests: Vec<Arc<Test>>, iterations: Option<u64>) {
         self.plan.selection.tests = tests.into_iter().map(|test| Planned { test, iterations }).collect();
         self.plan.schedule.budget = Budget::Iterations;
         self.seeds += 1;
-        self.plan.schedule.seed = Seed::of_run(plan::SEED, &format!("watch {}", self.task.number), self.seeds);
+        self.plan.schedule.seed = Seed::of_run(SEED, &format!("watch {}", self.task.number), self.seeds);
     }
 
-    /// Plays the prepared campaign, after the iteration `first`, until a run fails.
-    fn until_failure(
-        &mut self,
-        first: Option<u64>,
-        mut count: impl FnMut(&Summary) -> Activity,
-    ) -> Result<Option<Failure>, Failed> {
-        let (mut found, mut told) = (None, None::<Instant>);
-        let summary = self.campaign(first, |round, result, summary| {
-            if !result.run.outcome.passed() {
-                found.get_or_insert_with(|| result.clone());
-            } else if found.is_none() {
-                let activity = count(summary);
-                if told.is_none_or(|told| told.elapsed() >= INTERVAL) {
-                    told = Some(Instant::now());
-                    round.tell(activity);
-                }
+    /// Plays the prepared campaign, or only the runs of a `revisit`, and adds it to the record.
+    fn campaign(&mut self, revisit: Option<Revisit>, goes_on: GoesOn<'_>) -> Result<Summary, Failed> {
+        self.tracker = self.memory.tracker(&self.plan);
+        let summary = self.run(revisit, goes_on)?;
+        let changes = self.memory.conclude(&mut self.tracker, &summary, &self.plan, false);
+        for changed in changes.earlier.iter().chain(&changes.current) {
+            if matches!(changed.change, Some(Change::Fixed { .. } | Change::Back | Change::StillThere)) {
+                self.status.answer(changed, &summary.terms);
             }
-            found.is_none()
-        })?;
-        Ok(found.map(|result| Failure { result, summary, is_fresh: first.is_none() }))
+        }
+        self.tracker = self.memory.tracker(&self.plan);
+        Ok(summary)
     }
 
-    /// Plays the prepared campaign for as long as `goes_on` returns true for its runs.
-    fn campaign(
-        &mut self,
-        first: Option<u64>,
-        mut goes_on: impl FnMut(&mut Round, &RunResult, &Summary) -> bool,
-    ) -> Result<Summary, Failed> {
+    /// Returns the summary of the runs, with their diagnoses.
+    fn run(&mut self, revisit: Option<Revisit>, goes_on: GoesOn<'_>) -> Result<Summary, Failed> {
         let campaign = CampaignSpec { max_failures: None, ..self.plan.campaign() };
         let mut progress = Progress::new(&campaign);
-        first.iter().for_each(|iteration| progress.put_first(0, *iteration));
+        progress.summary.mode = self.plan.schedule.mode;
         let ended = Arc::<AtomicBool>::default();
         let traces = Arc::new(TraceFolder::create(self.plan.storage.traces.clone()).map_err(Failed::trouble)?);
         let controls = Controls { interrupted: ended.clone(), traces };
         let options = self.plan.run_options(None);
-        let mut listener = EachRun(|result: &RunResult, summary: &Summary| {
-            let is_over = !goes_on(self, result, summary) || self.plan.subject.failed_build().is_some();
-            ended.fetch_or(is_over, Ordering::Relaxed);
-        });
-        let summary = run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
-        self.plan.subject.failed_build().map_or(Ok(summary), Err)
+        let mut listener = RoundListener { round: self, revisit, goes_on, ended };
+        let mut summary = run_with(campaign, progress, controls, options, &mut listener).map_err(Failed::trouble)?;
+        let known = listener.revisit.map_or_else(Locations::default, |revisit| revisit.locations);
+        if let Some(failed) = self.plan.subject.failed_build() {
+            return Err(failed);
+        }
+        summary.set_locations(locate(&self.plan, &summary, known, &AtomicBool::new(false)));
+        Ok(summary)
     }
 
     fn tell(&mut self, activity: Activity) {
         self.status.activity = activity;
-        let news = (&self.status, &self.task.failures, self.plan.subject.used_files());
-        let line = serde_json::to_string(&news).unwrap_or_default() + "\n";
+        let line = serde_json::to_string(&(&self.status, self.plan.subject.used_files())).unwrap_or_default() + "\n";
         // Without its parent, this process is about to end.
         let _ = output::print(line.as_bytes());
     }
 }
 
-struct EachRun<F>(F);
+fn may_show(result: &RunResult, entry: &Entry) -> bool {
+    result.run.findings().any(|finding| is_alike(finding, &entry.name.finding))
+}
 
-impl<F: FnMut(&RunResult, &Summary)> Listener for EachRun<F> {
+/// Hears of each run, and returns whether the campaign goes on.
+type GoesOn<'a> = &'a mut dyn FnMut(&mut Round, &RunResult, &Summary) -> bool;
+
+struct RoundListener<'a> {
+    round: &'a mut Round,
+    revisit: Option<Revisit>,
+    goes_on: GoesOn<'a>,
+    ended: Arc<AtomicBool>,
+}
+
+impl Listener for RoundListener<'_> {
     fn run_finished(&mut self, result: &RunResult, summary: &Summary) {
-        self.0(result, summary);
+        self.round.tracker.add(result);
+        let is_over = !(self.goes_on)(self.round, result, summary) || self.round.plan.subject.failed_build().is_some();
+        self.ended.fetch_or(is_over, Ordering::Relaxed);
+    }
+
+    fn opening(&mut self, summary: &Summary, spent: Work) -> Opening {
+        let Some(revisit) = &mut self.revisit else { return Opening::GoOn };
+        let round = &mut *self.round;
+        let (opening, settled) = revisit.next(&round.plan, &mut round.tracker, summary, spent, &self.ended);
+        for changed in &settled {
+            round.status.answer(changed, &summary.terms);
+        }
+        let Some(place) = revisit.current() else { return Opening::End };
+        let name = round.name_of(round.tracker.entry(place));
+        round.tell(match round.tracker.change(place) {
+            Some(Change::Unconfirmed { runs, needed }) => Activity::Confirming { name, passed: runs, needed },
+            _ => Activity::Repeating(name),
+        });
+        opening
     }
 
     fn trace_failed(&mut self, _: &io::Error) {}

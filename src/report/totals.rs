@@ -1,9 +1,10 @@
-//! The result of a campaign in a few words.
+//! The numbers of a campaign in a few words.
 
 use std::collections::BTreeSet;
 
 use super::units::{count, percent};
 use crate::base::OrderBy as _;
+use crate::diagnosis::Harm;
 use crate::runner::internal::{Ending, Outcome, Summary, TestSummary, failure_rate_upper_95};
 
 /// Maximum number of failing tests whose failure rate is named.
@@ -14,7 +15,10 @@ pub(super) fn verdict(summary: &Summary) -> String {
     let (played, failed) = (count(summary.played(), "run"), summary.failed());
     let failed_test: u64 = summary.tests.iter().map(TestSummary::checks_failed).sum();
     if failed == 0 {
-        return format!("{played} passed, 0 failed");
+        return match summary.problems().iter().filter(|problem| problem.is_error).count() as u64 {
+            0 => format!("{played} passed, 0 failed"),
+            errors => format!("{played}: {} that a later part forbids", count(errors, "error")),
+        };
     }
     if failed == failed_test {
         return format!("{played}: {} passed, {failed} failed", summary.played() - failed);
@@ -100,21 +104,21 @@ pub(super) fn course_failures(summary: &Summary) -> Vec<String> {
 }
 
 fn broken_rules(summary: &Summary) -> String {
+    let mut errors = BTreeSet::new();
+    let mut warnings = BTreeSet::new();
+    for broken in summary.symptoms.broken_rules() {
+        if broken.severity.is_error() { &mut errors } else { &mut warnings }.insert(broken.rule);
+    }
+    let mut runs = summary.runs_with_errors();
+    for problem in summary.problems().iter().filter(|problem| problem.harm() == Harm::ErrorInLaterPart) {
+        errors.insert(&problem.lead().finding.rule);
+        runs = runs.max(problem.runs().values().sum());
+    }
     // A rule that is a warning in an early part and an error in a later one counts as an error.
-    let names = |is_error| -> BTreeSet<&str> {
-        summary
-            .symptoms
-            .broken_rules()
-            .filter(|rule| rule.severity.is_error() == is_error)
-            .map(|rule| rule.rule)
-            .collect()
-    };
-    let number = |is_error| if is_error { names(true).len() } else { (&names(false) - &names(true)).len() } as u64;
-    let errors = match number(true) {
-        0 => None,
-        errors => Some(format!("{} in {}", count(errors, "error"), count(summary.runs_with_errors(), "run"))),
-    };
-    let warnings = Some(number(false)).filter(|warnings| *warnings > 0).map(|warnings| count(warnings, "warning"));
+    let warnings = warnings.difference(&errors).count() as u64;
+    let warnings = (warnings > 0).then(|| count(warnings, "warning"));
+    let errors =
+        (!errors.is_empty()).then(|| format!("{} in {}", count(errors.len() as u64, "error"), count(runs, "run")));
     let all: Vec<String> = errors.into_iter().chain(warnings).collect();
     if all.is_empty() { "no findings".to_owned() } else { all.join(", ") }
 }

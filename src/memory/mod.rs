@@ -1,0 +1,31 @@
+//! Layer 10: the record of a solution's problems, and the decision that one is fixed. All commands share both.
+//!
+//! A problem counts as fixed if the program has changed, the reported run has been repeated without it, and enough distinct
+//! runs lack it although its check has judged them. A fixed problem stays in the record, so that it returns with its program.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `code` | What identifies the tested code |
+//! | `checks` | Whether a run could have shown a finding |
+//! | `sighting` | How one test has shown a problem, and its runs since then |
+//! | `entry` | All that is remembered of a problem |
+//! | `record` | All problems of a solution, and how the changes of two commands are merged |
+//! | `tracker` | Adds a campaign to the record, and says what has become of each problem |
+//! | `migrate` | The open problems of release 0.1.4 |
+
+mod checks;
+mod code;
+mod entry;
+mod migrate;
+mod record;
+mod sighting;
+#[cfg(test)]
+mod tests;
+mod tracker;
+
+pub(crate) use checks::Checks;
+pub(crate) use code::Code;
+pub(crate) use entry::{Entry, Name};
+pub(crate) use record::Record;
+pub(crate) use sighting::{Example, Sighting};
+pub(crate) use tracker::{Change, Changed, Changes, Tracker};

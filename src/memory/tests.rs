@@ -1,0 +1,177 @@
+//! Campaigns of one test with invented results.
+
+use std::time::Duration;
+
+use super::{Change, Checks, Code, Record, Tracker};
+use crate::base::{Instant, Seed};
+use crate::lab::{Edition, Lab, Wording};
+use crate::oracle::{REPLICA_STATE, RuleSet, WRONG_STEP};
+use crate::runner::internal::{Diagnosis, Finding, Mode, Outcome, Run, RunResult, Summary};
+
+#[derive(Clone, Copy)]
+struct Campaign {
+    program: &'static str,
+    /// The code of the function `vote`.
+    vote: &'static str,
+    seed: u64,
+    rule: &'static str,
+    /// The function that the diagnosis blames.
+    blamed: &'static str,
+    is_sampled: bool,
+}
+
+const WRONG: Campaign =
+    Campaign { program: "a", vote: "wrong", seed: 1, rule: "one", blamed: "vote", is_sampled: false };
+const REPAIRED: Campaign = Campaign { program: "b", vote: "right", ..WRONG };
+
+impl Campaign {
+    /// Returns the changes of the earlier problems, and then those of its own.
+    fn play(self, record: &mut Record, iterations: impl IntoIterator<Item = u64>, failing: &[u64]) -> Vec<Change> {
+        let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
+        let mut code = Code::default();
+        code.programs.insert(test.path(), self.program.to_owned());
+        code.add_function("a.go", "vote", self.vote);
+        record.reopen(&code);
+        let checks = Checks { rules: RuleSet::ALL, mode: Mode::Check, repeats_all_runs: false };
+        let mut tracker = Tracker::new(record.clone(), code.clone(), checks, Seed(self.seed));
+        let mut summary = Summary::new(Seed(self.seed), std::iter::once((test.clone(), None)));
+        for iteration in iterations {
+            let seed = test.seed_of_run(Seed(self.seed), iteration);
+            let finding = Finding { at: Some(Instant::from_millis(5)), ..Finding::new(self.rule, vec![]) };
+            summary.locations.add_diagnosis(seed, &finding, self.diagnosis());
+            let outcome = if failing.contains(&iteration) { Outcome::Failed(finding) } else { Outcome::Passed };
+            let mut run = Run { checks_met: Some(outcome.passed()), ..Run::without_end(outcome) };
+            if self.is_sampled {
+                run.judged.note_sample(self.rule);
+            }
+            let result = RunResult {
+                test: test.clone(),
+                iteration,
+                seed,
+                run,
+                cpu: Duration::ZERO,
+                trace: None,
+                wording: Wording::default(),
+            };
+            summary.add(&result);
+            tracker.add(&result);
+        }
+        let (after, changes) = tracker.conclude(&summary, &code, true);
+        *record =
+            serde_json::from_str(&serde_json::to_string(&after).expect("it can be written")).expect("it can be read");
+        assert_eq!(*record, after);
+        changes.earlier.iter().chain(&changes.current).filter_map(|changed| changed.change).collect()
+    }
+
+    fn diagnosis(self) -> Diagnosis {
+        let line = serde_json::json!({ "file": "a.go", "path": "", "line": 1, "function": self.blamed, "text": "", "says": "" });
+        let stored = serde_json::json!({ "locations": [line], "notes": [""], "duty": "vote once", "is_certain": true });
+        serde_json::from_value(stored).expect("it is a diagnosis")
+    }
+
+    /// Finds a problem in 3 of 30 runs, which needs 33 new ones. The reported one is 7.
+    fn rare(self) -> Record {
+        let mut record = Record::default();
+        self.play(&mut record, 1..=30, &[7, 12, 30]);
+        record
+    }
+}
+
+fn open(record: &Record) -> usize {
+    record.problems.iter().filter(|entry| entry.is_open()).count()
+}
+
+#[test]
+fn same_program_is_never_fixed() {
+    assert_eq!(WRONG.play(&mut WRONG.rare(), 1..=500, &[]), [Change::Unchanged]);
+}
+
+#[test]
+fn runs_that_have_passed_before_confirm_nothing() {
+    assert_eq!(REPAIRED.play(&mut WRONG.rare(), 1..=40, &[]), [Change::Unconfirmed { runs: 13, needed: 33 }]);
+
+    // These have passed before the problem was found.
+    let mut record = Record::default();
+    Campaign { seed: 2, ..WRONG }.play(&mut record, 1..=40, &[]);
+    WRONG.play(&mut record, 1..=30, &[7, 12, 30]);
+    assert_eq!(
+        Campaign { seed: 2, ..REPAIRED }.play(&mut record, 1..=40, &[]),
+        [Change::Unconfirmed { runs: 0, needed: 33 }]
+    );
+}
+
+#[test]
+fn fix_needs_the_reported_run() {
+    let mut record = WRONG.rare();
+    assert_eq!(Campaign { seed: 2, ..REPAIRED }.play(&mut record, 1..=40, &[]), [Change::NotRepeated]);
+    assert_eq!(REPAIRED.play(&mut record, [7], &[]), [Change::Fixed { runs: 41 }]);
+    assert_eq!(open(&record), 0);
+}
+
+#[test]
+fn each_run_counts_once_and_only_for_its_program() {
+    let mut record = WRONG.rare();
+    REPAIRED.play(&mut record, 31..=50, &[]);
+    Campaign { seed: 2, ..REPAIRED }.play(&mut record, [1], &[]);
+    assert_eq!(REPAIRED.play(&mut record, 31..=50, &[]), [Change::Unconfirmed { runs: 21, needed: 33 }]);
+    let other = Campaign { program: "c", ..REPAIRED };
+    assert_eq!(other.play(&mut record, 51..=55, &[]), [Change::Unconfirmed { runs: 5, needed: 33 }]);
+}
+
+#[test]
+fn edit_in_another_function_needs_more_runs() {
+    let elsewhere = Campaign { program: "b", ..WRONG };
+    assert_eq!(elsewhere.play(&mut WRONG.rare(), 1..=70, &[]), [Change::Unconfirmed { runs: 43, needed: 99 }]);
+}
+
+#[test]
+fn sampled_rule_only_counts_the_runs_that_it_has_judged() {
+    for rule in [WRONG_STEP, REPLICA_STATE] {
+        let mut record = Campaign { rule, is_sampled: true, ..WRONG }.rare();
+        assert_eq!(Campaign { rule, ..REPAIRED }.play(&mut record, 1..=70, &[]), [Change::Unchecked]);
+        let sampled = Campaign { rule, is_sampled: true, ..REPAIRED };
+        assert_eq!(sampled.play(&mut record, 1..=70, &[]), [Change::Fixed { runs: 43 }]);
+    }
+}
+
+#[test]
+fn problem_returns_with_its_program_or_its_function() {
+    let mut fixed = WRONG.rare();
+    REPAIRED.play(&mut fixed, 1..=70, &[]);
+    assert_eq!(REPAIRED.play(&mut fixed.clone(), [1], &[]), []);
+    assert_eq!(REPAIRED.play(&mut fixed.clone(), [99], &[99]), [Change::Back]);
+    assert_eq!(WRONG.play(&mut fixed.clone(), [1], &[]), [Change::Unchanged]);
+    Campaign { program: "c", ..WRONG }.play(&mut fixed, [], &[]);
+    assert_eq!(open(&fixed), 1);
+}
+
+#[test]
+fn same_rule_in_another_function_is_another_problem_that_can_hide_it() {
+    let mut record = WRONG.rare();
+    assert_eq!(Campaign { blamed: "campaign", ..REPAIRED }.play(&mut record, 1..=99, &[50]), [Change::Hidden]);
+    assert_eq!(open(&record), 2);
+}
+
+#[test]
+fn repeated_runs_do_not_make_a_rare_problem_a_frequent_one() {
+    let mut record = WRONG.rare();
+    assert_eq!(WRONG.play(&mut record, [7, 12, 30], &[7, 12, 30]), [Change::StillThere]);
+    assert_eq!(REPAIRED.play(&mut record, [7], &[]), [Change::Unconfirmed { runs: 1, needed: 33 }]);
+}
+
+#[test]
+fn two_commands_at_once_lose_nothing_in_either_order() {
+    let base = WRONG.rare();
+    let [mut fixes, mut finds_other, mut sees_again] = [base.clone(), base.clone(), base.clone()];
+    REPAIRED.play(&mut fixes, 1..=70, &[]);
+    Campaign { rule: "wait", blamed: "apply", ..REPAIRED }.play(&mut finds_other, [80], &[80]);
+    Campaign { seed: 2, ..REPAIRED }.play(&mut sees_again, [1], &[1]);
+    for (other, rule) in [(&finds_other, "wait"), (&sees_again, "one")] {
+        for (first, second) in [(&fixes, other), (other, &fixes)] {
+            let mut merged = second.clone();
+            merged.merge(&base, first);
+            let open = merged.problems.iter().filter(|entry| entry.is_open());
+            assert_eq!(Vec::from_iter(open.map(|entry| &entry.name.finding.rule)), [rule]);
+        }
+    }
+}

@@ -1,0 +1,324 @@
+//! Follows the problems of the record through one campaign.
+
+use serde::{Deserialize, Serialize};
+
+use super::checks::Checks;
+use super::code::Code;
+use super::entry::{Entry, Name, State};
+use super::record::Record;
+use super::sighting::{Rate, run_key};
+use crate::base::Seed;
+use crate::diagnosis::Problem;
+use crate::runner::internal::{ProblemId, RunResult, Summary};
+
+/// A test's passes are counted at least up to this number, even if fewer confirm a fix.
+const COUNTED: u64 = 100;
+
+/// What has become of a problem.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum Change {
+    Fixed {
+        runs: u64,
+    },
+    /// No run has shown it, but that can be chance.
+    Unconfirmed {
+        runs: u64,
+        needed: u64,
+    },
+    /// No run has shown it, but the reported one is not among them.
+    NotRepeated,
+    /// Every run has ended, or has come to a standstill, before the point at which it has occurred.
+    NotReached,
+    /// Its check has judged no run.
+    Unchecked,
+    /// The same rule or check still fails, but not provably for the same reason.
+    Hidden,
+    /// No run has shown it, but this program has had it before.
+    Unchanged,
+    /// Its symptom is gone, but the reported run still takes the wrong step.
+    StepRemains {
+        line: u32,
+    },
+    StillThere,
+    /// It had counted as fixed.
+    Back,
+    New,
+}
+
+impl Change {
+    /// Returns whether it is unknown if the code has the problem.
+    pub(crate) fn is_undecided(self) -> bool {
+        use Change::{Hidden, NotReached, NotRepeated, Unchecked, Unconfirmed};
+        matches!(self, Unconfirmed { .. } | NotRepeated | NotReached | Unchecked | Hidden)
+    }
+}
+
+/// A problem under the name that the student knows.
+#[derive(Clone, Debug)]
+pub(crate) struct Changed {
+    pub(crate) name: Name,
+    /// None if earlier campaigns could not have found it.
+    pub(crate) change: Option<Change>,
+    /// Whether the student has edited its functions before this campaign.
+    pub(crate) is_edited: bool,
+    /// The path of the test with its reported run.
+    pub(crate) test: String,
+}
+
+impl Changed {
+    /// Describes a problem that the record did not have.
+    pub(crate) fn of(problem: &Problem<'_>, change: Option<Change>) -> Changed {
+        Changed { name: Name::of(problem), change, is_edited: false, test: problem.lead().result.test.path() }
+    }
+}
+
+/// What a campaign has changed in the record.
+#[derive(Default)]
+pub(crate) struct Changes {
+    /// One for each problem of the campaign, in its order.
+    pub(crate) current: Vec<Changed>,
+    /// The other problems that were open, as far as their tests have run.
+    pub(crate) earlier: Vec<Changed>,
+}
+
+/// What the runs of this campaign say about one entry.
+#[derive(Clone, Default)]
+struct Tally {
+    played: u64,
+    /// Those that have got far enough, and those among them that the problem's check has judged.
+    reached: u64,
+    judged: u64,
+    is_seen: bool,
+    /// The first run with a finding that can be this problem.
+    suspect: Option<RunResult>,
+    /// The line at which the wrong step remains without its symptom.
+    wrong_line: Option<u32>,
+    /// What the student has been told of a fix.
+    announced: Option<Change>,
+}
+
+pub(crate) struct Tracker {
+    /// The record when the campaign began.
+    before: Record,
+    /// Its entries keep their places until the campaign is concluded.
+    record: Record,
+    tallies: Vec<Tally>,
+    code: Code,
+    checks: Checks,
+    /// The campaign's seed.
+    seed: Seed,
+}
+
+impl Tracker {
+    pub(crate) fn new(record: Record, code: Code, checks: Checks, seed: Seed) -> Tracker {
+        let tallies = vec![Tally::default(); record.problems.len()];
+        Tracker { before: record.clone(), record, tallies, code, checks, seed }
+    }
+
+    pub(crate) fn code(&self) -> &Code {
+        &self.code
+    }
+
+    pub(crate) fn entry(&self, place: usize) -> &Entry {
+        &self.record.problems[place]
+    }
+
+    /// Returns the problems that were open when the campaign began, each with its place.
+    pub(crate) fn open(&self) -> impl Iterator<Item = (usize, &Entry)> {
+        self.before.problems.iter().enumerate().filter(|(_, entry)| entry.is_open())
+    }
+
+    /// Returns those among them that fail a run.
+    pub(crate) fn known_errors(&self, is_strict: bool) -> impl Iterator<Item = &Entry> {
+        self.open().map(|(_, entry)| entry).filter(move |entry| entry.is_error || is_strict)
+    }
+
+    /// Returns whether a problem is an error, and is certainly none of the known ones.
+    pub(crate) fn is_new_error(&self, problem: &Problem<'_>, is_strict: bool) -> bool {
+        let can_be = |entry: &Entry| {
+            let are_proven = entry.name.diagnosis.is_proven() && problem.diagnosis().is_proven();
+            entry.is_shown_by(problem) || entry.resembles(problem) && !are_proven
+        };
+        problem.is_error && !self.known_errors(is_strict).any(can_be)
+    }
+
+    /// Counts a run as evidence, where it is some.
+    pub(crate) fn add(&mut self, result: &RunResult) {
+        for (entry, tally) in self.record.problems.iter_mut().zip(&mut self.tallies) {
+            if !entry.is_open() {
+                continue;
+            }
+            let test = result.test.path();
+            let Some(place) = entry.sightings.iter().position(|sighting| sighting.test == test) else { continue };
+            tally.played += 1;
+            let sighting = &entry.sightings[place];
+            let finding = entry.finding_of(sighting);
+            if result.run.findings().any(|found| ProblemId::of(found).can_be(ProblemId::of(finding))) {
+                tally.suspect.get_or_insert_with(|| result.clone());
+                entry.sightings[place].evidence_mut(&self.code).is_ambiguous = true;
+                continue;
+            }
+            let has_reached = result.run.has_reached(sighting.latest);
+            tally.reached += u64::from(has_reached);
+            if !self.checks.have_judged(result, finding, entry.unread.as_deref()) || entry.is_in(&self.code) {
+                continue;
+            }
+            tally.judged += u64::from(has_reached);
+            let is_example = run_key(result.seed) == run_key(sighting.example.seed);
+            let passes = sighting.passes(&self.code);
+            let counts = has_reached
+                && sighting.would_count(&self.code, self.seed, result.iteration, result.seed)
+                && (passes < COUNTED || passes < entry.needed(sighting.rate, &self.code));
+            let evidence = entry.sightings[place].evidence_mut(&self.code);
+            evidence.has_example |= is_example;
+            if counts {
+                evidence.passed.insert(run_key(result.seed));
+            }
+        }
+    }
+
+    /// Notes which problems some runs with their diagnoses have shown.
+    pub(crate) fn recognise(&mut self, summary: &Summary) {
+        let problems = summary.problems();
+        for (entry, tally) in self.record.problems.iter_mut().zip(&mut self.tallies) {
+            let own = problems.iter().find(|problem| entry.is_shown_by(problem)).map(Problem::lead);
+            // Many mistakes can lead to one symptom, so a consequence does not bring a fixed problem back.
+            let mut consequences = problems.iter().flat_map(|problem| problem.consequences.iter().copied());
+            let consequence = consequences
+                .find(|symptom| entry.is_open() && entry.name.id().recurs_in(ProblemId::of(&symptom.finding)));
+            let Some(symptom) = own.or(consequence) else { continue };
+            entry.note_seen(&self.code, &symptom.result.test.path());
+            tally.is_seen = true;
+        }
+    }
+
+    pub(crate) fn note_wrong_step(&mut self, place: usize, line: u32) {
+        let entry = &mut self.record.problems[place];
+        entry.note_seen(&self.code, &entry.reported().test.clone());
+        self.tallies[place].wrong_line = Some(line);
+    }
+
+    /// Returns a run whose diagnosis can tell whether a hidden problem is still there.
+    pub(crate) fn suspect(&self, place: usize) -> Option<&RunResult> {
+        self.tallies[place].suspect.as_ref()
+    }
+
+    /// Returns what has become of an open problem so far, or none if none of its tests has run.
+    pub(crate) fn change(&self, place: usize) -> Option<Change> {
+        let (entry, tally, code) = (self.entry(place), &self.tallies[place], &self.code);
+        if tally.is_seen {
+            let was_fixed = tally.announced.is_some() || !self.before.problems[place].is_open();
+            return Some(if was_fixed { Change::Back } else { Change::StillThere });
+        }
+        if tally.announced.is_some() || tally.played == 0 {
+            return tally.announced;
+        }
+        if entry.is_in(code) && tally.suspect.is_some() {
+            return Some(Change::StillThere);
+        }
+        if entry.is_in(code) {
+            return Some(tally.wrong_line.map_or(Change::Unchanged, |line| Change::StepRemains { line }));
+        }
+        // A rule only reports its first violation in a run, and only some runs are diagnosed.
+        if entry.reported().is_ambiguous(code) || tally.judged == 0 && tally.suspect.is_some() {
+            return Some(Change::Hidden);
+        }
+        if tally.judged == 0 {
+            return Some(if tally.reached == 0 { Change::NotReached } else { Change::Unchecked });
+        }
+        let (runs, needed) = self.best_evidence(entry);
+        let is_repeated = entry.reported().evidence_of(code).is_some_and(|evidence| evidence.has_example);
+        let can_be_repeated = code.programs.contains_key(&entry.reported().test);
+        Some(if runs < needed && can_be_repeated {
+            Change::Unconfirmed { runs, needed }
+        } else if is_repeated {
+            Change::Fixed { runs }
+        } else {
+            Change::NotRepeated
+        })
+    }
+
+    /// Returns the passes and the needed runs of the test that lacks the fewest, or those of all tests together.
+    fn best_evidence(&self, entry: &Entry) -> (u64, u64) {
+        let code = &self.code;
+        let mut counts = Vec::new();
+        let mut all_passes = 0;
+        let mut all = Rate::default();
+        for sighting in entry.confirming(code).iter().filter(|sighting| !sighting.is_ambiguous(code)) {
+            let passes = sighting.passes(code);
+            counts.push((passes, entry.needed(sighting.rate, code)));
+            // With more runs of one test than before, the sum would have another rate.
+            if passes >= sighting.rate.played {
+                all_passes += sighting.rate.played;
+                all.failed += sighting.rate.failed.min(sighting.rate.played);
+                all.played += sighting.rate.played;
+            }
+        }
+        if all_passes > 0 {
+            counts.push((all_passes, entry.needed(all, code)));
+        }
+        let best =
+            counts.into_iter().min_by_key(|&(runs, needed)| (runs == 0, needed.saturating_sub(runs), u64::MAX - runs));
+        best.expect("the reported sighting is not ambiguous")
+    }
+
+    /// Ends the runs for an open problem, and closes it if it is fixed. With `has_spent_budget`, later checks only try
+    /// to confirm a fix after another edit of its functions.
+    pub(crate) fn settle(&mut self, place: usize, has_spent_budget: bool) -> Changed {
+        let change = self.change(place);
+        let is_edited = self.before.problems[place].is_edited(&self.code);
+        let entry = &mut self.record.problems[place];
+        match change {
+            Some(Change::Fixed { .. }) => {
+                entry.state = if is_edited { State::FixedInPlace } else { State::FixedElsewhere };
+                self.tallies[place].announced = change;
+            }
+            Some(Change::Unconfirmed { .. }) if has_spent_budget => {
+                entry.postponed = Some(entry.functions_in(&self.code))
+            }
+            _ => {}
+        }
+        Changed { name: entry.name.clone(), change, is_edited, test: entry.reported().test.clone() }
+    }
+
+    /// Returns the record after the campaign. `code` can know more functions than at its beginning. `is_complete` says that
+    /// it has done more than go back to earlier problems.
+    pub(crate) fn conclude(&mut self, summary: &Summary, code: &Code, is_complete: bool) -> (Record, Changes) {
+        self.recognise(summary);
+        let mut settled: Vec<(u64, Changed)> = Vec::new();
+        for place in 0..self.tallies.len() {
+            settled.push((self.entry(place).id, self.settle(place, false)));
+        }
+        let mut record = self.record.clone();
+        let ids = record.add_campaign(summary, code, self.checks);
+        let mut changes = Changes::default();
+        for (problem, id) in summary.problems().iter().zip(ids) {
+            let mut changed = match settled.iter().position(|(own, _)| Some(*own) == id) {
+                Some(place) => settled.remove(place).1,
+                None => Changed::of(problem, self.novelty(problem, summary)),
+            };
+            if let Some(entry) = record.problems.iter_mut().find(|entry| Some(entry.id) == id) {
+                changed.name = entry.name.clone();
+                if is_complete {
+                    entry.fully_checked = code.program_of(&entry.reported().test).to_owned();
+                }
+            }
+            changes.current.push(changed);
+        }
+        for (id, changed) in settled {
+            if changed.change.is_some() && record.problems.iter().any(|entry| entry.id == id) {
+                changes.earlier.push(changed);
+            }
+        }
+        (record, changes)
+    }
+
+    /// A problem is only new if an earlier campaign has checked for it, and no other problem could hide it.
+    fn novelty(&self, problem: &Problem<'_>, summary: &Summary) -> Option<Change> {
+        let rule = &problem.lead().finding.rule;
+        let mut tests = problem.runs().into_keys().map(|test| summary.tests[test].test.path());
+        let was_checked = tests.any(|test| self.before.has_checked(&test, rule));
+        let was_hidden = self.open().any(|(_, entry)| entry.resembles(problem));
+        (was_checked && !was_hidden).then_some(Change::New)
+    }
+}

@@ -1,0 +1,89 @@
+//! Layer 11: the result of a campaign. The exit code, the screen and all formats only print it.
+
+use crate::diagnosis::Problem;
+use crate::gate::{self, Comparison};
+use crate::memory::{Changed, Changes};
+use crate::runner::internal::Summary;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Status {
+    /// There is no error, or the gate allows all of them.
+    Passed,
+    /// There is no error so far, but runs are missing.
+    Incomplete,
+    /// Runs have failed, but only because of something that raftlab lacks.
+    Unsupported,
+    Failed,
+    /// No error counts, but the campaign is worse than its baseline.
+    Worse,
+    /// One of the labs does not compile.
+    NotCompiled,
+}
+
+/// What a verdict needs besides the runs.
+#[derive(Default)]
+pub(crate) struct Context<'a> {
+    pub(crate) comparison: Option<&'a Comparison>,
+    /// Whether the problems of the baseline pass.
+    pub(crate) allows_known: bool,
+    /// Ctrl-C can also come after the last run, while another revision is compared.
+    pub(crate) is_interrupted: bool,
+    /// None for a stored campaign, which is judged without the solution's record.
+    pub(crate) changes: Option<Changes>,
+}
+
+pub(crate) struct Verdict<'a> {
+    pub(crate) status: Status,
+    /// In the order in which to fix them, each with its severity and its evidence.
+    pub(crate) problems: Vec<Problem<'a>>,
+    /// The name of each of them, and what has become of them and of earlier ones.
+    pub(crate) changes: Changes,
+    /// Whether there are errors, but the baseline has them, too, and so they fail nothing.
+    pub(crate) allows_errors: bool,
+}
+
+impl<'a> Verdict<'a> {
+    pub(crate) fn new(summary: &'a Summary, context: Context<'_>) -> Verdict<'a> {
+        let Context { comparison, allows_known, is_interrupted, changes } = context;
+        let problems = summary.problems();
+        let has_errors = summary.failed() > 0 || problems.iter().any(|problem| problem.is_error);
+        let are_known = allows_known && comparison.is_some_and(|comparison| !comparison.has_more_problems());
+        let status = if summary.has_failed_build {
+            Status::NotCompiled
+        } else if summary.is_only_unsupported() {
+            Status::Unsupported
+        } else if has_errors && !are_known {
+            Status::Failed
+        } else if comparison.is_some_and(|comparison| comparison.verdict() == gate::Verdict::Worse) {
+            Status::Worse
+        } else if summary.is_incomplete() || is_interrupted {
+            Status::Incomplete
+        } else {
+            Status::Passed
+        };
+        let changes = changes.unwrap_or_else(|| Changes {
+            current: problems.iter().map(|problem| Changed::of(problem, None)).collect(),
+            earlier: Vec::new(),
+        });
+        let allows_errors = has_errors && matches!(status, Status::Passed | Status::Worse);
+        Verdict { status, problems, changes, allows_errors }
+    }
+
+    /// Judges the runs alone.
+    pub(crate) fn of_runs(summary: &'a Summary) -> Verdict<'a> {
+        Verdict::new(summary, Context::default())
+    }
+
+    /// Gives a problem of a single run the severity that it has had in its campaign.
+    pub(crate) fn keep_error(&mut self, place: usize) {
+        self.problems[place].is_error = true;
+        if self.status == Status::Passed {
+            self.status = Status::Failed;
+        }
+    }
+
+    /// Returns the earlier problems, and then those of the campaign.
+    pub(crate) fn all_changes(&self) -> impl Iterator<Item = &Changed> {
+        self.changes.earlier.iter().chain(&self.changes.current)
+    }
+}

@@ -1,0 +1,89 @@
+//! Puts the files of a commit into the cache. Neither the work tree nor the repository changes.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use super::cache::{self, Lease};
+use crate::owned;
+use crate::workflow::error::Failed;
+
+pub(crate) struct Checkout {
+    /// The folder that corresponds to the one in the work tree. The commit need not have it.
+    pub(crate) folder: PathBuf,
+    _lease: Lease,
+}
+
+/// Returns a `folder` of a work tree as a revision has it.
+pub(crate) fn check_out(revision: &str, folder: &Path) -> Result<Checkout, Failed> {
+    let wrong = |reason: String| Failed::usage(format!("--against {revision}: {reason}"));
+    let top = git(folder, &["rev-parse", "--show-toplevel"], None).map_err(|error| {
+        wrong(format!("cannot open a Git repository around {}: {error}. Without Git, use --baseline", folder.display()))
+    })?;
+    let top = Path::new(&top);
+    let commit = commit_of(revision, top).ok_or_else(|| wrong(why_missing(revision, top)))?;
+    let entry = cache::folder().join(super::hash_of(commit.as_bytes()));
+    let lease = Lease::take(&entry)?;
+    let cannot =
+        |error| Failed::trouble(format!("cannot copy the files of {revision} to {}: {error}", entry.display()));
+    let files = export(&commit, top, &entry).map_err(cannot)?;
+    let below = git(folder, &["rev-parse", "--show-prefix"], None).map_err(cannot)?;
+    Ok(Checkout { folder: files.join(below), _lease: lease })
+}
+
+fn commit_of(revision: &str, top: &Path) -> Option<String> {
+    git(top, &["rev-parse", "--verify", "--end-of-options", &format!("{revision}^{{commit}}")], None).ok()
+}
+
+fn why_missing(revision: &str, top: &Path) -> String {
+    if commit_of(&format!("origin/{revision}"), top).is_some() {
+        return format!("this clone has no such branch of its own; use `--against origin/{revision}`");
+    }
+    if git(top, &["rev-parse", "--is-shallow-repository"], None).is_ok_and(|answer| answer == "true") {
+        return "this is a shallow clone, and it lacks that revision. Run `git fetch --unshallow`, or give GitHub's \
+                checkout step `fetch-depth: 0`"
+            .to_owned();
+    }
+    "the repository has no such revision. `git branch --all` and `git log --oneline` list those that it has".to_owned()
+}
+
+/// Returns the folder in `entry` with all files of a commit. It only gets its name once it is complete.
+fn export(commit: &str, top: &Path, entry: &Path) -> io::Result<PathBuf> {
+    let lock = owned::open_lock(&entry.join("lock"))?;
+    // Some file systems have no locks.
+    let _ = lock.lock();
+    let files = entry.join("files");
+    if files.is_dir() {
+        return Ok(files);
+    }
+    let scratch = tempfile::tempdir_in(entry)?;
+    let unfinished = scratch.path().join("files");
+    fs::create_dir(&unfinished)?;
+    // The filters and hooks of a hand-in's repository can start any program. So a new one only borrows its objects.
+    let objects = top.join(git(top, &["rev-parse", "--git-path", "objects"], None)?);
+    let format = format!("--object-format={}", git(top, &["rev-parse", "--show-object-format"], None)?);
+    git(&unfinished, &["init", "--template=", &format], None)?;
+    git(&unfinished, &["read-tree", "--reset", "-u", commit], Some(&objects))?;
+    fs::remove_dir_all(unfinished.join(".git"))?;
+    fs::rename(unfinished, &files)?;
+    Ok(files)
+}
+
+/// Runs Git, which can also read the `objects` of another repository.
+fn git(folder: &Path, arguments: &[&str], objects: Option<&Path>) -> io::Result<String> {
+    let mut command = Command::new("git");
+    command.args(arguments).current_dir(folder).env("GIT_NO_LAZY_FETCH", "1");
+    // In a hook, these would lead to the user's own files.
+    for variable in ["GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"] {
+        command.env_remove(variable);
+    }
+    if let Some(objects) = objects {
+        command.env("GIT_OBJECT_DIRECTORY", objects);
+    }
+    let output = command.output().map_err(|error| io::Error::other(format!("cannot start git: {error}")))?;
+    if !output.status.success() {
+        return Err(io::Error::other(String::from_utf8_lossy(&output.stderr).trim().to_owned()));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).trim_end_matches(['\r', '\n']).to_owned())
+}
