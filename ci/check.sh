@@ -39,11 +39,17 @@ slowest=(
     hundreds_of_goroutines_may_poll
     library::one_process_tests_twenty_solutions
     planted_bugs_are_caught
+    services::diagram_opens_at_the_failure
     services::mistake_in_the_raft_of_a_group_has_its_line
     services::planted_bugs_are_caught
+    services::same_seed_gives_the_same_run
+    several::three_bugs_are_reported_once_each_and_followed_through_a_fix
     solution_may_apply_while_it_holds_its_lock
     toolchains::newer_go_fails_the_check_if_it_hides_races_or_maps
+    unfinished::check_stops_at_the_part_that_is_not_written
     fairness::repairing_a_mistake_never_lowers_the_score
+    go_slices::gnu_parallel_grades_a_class
+    interrupted::killed_and_resumed_grading_gives_the_same_grades
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
     student::solution_passes_and_its_readme_commands_work

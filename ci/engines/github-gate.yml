@@ -1,15 +1,20 @@
-# Fails a push or a pull request that adds a problem, or makes a figure worse. It works for a solution in Go, for a
-# library's adapter, and for a crate in Rust.
+# Fails a push that adds a problem, or makes a figure worse. Its pull request shows the same result.
 #
-# 1. Copy this file to .github/workflows, and set the values under `env`.
-# 2. Save a baseline in FOLDER with the same tests and runs, and commit it. Repeat this to accept a change:
+# Copy this file to .github/workflows, and set the values under `env`.
 #
-#        raftlab test 3A 3B 3C 3D -n 20 --save-baseline raft-baseline.json
+# In Go, a branch is compared with the commit at which it has left the default branch. That branch itself is compared with its
+# last push. On your machine, this does the same:
+#
+#     raftlab test 3A 3B 3C 3D --with-x-tests --against main
+#
+# In Rust, save a baseline in FOLDER, and commit it. Repeat this to accept a change:
+#
+#     cargo run --release -- test 2A 2B 2C 2D --with-x-tests -n 20 --save-baseline raft-baseline.json
 name: gate
 
 on:
   push:
-  pull_request:
+    branches: ["**"]
 
 permissions:
   contents: read
@@ -21,11 +26,12 @@ env:
   FOLDER: .
   # In Rust, and until the 2023 edition, Raft is 2A to 2D.
   PARTS: 3A 3B 3C 3D
+  # Only for Rust.
   ITERATIONS: "20"
-  # Only for Go. Use the versions that have saved the baseline: with others, a seed can give another run.
+  # Only for Go: the repository and the commit of raftlab, and any version of Go that it supports.
   RAFTLAB: https://github.com/OWNER/raftlab
   RAFTLAB_COMMIT: COMMIT
-  GO: 1.27.3
+  GO: "1.27"
 
 jobs:
   gate:
@@ -33,9 +39,12 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
       - run: rustup toolchain install stable --profile minimal
       - uses: actions/setup-go@v7
         if: env.WRITTEN_IN == 'go'
+        id: go
         with:
           go-version: ${{ env.GO }}
           cache: false
@@ -53,15 +62,53 @@ jobs:
         with:
           key: ${{ steps.cache.outputs.cache-primary-key }}
           path: ~/raftlab
-      - name: Compare with the baseline
+      # raftlab prepares each version of Go for a minute, and keeps the result in Go's cache.
+      - uses: actions/cache/restore@v5
+        if: env.WRITTEN_IN == 'go'
+        id: prepared
+        with:
+          key: raftlab-go-${{ runner.os }}-${{ env.RAFTLAB_COMMIT }}-${{ steps.go.outputs.go-version }}
+          path: ~/.cache/go-build
+      # The pushes to a branch are compared with the same commit, whose results are in raftlab's cache.
+      - uses: actions/cache@v5
+        if: env.WRITTEN_IN == 'go'
+        with:
+          key: raftlab-results-${{ github.sha }}
+          restore-keys: raftlab-results-
+          path: ~/.cache/raftlab
+      - name: Compare with the earlier code
+        if: env.WRITTEN_IN == 'go'
+        id: gate
+        env:
+          RAFTLAB_CACHE_LIMIT: 200MiB
+          BRANCH: ${{ github.event.repository.default_branch }}
+          BEFORE: ${{ github.event.before }}
         run: |
           cd "$FOLDER"
-          raftlab=(~/raftlab/bin/raftlab)
-          if [ "$WRITTEN_IN" = rust ]; then
-            raftlab=(cargo run --release --)
+          if [ "$GITHUB_REF_NAME" != "$BRANCH" ]; then
+            base=$(git merge-base "origin/$BRANCH" HEAD)
+          else
+            # After the first push, or a forced one, the clone lacks the commit before it.
+            base=$(git rev-parse -q --verify "$BEFORE^{commit}" || git rev-parse -q --verify HEAD~ || git rev-parse HEAD)
           fi
           read -ra parts <<<"$PARTS"
-          "${raftlab[@]}" test "${parts[@]}" -n "$ITERATIONS" --baseline raft-baseline.json --allow-known \
+          ~/raftlab/bin/raftlab test "${parts[@]}" --with-x-tests --against "$(git rev-parse --short "$base")" \
+            --traces failed --out "$RUNNER_TEMP/campaign" --github || code=$?
+          if [ -f "$RUNNER_TEMP/campaign/campaign.json" ]; then
+            echo "has_built=true" >>"$GITHUB_OUTPUT"
+          fi
+          exit "${code:-0}"
+      - uses: actions/cache/save@v5
+        if: always() && steps.gate.outputs.has_built == 'true' && steps.prepared.outputs.cache-hit != 'true'
+        with:
+          key: ${{ steps.prepared.outputs.cache-primary-key }}
+          path: ~/.cache/go-build
+      - name: Compare with the baseline
+        if: env.WRITTEN_IN == 'rust'
+        run: |
+          cd "$FOLDER"
+          read -ra parts <<<"$PARTS"
+          cargo run --release -- test "${parts[@]}" --with-x-tests -n "$ITERATIONS" --baseline raft-baseline.json --allow-known \
             --traces failed --out "$RUNNER_TEMP/campaign" --github
       - uses: actions/upload-artifact@v7
         if: failure()

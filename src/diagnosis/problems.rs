@@ -18,7 +18,7 @@ pub(crate) struct Problem<'a> {
     pub(crate) consequences: Vec<&'a Symptom>,
     /// What the student has not written yet, if that is all that is wrong.
     pub(crate) unwritten: Option<Piece>,
-    /// Whether it is only a warning in its own tests, but an error in a later part that has run, too.
+    /// Whether it is only a warning in its own tests, but an error in a later part of the campaign.
     is_error_later: bool,
     /// Whether it fails the campaign. Otherwise, it is a warning. Every report takes the severity from here.
     pub(crate) is_error: bool,
@@ -192,8 +192,11 @@ impl Summary {
         let unwritten = problems.iter().filter(|problem| problem.is_unwritten());
         let current_part = unwritten.filter_map(|problem| self.first_part(problem.runs().into_keys())).min();
         let is_written = |part: &str| current_part.is_none_or(|current| part < current);
+        // Without a failed run, a check has only left out a part because of `--confirm` or a limit.
+        let counts_all_parts = self.mode == Mode::Check && self.failed() == 0;
         for problem in problems.iter_mut() {
-            let mut tests = self.tests.iter().filter(|test| test.played > 0 && is_written(&test.test.part));
+            let mut tests =
+                self.tests.iter().filter(|test| (test.played > 0 || counts_all_parts) && is_written(&test.test.part));
             let finding = &problem.lead().finding;
             problem.is_error_later = problem.rank == Rank::Warning
                 && !self.shown.lacks_saves()

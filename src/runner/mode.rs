@@ -10,7 +10,7 @@ pub(crate) enum Mode {
     Test,
     /// Finding problems matters more than the verdict of each run.
     Search,
-    /// Like a search, but a warning counts as an error if a later part that has run forbids it.
+    /// Like a search, but a warning counts as an error if a later part of the check forbids it.
     Check,
 }
 

@@ -15,6 +15,7 @@ use std::sync::Arc;
 
 use case::Case;
 use common::Ended;
+use common::agreement::Reports;
 use expectation::{Expectation, first_line};
 use libtest_mimic::{Arguments, Failed, Trial};
 use solution::{Solution, has_go, has_pinned_go};
@@ -79,21 +80,37 @@ fn solution_of(name: &str, case: &Case) -> Result<Option<Solution>, Failed> {
     Ok(Some(solution))
 }
 
-fn run(case: &Case, solution: &Solution) -> Result<Ended, Failed> {
+fn run(case: &Case, solution: &Solution, options: &str) -> Result<Ended, Failed> {
     if let Some(before) = &case.before {
         let ended = solution.run(before);
         if !matches!(ended.code, Some(0 | 1)) {
             return Err(format!("$ raftlab {before}\nexit code {:?}\n\n{}", ended.code, ended.stderr).into());
         }
     }
-    Ok(solution.run(&case.command))
+    Ok(solution.run(&format!("{} {options}", case.command)))
+}
+
+/// Also returns whether the exit code, the screen and all formats agree.
+fn run_with_reports(case: &Case, solution: &Solution) -> Result<(Ended, Result<(), String>), Failed> {
+    if !case.command.starts_with("test ") && !case.command.starts_with("check ") {
+        return Ok((run(case, solution, "")?, Ok(())));
+    }
+    let reports = Reports::new();
+    let options = format!(" {} --out raftlab-runs/case", reports.options());
+    let mut ended = run(case, solution, &options)?;
+    let annotations = solution.run("report raftlab-runs/case --github");
+    let agreement = reports.check(&ended, Some(annotations.text()));
+    // The expectations are about the screen of the case's own command.
+    ended.stderr = ended.stderr.replace("results in raftlab-runs/case\n", "").replace(&options, "");
+    Ok((ended, agreement))
 }
 
 fn check(name: &str, case: &Case) -> Result<(), Failed> {
     let Some(solution) = solution_of(name, case)? else { return Ok(()) };
-    let ended = run(case, &solution)?;
+    let (ended, agreement) = run_with_reports(case, &solution)?;
     let meets = |expectation: &Expectation| expectation.check(&ended, &solution.sources());
     let mut results: Vec<Result<(), String>> = case.expectations.iter().map(meets).collect();
+    results.push(agreement);
     // A long search ends at the failure that it reaches first, and its order depends on real time.
     if case.is_for_night {
         return verdict(case, &ended, results);
@@ -113,7 +130,7 @@ fn check(name: &str, case: &Case) -> Result<(), Failed> {
 fn check_rewritten(name: &str, case: &Case) -> Result<(), Failed> {
     let Some(solution) = solution_of(name, case)? else { return Ok(()) };
     solution.rewrite(SEED)?;
-    let ended = run(case, &solution)?;
+    let ended = run(case, &solution, "")?;
     let expected = case.moved_line.as_ref().or(case.first_line());
     let results = expected.iter().map(|line| line.check(&ended, &solution.sources())).collect();
     verdict(case, &ended, results)

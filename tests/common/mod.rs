@@ -1,6 +1,7 @@
 //! Runs raftlab as a process in an empty folder.
 #![allow(dead_code, reason = "every test binary compiles this, and none needs all of it")]
 
+pub(crate) mod agreement;
 pub(crate) mod browser;
 pub(crate) mod diagram;
 pub(crate) mod expected;
@@ -124,7 +125,9 @@ impl Bench {
 
     fn prepared(&self, mut command: std::process::Command) -> std::process::Command {
         // The environment in which the tests run must not affect the results.
-        for name in ["CARGO_MANIFEST_DIR", "CARGO_PKG_NAME", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE"] {
+        for name in
+            ["CARGO_MANIFEST_DIR", "CARGO_PKG_NAME", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "GITHUB_STEP_SUMMARY"]
+        {
             command.env_remove(name);
         }
         command.env("PROGRAM", &self.program).current_dir(self.folder.path());

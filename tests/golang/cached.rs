@@ -141,3 +141,25 @@ fn edit_only_repeats_its_own_labs_and_other_commands_use_no_results() {
     common::run(clean).says(0, &[]);
     assert_eq!(entries(&solution.0.path("cache")).len(), 0);
 }
+
+#[cfg(unix)]
+#[test]
+fn cached_traces_are_linked_unless_they_were_edited() {
+    use std::os::unix::fs::MetadataExt as _;
+
+    // A link needs one file system.
+    let results = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("a folder can be made");
+    let solution = Solution::new();
+    let trace_of = |name: &str| {
+        let out = results.path().join(name);
+        solution.run(&["check", "3B/basic-agree", "-n", "1", "--out", &out.to_string_lossy()]).says(0, &[]);
+        std::fs::read_dir(out.join("basic-agree")).expect("it exists").flatten().next().expect("it has a trace").path()
+    };
+    let inode = |trace: &Path| trace.metadata().expect("it exists").ino();
+    let (first, second) = (trace_of("first"), trace_of("second"));
+    assert_eq!(inode(&first), inode(&second));
+    let original = std::fs::read(&first).expect("it can be read");
+    std::fs::write(&first, "mine").expect("it can be written");
+    assert_eq!(std::fs::read(trace_of("third")).expect("it can be read"), original);
+    assert_eq!(std::fs::read(&first).expect("it can be read"), b"mine");
+}

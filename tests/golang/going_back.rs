@@ -6,7 +6,7 @@ use super::services::of_2026;
 
 const CHECK: [&str; 5] = ["check", "3A/initial-election", "3B/basic-agree", "--message-format", "json"];
 
-fn with_interval(solution: Solution, from: u32, to: u32) -> Solution {
+pub(super) fn with_interval(solution: Solution, from: u32, to: u32) -> Solution {
     solution.with("raft/raft.go", &format!("heartbeatInterval = {from} "), &format!("heartbeatInterval = {to} "))
 }
 
@@ -27,19 +27,22 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first() {
 
     // Without an edit, the student knows that, and wants the whole report.
     let again = solution.run(&CHECK);
-    again.says(1, &["Still there: too many heartbeats\n", "1 of 1 test passes"]);
+    again.says(1, &["Still there: too many heartbeats, in beat\n", "1 of 1 test passes"]);
     assert_eq!(runs(&again), runs(&first));
 
     let solution = with_interval(solution, 40, 50);
     for _ in 0..2 {
         let ended = solution.run(&CHECK);
-        ended.says(1, &["Going back to 1 earlier problem", "Still there: too many heartbeats\n", "add --no-fail-fast"]);
+        ended.says(
+            1,
+            &["Going back to 1 earlier problem", "Still there: too many heartbeats, in beat\n", "add --no-fail-fast"],
+        );
         assert_eq!(runs(&ended).len(), 1, "{}", ended.stderr);
     }
     solution.run(&["replay", "--out", "trace.log"]).says(1, &["problem 1 of 1"]);
 
     let without_rule = solution.run(&["check", CHECK[1], "-n", "2", "--rules", "all,-heartbeat-rate"]);
-    without_rule.says(0, &["Not checked: too many heartbeats (its rule was off or blind)"]);
+    without_rule.says(0, &["Not checked: too many heartbeats, in beat (its rule was off or blind)"]);
 
     // A campaign of other tests does not forget it.
     let solution = with_interval(solution, 50, 100);
@@ -47,12 +50,12 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first() {
     let fixed = solution.run(&[&CHECK[..], &["-j", "1"]].concat());
     fixed.says(0, &["Fixed since the last check: too many heartbeats", "No errors"]);
     let position = |text: &str| fixed.stderr.find(text).unwrap_or_else(|| panic!("no `{text}` in {}", fixed.stderr));
-    assert!(position("Fixed: too many heartbeats (not in 30 new runs)") < position("course tests passed"));
+    assert!(position("Fixed: too many heartbeats, in beat (not in 30 new runs)") < position("course tests passed"));
     solution.run(&["check", "--confirm", "3A"]).says(2, &["no earlier problem"]);
 }
 
 /// One of 30 servers panics, so a tenth of the runs fail.
-fn with_rare_panic() -> Solution {
+pub(super) fn with_rare_panic() -> Solution {
     let panics = "\tif rand.Intn(30) == 0 {\n\t\tpanic(\"rare\")\n\t}\n\tgo rf.apply()";
     Solution::new().with("raft/raft.go", "\tgo rf.apply()", panics)
 }
@@ -71,7 +74,7 @@ fn problem_of_a_search_is_repeated_and_stays_open_until_it_is_confirmed() {
     for _ in 0..2 {
         solution
             .run(&["check", TEST, "-n", "3"])
-            .says(0, &["Not seen: the code panicked in Make (3 of the ", &command]);
+            .says(0, &["Not seen: the code panicked in Make (4 of the ", &command]);
     }
     solution
         .run(&["check", TEST, "--confirm"])
@@ -96,4 +99,82 @@ fn fix_of_a_later_problem_is_named_although_the_check_ends_early() {
     solution.run(&check).says(1, &["1 more problem: too many heartbeats"]);
     let ended = with_interval(solution, 40, 100).run(&check);
     ended.says(1, &["Still there: a data race", "Fixed: too many heartbeats", "add --no-fail-fast"]);
+}
+
+#[test]
+fn two_mistakes_with_one_rule_have_their_own_answers() {
+    let check = "check 3C/persist1 -n 5 -j 1";
+    let solution = Solution::new().with("raft/election.go", "\trf.persist()\n\targs :=", "\targs :=").with(
+        "raft/election.go",
+        "if changed {",
+        "if changed && false {",
+    );
+    solution.line(check).says(1, &[", in campaign"]);
+    let solution = solution.with("raft/election.go", "\targs :=", "\trf.persist()\n\targs :=");
+    let ended = solution.line(check);
+    ended.says(1, &["Not checked: state that is not saved before a message, in campaign", ", in RequestVote"]);
+    assert!(!ended.stderr.to_lowercase().contains("still there"), "{}", ended.stderr);
+
+    let ended = solution.with("raft/log.go", "package raft", "// A comment.\npackage raft").line(check);
+    ended.says(1, &["Still there: state that is not saved before a message, in RequestVote"]);
+    assert!(!ended.stderr.contains("Fixed"), "{}", ended.stderr);
+}
+
+#[test]
+fn wrong_step_is_only_judged_by_runs_whose_steps_are_compared() {
+    let (right, wrong) = ("\n\trf.role = Follower\n", "\n\trf.role, rf.votedFor = Follower, -1\n");
+    let solution = Solution::new().with("raft/replication.go", right, wrong);
+    let test = "test 3A/initial-election -n 16";
+    solution.line(&format!("{test} --out plain")).says(0, &["no findings"]);
+    solution.line(&format!("{test} --time-budget 1h")).says(0, &["no findings"]);
+    solution.line(&format!("{test} --until-failure --out search")).says(0, &["wrong step"]);
+    solution.line("compare plain search").says(0, &["16 are identical"]);
+    solution.line(&format!("{test} --strict")).says(1, &["still there: wrong step"]);
+    solution
+        .line(test)
+        .says(0, &["still open: wrong step in AppendEntries (not in these runs, but the code is the same)"]);
+
+    let solution = solution.with("raft/replication.go", wrong, right);
+    solution.line(test).says(0, &["not checked: wrong step"]);
+    solution.line("check 3A/initial-election --confirm").says(0, &["Fixed: "]);
+}
+
+#[test]
+fn error_of_a_later_part_stays_one_in_every_command() {
+    let solution = Solution::new().with("raft/election.go", "if changed {", "if changed && reply.VoteGranted {");
+    let ended = solution.line("check 3B/rejoin 3C/unreliable-agree -n 3 -q");
+    ended.says(1, &["VIOLATED 3B/rejoin", "6 runs: 1 error that a later part forbids"]);
+    solution.line("replay").says(1, &["\nerror: "]);
+    solution.line("check 3B/rejoin 3C/unreliable-agree --confirm").says(1, &["\nerror: "]);
+    // The repeated run alone does not fail, so the check must go on.
+    let solution = solution.with("raft/raft.go", "\n// GetState", "\nconst unused = 1\n\n// GetState");
+    solution.line("check 3B/rejoin 3C/unreliable-agree -n 3").says(1, &["Still there: ", "3C  Persistence"]);
+}
+
+#[cfg(unix)]
+#[test]
+fn open_problems_of_release_0_1_4_move_into_the_record() {
+    let solution = with_rare_panic();
+    let stored = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stored/open-problems");
+    super::common::copy_all(&stored, &solution.0.path("raftlab-runs/old"));
+    // Without its note about the solution's folder, a campaign is recognised by the name with the version of Go.
+    let rename = "cd raftlab-runs/old; text=$(sed \"s/go1[.][0-9.]*/$(go env GOVERSION)/\" campaign.json); echo \"$text\" >campaign.json";
+    solution.0.shell(rename).says(0, &[]);
+    solution.line("test 3B/basic-agree -n 1").says(0, &["still open: panic in Make"]);
+    solution.line("clean --results").says(0, &[]);
+    solution.0.shell("rm -r raftlab-runs/old").says(0, &[]);
+    let solution = solution.with("raft/raft.go", "panic(\"rare\")", "");
+    solution.line("check 3B/basic-agree --confirm").says(0, &["Fixed: the code panicked in Make"]);
+}
+
+#[test]
+fn mistake_is_not_fixed_if_only_its_symptom_is_gone() {
+    let check = "check 3A/many-elections -n 30";
+    let solution = Solution::new().with("raft/replication.go", "rf.role = Leader", "rf.role, rf.votedFor = Leader, -1");
+    solution.line(check).says(1, &["a second vote in one term"]);
+    // The leader still forgets its vote, but never uses it again.
+    let solution = solution.with("raft/election.go", "if rf.mayVote(args)", "if rf.role != Leader && rf.mayVote(args)");
+    solution
+        .line("check 3A/many-elections --confirm --rules all,-role-transitions,-wrong-step")
+        .says(0, &["Still open: a second vote in one term, in lead"]);
 }

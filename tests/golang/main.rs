@@ -2,6 +2,7 @@
 #![cfg(feature = "go")]
 
 mod adapters;
+mod against;
 mod alarms;
 mod cached;
 #[path = "../common/mod.rs"]
@@ -23,6 +24,7 @@ mod prints;
 mod rare_bugs;
 mod reference_raft;
 mod search;
+mod sequences;
 mod services;
 mod several;
 mod steps;
@@ -102,6 +104,11 @@ impl Solution {
     /// Runs raftlab in the solution's folder, where it finds the solution by itself.
     fn run(&self, arguments: &[&str]) -> Ended {
         run(&self.0, arguments)
+    }
+
+    /// The same with arguments that are separated by spaces.
+    fn line(&self, arguments: &str) -> Ended {
+        self.run(&Vec::from_iter(arguments.split_whitespace()))
     }
 
     fn run_in(&self, folder: &str, arguments: &[&str]) -> Ended {

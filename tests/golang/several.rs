@@ -70,7 +70,7 @@ fn problem_behind_an_earlier_panic_is_not_fixed() {
     let solution = solution.with("raft/replication.go", "\trf.role = Follower\n", panics);
     let ended = solution.run(&check);
     ended.says(1, &["Not checked, because no run got that far: too many heartbeats", "New since the last check"]);
-    ended.says(1, &["Not checked: too many heartbeats (no run got that far)"]);
+    ended.says(1, &["Not checked: too many heartbeats, in beat (no run got that far)"]);
     assert!(!ended.stderr.contains("Fixed"), "{}", ended.stderr);
 }
 

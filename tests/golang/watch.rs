@@ -105,6 +105,29 @@ mod terminal {
     }
 
     #[test]
+    fn problem_of_a_check_is_not_fixed_by_a_blind_rule() {
+        if !common::installed("script", "util-linux") {
+            return;
+        }
+        let solution = Solution::new().with_gallery_bug("vote-not-saved");
+        std::fs::create_dir(solution.0.path("tmp")).expect("it is new");
+        solution.line("check 3C/persist1 -n 3").says(1, &[]);
+        let solution = solution
+            .with("raft/persist.go", "\"bytes\"", "\"bytes\"\n\t\"encoding/hex\"")
+            .with("raft/persist.go", "Save(buffer.Bytes(),", "Save([]byte(hex.EncodeToString(buffer.Bytes())),")
+            .with(
+                "raft/persist.go",
+                "state := rf.persister.ReadRaftState()",
+                "state, _ := hex.DecodeString(string(rf.persister.ReadRaftState()))",
+            );
+        Terminal::start(&solution, "watch 3C/persist1").shows(&[
+            "Not checked: state that is not saved",
+            "off or blind",
+            " passed",
+        ]);
+    }
+
+    #[test]
     fn bug_is_shown_and_its_repair_confirmed() {
         if !common::installed("script", "util-linux") {
             return;
@@ -126,6 +149,7 @@ mod terminal {
         // This changes the timing, and repairs nothing.
         save(&correct.replace(WINS, &format!("{FORGETS_VOTE}; for range 9000 {{\n}}")));
         terminal.shows(&["--> raft/replication.go:", "a fix must pass"]);
+        solution.line("check 3A/many-elections --confirm").says(1, &["Still there: a second vote in one term"]);
         std::fs::write(&file, &correct).expect("it can be written");
         terminal.shows(&["FIXED a second vote in one term", "runs passed"]);
         terminal.script.stdin.as_mut().expect("it is a pipe").write_all(b"\x03").expect("it reads");

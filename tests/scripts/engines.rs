@@ -434,18 +434,35 @@ exit "${CODE:-0}"
     fn gate_only_fails_after_a_regression() {
         let step = command(&yaml("engines/github-gate.yml")[0]["jobs"]["gate"], "--baseline");
         let mut bench = Bench::impostor("forgets-votes");
-        bench.write(
-            "step",
-            &step.replace("~/raftlab/bin/raftlab", "$PROGRAM").replace("cargo run --release --", "$PROGRAM"),
-        );
+        bench.write("step", &step.replace("cargo run --release --", "$PROGRAM"));
         bench.shell("$PROGRAM test initial-election -n 2 --save-baseline raft-baseline.json").says(1, &[]);
-        for (implementation, language, code) in [("forgets-votes", "go", 0), ("silent", "rust", 1)] {
+        for (implementation, code) in [("forgets-votes", 0), ("silent", 1)] {
             bench.becomes(implementation);
-            let settings =
-                format!("WRITTEN_IN={language} RUNNER_TEMP={language} FOLDER=. PARTS=initial-election ITERATIONS=2");
+            let settings = format!("RUNNER_TEMP={implementation} FOLDER=. PARTS=initial-election ITERATIONS=2");
             bench
                 .shell(&format!("{settings} GITHUB_STEP_SUMMARY=page bash -e step"))
                 .says(code, &["raft-baseline.json"]);
+        }
+    }
+
+    #[test]
+    fn gate_in_go_runs_the_command_of_the_readme_with_the_right_commit() {
+        let readme = "test 3A 3B 3C 3D --with-x-tests --against";
+        assert!(include_str!("../../README.md").contains(readme));
+        let step = command(&yaml("engines/github-gate.yml")[0]["jobs"]["gate"], "--against");
+        let bench = Bench::new();
+        bench.write(
+            "step",
+            &format!("raftlab() {{ echo \"$@\" >&2; return 5; }}\n{}", step.replace("~/raftlab/bin/", "")),
+        );
+        let commit = "git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m";
+        bench.shell(&format!("git init -q; for n in 1 2 3 4; do {commit} $n; git tag c$n; done; git update-ref refs/remotes/origin/main c1")).says(0, &[]);
+        for (branch, before, base) in [("topic", "c3", "c1"), ("main", "c2", "c2"), ("main", &"0".repeat(40), "c3")] {
+            let settings = format!(
+                "GITHUB_REF_NAME={branch} BEFORE={before} BRANCH=main FOLDER=. PARTS='3A 3B 3C 3D' RUNNER_TEMP=."
+            );
+            let base = bench.shell(&format!("git rev-parse --short {base}"));
+            bench.shell(&format!("{settings} bash -e step")).says(5, &[&format!("{readme} {} ", base.text().trim())]);
         }
     }
 

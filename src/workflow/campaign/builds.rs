@@ -68,8 +68,8 @@ impl Builds {
         digest.or_else(|| self.load(target).ok())
     }
 
-    /// Identifies the student's code for these tests.
-    pub(super) fn code(&self, tests: &[Planned]) -> Code {
+    /// Identifies the student's code for these tests, and the settings of its `tester`.
+    pub(super) fn code(&self, tests: &[Planned], tester: &str) -> Code {
         let mut code = Code::default();
         let mut digests = BTreeMap::new();
         let mut done = BTreeSet::new();
@@ -80,8 +80,9 @@ impl Builds {
             }
         }
         for Planned { test, .. } in tests {
-            let program = test.lab().programs().iter().filter_map(|target| digests.get(target).cloned()).collect();
-            code.programs.insert(test.path(), program);
+            let program: String =
+                test.lab().programs().iter().filter_map(|target| digests.get(target).cloned()).collect();
+            code.programs.insert(test.path(), program + tester);
         }
         code
     }

@@ -91,9 +91,11 @@ impl Memory {
         };
         let previous = campaigns.iter().position(shares_test).unwrap_or(0);
         self.previous = campaigns.get(previous).map(|campaign| campaign.folder.clone());
+        let last_finished = campaigns.iter().position(|campaign| !campaign.folder.join(PENDING).exists());
         for (age, campaign) in campaigns.iter().enumerate().rev() {
             let note = read_text(&campaign.folder.join(PENDING)).ok().and_then(|text| serde_json::from_str(&text).ok());
-            let begins_record = self.stored.problems.is_empty() && (age == 0 || age == previous);
+            let is_newest = Some(age) == last_finished;
+            let begins_record = self.stored.problems.is_empty() && (is_newest || age == previous);
             if note.is_none() && !begins_record || is_locked(&campaign.folder.join(LOCK)) {
                 continue;
             }
@@ -103,7 +105,7 @@ impl Memory {
             let code: Code = note.unwrap_or_else(|| {
                 if has_same_code(campaign, subject, manifest) { self.code.clone() } else { Code::default() }
             });
-            if let Err(error) = self.add_stored(campaign, &code, age == 0) {
+            if let Err(error) = self.add_stored(campaign, &code, is_newest) {
                 output::warning(&format!("the problems of {} are unknown: {error}", campaign.folder.display()));
             }
         }

@@ -112,6 +112,10 @@ impl Subject {
     #[cfg(feature = "go")]
     pub(super) fn version_in(&self, package: &Path) -> Option<Subject> {
         let solution = Solution::find(package)?;
+        // The search also looks around the folder.
+        if dunce::canonicalize(solution.place()).ok() != dunce::canonicalize(package).ok() {
+            return None;
+        }
         self.with_same_go(if self.has_reference_raft() { solution.on_reference_raft().ok()? } else { solution })
     }
 
@@ -177,7 +181,7 @@ impl Subject {
     pub(crate) fn code(&self, tests: &[Planned]) -> Code {
         #[cfg(feature = "go")]
         if let Some(builds) = &self.builds {
-            return builds.code(tests);
+            return builds.code(tests, &self.implementation.0.tester().mark());
         }
         // One program can contain several implementations.
         let own = || Some(format!("{} {}", this_program()?, self.name));

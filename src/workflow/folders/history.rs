@@ -3,11 +3,12 @@
 //! A campaign lies where its command was started, and the printed name of a solution depends on that folder, too. So
 //! each campaign notes which solution it has tested, and the cache lists the recent campaigns of each solution.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::runs::RUNS;
+use super::runs::{self, RUNS};
 use super::{cache, entries, hash_of, is_hash, is_regular, relative};
 use crate::base::OrderBy as _;
 use crate::owned::{self, InTheWay};
@@ -43,9 +44,11 @@ pub(crate) fn earlier_campaigns(
 pub(crate) fn campaigns_of(parent: &Path, sources: Option<&Path>, name: &str) -> impl Iterator<Item = StoredCampaign> {
     let key = sources.map(key_of);
     let mut candidates: Vec<PathBuf> = campaigns_in(parent).into_iter().rev().take(RECENT).collect();
+    candidates.extend(key.iter().flat_map(|key| listed(key)));
+    candidates.extend(sources.into_iter().flat_map(campaigns_within));
     // The report shows the path, so a campaign nearby keeps its short one.
-    let nearby: Vec<PathBuf> = candidates.iter().filter_map(|folder| dunce::canonicalize(folder).ok()).collect();
-    candidates.extend(key.iter().flat_map(|key| listed(key)).filter(|folder| !nearby.contains(folder)));
+    let mut distinct = BTreeSet::new();
+    candidates.retain(|folder| dunce::canonicalize(folder).is_ok_and(|whole| distinct.insert(whole)));
     let is_same_solution = move |other: &StoredCampaign| match fs::read_to_string(other.folder.join(SOLUTION)) {
         Ok(noted) => Some(noted) == key || sources.is_some_and(|sources| has_moved_with(&other.folder, sources)),
         // Earlier releases only stored the name, which means the same solution in the same current folder.
@@ -56,6 +59,15 @@ pub(crate) fn campaigns_of(parent: &Path, sources: Option<&Path>, name: &str) ->
         .rev()
         .filter_map(|other| StoredCampaign::open(&other).ok())
         .filter(is_same_solution)
+}
+
+/// Returns the recent campaigns in the usual places of a solution. After it is renamed, the cache no longer lists them.
+fn campaigns_within(sources: &Path) -> Vec<PathBuf> {
+    let mut parents = runs::all_around(sources);
+    if let Some(src) = runs::hand_in_around(sources) {
+        parents.extend(src.ancestors().take(2).map(Path::to_owned));
+    }
+    parents.iter().flat_map(|parent| campaigns_in(parent).into_iter().rev().take(RECENT)).collect()
 }
 
 /// Notes that the campaign in `folder` tests the implementation in `sources`.

@@ -21,9 +21,6 @@ const FORMAT: u32 = 1;
 const PREFIX: &str = ".problems-";
 const LOCK: &str = ".problems.lock";
 
-/// A package, `src`, and the repository.
-const FOLDERS_AROUND: usize = 3;
-
 /// Whose problems a file has.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Owner {
@@ -89,10 +86,9 @@ impl RecordFile {
     /// Returns the folders that can have the file.
     fn folders(&self) -> Vec<PathBuf> {
         let mut folders = vec![PathBuf::from(RUNS)];
-        if let Some(sources) = self.sources.as_ref().and_then(|sources| dunce::canonicalize(sources).ok()) {
-            folders.extend(sources.ancestors().take(FOLDERS_AROUND).map(|folder| folder.join(RUNS)));
-            folders.extend(runs::hand_in_around(&sources).iter().flat_map(|src| runs::all_below(src)));
-            folders.extend(history::recent_folders(&sources));
+        if let Some(sources) = &self.sources {
+            folders.extend(runs::all_around(sources));
+            folders.extend(history::recent_folders(sources));
         }
         folders
     }

@@ -202,6 +202,16 @@ pub(super) fn hand_in_around(folder: &Path) -> Option<PathBuf> {
     folder.ancestors().find(|src| src.ends_with("src") && is_of_course(src)).map(Path::to_owned)
 }
 
+/// Returns where the commands that are started within a solution can have a [`RUNS`].
+pub(super) fn all_around(sources: &Path) -> Vec<PathBuf> {
+    /// A package, `src`, and the repository.
+    const LEVELS: usize = 3;
+    let Ok(sources) = dunce::canonicalize(sources) else { return vec![] };
+    let mut folders: Vec<PathBuf> = sources.ancestors().take(LEVELS).map(|folder| folder.join(RUNS)).collect();
+    folders.extend(hand_in_around(&sources).iter().flat_map(|src| all_below(src)));
+    folders
+}
+
 /// Returns each [`RUNS`] in `src` and its packages, including links.
 pub(super) fn all_below(src: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
