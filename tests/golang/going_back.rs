@@ -42,7 +42,7 @@ fn check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first() {
     solution.run(&["replay", "--out", "trace.log"]).says(1, &["problem 1 of 1"]);
 
     let without_rule = solution.run(&["check", CHECK[1], "-n", "2", "--rules", "all,-heartbeat-rate"]);
-    without_rule.says(0, &["Not checked: too many heartbeats, in beat (its rule was off or blind)"]);
+    without_rule.says(0, &["Still open: too many heartbeats, in beat (not in these runs"]);
 
     // A campaign of other tests does not forget it.
     let solution = with_interval(solution, 50, 100);
