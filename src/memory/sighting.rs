@@ -130,7 +130,10 @@ impl Sighting {
     /// Adds what was known before. `is_fair` says that no run of this sighting was chosen because it had failed.
     pub(super) fn inherit(&mut self, earlier: &Sighting, is_fair: bool) {
         let is_reliable = is_fair && self.rate.failed >= ENOUGH_FAILURES;
-        if !is_reliable && earlier.rate.runs_to_confirm() > self.rate.runs_to_confirm() {
+        // Only a run that passes can show that the problem has become rarer.
+        let is_rarer =
+            self.rate.failed < self.rate.played && self.rate.runs_to_confirm() >= earlier.rate.runs_to_confirm();
+        if !is_reliable && !is_rarer {
             self.rate = earlier.rate;
         }
         for tried in earlier.tried.iter().rev() {
