@@ -254,7 +254,13 @@ impl<'a> Reporter<'a> {
     fn remember(&mut self, memory: &mut Memory, summary: &Summary) -> Changes {
         self.human.bar().finish_and_clear();
         let is_complete = !self.has_only_gone_back() && !self.human.is_going_back;
-        let mut changes = memory.conclude(&mut self.tracker, summary, &self.campaign.plan, is_complete);
+        let mut changes = memory.conclude(
+            &mut self.tracker,
+            summary,
+            &self.campaign.plan,
+            is_complete,
+            self.campaign.is_interrupted(),
+        );
         if let Some(revisit) = &self.revisit {
             changes.earlier.retain(|changed| revisit.is_worth_telling(changed));
         }

@@ -99,9 +99,13 @@ impl<'a> Problem<'a> {
             Rank::Race => Harm::Race,
             Rank::Limit => Harm::BreaksLimit,
             Rank::Warning if !self.is_error => Harm::Warning,
-            Rank::Warning if self.is_error_later => Harm::ErrorInLaterPart,
-            Rank::Warning => Harm::StrictWarning,
+            Rank::Warning if self.all_symptoms().any(Symptom::has_failed_run) => Harm::StrictWarning,
+            Rank::Warning => Harm::ErrorInLaterPart,
         }
+    }
+
+    pub(crate) fn is_error_without_strict(&self, mode: Mode) -> bool {
+        self.rank != Rank::Warning || self.is_error_later && mode == Mode::Check
     }
 
     fn is_same_mistake(&self, other: &Problem<'_>) -> bool {
@@ -202,8 +206,7 @@ impl Summary {
                 && !self.shown.lacks_saves()
                 && tests.any(|test| finding.severity_in(&test.test).is_error());
             let has_failed_run = problem.all_symptoms().any(Symptom::has_failed_run);
-            problem.is_error =
-                problem.rank != Rank::Warning || has_failed_run || problem.is_error_later && self.mode == Mode::Check;
+            problem.is_error = has_failed_run || problem.is_error_without_strict(self.mode);
         }
         problems.order_by_key(|problem| {
             let part = self.first_part(problem.runs().into_keys());

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::cause::causes;
 use super::compare::Comparison;
 use super::diagnoser::Diagnoser;
-use super::record::Recorder;
+use super::record::{Recorder, Step};
 use super::wrong_step::WrongStep;
 use crate::base::{Instant, Seed, ServerId};
 use crate::cluster::LabKind;
@@ -16,6 +16,9 @@ use crate::lab::Test;
 use crate::oracle::{RuleSet, Stage, WRONG_STEP};
 use crate::runner::internal::{Diagnosis, Finding, RunConfig, StepWatch, play};
 use crate::trace::internal::{Event, Sink};
+
+/// A replay keeps the steps before each of its findings, so their number limits its memory.
+const RECORDED_AT_ONCE: usize = 8;
 
 struct Watch {
     recorder: Recorder,
@@ -75,8 +78,6 @@ impl Diagnoser<'_> {
     /// Returns the line at which a run of Raft still takes the proven wrong step of an `earlier` diagnosis. A repair elsewhere
     /// can remove the symptom, and leave the mistake.
     pub(crate) fn line_of_same_step(&self, test: &Arc<Test>, seed: Seed, earlier: &Diagnosis) -> Option<u32> {
-        /// Maximum number of steps with the same duty whose functions are looked up.
-        const LOCATED: usize = 4;
         if !earlier.is_proven() || test.lab() != LabKind::Raft || !self.config.factory.profile().has_course_interface {
             return None;
         }
@@ -84,13 +85,31 @@ impl Diagnoser<'_> {
         let watch = new_watch(test, self.config);
         let run = play(test, self.config.clone().with_step_watch(None), seed, Some(watch.clone()), None);
         let wrong = watch.borrow_mut().comparison.finish();
-        let alike = wrong.iter().filter(|step| step.is_certain && step.duty == duty);
-        let findings: Vec<Finding> = alike.take(LOCATED).map(finding_of).collect();
-        let diagnoses = self.findings(test, seed, &run, &Vec::from_iter(&findings), &|| false);
-        let same_duty = diagnoses.iter().filter(|later| later.step.as_ref().is_some_and(|step| step.duty == duty));
-        let mut lines = same_duty.filter_map(|later| later.locations.first());
+        let mut alike: Vec<&WrongStep> = Vec::new();
+        for (place, step) in wrong.iter().enumerate().filter(|(_, step)| step.is_certain && step.duty == duty) {
+            if !is_consequence(&wrong, place) && !alike.iter().any(|other| have_same_code(&other.step, &step.step)) {
+                alike.push(step);
+            }
+        }
+        let findings: Vec<Finding> = alike.into_iter().map(finding_of).collect();
+        let diagnose = |some: &[Finding]| self.findings(test, seed, &run, &Vec::from_iter(some), &|| false);
+        let diagnoses = findings.chunks(RECORDED_AT_ONCE).flat_map(diagnose);
+        let same_duty = diagnoses.filter(|later| later.step.as_ref().is_some_and(|step| step.duty == duty));
+        let mut lines = same_duty.filter_map(|later| later.locations.into_iter().next());
         lines.find(|line| line.is_in_function_of(place)).map(|line| line.line)
     }
+}
+
+fn have_same_code(one: &Step, other: &Step) -> bool {
+    let is_part = |part: &Step, whole: &Step| {
+        part.statements.iter().all(|own| whole.statements.iter().any(|theirs| theirs.act.stack == own.act.stack))
+    };
+    is_part(one, other) && is_part(other, one)
+}
+
+/// Correct code takes wrong steps with wrong data.
+fn is_consequence(wrong: &[WrongStep], place: usize) -> bool {
+    causes(&wrong[..place], &wrong[place].uses, wrong[place].step.at).iter().any(|cause| cause.is_certain)
 }
 
 /// Returns the first step that deserves a warning of its own in a test of this part.
@@ -111,9 +130,7 @@ pub(super) fn first_unreported<'a>(
             .iter()
             .flat_map(|finding| finding.data())
             .any(|datum| !datum.is_local() && step.spoils.iter().any(|spoiled| spoiled.overlaps(datum)));
-        // Correct code takes wrong steps with wrong data.
-        let is_consequence = causes(&wrong[..place], &step.uses, step.step.at).iter().any(|cause| cause.is_certain);
-        if !row.rules.iter().any(has_rule) && !is_seen && !is_consequence {
+        if !row.rules.iter().any(has_rule) && !is_seen && !is_consequence(wrong, place) {
             return Some(step);
         }
     }

@@ -417,13 +417,13 @@ impl Played {
 }
 
 /// Builds a baseline while a campaign runs.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Collector {
     manifest: Manifest,
     tests: Vec<Collected>,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 struct Collected {
     runs: BTreeMap<u64, Played>,
     cpu_us: u64,
@@ -472,16 +472,16 @@ impl Collector {
     }
 
     /// Like [`Collector::finish`], in raftlab's own type.
-    pub(crate) fn detailed(mut self) -> Detailed {
-        let details = self.tests.iter_mut().map(|test| std::mem::take(&mut test.details)).collect();
-        let tests = self.tests.into_iter().map(|test| {
+    pub(crate) fn detailed(&self) -> Detailed {
+        let details = self.tests.iter().map(|test| test.details.clone()).collect();
+        let tests = self.tests.iter().map(|test| {
             let micros = |percent| test.reelections.percentile(percent).map(|millis| millis * 1_000);
             let reelections = Reelections { p50_us: micros(50), p99_us: micros(99), max_us: micros(100), kept: None };
             let cpu_us = test.cpu_us / (test.runs.len() as u64).max(1);
-            TestRuns { runs: test.runs, cpu_us, reelections }
+            TestRuns { runs: test.runs.clone(), cpu_us, reelections }
         });
         Detailed {
-            baseline: Baseline { tests: tests.collect(), manifest: self.manifest },
+            baseline: Baseline { tests: tests.collect(), manifest: self.manifest.clone() },
             details: Some(details),
             program: Program::default(),
         }

@@ -8,7 +8,7 @@ use super::checks::{DETERMINISM, unread_variables};
 use super::code::Code;
 use super::sighting::{Evidence, Example, Rate, Sighting, run_key};
 use crate::base::Seed;
-use crate::diagnosis::{Harm, Problem};
+use crate::diagnosis::Problem;
 use crate::oracle::SAMPLED_RULES;
 use crate::runner::internal::{Diagnosis, Finding, ProblemId, Summary};
 use crate::trace::Digest;
@@ -141,7 +141,7 @@ impl Entry {
         if sightings.is_empty() {
             return None;
         }
-        let is_error = problem.is_error && problem.harm() != Harm::StrictWarning;
+        let is_error = problem.is_error_without_strict(summary.mode);
         let mut entry = Entry::new(Name::of(problem), is_error, sightings);
         entry.symptoms.extend(problem.all_symptoms().flat_map(|symptom| ProblemId::of(&symptom.finding).names()));
         entry.unread = Some(unread_variables(&lead.result, &lead.finding));
@@ -197,6 +197,12 @@ impl Entry {
 
     pub(crate) fn reported(&self) -> &Sighting {
         &self.sightings[0]
+    }
+
+    /// Returns the seed of the reported run, on the machine that has shown the problem.
+    pub(crate) fn reported_seed(&self) -> Seed {
+        let seed = self.reported().example.seed;
+        if self.finding_of(self.reported()).is_of_slow_machine() { seed.on_slow_machine() } else { seed }
     }
 
     pub(crate) fn is_nondeterminism(&self) -> bool {

@@ -154,8 +154,9 @@ impl Record {
                 *own = theirs.clone();
                 continue;
             }
-            // A fix only holds if the command that has confirmed it knew all programs with the problem.
-            if theirs.is_open() && !theirs.programs.is_subset(&own.programs) {
+            // A fix only holds if the command that has confirmed it knew all programs and runs that can have the problem.
+            let is_ambiguous = own.sightings[0].share_ambiguity(theirs.reported());
+            if is_ambiguous || theirs.is_open() && !theirs.programs.is_subset(&own.programs) {
                 own.state = State::Open;
             } else if !theirs.is_open() && own.programs.is_subset(&theirs.programs) && base.is_open(own.id) {
                 own.state = theirs.state;

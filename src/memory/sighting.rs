@@ -127,6 +127,15 @@ impl Sighting {
         self.tried.truncate(CAMPAIGNS);
     }
 
+    /// Notes if `other` has had an ambiguous run of the same program, and returns whether either has.
+    pub(super) fn share_ambiguity(&mut self, other: &Sighting) -> bool {
+        if self.test != other.test || self.evidence.program != other.evidence.program {
+            return false;
+        }
+        self.evidence.is_ambiguous |= other.evidence.is_ambiguous;
+        self.evidence.is_ambiguous
+    }
+
     /// Adds what was known before. `is_fair` says that no run of this sighting was chosen because it had failed.
     pub(super) fn inherit(&mut self, earlier: &Sighting, is_fair: bool) {
         let is_reliable = is_fair && self.rate.failed >= ENOUGH_FAILURES;

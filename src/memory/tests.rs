@@ -56,7 +56,7 @@ impl Campaign {
             summary.add(&result);
             tracker.add(&result);
         }
-        let (after, changes) = tracker.conclude(&summary, &code, true);
+        let (after, changes) = tracker.conclude(&summary, &code, true, &|_, _| ());
         *record =
             serde_json::from_str(&serde_json::to_string(&after).expect("it can be written")).expect("it can be read");
         assert_eq!(*record, after);
@@ -173,5 +173,23 @@ fn two_commands_at_once_lose_nothing_in_either_order() {
             let open = merged.problems.iter().filter(|entry| entry.is_open());
             assert_eq!(Vec::from_iter(open.map(|entry| &entry.name.finding.rule)), [rule]);
         }
+    }
+}
+
+#[test]
+fn reported_run_must_get_as_far_as_before() {
+    let other_failure = Campaign { rule: "wait", blamed: "apply", ..REPAIRED };
+    assert_eq!(other_failure.play(&mut WRONG.rare(), 1..=70, &[7]), [Change::NotReached, Change::New]);
+}
+
+#[test]
+fn fix_does_not_hold_if_another_command_has_had_a_run_that_can_hide_the_problem() {
+    let base = WRONG.rare();
+    let [mut fixes, mut doubts] = [base.clone(), base.clone()];
+    REPAIRED.play(&mut fixes, 1..=70, &[]);
+    Campaign { blamed: "campaign", ..REPAIRED }.play(&mut doubts, [80], &[80]);
+    for (first, mut second) in [(&fixes, doubts.clone()), (&doubts, fixes.clone())] {
+        second.merge(&base, first);
+        assert_eq!(open(&second), 2);
     }
 }

@@ -1,7 +1,5 @@
 //! Follows the problems of the record through one campaign.
 
-use serde::{Deserialize, Serialize};
-
 use super::checks::Checks;
 use super::code::Code;
 use super::entry::{Entry, Name, State};
@@ -15,7 +13,7 @@ use crate::runner::internal::{ProblemId, RunResult, Summary};
 const COUNTED: u64 = 100;
 
 /// What has become of a problem.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Change {
     Fixed {
         runs: u64,
@@ -27,7 +25,7 @@ pub(crate) enum Change {
     },
     /// No run has shown it, but the reported one is not among them.
     NotRepeated,
-    /// Every run has ended, or has come to a standstill, before the point at which it has occurred.
+    /// Every run, or the reported one, has ended, or has come to a standstill, before the point at which it has occurred.
     NotReached,
     /// Its check has judged no run.
     Unchecked,
@@ -93,6 +91,10 @@ struct Tally {
     suspect: Option<RunResult>,
     /// The line at which the wrong step remains without its symptom.
     wrong_line: Option<u32>,
+    /// Whether the search for that step had to be left out.
+    is_unverified: bool,
+    /// Whether the reported run has ended before the instant of the problem.
+    is_example_short: bool,
     /// What the student has been told of a fix.
     announced: Option<Change>,
 }
@@ -165,12 +167,14 @@ impl Tracker {
             }
             tally.judged += u64::from(has_reached);
             let is_example = run_key(result.seed) == run_key(sighting.example.seed);
+            let is_short = !result.run.has_reached(finding.at.unwrap_or_default().min(sighting.latest));
+            tally.is_example_short |= place == 0 && is_example && is_short;
             let passes = sighting.passes(&self.code);
             let counts = has_reached
                 && sighting.would_count(&self.code, self.seed, result.iteration, result.seed)
                 && (passes < COUNTED || passes < entry.needed(sighting.rate, &self.code));
             let evidence = entry.sightings[place].evidence_mut(&self.code);
-            evidence.has_example |= is_example;
+            evidence.has_example |= is_example && !is_short;
             if counts {
                 evidence.passed.insert(run_key(result.seed));
             }
@@ -196,6 +200,10 @@ impl Tracker {
         let entry = &mut self.record.problems[place];
         entry.note_seen(&self.code, &entry.reported().test.clone());
         self.tallies[place].wrong_line = Some(line);
+    }
+
+    pub(crate) fn note_unverified(&mut self, place: usize) {
+        self.tallies[place].is_unverified = true;
     }
 
     /// Returns a run whose diagnosis can tell whether a hidden problem is still there.
@@ -231,8 +239,10 @@ impl Tracker {
         let can_be_repeated = code.programs.contains_key(&entry.reported().test);
         Some(if runs < needed && can_be_repeated {
             Change::Unconfirmed { runs, needed }
-        } else if is_repeated {
+        } else if is_repeated && !tally.is_unverified {
             Change::Fixed { runs }
+        } else if tally.is_example_short {
+            Change::NotReached
         } else {
             Change::NotRepeated
         })
@@ -282,11 +292,18 @@ impl Tracker {
     }
 
     /// Returns the record after the campaign. `code` can know more functions than at its beginning. `is_complete` says that
-    /// it has done more than go back to earlier problems.
-    pub(crate) fn conclude(&mut self, summary: &Summary, code: &Code, is_complete: bool) -> (Record, Changes) {
+    /// it has done more than go back to earlier problems. `verify` can object to the fix of the problem at a place.
+    pub(crate) fn conclude(
+        &mut self,
+        summary: &Summary,
+        code: &Code,
+        is_complete: bool,
+        verify: &dyn Fn(&mut Tracker, usize),
+    ) -> (Record, Changes) {
         self.recognise(summary);
         let mut settled: Vec<(u64, Changed)> = Vec::new();
         for place in 0..self.tallies.len() {
+            verify(self, place);
             settled.push((self.entry(place).id, self.settle(place, false)));
         }
         let mut record = self.record.clone();

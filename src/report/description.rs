@@ -302,3 +302,29 @@ pub(crate) fn circumstances(circumstances: Option<&Circumstances>) -> String {
     words.push(circumstances.phase.to_string());
     format!("; {}", words.join(", "))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::Seed;
+    use crate::lab::{Edition, Lab};
+    use crate::runner::internal::{Outcome, Run};
+
+    #[test]
+    fn search_that_was_given_up_does_not_call_the_cause_unknown() {
+        let finding = Finding::new("one", vec![]);
+        let result = RunResult {
+            test: Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone(),
+            iteration: 1,
+            seed: Seed(1),
+            run: Run::without_end(Outcome::Failed(finding.clone())),
+            cpu: std::time::Duration::ZERO,
+            trace: None,
+            wording: Wording::default(),
+        };
+        let says =
+            |search| Description::of(&result, &finding, &Diagnosis { search, ..Diagnosis::UNKNOWN }).unknown_cause();
+        assert_eq!(says(Search::Complete).as_deref(), Some("the cause is unknown"));
+        assert!(says(Search::GivenUp).is_some_and(|text| text.starts_with("the search for the cause was given up")));
+    }
+}

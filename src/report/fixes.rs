@@ -22,7 +22,7 @@ fn reason(change: Change, test: &str) -> String {
         Change::Fixed { runs } => &format!("not in {}", count(runs, "new run")),
         Change::Unconfirmed { runs, needed } => &format!("{runs} of the {needed} new runs that confirm a fix"),
         Change::NotRepeated => &format!("a fix also needs its reported run, which `check {}` repeats", line(test)),
-        Change::NotReached => "no run got that far",
+        Change::NotReached => "its runs ended too early",
         Change::Unchecked => "its rule was off or blind",
         Change::Hidden => "runs still fail in this way, perhaps for another reason",
         Change::StepRemains { line } => &format!("no run fails for it now, but line {line} still makes the mistake"),

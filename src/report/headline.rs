@@ -138,8 +138,9 @@ pub(crate) fn full_name(Name { finding, diagnosis, has_duty }: &Name, terms: &Te
     }
     let is_named = |function: &&str| id.unwritten().is_some() || id.functions().next() == Some(*function);
     line(&match id.function_of_step().filter(|function| !is_named(function)) {
-        Some(function) if id.functions().next().is_some() => format!("{name}, after a mistake in {function}"),
-        Some(function) => format!("{name}, in {function}"),
+        Some(function) if id.functions().next().is_none() => format!("{name}, in {function}"),
+        Some(function) if diagnosis.is_proven() => format!("{name}, after a mistake in {function}"),
+        Some(function) => format!("{name}, after a suspicious step in {function}"),
         None => name,
     })
 }
@@ -178,6 +179,32 @@ pub(super) fn headline(problem: &Problem<'_>) -> String {
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
+
+    use super::{Fact, Finding, Name, Terms, full_name};
+
+    fn name(finding: &Finding, is_certain: bool, has_duty: bool) -> String {
+        let at = |line, function| serde_json::json!({ "file": "a.go", "path": "", "line": line, "function": function, "text": "", "says": "" });
+        let lines = [at(1, "vote"), at(9, "apply")];
+        let stored =
+            serde_json::json!({ "locations": lines, "notes": [""], "duty": "vote once", "is_certain": is_certain });
+        let diagnosis = serde_json::from_value(stored).expect("it is a diagnosis");
+        full_name(&Name { finding: finding.clone(), diagnosis, has_duty }, &Terms::Rust)
+    }
+
+    #[test]
+    fn name_only_speaks_of_a_mistake_that_is_proven() {
+        let fact =
+            Fact::Panicked { who: String::new(), restarted: false, place: "a.go:9".to_owned(), message: String::new() };
+        let panic = Finding::new("panic", vec![fact]);
+        assert_eq!(name(&panic, true, false), "the code panicked in apply, after a mistake in vote");
+        assert_eq!(name(&panic, false, false), "the code panicked in apply, after a suspicious step in vote");
+    }
+
+    #[test]
+    fn duty_tells_two_problems_of_one_rule_and_function_apart() {
+        let finding = Finding::new("vote uniqueness", vec![]);
+        assert_eq!(name(&finding, true, true), "a second vote in one term (duty: vote once), in vote");
+    }
 
     #[test]
     fn every_rule_has_a_title() {

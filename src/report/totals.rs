@@ -110,15 +110,20 @@ fn broken_rules(summary: &Summary) -> String {
         if broken.severity.is_error() { &mut errors } else { &mut warnings }.insert(broken.rule);
     }
     let mut runs = summary.runs_with_errors();
+    let mut at_least = "";
     for problem in summary.problems().iter().filter(|problem| problem.harm() == Harm::ErrorInLaterPart) {
+        // The summary does not say which runs have several of these.
+        if runs > 0 {
+            at_least = "at least ";
+        }
         errors.insert(&problem.lead().finding.rule);
         runs = runs.max(problem.runs().values().sum());
     }
     // A rule that is a warning in an early part and an error in a later one counts as an error.
     let warnings = warnings.difference(&errors).count() as u64;
     let warnings = (warnings > 0).then(|| count(warnings, "warning"));
-    let errors =
-        (!errors.is_empty()).then(|| format!("{} in {}", count(errors.len() as u64, "error"), count(runs, "run")));
+    let errors = (!errors.is_empty())
+        .then(|| format!("{} in {at_least}{}", count(errors.len() as u64, "error"), count(runs, "run")));
     let all: Vec<String> = errors.into_iter().chain(warnings).collect();
     if all.is_empty() { "no findings".to_owned() } else { all.join(", ") }
 }

@@ -128,7 +128,7 @@ fn wrong_step_is_only_judged_by_runs_whose_steps_are_compared() {
     solution.line(&format!("{test} --out plain")).says(0, &["no findings"]);
     solution.line(&format!("{test} --time-budget 1h")).says(0, &["no findings"]);
     solution.line(&format!("{test} --until-failure --out search")).says(0, &["wrong step"]);
-    solution.line("compare plain search").says(0, &["16 are identical"]);
+    solution.line("compare plain search").says(0, &["16 are identical", "wrong steps are not compared"]);
     solution.line(&format!("{test} --strict")).says(1, &["still there: wrong step"]);
     solution
         .line(test)
@@ -136,7 +136,11 @@ fn wrong_step_is_only_judged_by_runs_whose_steps_are_compared() {
 
     let solution = solution.with("raft/replication.go", wrong, right);
     solution.line(test).says(0, &["not checked: wrong step"]);
+    solution.line(&format!("{test} --strict --seed 2")).says(0, &["a fix also needs its reported run"]);
     solution.line("check 3A/initial-election --confirm").says(0, &["Fixed: "]);
+
+    let solution = with_rare_panic().with("raft/replication.go", right, wrong);
+    solution.line("test 3A/initial-election -n 40 --strict").says(1, &["2 of 2: fails with --strict"]);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //!
 //! - A problem is only called fixed if the solution lacks its mistake, and only still there if it has it.
 //! - No open problem is lost. A fixed one is open again once a program that has had it returns.
+//! - Once all mistakes are repaired, `check --confirm` calls them fixed.
 //! - The exit code and the status agree.
 //!
 //! `SEQUENCES=0..300` chooses other seeds than those of CI.
@@ -70,8 +71,7 @@ fn no_problem_is_lost_or_wrongly_called_fixed() {
     for seed in first.parse::<u64>().expect("it is a number")..end.parse().expect("it is a number") {
         Sequence::new(&solution, seed, &mut answers).play();
     }
-    // Signals arrive in real time, so a small sample need not get as far as a fix.
-    assert!(answers.contains_key("still-open") && answers.contains_key("still-there"), "{answers:?}");
+    assert!(["fixed", "still-open", "still-there"].iter().all(|answer| answers.contains_key(*answer)), "{answers:?}");
     #[expect(clippy::print_stdout, reason = "a long campaign shows what it has covered")]
     {
         println!("{answers:?}");
@@ -132,6 +132,11 @@ impl<'a> Sequence<'a> {
         }
         // This finds nearly nothing by itself, so it shows what is remembered.
         self.run(&[format!("test {} -n 1 --rules none", TESTS.join(" "))]);
+
+        self.programs.push(Program::new());
+        self.write_program();
+        self.run(&[format!("check --confirm {}", TESTS.join(" "))]);
+        assert!(self.open.is_empty(), "{:?} are repaired, but stay open\n{}", self.open, self.log);
     }
 
     fn one_of<T: Clone>(&mut self, all: &[T]) -> T {

@@ -69,8 +69,8 @@ fn problem_behind_an_earlier_panic_is_not_fixed() {
     let panics = "\trf.role, rf.matchIndex[rf.me] = Follower, 0\n";
     let solution = solution.with("raft/replication.go", "\trf.role = Follower\n", panics);
     let ended = solution.run(&check);
-    ended.says(1, &["Not checked, because no run got that far: too many heartbeats", "New since the last check"]);
-    ended.says(1, &["Not checked: too many heartbeats, in beat (no run got that far)"]);
+    ended.says(1, &["Not checked, because its runs ended too early: too many heartbeats", "New since the last check"]);
+    ended.says(1, &["Not checked: too many heartbeats, in beat (its runs ended too early)"]);
     assert!(!ended.stderr.contains("Fixed"), "{}", ended.stderr);
 }
 

@@ -24,7 +24,9 @@ fn search_begins_with_the_last_failure_and_explains_at_once() {
 fn lab_is_compiled_when_its_first_test_is_due() {
     let solution =
         Solution::new().with_services().with("kvraft/server.go", "package kvraft", "package kvraft\nimport \"os\"");
-    let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-n", "2"]);
+    let ended = solution.run(&["check", "3A/initial-election", "4A/kv-one-key", "-n", "2", "--junit", "r.xml"]);
+    let junit = std::fs::read_to_string(solution.0.path("r.xml")).expect("it is written");
+    assert_eq!([junit.matches("<error ").count(), junit.matches("<skipped ").count()], [1, 1], "{junit}");
     ended.says(2, &["passed  TestInitialElection3A", "does not compile", "kvraft/server.go:"]);
     ended.says(2, &["1 of 1 test passes", "not run, because the code does not compile"]);
     assert!(!ended.stderr.contains("course tests passed so far"), "{}", ended.stderr);

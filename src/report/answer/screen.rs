@@ -204,7 +204,7 @@ fn changes_since_last_check(changes: &[&Changed], terms: &Terms, named: usize) -
         line("Not seen this time, which can be luck:", |change| {
             matches!(change, Change::Unconfirmed { .. } | Change::NotRepeated)
         }),
-        line("Not checked, because no run got that far:", |change| change == Change::NotReached),
+        line("Not checked, because its runs ended too early:", |change| change == Change::NotReached),
         line("Not checked, because its rule was off or blind:", |change| change == Change::Unchecked),
         line("Not checked, because a similar problem can hide it:", |change| change == Change::Hidden),
         line("Still open, although no run fails for it:", |change| {

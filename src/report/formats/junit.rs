@@ -31,8 +31,21 @@ pub(crate) fn junit(account: &Account<'_>) -> Result<String, SerializeError> {
     for part in tests.chunk_by(|one, other| one.test.part == other.test.part) {
         report.add_test_suite(suite(account, part));
     }
+    report.add_test_suites(failed_build(account));
     report.add_test_suites(gate(account));
     xml(&report)
+}
+
+/// Returns a suite with one error if a lab does not compile. Its tests are only skipped, and that fails no job.
+fn failed_build(account: &Account<'_>) -> Option<TestSuite> {
+    let reason = account.reason().filter(|_| account.verdict.status == Status::NotCompiled)?;
+    let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+    status.set_message(reason);
+    let mut case = TestCase::new("all labs compile", status);
+    case.set_classname("raftlab.build");
+    let mut suite = TestSuite::new("build");
+    suite.add_test_case(case);
+    Some(suite)
 }
 
 /// Returns a suite with one case for the comparison with a baseline, if there is one. CI servers only show failed cases.
@@ -108,15 +121,7 @@ pub(in crate::report) fn case(test: &TestSummary, status: TestCaseStatus) -> Tes
 
 fn status(account: &Account<'_>, test: &TestSummary) -> TestCaseStatus {
     let Some(failure) = failure(account, test).or_else(|| later_error(account, test)) else {
-        return match account.reason() {
-            _ if test.played > 0 => TestCaseStatus::success(),
-            Some(reason) if account.verdict.status == Status::NotCompiled => {
-                let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
-                status.set_message(reason);
-                status
-            }
-            _ => skipped("no run has finished"),
-        };
+        return if test.played > 0 { TestCaseStatus::success() } else { skipped("no run has finished") };
     };
     // JUnit has no expected failures, and a CI server fails the job for any other.
     if account.verdict.allows_errors { skipped(&format!("known problem; {}", message(account, test))) } else { failure }

@@ -108,7 +108,7 @@ impl Gate {
     }
 
     fn detailed(&self, plan: &Plan) -> Detailed {
-        let mut played = self.played.clone().detailed();
+        let mut played = self.played.detailed();
         played.baseline = played.baseline.ended();
         if plan.subject.is_in_go() && plan.subject.used_files() == UsedFiles::default() {
             played.program.code = plan.subject.code(&plan.selection.tests).programs.into_values().collect();
@@ -177,12 +177,18 @@ pub(crate) fn compare_stored(
 ) -> Result<(Comparison, Manifest), Failed> {
     let thresholds = self::thresholds(thresholds)?;
     let (mut baseline, mut campaign) = (open(paths[0])?, open(paths[1])?);
-    if has_sampled_steps(paths[0]) != has_sampled_steps(paths[1]) {
+    let samples_differ = has_sampled_steps(paths[0]) != has_sampled_steps(paths[1]);
+    if samples_differ {
         baseline.forget_wrong_steps();
         campaign.forget_wrong_steps();
     }
-    let comparison =
+    let mut comparison =
         compare_detailed([&baseline, &campaign], names, &thresholds, allows_known).map_err(Failed::usage)?;
+    if samples_differ {
+        comparison
+            .remarks
+            .push("wrong steps are not compared, because only one side is known to have looked for them".to_owned());
+    }
     Ok((comparison, campaign.baseline.manifest))
 }
 

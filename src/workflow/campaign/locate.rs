@@ -63,15 +63,17 @@ pub(crate) fn diagnose(plan: &Plan, result: &RunResult, known: Locations, interr
     summary
 }
 
-/// Looks for the wrong step of a problem in its reported run, if the problem is about to count as fixed.
-pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize) {
+/// Looks for the wrong step of a problem in its reported run, if the problem is about to count as fixed. That is a part of
+/// the verdict, so `--verdict-only` does it, too.
+pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize, is_interrupted: bool) {
     let entry = tracker.entry(place);
     if !entry.is_open() || !matches!(tracker.change(place), Some(Change::Fixed { .. })) {
         return;
     }
     let Some(test) = plan.selection.place_of(&entry.reported().test) else { return };
     let test = &plan.selection.tests[test].test;
-    if plan.subject.build(test).is_err() {
+    if is_interrupted || plan.subject.build(test).is_err() {
+        tracker.note_unverified(place);
         return;
     }
     let diagnoser = Diagnoser {
@@ -80,7 +82,7 @@ pub(super) fn verify_fix(plan: &Plan, tracker: &mut Tracker, place: usize) {
         patience: plan.schedule.patience,
         pulse: None,
     };
-    if let Some(line) = diagnoser.line_of_same_step(test, entry.reported().example.seed, &entry.name.diagnosis) {
+    if let Some(line) = diagnoser.line_of_same_step(test, entry.reported_seed(), &entry.name.diagnosis) {
         tracker.note_wrong_step(place, line);
     }
 }

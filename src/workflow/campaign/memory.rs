@@ -179,16 +179,14 @@ impl Memory {
         summary: &Summary,
         plan: &Plan,
         is_complete: bool,
+        is_interrupted: bool,
     ) -> Changes {
-        tracker.recognise(summary);
-        for place in Vec::from_iter(tracker.open().map(|(place, _)| place)) {
-            verify_fix(plan, tracker, place);
-        }
         let subject = &plan.subject;
         if summary.symptoms.all().next().is_some() {
             self.read_functions(subject);
         }
-        let (record, changes) = tracker.conclude(summary, &self.code, is_complete);
+        let verify = |tracker: &mut Tracker, place| verify_fix(plan, tracker, place, is_interrupted);
+        let (record, changes) = tracker.conclude(summary, &self.code, is_complete, &verify);
         self.record = record;
         self.record.data_files[self.data].add_all(&subject.used_files());
         if let Err(error) = self.store() {

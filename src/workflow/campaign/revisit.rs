@@ -4,7 +4,7 @@
 //! fix with the least work. Work is counted, so the number of workers changes nothing.
 
 use std::collections::VecDeque;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::locate::{diagnose, locate, verify_fix};
 use super::plan::{GoingBack, Plan};
@@ -143,7 +143,7 @@ impl Revisit {
                 self.waiting.push_front(visit);
                 return (runs, settled);
             }
-            verify_fix(plan, tracker, visit.problem);
+            verify_fix(plan, tracker, visit.problem, interrupted.load(Ordering::Relaxed));
             let changed = tracker.settle(visit.problem, self.how.limit.is_none() && !self.ends_check);
             self.spent = spent;
             // If it has only been a warning so far, ending here would let the check pass without its tests.

@@ -245,7 +245,7 @@ impl Round {
     fn campaign(&mut self, revisit: Option<Revisit>, goes_on: GoesOn<'_>) -> Result<Summary, Failed> {
         self.tracker = self.memory.tracker(&self.plan);
         let summary = self.run(revisit, goes_on)?;
-        let changes = self.memory.conclude(&mut self.tracker, &summary, &self.plan, false);
+        let changes = self.memory.conclude(&mut self.tracker, &summary, &self.plan, false, false);
         for changed in changes.earlier.iter().chain(&changes.current) {
             if matches!(changed.change, Some(Change::Fixed { .. } | Change::Back | Change::StillThere)) {
                 self.status.answer(changed, &summary.terms);
