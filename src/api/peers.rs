@@ -77,6 +77,11 @@ impl RequestSender {
         self.network.call(&self.caller, to, request)
     }
 
+    #[cfg(feature = "go")]
+    pub(crate) fn last_number(&self) -> u64 {
+        self.network.last_number()
+    }
+
     /// Returns the client for which it sends, unless it sends for a Raft.
     #[cfg(feature = "go")]
     pub(crate) fn client(&self) -> Option<crate::base::ClientId> {

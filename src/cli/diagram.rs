@@ -85,14 +85,27 @@ fn draw(single: &SingleRun, run: Run, recording: Recording, target: &Target) -> 
     } else {
         failure_line(&result)
     });
-    target.take(&Diagram::of_recording(
-        &result,
-        explanation.as_ref(),
-        &single.replay,
-        recording,
-        &single.listing,
-        &diagnosis,
-    ))
+    let diagram =
+        Diagram::of_recording(&result, explanation.as_ref(), &single.replay, recording, &single.listing, &diagnosis);
+    #[cfg(feature = "go")]
+    let diagram = diagram.with_code(&code_near_failure(single, &result.run, &diagnosis));
+    target.take(&diagram)
+}
+
+/// The page is useful without the code, so this never fails.
+#[cfg(feature = "go")]
+fn code_near_failure(
+    single: &SingleRun,
+    run: &Run,
+    diagnosis: &crate::runner::Diagnosis,
+) -> Vec<crate::report::StepCode> {
+    // A run without events has not ended.
+    let finding = run.outcome.finding().filter(|_| single.subject.can_have_probes() && run.events > 0);
+    let Some(finding) = finding else { return vec![] };
+    super::questions::code::near_failure(single, finding, diagnosis).unwrap_or_else(|failed| {
+        output::warning(&format!("the page does not show what the code did: {}", failed.message));
+        vec![]
+    })
 }
 
 /// A recording that another thread can take if the run gets stuck.

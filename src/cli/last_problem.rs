@@ -7,7 +7,7 @@ use super::failed::Options;
 use crate::base::Seed;
 use crate::lab::Test;
 use crate::report::count;
-use crate::runner::internal::{Finding, Manifest, Rules, StoredCampaign, Symptom};
+use crate::runner::internal::{Diagnosis, Finding, Manifest, Rules, StoredCampaign, Symptom};
 use crate::workflow::campaign::subject::{Own, Subject};
 use crate::workflow::error::Failed;
 use crate::workflow::folders::history::campaigns_of;
@@ -16,6 +16,7 @@ use crate::workflow::output;
 
 pub(super) struct LastProblem {
     pub(super) example: Symptom,
+    pub(super) diagnosis: Diagnosis,
     pub(super) is_error: bool,
     pub(super) campaign: StoredCampaign,
 }
@@ -54,7 +55,12 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<La
         result.test.path(),
         result.seed
     ));
-    Ok(LastProblem { example: problem.lead().clone(), is_error: problem.is_error, campaign })
+    Ok(LastProblem {
+        example: problem.lead().clone(),
+        diagnosis: problem.diagnosis().clone(),
+        is_error: problem.is_error,
+        campaign,
+    })
 }
 
 /// Returns how a run has failed in the last campaign, and that campaign, if that has had another program than `subject`,

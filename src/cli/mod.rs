@@ -9,6 +9,7 @@
 //! | `resolve`, `failed` | From the arguments of `raftlab test` to a plan; `--failed` |
 //! | `until_new` | The beginning and the end of `--until-new` |
 //! | `single_run`, `last_problem` | The run that `raftlab replay`, `shrink` and `view` repeat |
+//! | `questions` | `raftlab replay --writes`, `--code` and `--line` |
 //! | `answer`, `experiment` | The end of `raftlab check` |
 //! | `view` | Options for viewing traces as text |
 //! | `diagram`, `drawings` | `raftlab view`, and the diagrams beside a report |
@@ -40,6 +41,8 @@ mod list;
 mod manual;
 mod merge;
 mod new;
+#[cfg(feature = "go")]
+mod questions;
 mod replay;
 mod report;
 mod resolve;

@@ -6,11 +6,13 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::rc::Rc;
 
 use super::args::{ColorChoice, ReplayArgs};
+#[cfg(feature = "go")]
+use super::questions::answer;
 use super::single_run::SingleRun;
 use super::view;
 use crate::api::install_logger;
 use crate::base::Instant;
-use crate::cluster::Figures;
+use crate::cluster::{Figures, LabKind};
 use crate::report::{Fields, Page, Prints, ReplayCommand, View, run_text, terminal_width};
 use crate::runner::internal::{Diagnosis, Excerpt, Explanation, Outcome, RunResult, Summary, Symptom};
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
@@ -24,6 +26,12 @@ use crate::workflow::output;
 pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Result<Exit, Failed> {
     outputs::check(args.out.as_deref())?;
     let single = SingleRun::find(args.test.as_deref(), &mut args.run, own, 1)?;
+    // The fields of a service have a released form, which lists the whole run.
+    let is_of_raft =
+        |field: &String| single.test.lab() == LabKind::Raft || field.starts_with("rf.") || field.starts_with("Raft.");
+    if args.question.is_asked() || args.field.iter().any(is_of_raft) {
+        return answer(args, &single);
+    }
     let mut output = Output::open(args, color)?;
     // A note replaces the file. That must not happen to a link such as `/dev/stdout`.
     let is_whole = args.until.is_none() && args.field.is_empty() && args.prints.is_none() && output.view.is_plain();
@@ -64,6 +72,11 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         let Insides { scene, fields } = &*sink.borrow();
         if let Some(problem) = fields.problem() {
             return Err(Failed::usage(problem));
+        }
+        if scene.is_none() {
+            output::note(
+                "--writes shows only the last changes before the problem, each with its old value and its message",
+            );
         }
         let text =
             scene.as_ref().map_or_else(|| fields.changes().to_owned(), |scene| scene_text(scene) + &fields.values());
@@ -116,6 +129,11 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         None => tell(&result, &summary, explanation.as_ref(), &single.replay),
     }
     Ok(Exit::of(verdict.status))
+}
+
+#[cfg(not(feature = "go"))]
+fn answer(_: &ReplayArgs, single: &SingleRun) -> Result<Exit, Failed> {
+    Err(single.subject.without_probes())
 }
 
 /// Returns whether a person reads the trace, and has not chosen its lines.

@@ -34,12 +34,16 @@ pub(super) struct SingleRun {
     pub(super) seed: Seed,
     /// Counted from 1, or 0 if it is unknown, because a seed alone does not determine the iteration.
     iteration: u64,
-    patience: Duration,
+    pub(super) patience: Duration,
+    pub(super) subject: Arc<Subject>,
     pub(super) listing: Listing,
     /// Creates the command that plays the run again.
     pub(super) replay: ReplayCommand,
     /// The problem that the user has asked for by its number, as its campaign has seen it.
     pub(super) problem: Option<Symptom>,
+    /// Its diagnosis in that campaign, unless the code has changed since.
+    #[cfg_attr(not(feature = "go"), allow(dead_code, reason = "only the questions about Go use it"))]
+    pub(super) diagnosis: Option<Diagnosis>,
     /// Whether that campaign has called it an error. A single run does not know the later parts.
     pub(super) is_error: bool,
     /// For a run that the user has named: how it has failed in the last campaign, and what has changed since.
@@ -97,14 +101,17 @@ impl SingleRun {
             problem: None,
             is_error: earlier.as_ref().is_some_and(|last| last.is_error),
             before_change: before_change.map(|(finding, campaign)| (finding, change_since(&campaign.raftlab))),
+            diagnosis: None,
+            subject: Arc::new(subject),
         };
-        let Some(LastProblem { example, campaign, .. }) = earlier else { return Ok(single) };
+        let Some(LastProblem { example, diagnosis, campaign, .. }) = earlier else { return Ok(single) };
         if SAMPLED_RULES.contains(&&*example.finding.rule) && !single.config.has_in_sample(&single.test, seed) {
             single.config = single.config.with_compared_seeds(vec![seed]);
         }
-        single.problem = if subject.differs_from(&campaign) {
+        single.problem = if single.subject.differs_from(&campaign) {
             single.find_again(example, &campaign.manifest)?
         } else {
+            single.diagnosis = Some(diagnosis).filter(|known| !known.locations.is_empty());
             Some(example)
         };
         Ok(single)

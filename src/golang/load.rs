@@ -8,7 +8,7 @@ use super::build::compile::{Build, Compiled};
 use super::build::settings::Settings;
 use super::build::toolchain::Toolchain;
 use super::coverage::Measurement;
-use super::coverage::probes::Probes;
+use super::debugger::{LineProbe, Probes};
 use super::find::files::SolutionFiles;
 use super::inspect::FieldNotes;
 use super::run::calibration::calibrate;
@@ -124,8 +124,22 @@ impl Prepared {
     pub(crate) fn load(&mut self, programs: &Programs, tell: &mut dyn FnMut(String)) -> Result<Loaded, Trouble> {
         let compiled = self.build.compile(tell)?;
         let usage = Usage { runs: self.runs, is_confined: false };
-        let measured = programs.measures_coverage.then(|| self.with_probes(&compiled)).transpose()?;
+        let measured = programs.measures_coverage.then(|| self.with_coverage(&compiled)).transpose()?;
         start(&self.build.solution, programs, self.build.part, compiled, &self.cache, usage, measured)
+    }
+
+    /// Does the same with a probe at one `line`, or else at every statement.
+    pub(crate) fn load_with_probes(
+        &mut self,
+        programs: &Programs,
+        line: Option<&LineProbe>,
+    ) -> Result<Probes, Trouble> {
+        let (probes, compiled) = self.build.compile_with_probes(line)?;
+        if let Some(compiled) = compiled {
+            let usage = Usage { runs: 1, is_confined: false };
+            start(&self.build.solution, programs, self.build.part, compiled, &self.cache, usage, None)?;
+        }
+        Ok(probes)
     }
 
     /// Returns the libraries under test, each with its version or folder, once it is loaded.
@@ -133,10 +147,10 @@ impl Prepared {
         &self.build.origins
     }
 
-    fn with_probes(&self, compiled: &Compiled) -> Result<(Vec<u8>, Measurement), Trouble> {
+    fn with_coverage(&self, compiled: &Compiled) -> Result<(Vec<u8>, Measurement), Trouble> {
         let module = std::fs::read(&compiled.file).map_err(|error| Trouble::Cache(compiled.file.clone(), error))?;
         let assembly = self.build.assembly()?;
-        let (module, probes) = Probes::add_to(&module, &assembly).map_err(Trouble::Engine)?;
+        let (module, probes) = super::coverage::probes::Probes::add_to(&module, &assembly).map_err(Trouble::Engine)?;
         Ok((module, Measurement { assembly, probes, blocks: self.build.blocks()? }))
     }
 

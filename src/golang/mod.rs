@@ -13,6 +13,7 @@
 //! | Reading their state | `inspect`, with `memory.rs` |
 //! | Watching and stalling their goroutines | `monitor` |
 //! | Measuring which statements run | `coverage` |
+//! | Recording what they do in one run | `debugger` |
 //! | The Go module that the build adds | `guest` |
 //!
 //! `load` takes a solution through these stages. All but the first need the feature `go`, because the WebAssembly
@@ -32,6 +33,8 @@ pub use crate::compat::{Edition, Part, Target};
 mod build;
 #[cfg(feature = "go")]
 mod coverage;
+#[cfg(feature = "go")]
+pub(crate) mod debugger;
 #[cfg(feature = "go")]
 mod inspect;
 #[cfg(feature = "go")]

@@ -41,6 +41,13 @@ pub struct Answer {
     pub(super) waiting: Option<(Rc<Calls>, usize)>,
 }
 
+#[cfg(feature = "go")]
+impl Answer {
+    pub(crate) fn is_sent(&self) -> bool {
+        self.waiting.is_some()
+    }
+}
+
 impl Future for Answer {
     type Output = Option<Bytes>;
 

@@ -101,6 +101,12 @@ impl Network {
         Answer { waiting: Some((self.0.calls.clone(), key)) }
     }
 
+    /// Returns the number that the trace has given the run's last call.
+    #[cfg(feature = "go")]
+    pub(crate) fn last_number(&self) -> u64 {
+        self.0.numbers.borrow().get()
+    }
+
     /// Sends the messages on a shelf that are `wanted`. Their travel time starts now. A request goes to the current
     /// life of its target, and is lost if the target is down. Released messages arrive even if their link is cut.
     pub fn release(&self, shelf: &Shelf, wanted: impl FnMut(&Message) -> bool) {

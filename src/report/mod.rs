@@ -23,6 +23,7 @@
 //! | `blindness` | where the rules were blind |
 //! | `snippet` | lines of a submission |
 //! | `fields` | the fields of a service during a run |
+//! | `debugger` | the changes of a field, the statements of a step, and the variables at a line |
 //! | `pairs`, `coverage` | the aimed faults and the code that a campaign has reached |
 //! | `comparison`, `side_by_side` | comparisons of two campaigns |
 //! | `totals`, `row`, `units` | results and numbers as text |
@@ -39,6 +40,8 @@ mod checklist;
 mod comparison;
 #[cfg(feature = "go")]
 pub(crate) mod coverage;
+#[cfg(feature = "go")]
+pub(crate) mod debugger;
 pub(crate) mod description;
 mod diagram;
 mod experiment;
@@ -77,6 +80,8 @@ pub(crate) use answer::{
     screen::{Answer, first_names},
 };
 pub use comparison::comparison_text;
+#[cfg(feature = "go")]
+pub(crate) use diagram::StepCode;
 #[cfg(all(unix, feature = "grade"))]
 pub(crate) use diagram::drawing::drawing_of;
 pub use diagram::{Diagram, Recording};

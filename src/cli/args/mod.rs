@@ -2,6 +2,7 @@
 
 mod campaign;
 mod others;
+mod questions;
 mod results;
 mod run;
 mod traces;
@@ -11,6 +12,8 @@ use clap::{Parser, Subcommand, ValueEnum};
 pub(super) use self::{campaign::*, others::*, results::*, run::*, traces::*};
 use super::version;
 use crate::workflow::grade_options::GradeArgs;
+#[cfg(feature = "go")]
+pub(super) use questions::CodeSubject;
 
 /// Exit codes, shown below every help text.
 const EXIT_CODES: &str = "\
@@ -58,7 +61,7 @@ pub(super) enum Command {
     /// Show how raftlab builds and reads a Go solution, and why it cannot read something.
     Doctor(DoctorArgs),
     /// Repeat one run and print its trace.
-    Replay(ReplayArgs),
+    Replay(Box<ReplayArgs>),
     /// Find the smallest scenario that fails like a run, and write it as a test.
     Shrink(ShrinkArgs),
     /// Print a stored trace.

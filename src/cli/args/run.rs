@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use super::questions::QuestionArgs;
 use super::traces::ViewArgs;
 use crate::base::{Instant, Seed};
 use crate::workflow::options::{LabArgs, RulesArgs, SubjectArgs, parse_jobs, parse_positive};
@@ -64,7 +65,8 @@ pub(in crate::cli) struct ReplayArgs {
     #[arg(long)]
     pub(in crate::cli) check_determinism: bool,
 
-    /// Show the whole trace. Without this, a terminal only shows the events that lead to the problem.
+    /// Show the whole trace. Without this, a terminal only shows the events that lead to the problem. With --writes,
+    /// --code or --line, show more than one screen.
     #[arg(long)]
     pub(in crate::cli) all: bool,
 
@@ -80,8 +82,8 @@ pub(in crate::cli) struct ReplayArgs {
     #[arg(long, conflicts_with = "until")]
     pub(in crate::cli) states: bool,
 
-    /// Instead of the trace, show each change of this field of a service in Go, with its line: `kv.data` or `kv.data["k"]`.
-    /// With --until, show only this field of the service.
+    /// For a field of Raft, the same as --writes. For one of a service in Go, such as `kv.data["k"]`, list all its changes as
+    /// lines of a trace. With --until, show only this field of the service.
     #[arg(long, value_name = "FIELD", conflicts_with_all = ["states", "client"])]
     pub(in crate::cli) field: Vec<String>,
 
@@ -90,7 +92,10 @@ pub(in crate::cli) struct ReplayArgs {
     #[arg(value_parser = parse_positive::<usize>, conflicts_with_all = ["until", "states", "field", "columns"])]
     pub(in crate::cli) prints: Option<usize>,
 
-    // This is the last field, because clap puts all later options below its heading.
+    // These are the last fields, because clap puts all later options below their headings.
+    #[command(flatten)]
+    pub(in crate::cli) question: QuestionArgs,
+
     #[command(flatten)]
     pub(in crate::cli) view: ViewArgs,
 }

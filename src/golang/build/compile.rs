@@ -23,6 +23,7 @@ use crate::cluster::LabKind;
 use crate::golang::Solution;
 use crate::golang::coverage::assembly::Assembly;
 use crate::golang::coverage::blocks::{Block, blocks};
+use crate::golang::debugger::{LineProbe, Probes};
 use crate::golang::find::module::name_in_listing;
 use crate::golang::find::source::{Source, pattern, sources};
 use crate::golang::find::tester;
@@ -78,7 +79,12 @@ pub(in crate::golang) struct Build {
     own: Vec<String>,
     /// Their modules, each with its version or folder, once it is compiled.
     pub(in crate::golang) origins: BTreeSet<String>,
+    /// Set while it is compiled with probes. Each kind has its own output, so that Go finds it up to date the next time.
+    probed: Option<&'static str>,
 }
+
+/// Probes are generic functions. Up to this version, later ones of Go only add to the language.
+const LANGUAGE_OF_PROBES: u32 = 21;
 
 fn guest_traits(solution: &Solution) -> Vec<&'static str> {
     // Students of later years follow older solutions, and add this call to their tester.
@@ -150,6 +156,7 @@ impl Build {
             environment,
             own: library.map(|library| library.own).unwrap_or_default(),
             origins: BTreeSet::new(),
+            probed: None,
             names,
         })
     }
@@ -206,7 +213,8 @@ impl Build {
         let _lock = lock(&folder).map_err(unwritable)?;
         self.describe_module(tell)?;
         self.adopt_libraries()?;
-        let built = folder.join(self.part.name()).with_extension("go.wasm");
+        let stem = folder.join([self.part.name(), self.probed.unwrap_or_default()].concat());
+        let built = stem.with_extension("go.wasm");
         if !is_sound(&built) {
             // Go only reads its beginning to decide that it is up to date.
             let _ = std::fs::remove_file(&built);
@@ -224,7 +232,7 @@ impl Build {
         seal(&built).map_err(unwritable)?;
         // The next build can replace Go's file while another process loads this one.
         let bytes = std::fs::read(&built).map_err(unwritable)?;
-        let file = folder.join(self.part.name()).with_extension("wasm");
+        let file = stem.with_extension("wasm");
         write_once(&file, &bytes).map_err(unwritable)?;
         let settings = format!("{:?}{:?}", self.environment, self.names);
         Ok(Compiled {
@@ -239,6 +247,30 @@ impl Build {
             files: self.sources.files.clone(),
             syntax: rewriter::describe(&self.module, &self.sources.files, &self.go)?,
         })
+    }
+
+    /// Compiles the part with a probe at one `line`, or else at every statement. There is no program if the line is refused.
+    pub(in crate::golang) fn compile_with_probes(
+        &mut self,
+        line: Option<&LineProbe>,
+    ) -> Result<(Probes, Option<Compiled>), Trouble> {
+        let usual = self.sources.overlay.clone();
+        let built = |name: &String| Some((name.clone(), usual.read(&self.module_folder.join(name)).ok()?));
+        let files = self.sources.files.keys().filter_map(built).collect();
+        let paths = Paths::of(&self.solution, &self.go.root);
+        let mut probes =
+            rewriter::add_probes(&self.module, &files, &paths.import(&paths.guest().join("probe")), line, &self.go)?;
+        if probes.refusal.is_some() {
+            return Ok((probes, None));
+        }
+        for (name, text) in std::mem::take(&mut probes.files) {
+            self.sources.overlay.put(self.module_folder.join(name), text);
+        }
+        self.probed = Some(if line.is_some() { "-line" } else { "-statements" });
+        let compiled = self.compile(&mut drop);
+        self.probed = None;
+        self.sources.overlay = usual;
+        Ok((probes, Some(compiled?)))
     }
 
     /// Returns the place and the message of each remark of `go vet` about the student's packages. It leaves out those that are
@@ -399,14 +431,23 @@ impl Build {
         // Go raises the language of a module to that of its replacements, but not to that of its workspace.
         let in_workspace = self.workspace.as_ref().and_then(|_| self.solution.module());
         let language = in_workspace.as_ref().and_then(|module| pattern!(r"^\d+\.\d+").find(&module.language));
+        let language = self.language_for_probes().or(language.map(|language| language.as_str().to_owned()));
         for package in self.sources.packages.iter().map(String::as_str).chain(["container/list", "math/rand"]) {
-            let language = language.filter(|_| Path::new(package).starts_with(&self.module));
-            let flags =
-                language.map_or_else(|| flags.to_owned(), |language| format!("{flags} -lang=go{}", language.as_str()));
+            let language = language.as_ref().filter(|_| Path::new(package).starts_with(&self.module));
+            let flags = language.map_or_else(|| flags.to_owned(), |language| format!("{flags} -lang=go{language}"));
             // The revision keeps Go from reusing what another raftlab has compiled.
             build.arg(format!("-gcflags={package}=-race -dwarf=false -env=RAFTLAB={}{flags}", compiler::revision()));
         }
         Ok(())
+    }
+
+    /// Returns none unless the solution's own version of the language is too old for the probes of this build.
+    fn language_for_probes(&self) -> Option<String> {
+        self.probed?;
+        let module = self.solution.module().or_else(|| self.solution.package_module());
+        let own = module.map_or_else(|| self.assume_language(&mut drop), |module| module.language);
+        let minor: u32 = own.split('.').nth(1)?.parse().ok()?;
+        (minor < LANGUAGE_OF_PROBES).then(|| format!("1.{LANGUAGE_OF_PROBES}"))
     }
 
     fn program(&self) -> String {
@@ -480,6 +521,9 @@ impl Build {
             return Ok(());
         }
         let errors = overlay.readable(&errors, &self.solution.root);
+        if self.probed.is_some() {
+            return Err(Trouble::Compile(errors));
+        }
         let not_the_students = |problem: &str| Err(Trouble::GoFailed(format!("{problem}:\n{errors}")));
         let is_replaced = self.solution.replaces_raft_in(self.part);
         if is_replaced && let Some(problem) = missing_additions(&self.solution, &errors) {

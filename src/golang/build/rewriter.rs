@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::compiler::compiler;
 use super::toolchain::Toolchain;
 use super::trouble::Trouble;
+use crate::golang::debugger::{LineProbe, Probes};
 use crate::sources::Syntax;
 
 #[derive(Serialize)]
@@ -92,6 +93,24 @@ pub(super) fn describe(
     files: &BTreeMap<String, String>,
     go: &Toolchain,
 ) -> Result<BTreeMap<String, Syntax>, Trouble> {
+    ask(&serde_json::json!({ "Describes": true, "Packages": packages_of(module, files) }), go)
+}
+
+/// Adds calls of the package at `import` to such files: at one `line`, or else at every statement.
+pub(super) fn add_probes(
+    module: &str,
+    files: &BTreeMap<String, String>,
+    import: &str,
+    line: Option<&LineProbe>,
+    go: &Toolchain,
+) -> Result<Probes, Trouble> {
+    ask(
+        &serde_json::json!({ "Probing": { "Import": import, "Line": line }, "Packages": packages_of(module, files) }),
+        go,
+    )
+}
+
+fn packages_of(module: &str, files: &BTreeMap<String, String>) -> Vec<Package> {
     let mut packages: BTreeMap<&str, Package> = BTreeMap::new();
     for (name, text) in files {
         let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
@@ -99,8 +118,7 @@ pub(super) fn describe(
         package.path = format!("{module}/{folder}");
         package.own.push(File { name: name.clone(), text: text.clone(), imports: BTreeMap::new() });
     }
-    let packages: Vec<Package> = packages.into_values().collect();
-    ask(&serde_json::json!({ "Describes": true, "Packages": packages }), go)
+    packages.into_values().collect()
 }
 
 fn ask<T: DeserializeOwned>(request: &impl Serialize, go: &Toolchain) -> Result<T, Trouble> {

@@ -15,6 +15,7 @@
 //! | Reading messages | `message` |
 //! | Reading what a server has saved | `saved`, with `gob` |
 //! | Reading all fields of a service | `walk`, with `types` |
+//! | Reading any variable for a person | `tree` |
 
 mod fields;
 mod gob;
@@ -29,6 +30,7 @@ mod rivals;
 mod saved;
 mod state;
 mod timer;
+mod tree;
 mod types;
 mod value;
 mod walk;
@@ -44,6 +46,7 @@ pub use mapping::{Mapping, Unknown};
 pub(super) use message::{Facts, Messages, Place};
 pub(super) use rivals::{Doubt, Evidence, settle};
 pub(super) use state::{Layout, State, Watched, Whereabouts};
+pub(super) use tree::{Limits, NoPart, Reader, Value, Variable};
 pub(super) use walk::{Arguments, Objects, Position};
 
 use crate::trace::Variables;

@@ -18,6 +18,9 @@ const REST: u32 = 48;
 /// Size of the description of a field.
 const FIELD: u32 = 24;
 
+/// The flag in the name of an embedded field.
+const EMBEDDED: u8 = 8;
+
 /// Maximum number of fields of a struct, and of types that are remembered. A program can put anything into its memory.
 const FIELDS: u32 = 256;
 const TYPES: usize = 4_096;
@@ -52,12 +55,14 @@ pub(super) enum Shape {
     Interface {
         has_methods: bool,
     },
+    Time,
     /// A function, or something of a library or the tester.
     Hidden,
 }
 
 pub(super) struct Member {
-    pub(super) name: String,
+    pub(super) name: Arc<str>,
+    pub(super) is_embedded: bool,
     pub(super) kind: u32,
     pub(super) offset: u32,
 }
@@ -108,8 +113,11 @@ impl Types {
         let members = description.members()?;
         // Go only names the package of a struct with private fields.
         let package = description.name(description.word(REST)?).unwrap_or_default();
+        if package == "time" && members.first().is_some_and(|first| &*first.name == "wall") {
+            return Some(Shape::Time);
+        }
         let is_of_tester = ["/labrpc", "/labgob", "/tester1"].iter().any(|folder| package.ends_with(folder))
-            || members.iter().any(|member| member.name == "raftstate");
+            || members.iter().any(|member| &*member.name == "raftstate");
         let is_readable = package.is_empty() || package == "sync/atomic" || package.starts_with(&self.module);
         Some(if is_readable && !is_of_tester { Shape::Struct(members) } else { Shape::Hidden })
     }
@@ -142,7 +150,13 @@ impl Description<'_> {
         let (first, count) = (self.word(REST + 8)?, self.word(REST + 16)?);
         let member = |number: u32| {
             let field = Description { address: first.checked_add(FIELD * number)?, ..self };
-            Some(Member { name: self.name(field.word(0)?)?, kind: field.word(8)?, offset: field.word(16)? })
+            let is_embedded = self.memory.get(field.word(0)? as usize)? & EMBEDDED != 0;
+            Some(Member {
+                name: self.name(field.word(0)?)?.into(),
+                is_embedded,
+                kind: field.word(8)?,
+                offset: field.word(16)?,
+            })
         };
         (0..count.min(FIELDS)).map(member).collect()
     }

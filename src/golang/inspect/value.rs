@@ -112,7 +112,7 @@ fn read(kind: Kind, memory: &[u8], address: u32) -> Option<i64> {
 }
 
 /// Decodes the two numbers of a `time.Time`. Returns none for its zero value.
-fn unix_nanos(wall: u64, ext: i64) -> Option<i64> {
+pub(super) fn unix_nanos(wall: u64, ext: i64) -> Option<i64> {
     // Seconds from the year 1 to 1885 and to 1970.
     const WALL_EPOCH: i64 = 59_453_308_800;
     const UNIX_EPOCH: i64 = 62_135_596_800;

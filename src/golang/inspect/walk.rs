@@ -160,6 +160,37 @@ impl Arguments {
     }
 }
 
+/// Returns none for a value with parts.
+pub(super) fn leaf_at<'a>(types: &mut Types, memory: &'a [u8], kind: &Type, address: u32) -> Option<Leaf<'a>> {
+    let signed = || integer(memory, address, kind.size);
+    let content = || slice(memory, pointer(memory, address)?, pointer(memory, address.checked_add(8)?)?).ok();
+    Some(match &kind.shape {
+        Shape::Bool => Leaf::Bool(signed()? != 0),
+        Shape::Signed => Leaf::Signed(signed()?),
+        Shape::Unsigned => Leaf::Unsigned(signed()?.cast_unsigned() & u64::MAX >> (64 - 8 * kind.size)),
+        Shape::Float if kind.size == 4 => Leaf::Float(f32::from_bits(signed()? as u32).into()),
+        Shape::Float => Leaf::Float(f64::from_bits(signed()?.cast_unsigned())),
+        Shape::Text => Leaf::Text(content()?),
+        Shape::Channel if signed()? != 0 => Leaf::Channel,
+        Shape::Slice(element) => {
+            let element = types.at(memory, *element)?;
+            if !matches!(*element, Type { shape: Shape::Unsigned, size: 1, .. }) {
+                return None;
+            }
+            Leaf::Bytes(content()?)
+        }
+        _ => return None,
+    })
+}
+
+/// Returns the addresses of the type and of the value that an interface holds.
+pub(super) fn held_by(types: &mut Types, memory: &[u8], address: u32, has_methods: bool) -> Option<(u32, u32)> {
+    let first = pointer(memory, address).filter(|first| *first != 0)?;
+    let held = if has_methods { pointer(memory, first.checked_add(8)?)? } else { first };
+    let data = address.checked_add(8)?;
+    Some((held, if types.at(memory, held)?.is_direct { data } else { pointer(memory, data)? }))
+}
+
 type Visit<'v, 'a> = &'v mut dyn FnMut(&Position, Leaf<'a>);
 
 struct Walk<'a, 't> {
@@ -188,27 +219,10 @@ impl<'a> Walk<'a, '_> {
     }
 
     fn leaf(&mut self, kind: &Type, address: u32) -> Option<Leaf<'a>> {
-        let memory = self.memory;
-        let signed = || integer(memory, address, kind.size);
-        let content = || slice(memory, pointer(memory, address)?, pointer(memory, address.checked_add(8)?)?).ok();
-        Some(match &kind.shape {
-            Shape::Bool => Leaf::Bool(signed()? != 0),
-            Shape::Signed => Leaf::Signed(signed()?),
-            Shape::Unsigned => Leaf::Unsigned(signed()?.cast_unsigned() & u64::MAX >> (64 - 8 * kind.size)),
-            Shape::Float if kind.size == 4 => Leaf::Float(f32::from_bits(signed()? as u32).into()),
-            Shape::Float => Leaf::Float(f64::from_bits(signed()?.cast_unsigned())),
-            Shape::Text => Leaf::Text(content()?),
-            Shape::Channel if signed()? != 0 => Leaf::Channel,
-            Shape::Struct(members) if members.is_empty() && self.at.path.ends_with(']') => Leaf::Empty,
-            Shape::Slice(element) => {
-                let element = self.types.at(memory, *element)?;
-                if !matches!(*element, Type { shape: Shape::Unsigned, size: 1, .. }) {
-                    return None;
-                }
-                Leaf::Bytes(content()?)
-            }
-            _ => return None,
-        })
+        match &kind.shape {
+            Shape::Struct(members) if members.is_empty() && self.at.path.ends_with(']') => Some(Leaf::Empty),
+            _ => leaf_at(self.types, self.memory, kind, address),
+        }
     }
 
     fn parts(&mut self, kind: &Type, address: u32, visit: Visit<'_, 'a>) -> Option<()> {
@@ -219,7 +233,7 @@ impl<'a> Walk<'a, '_> {
             Shape::Slice(element) => self.row(*element, word(0)?, word(8)?, visit)?,
             Shape::Array { element, count } => self.row(*element, address, *count, visit)?,
             Shape::Struct(members) => {
-                for member in members.iter().filter(|member| member.name != "_") {
+                for member in members.iter().filter(|member| &*member.name != "_") {
                     let at = address.checked_add(member.offset)?;
                     self.inside([".", &member.name, ""], |walk| walk.value(member.kind, at, visit));
                 }
@@ -234,10 +248,8 @@ impl<'a> Walk<'a, '_> {
                 self.at.addresses.pop();
             }
             Shape::Interface { has_methods } => {
-                let first = word(0).filter(|first| *first != 0)?;
-                let held = if *has_methods { pointer(memory, first.checked_add(8)?)? } else { first };
-                let is_direct = self.types.at(memory, held)?.is_direct;
-                self.value(held, if is_direct { address.checked_add(8)? } else { word(8)? }, visit);
+                let (held, at) = held_by(self.types, memory, address, *has_methods)?;
+                self.value(held, at, visit);
             }
             _ => {}
         }

@@ -4,6 +4,7 @@ use super::Monitor;
 use super::stack::Stack;
 use super::symbols::LineId;
 use crate::base::Instant;
+use crate::golang::debugger::Pause;
 use crate::trace::{Awaited, Blocked};
 
 /// Goroutines are numbered from 1.
@@ -35,6 +36,16 @@ impl Operation {
             .get(number as usize)
             .copied()
             .unwrap_or(Other)
+    }
+
+    fn pause(self) -> Pause {
+        match self {
+            Operation::Lock => Pause::Lock,
+            Operation::Call => Pause::Call,
+            Operation::Send => Pause::Send,
+            Operation::Sleep => Pause::Sleep,
+            _ => Pause::Other,
+        }
     }
 }
 
@@ -77,6 +88,9 @@ impl Monitor {
             detector.clocks.spawn(parent, self.last_id);
         }
         self.journal.iter_mut().for_each(|journal| journal.spawn(parent, self.last_id));
+        if origin != 0 {
+            self.tell_watcher(|watcher| watcher.spawns(parent, self.last_id, self.symbols.line(origin).source.clone()));
+        }
         self.last_id
     }
 
@@ -98,6 +112,7 @@ impl Monitor {
     pub(super) fn exit(&mut self, stack: Stack<'_>) {
         self.goroutines.remove(&stack.goroutine);
         self.record_in_journal(|journal, _| journal.exit(stack.goroutine));
+        self.tell_watcher(|watcher| watcher.exits(stack.goroutine));
         if let Some(detector) = &mut self.detector {
             detector.clocks.exit(stack.goroutine);
         }
@@ -112,6 +127,10 @@ impl Monitor {
         };
         let line = stack.line(&self.symbols).unwrap_or(0);
         goroutine.wait = Wait { operation, line, since: self.now };
+        if let Some(watcher) = self.watcher.as_ref().filter(|_| line != 0) {
+            let pause = if goroutine.is_interrupted { Pause::Stall } else { operation.pause() };
+            watcher.open().waits(stack.goroutine, pause, self.symbols.line(line).source.clone(), stack.memory);
+        }
         if std::mem::take(&mut goroutine.is_interrupted) {
             return;
         }

@@ -14,6 +14,7 @@ use super::shadow::Kind;
 use super::stack::{Runtime, Stack};
 use super::symbols::{Code, Symbols};
 use crate::fact::internal::Fact;
+use crate::golang::debugger::Arguments;
 use crate::golang::memory::write;
 use crate::oracle::goroutines::CHANGED_COMMAND;
 
@@ -39,6 +40,7 @@ pub(in crate::golang) trait Monitored: Sized + 'static {
 /// Lets programs call these functions.
 pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<()> {
     linker.func_wrap(MODULE, "begin", begin::<G>)?;
+    linker.func_wrap(MODULE, "probe", probe::<G>)?;
     // Like Go's own detector, these only watch the first byte of a variable.
     tells(linker, "read", |monitor, stack| monitor.access(stack, 1, Kind::Read))?;
     tells(linker, "write", |monitor, stack| monitor.access(stack, 1, Kind::Write))?;
@@ -197,6 +199,21 @@ fn begin<G: Monitored>(mut call: Caller<'_, G>, pointer: u32) -> Result<()> {
     monitor.runtime = Runtime { running, id_offset };
     monitor.variables.end = data_end;
     Ok(())
+}
+
+/// Unlike the other functions with a result, this must not read the clock: the play without probes has not.
+fn probe<G: Monitored>(mut call: Caller<'_, G>, pointer: u32) -> Result<()> {
+    let (memory, guest) = G::enter(&mut call)?;
+    let monitor = guest.monitor();
+    let is_wanted = monitor.watcher.as_ref().is_some_and(|watcher| {
+        let stack = Stack::at(memory, pointer, monitor.runtime);
+        let [site, first, count] = [0, 1, 2].map(|place| stack.argument(place));
+        let arguments =
+            Arguments { memory, site, first, count, stack: stack.bounds(), is_panicking: stack.is_panicking() };
+        watcher.open().probe(stack.goroutine, &arguments)
+    });
+    // The result follows the return address, the site and a slice.
+    write(memory, pointer.saturating_add(8 * 5), &u64::from(is_wanted).to_le_bytes())
 }
 
 fn changed(monitor: &mut Monitor, stack: Stack<'_>) {

@@ -55,6 +55,7 @@ pub(super) use self::variables::{PackageVariables, WrittenByServers};
 use crate::base::{ClientId, Incarnation, Instant};
 use crate::cluster::{StallPlan, Wait};
 use crate::fact::internal::Fact;
+use crate::golang::debugger::{Shared, Watcher};
 
 /// Maximum number of findings of an instance.
 const FINDINGS: usize = 64;
@@ -89,6 +90,8 @@ pub(super) struct Monitor {
     pub(super) journal: Option<Box<Journal>>,
     /// None unless somebody wants to know the fields of the service.
     pub(super) service: Option<Box<ServiceLog>>,
+    /// None unless the user has a question about this instance.
+    pub(super) watcher: Option<Shared<Watcher>>,
     /// The addresses that have received a reply.
     replies: FxHashSet<u32>,
     next_census: Instant,
@@ -141,6 +144,19 @@ impl Monitor {
         if let Some(service) = &mut self.service {
             record(service, &self.symbols);
         }
+    }
+
+    #[inline]
+    pub(super) fn tell_watcher(&self, tell: impl FnOnce(&mut Watcher)) {
+        if let Some(watcher) = &self.watcher {
+            tell(&mut watcher.open());
+        }
+    }
+
+    /// The same for news about the running goroutine.
+    #[inline]
+    pub(super) fn tell_watcher_of(&self, memory: &[u8], tell: impl FnOnce(&mut Watcher, Id)) {
+        self.tell_watcher(|watcher| tell(watcher, self.runtime.goroutine(memory)));
     }
 
     /// Notes that a call has left the instance.

@@ -91,6 +91,10 @@ impl<'a> Stack<'a> {
         (self.low..self.high).contains(&address)
     }
 
+    pub(super) fn bounds(&self) -> std::ops::Range<u32> {
+        self.low..self.high
+    }
+
     /// Returns the callers, the innermost first.
     #[inline]
     pub(super) fn frames(self, symbols: &Symbols) -> impl Iterator<Item = (Owner, LineId)> {

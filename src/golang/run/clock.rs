@@ -8,6 +8,7 @@
 use std::ops::RangeInclusive;
 
 use crate::base::Random;
+use crate::golang::debugger::{Shared, Tape};
 use crate::sim::{Drift, Slowness};
 
 /// Number of instructions that a rested server executes in no time, and the same for its start, which initialises all packages.
@@ -101,6 +102,8 @@ pub(super) struct Clock {
     /// The time of a slow save, and that of all such saves in this step.
     pub(super) save_time: u64,
     slow_saves: u64,
+    /// None unless the user has a question about this run.
+    pub(super) tape: Option<Shared<Tape>>,
 }
 
 impl Clock {
@@ -166,7 +169,13 @@ impl Clock {
     /// Returns the time that this step would take on one processor.
     fn work(&self, fuel: u64) -> u64 {
         let allowance = self.used.map_or(FIRST_ALLOWANCE, |used| ALLOWANCE - used);
-        self.executed(fuel).saturating_sub(allowance) + self.encoding
+        let beyond = self.executed(fuel).saturating_sub(allowance);
+        self.tape.as_ref().map_or(beyond, |tape| tape.open().read(beyond, self.stopped.is_some())) + self.encoding
+    }
+
+    /// Returns whether the instructions that run now can take time.
+    pub(super) fn counts_instructions(&self) -> bool {
+        self.stopped.is_none() && self.tape.as_ref().is_none_or(|tape| !tape.open().is_replayed())
     }
 
     /// Returns the number of instructions in this step.
@@ -215,6 +224,7 @@ impl Clock {
     pub(super) fn rest(&mut self, fuel: u64) {
         let executed = self.executed(fuel);
         let used = self.used.map_or(0, |used| ALLOWANCE.min(used + executed));
+        self.tape.iter().for_each(|tape| tape.open().skip_to_end());
         *self = Clock {
             time: self.now(fuel),
             is_parallel: self.is_parallel || self.work(fuel) > SERIAL,
@@ -224,8 +234,10 @@ impl Clock {
             instructions: self.instructions + executed,
             instructions_of_prints: self.instructions_of_prints + self.printing,
             drift: self.drift,
+            tape: self.tape.take(),
             ..Clock::default()
         };
+        self.tape.iter().for_each(|tape| tape.open().begin_step());
     }
 }
 

@@ -14,6 +14,7 @@ use crate::golang::Solution;
 use crate::golang::build::compile::Compiled;
 use crate::golang::build::home::Home;
 use crate::golang::coverage::Measurement;
+use crate::golang::debugger::Session;
 use crate::golang::find::source::Source;
 use crate::golang::inspect::Glass;
 use crate::golang::monitor::symbols::Code;
@@ -47,6 +48,8 @@ pub(in crate::golang) struct Program {
     pub(super) has_processes: bool,
     /// A hash of its sources, whose text findings can quote, and of how its edition runs it.
     pub(super) fingerprint: Digest,
+    /// Set for the plays that answer a question.
+    pub(super) session: Option<Session>,
 }
 
 impl Program {
@@ -82,6 +85,7 @@ impl Program {
         fingerprint.bytes(format!("{:?}", (part, solution.year(), solution.has_processes())).as_bytes());
         Ok(Program {
             fingerprint,
+            session: None,
             part,
             snapshot_format: solution.year().and_then(Year::snapshot_format),
             has_processes: solution.has_processes(),

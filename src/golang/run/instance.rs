@@ -133,7 +133,7 @@ impl Instance {
         let mut machine = program.machine(guest.clone());
         let fiber = async move { machine.run().await };
         Instance {
-            reporter: Reporter::attach(guest.clone(), environment.clone(), program.has_processes),
+            reporter: Reporter::attach(guest.clone(), environment.clone(), &program),
             program,
             fiber: RefCell::new(Box::pin(fiber)),
             guest,
@@ -282,7 +282,7 @@ impl Instance {
             self.environment.count_instructions(instructions);
             self.instructions.update(|sum| sum + instructions);
             // An interruption lets virtual time pass. That must not happen while the instance's clock is stopped.
-            if mailbox.wait.is_some() || mailbox.clock.stopped.is_none() {
+            if mailbox.wait.is_some() || mailbox.clock.counts_instructions() {
                 return mailbox.wait.is_some();
             }
         }

@@ -40,6 +40,9 @@ pub(super) fn send(
     let request = Outgoing { name, description: &description, args: &encoded(args), bytes: args, computed, place };
     let answer = sender.send_encoded(to, request);
     from.instance().guest.open().monitor.has_sent(*id, name, sender.client());
+    if answer.is_sent() {
+        from.instance().guest.open().monitor.tell_watcher(|watcher| watcher.has_sent(*id, name, sender.last_number()));
+    }
     let (id, caller) = (*id, from.clone());
     from.instance().spawn(async move {
         let reply = answer.await;

@@ -16,6 +16,7 @@ use crate::cluster::{
 };
 use crate::fact::Terms;
 use crate::golang::build::settings::Settings;
+use crate::golang::debugger::Session;
 use crate::golang::inspect::{Glass, Mapping, Scalar, fields_of, type_bytes};
 use crate::golang::{Coverage, Solution};
 use crate::net::TypeMeter;
@@ -56,6 +57,17 @@ impl Programs {
             terms: Arc::default(),
             measures_coverage: false,
         }
+    }
+
+    /// Returns a copy whose programs can be replaced, and whose instances report to a `session`.
+    pub(crate) fn detached(&self, session: Option<&Session>) -> Programs {
+        let copy = Programs { loaded: Arc::default(), ..self.clone() };
+        for program in self.loaded().values() {
+            let mut program = Program::clone(program);
+            program.session = session.cloned();
+            copy.set(program);
+        }
+        copy
     }
 
     /// Returns the student's files of all loaded labs, as they were compiled.

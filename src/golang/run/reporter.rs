@@ -2,12 +2,13 @@
 
 use std::rc::{Rc, Weak};
 
+use super::engine::Program;
 use super::guest::Guest;
 use crate::api::Environment;
 use crate::base::Incarnation;
 use crate::cluster::{Concurrency, Observation, Probe, Wait};
 use crate::fact::internal::Fact;
-use crate::golang::inspect::Doubt;
+use crate::golang::inspect::{Doubt, Reader};
 use crate::golang::monitor::{Found, Journal, Monitor, PackageVariables, ServiceLog, WrittenByServers};
 use crate::oracle::goroutines::DATA_RACE;
 use crate::trace::internal::{Act, Crossing, CrossingKind, Effect, Event};
@@ -21,12 +22,19 @@ pub(super) struct Reporter {
 }
 
 impl Reporter {
-    /// Gives a new instance its monitor. With `has_processes`, the course gives each server its own package variables.
-    pub(super) fn attach(guest: Guest, environment: Environment, has_processes: bool) -> Rc<Reporter> {
+    /// Gives a new instance its monitor.
+    pub(super) fn attach(guest: Guest, environment: Environment, program: &Program) -> Rc<Reporter> {
         let (run, server) = (environment.shared::<Concurrency>(), environment.server());
         let mut mailbox = guest.open();
-        mailbox.monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE));
-        let shared = (!has_processes).then(|| (*environment.shared::<WrittenByServers>()).clone());
+        let reader = || Reader::new(&program.name, mailbox.date);
+        let (tape, watcher) =
+            program.session.as_ref().map(|session| session.attach(program.part, server, reader())).unzip();
+        // Probes read variables without their locks.
+        let has_probes = tape.as_ref().is_some_and(|tape| tape.open().is_replayed());
+        mailbox.monitor = Monitor::new(server, run.stalls.clone(), run.wants(DATA_RACE) && !has_probes);
+        mailbox.monitor.watcher = watcher.flatten();
+        mailbox.clock.tape = tape;
+        let shared = (!program.has_processes).then(|| (*environment.shared::<WrittenByServers>()).clone());
         mailbox.monitor.variables = PackageVariables::new(shared, server.is_some());
         if run.wants_acts() {
             mailbox.monitor.journal = Some(Box::new(Journal::new(mailbox.glass.clone(), mailbox.whereabouts)));
@@ -45,6 +53,7 @@ impl Reporter {
         let (found, stalls, ended) = {
             let monitor = &mut self.guest.open().monitor;
             monitor.stalls.end_step();
+            monitor.tell_watcher(|watcher| watcher.end_step(self.environment.now()));
             (monitor.findings(), std::mem::take(&mut monitor.stalls.begun), std::mem::take(&mut monitor.stalls.ended))
         };
         found.into_iter().for_each(|found| self.run.observe(self.observation(found)));

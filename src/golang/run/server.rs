@@ -291,6 +291,7 @@ impl Server {
     pub(super) fn kill(self: &Rc<Server>) {
         self.instance.guest.open().monitor.kill(self.boot.ctx.now());
         ask(self, Frame::new(Kind::Kill));
+        self.instance.guest.open().monitor.tell_watcher(|watcher| watcher.is_killed());
         // A server that is still starting has not heard of it.
         if !self.instance.program.has_processes && self.is_ready() {
             self.instance.run_out(&self.calls, |deeds, at| self.hear(deeds, at));
@@ -568,6 +569,7 @@ impl Server {
         if let Some(journal) = &mut self.instance.guest.open().monitor.journal {
             journal.waits.requested(id, responder.number());
         }
+        self.instance.guest.open().monitor.tell_watcher(|watcher| watcher.is_requested(id, method, responder.number()));
         self.requests.borrow_mut().insert(id, responder);
         let data = [Bytes::from_static(method.as_bytes()), request.args];
         self.instance.tell(Frame { numbers: [id, method.len() as u32, 0], data, ..Frame::new(Kind::Request) });

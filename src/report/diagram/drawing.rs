@@ -52,6 +52,12 @@ impl Diagram {
         // Students get this page, but not the grader's traces.
         let result = RunResult { trace: None, ..result.clone() };
         let about = About::run(&result, None, diagnosis, replay, &trace).citing(cited);
-        Some(Diagram { about, trace: trace.into(), states: states.into(), sources: sources.into() })
+        Some(Diagram {
+            about,
+            trace: trace.into(),
+            states: states.into(),
+            sources: sources.into(),
+            code: String::new(),
+        })
     }
 }

@@ -76,6 +76,21 @@ pub struct Diagram {
     trace: Vec<u8>,
     states: Vec<u8>,
     sources: Vec<u8>,
+    /// A list of `StepCode` as JSON, or nothing.
+    code: String,
+}
+
+/// The statements that a server has run in one step near the failure.
+#[cfg(feature = "go")]
+#[derive(serde::Serialize)]
+pub(crate) struct StepCode {
+    pub(crate) server: usize,
+    pub(crate) began: Instant,
+    pub(crate) at: Instant,
+    /// The numbers of the calls whose message it has got, and whose request it has sent.
+    pub(crate) heard: Option<u64>,
+    pub(crate) sent: Option<u64>,
+    pub(crate) text: String,
 }
 
 /// A sink that records what a diagram shows of a run.
@@ -116,18 +131,29 @@ impl Diagram {
         let trace = recording.trace.finish().ok().flatten().unwrap_or_default();
         let trace = without_finding(&trace);
         let about = About::run(result, explanation, diagnosis, replay, &String::from_utf8_lossy(&trace));
-        Diagram { about, trace, states: recording.states.finish(), sources: recording.sources.finish(listing) }
+        Diagram {
+            about,
+            trace,
+            states: recording.states.finish(),
+            sources: recording.sources.finish(listing),
+            code: String::new(),
+        }
     }
 
     /// Creates the diagram of a stored trace. It does not contain the states of the servers.
     pub fn of_trace(path: &Path, trace: Vec<u8>) -> Diagram {
         let about = About::stored(path, &String::from_utf8_lossy(&trace));
-        Diagram { about, trace: without_finding(&trace), states: Vec::new(), sources: Vec::new() }
+        Diagram { about, trace: without_finding(&trace), states: Vec::new(), sources: Vec::new(), code: String::new() }
     }
 
     /// Shows a mistake of this run instead of its outcome. `block` is the full report.
     pub(crate) fn showing(self, problem: &Problem<'_>, block: &str) -> Diagram {
         Diagram { about: self.about.showing(problem, block), ..self }
+    }
+
+    #[cfg(feature = "go")]
+    pub(crate) fn with_code(self, steps: &[StepCode]) -> Diagram {
+        Diagram { code: serde_json::to_string(steps).expect("steps have only text and numbers"), ..self }
     }
 
     /// Returns test and seed, such as `2C-persist1-0x74b0ce914b827734`, for the name of a file.
@@ -152,6 +178,7 @@ impl Diagram {
                 ("TRACE", &packed(trace.as_bytes())),
                 ("RECORDS", &packed_output(|output| write_records(&trace, output))),
                 ("STATES", &packed(&self.states)),
+                ("STEPS", &packed(self.code.as_bytes())),
                 ("SOURCES", &packed(in_order(&String::from_utf8_lossy(&self.sources)).as_bytes())),
             ],
         )
@@ -187,7 +214,7 @@ mod tests {
         let template = "<b>TRACE</b> /*STYLE*/ STATES";
         let values = [("STATES", "TRACE"), ("TRACE", "/*STYLE*/"), ("/*STYLE*/", "STATES")];
         assert_eq!(fill(template, &values), "<b>/*STYLE*/</b> STATES TRACE");
-        for name in ["/*STYLE*/", "/*SCRIPTS*/", "\"ABOUT\"", "TRACE", "RECORDS", "STATES", "SOURCES"] {
+        for name in ["/*STYLE*/", "/*SCRIPTS*/", "\"ABOUT\"", "TRACE", "RECORDS", "STATES", "SOURCES", "STEPS"] {
             assert_eq!(PAGE.matches(name).count(), 1, "{name}");
         }
     }

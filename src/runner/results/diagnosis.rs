@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::duty::Duty;
 use super::location::{Location, cleaned};
 use super::piece::Piece;
-use crate::base::{Instant, Seed};
+use crate::base::{Instant, Seed, ServerId};
 use crate::runner::run::outcome::Finding;
 
 /// Maximum numbers of locations, of values, of notes, and of the lines of a story.
@@ -26,6 +26,10 @@ pub(crate) struct Diagnosis {
     pub(crate) unwritten: Option<Piece>,
     /// The lines of that step, and then those at which it has become visible.
     pub(crate) locations: Vec<Location>,
+    /// The server that has run the first of these lines, if the replay has shown that.
+    pub(crate) server: Option<ServerId>,
+    /// A field whose earlier changes say more than the statements at that line, such as `nextIndex[2]`.
+    pub(crate) field: Option<String>,
     /// What else the replay has shown, for people.
     pub(crate) notes: Vec<String>,
     /// A table of what has happened to one shard. It only makes sense as a whole.
@@ -98,6 +102,8 @@ impl Diagnosis {
         step: None,
         unwritten: None,
         locations: Vec::new(),
+        server: None,
+        field: None,
         notes: Vec::new(),
         story: Vec::new(),
         hint: None,
@@ -137,7 +143,8 @@ impl Diagnosis {
         }
         self.notes.truncate(NOTES);
         self.story.truncate(STORY);
-        let mut texts: Vec<&mut String> = self.notes.iter_mut().chain(&mut self.story).chain(&mut self.hint).collect();
+        let mut texts: Vec<&mut String> =
+            self.notes.iter_mut().chain(&mut self.story).chain(&mut self.hint).chain(&mut self.field).collect();
         if let Some(MissedDuty { sentence, values, .. }) = &mut self.step {
             values.truncate(VALUES);
             texts.push(sentence);
@@ -159,6 +166,10 @@ impl Diagnosis {
 #[derive(Serialize, Deserialize)]
 struct Stored {
     locations: Vec<Location>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    server: Option<ServerId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    field: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     last_steps: Vec<Location>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -185,17 +196,29 @@ impl From<Diagnosis> for Stored {
         let notes = diagnosis.why();
         let story = Some(diagnosis.story.len()).filter(|lines| *lines > 0);
         let is_certain = diagnosis.is_proven();
-        let Diagnosis { step, unwritten, locations, hint, search, last_steps, .. } = diagnosis;
+        let Diagnosis { step, unwritten, locations, server, field, hint, search, last_steps, .. } = diagnosis;
         let duty = step.as_ref().map(|step| step.duty.name().to_owned());
         let values = step.map(|step| step.values).unwrap_or_default();
-        Stored { locations, last_steps, notes, story, duty, is_certain, values, hint, unwritten, search }
+        Stored { locations, server, field, last_steps, notes, story, duty, is_certain, values, hint, unwritten, search }
     }
 }
 
 impl From<Stored> for Diagnosis {
     fn from(stored: Stored) -> Diagnosis {
-        let Stored { locations, last_steps, mut notes, story, duty, is_certain, values, hint, unwritten, search } =
-            stored;
+        let Stored {
+            locations,
+            server,
+            field,
+            last_steps,
+            mut notes,
+            story,
+            duty,
+            is_certain,
+            values,
+            hint,
+            unwritten,
+            search,
+        } = stored;
         let story = notes.split_off(notes.len().saturating_sub(story.unwrap_or(0)));
         let mut step = None;
         // The duty of a later release is unknown. Its notes still say everything.
@@ -207,7 +230,7 @@ impl From<Stored> for Diagnosis {
             let certainty = if is_certain { Certainty::Proven } else { Certainty::Observed };
             step = Some(MissedDuty { duty, certainty, sentence, values });
         }
-        Diagnosis { step, unwritten, locations, notes, story, hint, search, last_steps }.cleaned()
+        Diagnosis { step, unwritten, locations, server, field, notes, story, hint, search, last_steps }.cleaned()
     }
 }
 

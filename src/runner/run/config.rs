@@ -97,6 +97,12 @@ impl RunConfig {
         RunConfig { ends_storms: false, ..self }
     }
 
+    /// Replaces the programs by others of the same solution.
+    #[cfg(feature = "go")]
+    pub(crate) fn with_factory(&self, factory: Arc<dyn Factory>) -> RunConfig {
+        RunConfig { factory, ..self.clone() }
+    }
+
     pub(crate) fn with_rules(&self, rules: Rules) -> RunConfig {
         RunConfig { rules, ..self.clone() }
     }

@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use indicatif::ProgressBar;
 
 use crate::cluster::LabKind;
+use crate::golang::debugger::{LineProbe, Probes};
 use crate::golang::files::SolutionFiles;
-use crate::golang::{Loaded, Loader, Prepared, Programs, Solution};
+use crate::golang::{Loaded, Loader, Prepared, Programs, Solution, Trouble};
 use crate::lab::Test;
 use crate::memory::Code;
 use crate::runner::{Builder, Planned, Work};
@@ -129,6 +130,28 @@ impl Builds {
     /// Compiles and loads what a test needs, unless that has happened.
     pub(super) fn load_for(&self, test: &Test) -> Result<(), Failed> {
         test.lab().programs().into_iter().try_for_each(|target| self.load(target).map(drop))
+    }
+
+    /// Compiles a part with probes, and puts it into other `programs`.
+    pub(super) fn load_with_probes(
+        &self,
+        part: LabKind,
+        programs: &Programs,
+        line: Option<&LineProbe>,
+    ) -> Result<Probes, Failed> {
+        let mut prepared = open(self.parts[&part].prepared.as_ref().map_err(Failed::clone)?);
+        let has_expressions = line.is_some_and(|line| !line.expressions.is_empty() || !line.condition.is_empty());
+        prepared.load_with_probes(programs, line).map_err(|trouble| match trouble {
+            Trouble::Compile(errors) if has_expressions => {
+                // Their places are in raftlab's own text.
+                let reasons: Vec<&str> = errors.lines().map(|error| error.split_once(": ").map_or(error, |(_, why)| why)).collect();
+                Failed::usage(format!("Go does not accept an expression of --eval or --if: {}", reasons.join("\n")))
+            }
+            Trouble::Compile(errors) => Failed::trouble(format!(
+                "raftlab cannot record this code, which is a bug of raftlab. Your own prints do not change the run, either.\n{errors}"
+            )),
+            other => other.into(),
+        })
     }
 
     /// Returns the error of the first lab that has not compiled.

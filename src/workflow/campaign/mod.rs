@@ -15,6 +15,7 @@
 //! | `revisit` | The runs with which a check goes back to the open ones |
 //! | `again` | One of its problems, after the code has changed |
 //! | `locate` | The source lines of its findings |
+//! | `probed` | The programs that answer a question about one of its runs |
 //! | `experiment` | Its failed tests of services, with the reference Raft |
 //! | `gate`, `against` | Its baseline; the runs of another commit as a baseline |
 
@@ -34,6 +35,8 @@ pub(crate) mod locate;
 pub(crate) mod memory;
 mod new_go;
 pub(crate) mod plan;
+#[cfg(feature = "go")]
+pub(crate) mod probed;
 pub(crate) mod results;
 pub(crate) mod revisit;
 pub(crate) mod solution;

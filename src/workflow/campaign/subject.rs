@@ -14,13 +14,15 @@ use super::builds::{Builds, name_of, origin_of};
 use super::deviations;
 #[cfg(feature = "go")]
 use super::go_version::choose;
+#[cfg(feature = "go")]
+use super::probed::Probed;
 use super::solution::solution;
 use crate::base::Seed;
 use crate::cluster::library::Offer;
 use crate::cluster::{Implementation, LabKind};
 use crate::golang::Solution;
 #[cfg(feature = "go")]
-use crate::golang::{Loader, Programs, Toolchain, Trouble};
+use crate::golang::{Loader, Programs, Toolchain, Trouble, debugger::LineProbe};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
 use crate::memory::Code;
 use crate::runner::{Builder, Cache, Location, Planned, RunConfig, StoredCampaign, this_program};
@@ -308,6 +310,15 @@ impl Subject {
         state.is_some_and(|(_, is_started)| !is_started || !solution.has(lab))
     }
 
+    /// Returns the error for a question about an implementation whose statements raftlab cannot record.
+    pub(crate) fn without_probes(&self) -> Failed {
+        Failed::usage(format!(
+            "--field, --writes, --code and --line are for labs in Go, and are not available for {}. --states shows each change \
+             of Raft's variables, and the trace has your own log lines",
+            if self.is_in_go() { "a library" } else { "Rust" }
+        ))
+    }
+
     /// Returns the error for a test of a service that the implementation does not have.
     pub(crate) fn without_service(&self, test: &Test) -> Failed {
         let path = test.path();
@@ -553,6 +564,18 @@ impl Subject {
     /// Compiles what one of the prepared tests needs.
     pub(crate) fn build(&self, test: &Test) -> Result<(), Failed> {
         self.builds.as_ref().map_or(Ok(()), |builds| builds.load_for(test))
+    }
+
+    /// Compiles the same with a probe at one `line`, or else at every statement.
+    pub(crate) fn probed(&self, test: &Test, line: Option<&LineProbe>) -> Result<Probed, Failed> {
+        match (&self.builds, &self.programs) {
+            (Some(builds), Some(programs)) if self.can_have_probes() => Probed::build(builds, programs, test, line),
+            _ => Err(self.without_probes()),
+        }
+    }
+
+    pub(crate) fn can_have_probes(&self) -> bool {
+        self.solution.as_ref().is_some_and(|solution| !solution.has_adapter())
     }
 
     /// Returns what compiles the other labs during a campaign. It prints its notes above the `progress`.

@@ -21,6 +21,8 @@ type Request struct {
 	Packages   []Package
 	// Describes asks for the Syntax of the student's files, and for no changes.
 	Describes bool
+	// Probing asks for Probes in files that have been rewritten before.
+	Probing *Probing
 }
 
 // Package has the files of one folder.
@@ -80,6 +82,9 @@ func Serve(in io.Reader, out io.Writer) error {
 	var request Request
 	if err := json.NewDecoder(in).Decode(&request); err != nil {
 		return err
+	}
+	if request.Probing != nil {
+		return json.NewEncoder(out).Encode(addProbes(request))
 	}
 	if request.Describes {
 		return json.NewEncoder(out).Encode(syntaxOfAll(request))

@@ -1,0 +1,60 @@
+//! The questions of `raftlab replay` about a run in Go.
+#![cfg_attr(not(feature = "go"), allow(dead_code, reason = "without Go, every question gets the same error"))]
+
+use crate::base::Instant;
+
+/// The options that only fit a trace.
+const OF_TRACE: [&str; 9] =
+    ["field", "until", "states", "prints", "columns", "only", "ignore", "client", "check_determinism"];
+
+#[derive(clap::Args)]
+#[command(next_help_heading = "Questions about a lab in Go (--server and --to choose another place than the problem)")]
+#[command(group = clap::ArgGroup::new("question").args(["writes", "code", "line"]).conflicts_with_all(OF_TRACE))]
+pub(in crate::cli) struct QuestionArgs {
+    /// Who wrote this? Show the last changes of a field, such as `rf.nextIndex[0]` or `kv.data`.
+    #[arg(long, value_name = "FIELD")]
+    pub(in crate::cli) writes: Vec<String>,
+
+    /// What did the code do? Show the statements of the problem, of a message such as AppendEntries#91, or at a time such as 4.1.
+    #[arg(long, value_name = "MESSAGE|TIME", value_parser = parse_subject, conflicts_with = "from")]
+    pub(in crate::cli) code: Option<Option<CodeSubject>>,
+
+    /// With --code and a message, show its sender instead of its handler.
+    #[arg(long, requires = "code", conflicts_with_all = ["writes", "line"])]
+    pub(in crate::cli) sender: bool,
+
+    /// What was true here? Show the local variables each time before a line ran, such as raft.go:212.
+    #[arg(long, value_name = "FILE:LINE")]
+    pub(in crate::cli) line: Option<String>,
+
+    /// With --line, also show this expression in Go, such as `len(rf.log)`.
+    #[arg(long, value_name = "EXPRESSION", requires = "line", conflicts_with_all = ["writes", "code"])]
+    pub(in crate::cli) eval: Vec<String>,
+
+    /// With --line, only show the times at which this condition in Go held.
+    #[arg(long = "if", value_name = "CONDITION", requires = "line", conflicts_with_all = ["writes", "code"])]
+    pub(in crate::cli) condition: Option<String>,
+}
+
+impl QuestionArgs {
+    pub(in crate::cli) fn is_asked(&self) -> bool {
+        !self.writes.is_empty() || self.code.is_some() || self.line.is_some()
+    }
+}
+
+#[derive(Clone)]
+pub(in crate::cli) enum CodeSubject {
+    Message { name: String, number: u64 },
+    Instant(Instant),
+}
+
+/// A bare number could mean a message, a time or a problem.
+fn parse_subject(text: &str) -> Result<CodeSubject, &'static str> {
+    let subject = match text.split_once('#') {
+        Some((name, number)) => {
+            number.parse().ok().map(|number| CodeSubject::Message { name: name.to_owned(), number })
+        }
+        None => text.parse().ok().filter(|_| text.contains('.')).map(CodeSubject::Instant),
+    };
+    subject.ok_or("expected a message like AppendEntries#91 or a time like 4.0; put a problem or a test before --code")
+}

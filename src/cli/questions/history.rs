@@ -1,0 +1,64 @@
+//! `--writes` and `--line`.
+
+use super::choices;
+use super::inquiry::{Inquiry, scope};
+use crate::cli::args::ReplayArgs;
+use crate::cli::single_run::SingleRun;
+use crate::golang::debugger::{LineProbe, Question, Topic, Window};
+use crate::report::debugger::Screen;
+use crate::workflow::error::Failed;
+
+pub(super) fn changes<'a>(
+    args: &ReplayArgs,
+    single: &'a SingleRun,
+    screen: Screen<'_>,
+) -> Result<(Inquiry<'a>, String), Failed> {
+    let probed = single.subject.probed(&single.test, None)?;
+    let mut fields = Vec::new();
+    for text in args.question.writes.iter().chain(&args.field) {
+        fields.push(probed.field(text).ok_or_else(|| {
+            Failed::usage(format!(
+                "`{text}` is no field such as `rf.log[3].Term`; for an expression, use --line with --eval"
+            ))
+        })?);
+    }
+    let mut inquiry = Inquiry::begin(single, probed, None);
+    let window = inquiry.window(args);
+    let topic = Topic::Changes(fields.clone());
+    let mut record = inquiry.ask(Question { topic, windows: vec![window.clone()], wants_all: args.all });
+    choices::check_fields(&fields, &record, &scope(&window))?;
+    let earlier = record.changes.partition_point(|change| change.context.at < *window.time.start());
+    record.changes.drain(..earlier);
+    record.is_cut &= earlier == 0;
+    Ok((inquiry, screen.changes(&record, &fields, &scope(&window))))
+}
+
+pub(super) fn visits<'a>(
+    args: &ReplayArgs,
+    single: &'a SingleRun,
+    line: &str,
+    screen: Screen<'_>,
+) -> Result<(Inquiry<'a>, String), Failed> {
+    let place = choices::line(line, &single.listing)?;
+    let probe = LineProbe {
+        file: place.file.to_string(),
+        line: place.line,
+        expressions: args.question.eval.clone(),
+        condition: args.question.condition.clone().unwrap_or_default(),
+    };
+    let probed = single.subject.probed(&single.test, Some(&probe))?;
+    if let Some(refusal) = probed.refusal() {
+        return Err(choices::refused(refusal, &place));
+    }
+    let mut inquiry = Inquiry::begin(single, probed, None);
+    let mut window = inquiry.window(args);
+    let question =
+        |window: &Window| Question { topic: Topic::Visits, windows: vec![window.clone()], wants_all: args.all };
+    let mut record = inquiry.ask(question(&window));
+    // The line can belong to the other side of a message.
+    if record.visits.is_empty() && window.servers != args.view.server {
+        window.servers.clear();
+        record = inquiry.ask(question(&window));
+    }
+    Ok((inquiry, screen.visits(&record, &place, &scope(&window))))
+}

@@ -1,0 +1,133 @@
+//! One question about a run.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use crate::base::{Instant, ServerId, SourcePlace};
+use crate::cli::args::ReplayArgs;
+use crate::cli::single_run::SingleRun;
+use crate::golang::debugger::{Question, Record, Window};
+use crate::runner::internal::{Diagnosis, Finding, Run, RunConfig, play_watched};
+use crate::trace::Digest;
+use crate::trace::internal::Sink;
+use crate::verdict::Verdict;
+use crate::workflow::campaign::locate::summary_of;
+use crate::workflow::campaign::probed::Probed;
+use crate::workflow::error::Exit;
+use crate::workflow::output;
+
+pub(super) const FOR_EVER: Instant = Instant::from_micros(u64::MAX);
+
+pub(super) struct Inquiry<'a> {
+    single: &'a SingleRun,
+    pub(super) probed: Probed,
+    /// The first play, and the digest of the second one.
+    run: Run,
+    second: Option<Digest>,
+}
+
+/// Where a report begins.
+pub(super) struct Spot {
+    pub(super) at: Instant,
+    pub(super) servers: Vec<ServerId>,
+    pub(super) place: Option<SourcePlace>,
+}
+
+impl Spot {
+    pub(super) fn of(finding: &Finding, diagnosis: &Diagnosis) -> Option<Spot> {
+        let first = diagnosis.locations.first();
+        Some(Spot {
+            at: first.and_then(|line| line.at).or(finding.at)?,
+            servers: diagnosis.server.map_or_else(|| finding.servers.clone(), |server| vec![server]),
+            place: first.map(|line| line.source()),
+        })
+    }
+}
+
+fn play(single: &SingleRun, config: &RunConfig, sink: Option<Rc<RefCell<dyn Sink>>>) -> Run {
+    play_watched(&single.test, config, single.seed, sink, single.patience, |_| {
+        output::error("a step of this run does not end in time; a longer --stuck-after waits for it");
+        std::process::exit(Exit::Failed as i32);
+    })
+}
+
+impl<'a> Inquiry<'a> {
+    /// Plays the run with the usual program.
+    pub(super) fn begin(single: &'a SingleRun, probed: Probed, sink: Option<Rc<RefCell<dyn Sink>>>) -> Inquiry<'a> {
+        let run = play(single, &probed.first_play(&single.config), sink);
+        Inquiry { single, probed, run, second: None }
+    }
+
+    /// Returns that of the problem that the user has asked for, or else those of all problems of the run.
+    pub(super) fn spots(&self) -> Vec<Spot> {
+        let single = self.single;
+        if let Some(finding) = single.wanted(&self.run) {
+            let diagnosis = single.diagnosis.clone().unwrap_or_else(|| single.locate(&self.run.focused_on(finding)));
+            return Vec::from_iter(Spot::of(finding, &diagnosis));
+        }
+        let summary = single.diagnose(&single.result(self.run.clone()));
+        summary.problems().iter().filter_map(|problem| Spot::of(&problem.lead().finding, problem.diagnosis())).collect()
+    }
+
+    /// Returns the servers and the time that the user has chosen, and otherwise those of the problem.
+    pub(super) fn window(&self, args: &ReplayArgs) -> Window {
+        let from = args.view.from.unwrap_or_default();
+        let mut to = args.view.to.or(args.until);
+        let mut servers = args.view.server.clone();
+        if (to.is_none() || servers.is_empty())
+            && let Some(spot) = self.spots().into_iter().next()
+        {
+            to = to.or(Some(spot.at).filter(|at| from < *at));
+            if servers.is_empty() {
+                servers = spot.servers;
+            }
+        }
+        Window { servers, time: from..=to.unwrap_or(FOR_EVER) }
+    }
+
+    /// Plays the run with probes.
+    pub(super) fn ask(&mut self, question: Question) -> Record {
+        let config = self.probed.second_play(&self.single.config, question);
+        self.second = Some(play(self.single, &config, None).digest);
+        self.probed.take_record()
+    }
+
+    pub(super) fn is_same_run(&self) -> bool {
+        self.second == Some(self.run.digest)
+    }
+
+    /// Says whether the answer is about the right run, and returns the exit code of that run.
+    pub(super) fn conclude(self, has_expressions: bool) -> Exit {
+        let (digest, second) = (self.run.digest, self.second.unwrap_or(Digest::EMPTY));
+        self.single.warn_if_changed(&self.run);
+        if self.is_same_run() {
+            output::say(&format!("the run has kept its digest {digest}"));
+        } else {
+            let (cause, advice) = if has_expressions {
+                ("an expression", "; use one that changes nothing and takes no lock")
+            } else {
+                ("recording the statements", "")
+            };
+            output::warning(&format!(
+                "{cause} has changed the run (digest {second} instead of {digest}), so the answer may not fit the report{advice}"
+            ));
+        }
+        if self.single.is_error && self.single.wanted(&self.run).is_some() {
+            return Exit::Failed;
+        }
+        Exit::of(Verdict::of_runs(&summary_of(&self.single.result(self.run))).status)
+    }
+}
+
+/// Such as `on S1, up to 004.102305`.
+pub(super) fn scope(Window { servers, time }: &Window) -> String {
+    let names: Vec<String> = servers.iter().map(ServerId::to_string).collect();
+    let mut text = if names.is_empty() { "on any server".to_owned() } else { format!("on {}", names.join(" and ")) };
+    if *time.start() > Instant::START {
+        text += &format!(" from {}", time.start());
+    }
+    if *time.end() < FOR_EVER {
+        text += &format!(" up to {}", time.end());
+    }
+    text
+}

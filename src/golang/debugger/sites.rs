@@ -1,0 +1,103 @@
+//! The probes of a program. `guest/rewriter/probes.go` documents these messages.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Deserializer, Serialize};
+
+use crate::base::SourcePlace;
+
+#[derive(Serialize)]
+#[serde(rename_all = "PascalCase")]
+pub(crate) struct LineProbe {
+    pub(crate) file: String,
+    pub(crate) line: u32,
+    pub(crate) expressions: Vec<String>,
+    pub(crate) condition: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(crate) struct Probes {
+    pub(in crate::golang) files: BTreeMap<String, String>,
+    pub(super) sites: Vec<Site>,
+    pub(crate) roots: Vec<Root>,
+    pub(crate) refusal: Option<Refusal>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+pub(super) struct Site {
+    pub(super) event: Event,
+    #[serde(deserialize_with = "place")]
+    pub(super) place: SourcePlace,
+    #[serde(default)]
+    pub(super) label: String,
+    #[serde(default)]
+    pub(super) values: Vec<Slot>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Event {
+    /// A function begins with its parameters, reaches its last brace, or has its results.
+    Enters,
+    Ends,
+    Leaves,
+    /// A statement begins: any, one that takes a lock or defers its release, or one that only prints.
+    Begins,
+    Locks,
+    Prints,
+    /// It has set variables.
+    Sets,
+    /// A condition begins, compares two values, evaluates another term, or has its result.
+    Tests,
+    Compares,
+    Term,
+    Decides,
+    /// The body of a loop begins.
+    Round,
+    /// The probe of a single line begins, has passed its condition, and ends.
+    Arrives,
+    Locals,
+    Departs,
+    /// An expression of the user has results, or panics.
+    Shows,
+    Panics,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(super) struct Slot {
+    pub(super) name: String,
+    pub(super) root: String,
+    pub(super) constants: BTreeMap<String, String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+pub(crate) struct Root {
+    pub(crate) name: String,
+    pub(crate) receivers: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(crate) struct Refusal {
+    pub(crate) lines: Vec<u32>,
+    pub(crate) expression: String,
+    pub(crate) error: String,
+    pub(crate) unknown: String,
+    pub(crate) choices: Vec<String>,
+}
+
+fn place<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SourcePlace, D::Error> {
+    String::deserialize(deserializer).map(|text| SourcePlace::parse(&text))
+}
+
+impl Probes {
+    /// Returns the first line of the statement around a place.
+    pub(crate) fn statement_at(&self, place: &SourcePlace) -> Option<&SourcePlace> {
+        let places = self.sites.iter().map(|site| &site.place);
+        places.filter(|own| own.file == place.file && own.line <= place.line).max()
+    }
+}

@@ -1,0 +1,71 @@
+//! The answers of `raftlab replay --writes`, `--code` and `--line`.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `history` | The changes of a field, and the visits of a line |
+//! | `code` | The statements of a step |
+//! | `outline` | Which of them matter most |
+
+mod code;
+mod history;
+mod outline;
+
+use super::plain::plain;
+use crate::base::SourcePlace;
+use crate::golang::debugger::{Cause, Context};
+use crate::sources::Listing;
+
+/// The room for an answer.
+#[derive(Clone, Copy)]
+pub(crate) struct Screen<'a> {
+    pub(crate) listing: &'a Listing,
+    pub(crate) width: usize,
+    pub(crate) rows: usize,
+}
+
+impl Screen<'_> {
+    /// Leaves the folder out, unless another file has the same name.
+    pub(crate) fn place(&self, place: &SourcePlace) -> String {
+        let name = place.file.rsplit('/').next().unwrap_or_default();
+        let is_unique = self.listing.names().filter(|other| other.rsplit('/').next() == Some(name)).count() == 1;
+        plain(&format!("{}:{}", if is_unique { name } else { &place.file }, place.line))
+    }
+
+    fn function(&self, place: &SourcePlace) -> &str {
+        self.listing.line_at(place).map_or("", |line| line.function)
+    }
+
+    fn place_in_function(&self, place: &SourcePlace) -> String {
+        format!("{} in {}", self.place(place), self.function(place))
+    }
+
+    /// Breaks a text that follows `head` into rows, and indents the further ones.
+    fn wrapped(&self, head: &str, text: &str, indent: usize) -> Vec<String> {
+        let margin = " ".repeat(indent);
+        let options = textwrap::Options::new(self.width).initial_indent(head).subsequent_indent(&margin);
+        let text = plain(text);
+        let rows = textwrap::wrap(&text, options.word_splitter(textwrap::WordSplitter::NoHyphenation));
+        rows.iter().map(|row| row.trim_end().to_owned()).collect()
+    }
+}
+
+/// Such as `004.101820  S1.1`.
+fn time_and_server(context: &Context) -> String {
+    format!("{}  {}", context.at, context.server.map_or_else(|| "clerk".to_owned(), |server| server.to_string()))
+}
+
+fn cause_text(cause: Cause) -> String {
+    let (part, message) = match cause {
+        Cause::Request(message) => ("", message),
+        Cause::Reply(message) => ("reply to ", message),
+        Cause::Entry(index) => return format!("index {index} from the apply channel"),
+    };
+    let term = message.term.map(|term| format!(", sent in term {term}")).unwrap_or_default();
+    format!("{part}{}#{}{term}", message.name, message.number)
+}
+
+/// Names the message of a goroutine. Of one that has got none itself, raftlab only knows what has come before.
+fn occasion(context: &Context) -> Option<String> {
+    let arrived = context.arrived.map(|cause| format!("after {}", cause_text(cause)));
+    context.cause.map(cause_text).or(arrived)
+}

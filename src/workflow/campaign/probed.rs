@@ -1,0 +1,64 @@
+//! The two plays of a run that answer a question about it.
+
+use std::sync::Arc;
+
+use super::builds::Builds;
+use crate::base::SourcePlace;
+use crate::cluster::LabKind;
+use crate::golang::Programs;
+use crate::golang::debugger::{FieldPath, LineProbe, Probes, Question, Record, Refusal, Session};
+use crate::lab::Test;
+use crate::runner::RunConfig;
+use crate::workflow::error::Failed;
+
+pub(crate) struct Probed {
+    usual: Programs,
+    with_probes: Programs,
+    probes: Vec<(LabKind, Arc<Probes>)>,
+    session: Session,
+}
+
+impl Probed {
+    /// Compiles the programs of a test with a probe at one `line`, or else at every statement.
+    pub(super) fn build(
+        builds: &Builds,
+        usual: &Programs,
+        test: &Test,
+        line: Option<&LineProbe>,
+    ) -> Result<Probed, Failed> {
+        let with_probes = usual.detached(None);
+        let mut probes = Vec::new();
+        for part in test.lab().programs() {
+            probes.push((part, Arc::new(builds.load_with_probes(part, &with_probes, line)?)));
+        }
+        Ok(Probed { usual: usual.clone(), with_probes, probes, session: Session::default() })
+    }
+
+    /// Says why the line has no probe, if so.
+    pub(crate) fn refusal(&self) -> Option<&Refusal> {
+        self.probes.iter().find_map(|(_, probes)| probes.refusal.as_ref())
+    }
+
+    pub(crate) fn field(&self, text: &str) -> Option<FieldPath> {
+        FieldPath::parse(text, &Vec::from_iter(self.probes.iter().flat_map(|(_, probes)| &probes.roots)))
+    }
+
+    pub(crate) fn statement_at(&self, place: &SourcePlace) -> Option<&SourcePlace> {
+        self.probes.iter().find_map(|(_, probes)| probes.statement_at(place))
+    }
+
+    /// Returns the configuration of the first play. It must be played exactly once.
+    pub(crate) fn first_play(&self, config: &RunConfig) -> RunConfig {
+        config.with_factory(Arc::new(self.usual.detached(Some(&self.session))))
+    }
+
+    /// The same for the play with probes. It has the same events, but no findings about races or single steps.
+    pub(crate) fn second_play(&self, config: &RunConfig, question: Question) -> RunConfig {
+        self.session.ask(question, &self.probes);
+        config.with_factory(Arc::new(self.with_probes.detached(Some(&self.session)))).with_step_watch(None)
+    }
+
+    pub(crate) fn take_record(&self) -> Record {
+        self.session.take_record()
+    }
+}
