@@ -13,7 +13,7 @@ use super::view;
 use crate::api::install_logger;
 use crate::base::Instant;
 use crate::cluster::{Figures, LabKind};
-use crate::report::{Fields, Page, Prints, ReplayCommand, View, run_text, terminal_width};
+use crate::report::{Fields, NextQuestion, Page, Prints, ReplayCommand, View, run_text, terminal_width};
 use crate::runner::internal::{Diagnosis, Excerpt, Explanation, Outcome, RunResult, Summary, Symptom};
 use crate::trace::internal::{Destination, Event, Scene, Sink, TextSink, WithStates};
 use crate::verdict::Verdict;
@@ -125,6 +125,10 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
             let text =
                 Page::new(terminal_width(), &single.listing).problem(&verdict.problems, place, &summary, usize::MAX);
             output::say(&format!("\n{text}\nFor all details of this run:\n{}", single.replay.of_run(&result)));
+            let problem = &verdict.problems[place];
+            if let Some(question) = NextQuestion::about(&result, &problem.lead().finding, problem.diagnosis()) {
+                output::say(&format!("To {}, add {}", question.effect, question.options));
+            }
         }
         None => tell(&result, &summary, explanation.as_ref(), &single.replay),
     }

@@ -4,10 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::builder::DiagnosisBuilder;
 use super::cause::causes;
 use super::chain::Chain;
+use super::explainer::Explainer;
 use super::hints::mistake_of_rule;
+use super::loss::{has_reached, loss_behind};
 use super::named::is_race_in_encoder;
 use super::panic::Panic;
 use super::replay::{History, Replayed};
@@ -18,7 +19,7 @@ use crate::base::{OrderBy as _, Seed};
 use crate::fact::Terms;
 use crate::fact::internal::Fact;
 use crate::lab::Test;
-use crate::oracle::{Subject, properties};
+use crate::oracle::Subject;
 use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location, Outcome, Piece, Pulse, Run, RunConfig};
 use crate::sources::Listing;
 
@@ -33,15 +34,6 @@ pub(crate) struct Diagnoser<'a> {
     pub(crate) patience: Duration,
     /// Advances with every step of a play, if another thread watches it.
     pub(crate) pulse: Option<&'a Pulse>,
-}
-
-/// Returns the warning about a value that gob has lost before a finding that can follow from this.
-pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding> {
-    let is_unrelated = own.is_only_traffic() || properties(&own.rule).is_some_and(|rule| rule.is_of_go());
-    // What a clerk loses cannot make Raft break a rule.
-    let is_of_raft = properties(&own.rule).is_some_and(|rule| !rule.is_about(Subject::Service));
-    let mut earlier = run.also.iter().filter(|loss| !(is_of_raft && loss.servers.is_empty()));
-    earlier.find(|loss| !is_unrelated && loss.at <= own.at && loss.is_about(Subject::Gob))
 }
 
 /// A replay does not show the steps of a killed server, so it would find the line of another one.
@@ -107,7 +99,7 @@ impl Diagnoser<'_> {
             let history = place.zip(replayed.as_ref().ok()).map(|(place, replayed)| &replayed.histories[place]);
             let is_mistake = diagnosis.unwritten.is_none() && finding.severity_in(&test.info).is_error();
             match loss_behind(run, finding) {
-                Some(loss) if is_mistake && self.can_matter(loss, &diagnosis, history) => {
+                Some(loss) if is_mistake && has_reached(loss, &diagnosis, history, self.listing) => {
                     self.with_loss(diagnosis, loss, test, replayed.as_ref().ok().and_then(|all| all.service.as_ref()))
                 }
                 _ => diagnosis,
@@ -150,40 +142,14 @@ impl Diagnoser<'_> {
         if let Some(step) = diagnosis.step.take() {
             diagnosis.notes.insert(0, format!("later, {}", step.sentence));
         }
-        Diagnosis { hint: of_loss.hint, ..diagnosis }
-    }
-
-    /// A lost value can only matter if it has been decoded, and some statement reads it.
-    fn can_matter(&self, loss: &Finding, diagnosis: &Diagnosis, history: Option<&History>) -> bool {
-        if let Some(Fact::LowerCaseField { used: Some(used), .. }) = loss.evidence.first() {
-            // A call decodes its message at once. What the code encodes itself waits on the disk.
-            let is_saved = self.listing.line(used).is_some_and(|line| line.encodes());
-            let has_failed_there = diagnosis.locations.iter().any(|line| line.place() == *used);
-            if is_saved && !has_failed_there && !history.is_some_and(|history| history.activity.has_restored()) {
-                return false;
-            }
-        }
-        let field = match loss.evidence.first() {
-            // What a server does with a committed command does not depend on a reply.
-            Some(Fact::ReplyReused { .. })
-                if diagnosis
-                    .step
-                    .as_ref()
-                    .is_some_and(|step| matches!(step.duty, Duty::RecogniseCopy | Duty::StoreValue)) =>
-            {
-                return false;
-            }
-            Some(Fact::ReplyReused { field, .. } | Fact::LowerCaseField { field, .. }) => field.rsplit('.').next(),
-            _ => return true,
-        };
-        self.listing.lines().any(|line| line.syntax.reads.iter().any(|name| Some(&**name) == field))
+        Diagnosis { hint: of_loss.hint, server: None, field: None, ..diagnosis }
     }
 
     /// Describes what the evidence names itself, or else the first wrong step.
     fn read(&self, finding: &Finding, test: &Test, history: &History, service: Option<&ServiceRecord>) -> Diagnosis {
         let evidence = finding.evidence.iter().filter(|fact| !fact.is_note()).cloned().collect();
         let finding = &Finding { evidence, ..finding.clone() };
-        let mut builder = DiagnosisBuilder {
+        let explainer = Explainer {
             steps: &history.steps,
             wrong: history.wrong.as_deref().unwrap_or_default(),
             terms: &self.config.factory.terms(),
@@ -191,30 +157,26 @@ impl Diagnoser<'_> {
             lines: Default::default(),
             encodes_state: self.config.factory.profile().has_course_interface,
             service,
-            found: vec![],
-            notes: vec![],
-            story: vec![],
-            step: None,
         };
+        let mut found = Diagnosis::UNKNOWN;
         if let Some(name) = unregistered_type_of_service(finding, test) {
             let says = format!("this function started the server, and nothing had registered {name}");
-            builder.add_constructor(None, &says);
+            found = found.line(explainer.at_constructor(None, &says));
         }
         if !finding.is_panic() {
-            builder.show_named(finding);
+            found = found.and(explainer.named_lines(finding));
         }
-        if builder.found.is_empty() {
-            builder.of_service(finding, finding.at.unwrap_or_default());
+        if found.locations.is_empty() {
+            found = found.and(explainer.of_service(finding, finding.at.unwrap_or_default()));
         }
-        if builder.found.is_empty() && builder.step.is_none() {
-            of_raft(&mut builder, finding, test, history);
+        if found.locations.is_empty() && found.step.is_none() {
+            found = found.and(of_raft(&explainer, finding, test, history));
         } else if let Some(panic) = Panic::of(finding, history) {
-            builder.found.truncate(2);
-            builder.show_panic(&panic, finding);
+            found.locations.truncate(2);
+            found = found.and(explainer.lines_of_panic(&panic, finding));
         }
-        let diagnosis = builder.finish();
-        let hint = diagnosis.hint.clone().or_else(|| mistake_of_rule(finding, self.listing).map(str::to_owned));
-        Diagnosis { hint, ..diagnosis }
+        let of_duty = found.step.as_ref().and_then(|step| step.duty.mistake());
+        Diagnosis { hint: of_duty.or_else(|| mistake_of_rule(finding, self.listing)).map(str::to_owned), ..found }
     }
 
     /// Returns what the student has not written yet, if that explains a finding.
@@ -249,12 +211,13 @@ fn unregistered_type_of_service<'f>(finding: &'f Finding, test: &Test) -> Option
     (test.lab().has_contracts() && !is_of_raft).then_some(name)
 }
 
-/// Adds the first wrong step, and then the lines at which it has become visible.
-fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, history: &History) {
-    let chain = Chain::new(&history.steps, finding, test.servers, builder.terms);
+/// Returns the first wrong step, and then the lines at which it has become visible.
+fn of_raft(explainer: &Explainer<'_>, finding: &Finding, test: &Test, history: &History) -> Diagnosis {
+    let chain = Chain::new(&history.steps, finding, test.servers, explainer.terms);
     let link = history.wrong.as_ref().and_then(|_| chain.missing_link(finding));
     let panic = Panic::of(finding, history);
-    let wrong = builder.wrong;
+    let old_snapshot = panic.as_ref().and_then(|panic| explainer.panic_at_old_snapshot(panic));
+    let wrong = explainer.wrong;
     let at = finding.at.unwrap_or_default();
     let mut steps = match (&link, &panic) {
         (Some(link), _) => {
@@ -267,7 +230,7 @@ fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, h
             };
             wrong.iter().find(is_it).into_iter().collect()
         }
-        (None, Some(panic)) if builder.blame_old_snapshot(panic) => vec![],
+        (None, Some(_)) if old_snapshot.is_some() => vec![],
         (None, Some(panic)) => {
             let mut steps = causes(wrong, &panic.data(&chain.servers), at);
             steps.retain(|wrong| wrong.is_certain || !panic.has_ended(&wrong.step));
@@ -283,38 +246,46 @@ fn of_raft(builder: &mut DiagnosisBuilder<'_>, finding: &Finding, test: &Test, h
         }
     };
     steps.extend(&link);
+    let mut found = old_snapshot.unwrap_or(Diagnosis::UNKNOWN);
     if let [first, ..] = steps[..] {
-        builder.step = Some(first.missed_duty());
-        builder.notes.extend(first.note.map(str::to_owned));
-        builder.show(first);
+        found.step = Some(first.missed_duty());
+        found = explainer.lines_of_step(first, found.note(first.note.map(str::to_owned)));
     }
     // The reader also needs to see where it has shown.
     if steps.len() > 1 || panic.is_some() {
-        builder.found.truncate(2);
+        found.locations.truncate(2);
     }
     if let [first, .., last] = steps[..] {
-        if first.duty != last.duty {
-            builder.notes.push(format!("then, at {}, {}", last.step.end, last.sentence));
-        }
-        builder.show(last);
+        let then = (first.duty != last.duty).then(|| format!("then, at {}, {}", last.step.end, last.sentence));
+        found = explainer.lines_of_step(last, found.note(then));
     }
-    if let Some(panic) = &panic {
-        builder.show_panic(panic, finding);
-    }
+    found = found.and(panic.as_ref().and_then(|panic| explainer.lines_of_panic(panic, finding)));
     // The state that contradicts such a request is correct.
     if steps
         .first()
         .is_some_and(|first| first.is_certain && matches!(first.duty, Duty::AskInNewTerm | Duty::SendAsLeader))
     {
-        return;
+        return found;
     }
+    with_origins(explainer, found, finding, panic.and_then(|panic| panic.last_index()))
+}
+
+/// Adds the statements that have produced the data of a finding. A panic has none, but can have read an `index`.
+fn with_origins(explainer: &Explainer<'_>, mut found: Diagnosis, finding: &Finding, index: Option<Datum>) -> Diagnosis {
     let mut data = finding.data();
     // A save is right more often than the value that it gets.
     data.order_by_key(|datum| matches!(datum, Datum::Saved(..)));
-    for datum in data {
-        builder.show_origin(datum);
+    for mut origin in data.iter().filter_map(|datum| explainer.origin_of(*datum)) {
+        found = if found.locations.is_empty() { found.and(origin) } else { found.function(origin.locations.pop()) };
     }
-    if steps.first().is_none_or(|first| !first.is_certain) {
-        builder.show_unchecked(&finding.servers);
+    if !found.is_proven() && !found.locations.is_empty() {
+        found = found.function(explainer.at_unchecked(&finding.servers));
     }
+    if found.step.is_none()
+        && let Some((notes, field)) = data.into_iter().chain(index).find_map(|datum| explainer.history_of(datum))
+    {
+        found.notes.extend(notes);
+        found.field = Some(field);
+    }
+    found
 }

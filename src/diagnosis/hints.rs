@@ -3,7 +3,7 @@
 //! In Go, only the missed duty or the broken rule selects one. Where raftlab cannot read the steps, signs in the evidence
 //! suggest some.
 
-use super::diagnoser::loss_behind;
+use super::loss::loss_behind;
 use crate::base::OrderBy as _;
 use crate::fact::Terms;
 use crate::fact::internal::Fact;

@@ -15,19 +15,23 @@
 //! | `unwritten` | Recognises that a piece of the lab is not written yet |
 //! | `wrong_step`, `words` | Describe what both have found |
 //! | `cause`, `panic` | Follow the data of a finding back to the first wrong step |
-//! | `selectors`, `path`, `builder` | Turn steps into lines |
+//! | `selectors`, `path`, `explainer` | Turn steps into lines |
+//! | `origin` | Follows a value back to its write in an earlier step |
+//! | `loss` | Decides whether a value that gob has lost has reached the wrong step |
 //! | `underline` | Decides whether a line has made a wrong value |
 //! | `services/` | Calls that do not return, and wrong results |
 //! | `hints` | The known mistakes that belong to a diagnosis |
 //! | `problems` | The problems of a campaign, in the order in which to fix them |
 
-mod builder;
 mod cause;
 mod chain;
 mod compare;
 mod diagnoser;
+mod explainer;
 mod hints;
+mod loss;
 mod named;
+mod origin;
 mod panic;
 mod path;
 mod problems;
@@ -43,7 +47,8 @@ mod watch;
 mod words;
 mod wrong_step;
 
-pub(crate) use diagnoser::{Diagnoser, loss_behind};
+pub(crate) use diagnoser::Diagnoser;
 pub(crate) use hints::{hint, likely, needs_signs, possible_mistakes, supported};
+pub(crate) use loss::loss_behind;
 pub(crate) use problems::{Harm, Problem};
 pub(crate) use watch::step_watch;

@@ -1,10 +1,10 @@
 //! The lines that the evidence of a finding names itself, such as both sides of a race.
 
-use super::builder::DiagnosisBuilder;
+use super::explainer::Explainer;
 use super::record::{Shown, Step};
 use crate::base::{OrderBy as _, SourcePlace};
 use crate::fact::internal::{Fact, Value};
-use crate::runner::internal::Finding;
+use crate::runner::internal::{Diagnosis, Finding, Location};
 use crate::trace::internal::{Argument, Description, Effect, Variable};
 
 /// Returns whether one side of a race is the encoding of a message without a lock. That call is correct: the mistake is the
@@ -25,10 +25,10 @@ fn is_proof(fact: &Fact) -> bool {
     )
 }
 
-impl DiagnosisBuilder<'_> {
-    /// Adds the places that the evidence names.
-    pub(super) fn show_named(&mut self, finding: &Finding) {
-        self.show_shared_entries(finding);
+impl Explainer<'_> {
+    /// Returns the places that the evidence names.
+    pub(super) fn named_lines(&self, finding: &Finding) -> Diagnosis {
+        let mut found = Diagnosis::UNKNOWN.line(self.at_shared_entries(finding));
         // A stall is a circumstance, and not a mistake.
         let mut facts: Vec<&Fact> =
             finding.evidence.iter().filter(|fact| !matches!(fact, Fact::Stalled { .. })).collect();
@@ -53,18 +53,20 @@ impl DiagnosisBuilder<'_> {
                 }
                 _ => fact.text(self.terms),
             };
-            self.add_place(&place, finding.at, &says);
+            found = found.line(self.at_place(&place, finding.at, &says));
         }
-        if finding.evidence.iter().any(is_proof) && !is_race_in_encoder(finding) {
-            self.underline();
+        if let Some(first) = found.locations.first_mut()
+            && finding.evidence.iter().any(is_proof)
+            && !is_race_in_encoder(finding)
+        {
+            first.underline(self.listing);
         }
-        if let Some(place) = &finding.place {
-            self.add_place(&SourcePlace::parse(place), finding.at, "the problem became visible here");
-        }
+        let place = finding.place.as_deref().map(SourcePlace::parse);
+        found.line(place.and_then(|place| self.at_place(&place, finding.at, "the problem became visible here")))
     }
 
-    /// Adds the statement that has set the entries of a request, if their encoding races with a change of the log.
-    fn show_shared_entries(&mut self, finding: &Finding) -> Option<()> {
+    /// Returns the statement that has set the entries of a request, if their encoding races with a change of the log.
+    fn at_shared_entries(&self, finding: &Finding) -> Option<Location> {
         let [_, Fact::Accessed { place: writer, .. }, Fact::Accessed { encodes: true, place: sender, .. }, ..] =
             &finding.evidence[..]
         else {
@@ -74,9 +76,12 @@ impl DiagnosisBuilder<'_> {
         self.statements().find(|one| one.changed(Variable::Log).is_some() && one.is_at(writer))?;
         let mut own = self.steps.iter().rev().filter(|step| finding.servers.contains(&step.server.server));
         let (place, at) = own.find_map(|step| Some((entries_sent_at(step, sender)?, step.at)))?;
-        self.add_place(place, Some(at), "this line put a slice of the log itself into the request; copy the entries")?;
-        self.underline();
-        Some(())
+        let line = self.at_place(
+            place,
+            Some(at),
+            "this line put a slice of the log itself into the request; copy the entries",
+        )?;
+        Some(self.underlined(line))
     }
 }
 

@@ -1,12 +1,12 @@
 //! Follows a panic back to the values that have caused it.
 
-use super::builder::DiagnosisBuilder;
+use super::explainer::Explainer;
 use super::record::{Input, Statement, Step};
 use super::replay::History;
 use super::words::change;
 use crate::base::{ServerId, SourcePlace};
 use crate::fact::internal::Fact;
-use crate::runner::internal::{Datum, Duty, Finding};
+use crate::runner::internal::{Datum, Diagnosis, Duty, Finding, Location};
 use crate::sources::Line;
 use crate::trace::internal::{Effect, Usage, Variable};
 
@@ -31,6 +31,21 @@ impl<'a> Panic<'a> {
     /// Returns whether the panic has ended a step, which therefore could not do all its work.
     pub(super) fn has_ended(&self, step: &Step) -> bool {
         self.step.is_some_and(|own| own.number == step.number)
+    }
+
+    /// Returns the index that its goroutine has read last, if the panic is about the bounds of a slice.
+    pub(super) fn last_index(&self) -> Option<Datum> {
+        // These are the words of Go's runtime.
+        let step = self.step.filter(|_| self.reason.contains("out of range"))?;
+        let goroutine = step.accesses.last()?.goroutine;
+        let own = step.accesses.iter().rev().filter(|access| access.goroutine == goroutine);
+        let is_index =
+            |variable: &Variable| matches!(variable, Variable::Next(_) | Variable::Applied | Variable::Commit);
+        let variable = own
+            .filter(|access| self.stack.contains(&access.stack[0]))
+            .filter_map(|access| access.variable)
+            .find(is_index)?;
+        Some(step.memory(variable))
     }
 
     /// Returns what its goroutine has read, the last value first.
@@ -80,42 +95,39 @@ pub(super) fn old_snapshot(step: &Step) -> Option<String> {
     ))
 }
 
-impl DiagnosisBuilder<'_> {
-    /// Returns whether `Snapshot` has panicked instead of ignoring its call, and notes that duty. Such a step never ends, so
-    /// nothing has compared it.
-    pub(super) fn blame_old_snapshot(&mut self, panic: &Panic<'_>) -> bool {
+impl Explainer<'_> {
+    /// Returns the missed duty if `Snapshot` has panicked instead of ignoring its call. Such a step never ends, so nothing has
+    /// compared it.
+    pub(super) fn panic_at_old_snapshot(&self, panic: &Panic<'_>) -> Option<Diagnosis> {
         let is_in_snapshot = panic.stack.iter().any(|place| self.line_is(place, |line| line.function == "Snapshot"));
-        let Some(sentence) = panic.step.filter(|_| is_in_snapshot).and_then(old_snapshot) else { return false };
-        self.miss(Duty::IgnoreOldSnapshot, sentence);
-        true
+        Some(Diagnosis::missed(Duty::IgnoreOldSnapshot, old_snapshot(panic.step.filter(|_| is_in_snapshot)?)?))
     }
 
-    /// Adds the statement that has passed the wrong value, and then the functions between it and the panic.
-    pub(super) fn show_panic(&mut self, panic: &Panic<'_>, finding: &Finding) -> Option<()> {
+    /// Returns the statement that has passed the wrong value, and then the functions between it and the panic.
+    pub(super) fn lines_of_panic(&self, panic: &Panic<'_>, finding: &Finding) -> Option<Diagnosis> {
         let outside_logger = self.outside(&panic.stack, Line::only_reports);
         let own = self.outside(outside_logger, Line::panics_for_caller);
         let (innermost, statement) = (outside_logger.first()?, own.first()?);
-        self.add_unset_field(panic);
-        self.add_last_change(panic, innermost);
         let mut statements = panic.step.iter().flat_map(|step| &step.statements);
         let restore = statements.find(|one| matches!(one.act.effect, Effect::Restores));
         let has_passed_it_on = |restore: &&Statement| {
             let mut callers = own.iter().skip(1);
             callers.any(|caller| restore.act.stack.first().is_some_and(|place| self.are_in_one_function(place, caller)))
         };
-        self.statement(
-            restore.filter(has_passed_it_on),
-            "this line read the saved state, and its function passed that on",
-        );
-        self.add_encoder(statement, true);
-        self.add_place(statement, finding.at, panic.reason);
-        self.add_encoder(statement, false);
-        self.add_place(innermost, finding.at, "this line panicked with the value that its function got");
-        panic.step.inspect(|step| self.add_callee(step, statement, &panic.stack));
-        self.add_caller(own.get(1)?, statement, finding.at)
+        let says = "this line read the saved state, and its function passed that on";
+        let found = Diagnosis::UNKNOWN
+            .line(self.at_unset_field(panic))
+            .line(self.at_last_change(panic, innermost))
+            .line(restore.filter(has_passed_it_on).and_then(|restore| self.at_statement(restore, says)))
+            .line(self.at_encoder(statement, true))
+            .line(self.at_place(statement, finding.at, panic.reason))
+            .line(self.at_encoder(statement, false))
+            .line(self.at_place(innermost, finding.at, "this line panicked with the value that its function got"))
+            .function(panic.step.and_then(|step| self.at_callee(step, statement, &panic.stack)));
+        Some(found.line(own.get(1).and_then(|caller| self.at_caller(caller, statement, finding.at))))
     }
 
-    fn add_unset_field(&mut self, panic: &Panic<'_>) -> Option<()> {
+    fn at_unset_field(&self, panic: &Panic<'_>) -> Option<Location> {
         // These are the words of Go's runtime.
         let is_nil = ["nil pointer", "nil map", "with length 0"].iter().any(|words| panic.reason.contains(words));
         if !is_nil {
@@ -127,20 +139,20 @@ impl DiagnosisBuilder<'_> {
         if let Some(user) = panic.stack.first().filter(is_own) {
             // The course's tester calls these functions by their names.
             let constructors = ["MakeClerk", "MakeLock", "MakeShardCtrler"];
-            return constructors.into_iter().find_map(|name| self.declared(&user.file, name, &says(user)));
+            return constructors.into_iter().find_map(|name| self.at_declaration(&user.file, name, &says(user)));
         }
         let accesses = &panic.step?.accesses;
         let user = &accesses.iter().rfind(|access| panic.stack.contains(&access.stack[0]))?.stack[0];
         accesses.iter().find(|access| access.usage == Usage::ReadsUnset && access.stack[0] == *user)?;
         if user.is_in_raft() {
-            return self.declared("raft", "Make", &says(user));
+            return self.at_declaration("raft", "Make", &says(user));
         }
-        self.add_constructor(Some(user.folder()), &says(user))
+        self.at_constructor(Some(user.folder()), &says(user))
     }
 
-    /// Adds a statement of the same step that has moved an index out of the log, if the `innermost` line reads the log.
+    /// Returns a statement of the same step that has moved an index out of the log, if the `innermost` line reads the log.
     /// This step has no end, so nothing has compared it.
-    fn add_last_change(&mut self, panic: &Panic<'_>, innermost: &SourcePlace) -> Option<()> {
+    fn at_last_change(&self, panic: &Panic<'_>, innermost: &SourcePlace) -> Option<Location> {
         let step = panic.step?;
         step.accesses.iter().find(|access| access.is_to(Variable::Log) && access.stack[0] == *innermost)?;
         let last_index = step.before.last_index().filter(|_| step.change_of(Variable::Log).is_none());
@@ -157,6 +169,6 @@ impl DiagnosisBuilder<'_> {
             }
             _ => false,
         })?;
-        self.statement(Some(statement), &format!("{}, just before the panic", change(statement, self.terms)))
+        self.at_statement(statement, &format!("{}, just before the panic", change(statement, self.terms)))
     }
 }

@@ -1,6 +1,6 @@
 //! Finds lines among all statements that a step has run. These show where it went instead of doing its duty.
 
-use super::builder::DiagnosisBuilder;
+use super::explainer::Explainer;
 use super::record::Step;
 use super::words::{name, occasion};
 use crate::base::{OrderBy as _, SourcePlace};
@@ -20,7 +20,7 @@ pub(super) fn choice(stack: &[SourcePlace], says: impl Into<String>) -> Option<C
 /// An access, and its stack from the first function that is no accessor.
 type Use<'s> = (&'s Access, &'s [SourcePlace]);
 
-impl DiagnosisBuilder<'_> {
+impl Explainer<'_> {
     /// Returns the accesses of a step, the last one first. Prints, saves and the tester's questions are left out.
     fn path<'s>(&self, step: &'s Step, is_wanted: impl Fn(&Access) -> bool) -> Vec<Use<'s>> {
         let matters = |access: &&Access| {

@@ -209,7 +209,7 @@ impl Summary {
             problem.is_error = has_failed_run || problem.is_error_without_strict(self.mode);
         }
         problems.order_by_key(|problem| {
-            let part = self.first_part(problem.runs().into_keys());
+            let part = self.first_part(problem.runs().into_keys().chain(problem.failed_tests()));
             let is_earlier_error = problem.rank != Rank::Warning && part < current_part;
             (
                 !is_earlier_error,

@@ -1,15 +1,13 @@
 //! Turns the selectors of a wrong step into lines. Only statements that have run count.
 
-use std::sync::Arc;
-
-use super::builder::DiagnosisBuilder;
+use super::explainer::Explainer;
 use super::path::{Choice, choice};
 use super::record::{Shown, Statement, Step};
 use super::words::{change, occasion};
 use super::wrong_step::{Selector, WrongStep};
-use crate::base::{ServerId, SourcePlace, Term};
+use crate::base::{SourcePlace, Term};
 use crate::fact::CallId;
-use crate::runner::internal::{Datum, Duty};
+use crate::runner::internal::{Diagnosis, Location};
 use crate::sources::Line;
 use crate::trace::internal::{Access, Awaited, Effect, RpcKind, Usage, Variable};
 
@@ -31,42 +29,45 @@ fn has_taken_part(selector: Selector, step: &Step) -> bool {
     }
 }
 
-impl DiagnosisBuilder<'_> {
-    /// Adds the lines of a wrong step, one for each function. Then adds the function that the first one relies on, and its
-    /// caller if that has decided it.
-    pub(super) fn show(&mut self, wrong: &WrongStep) {
-        let mut first: Option<(&Arc<Step>, Vec<SourcePlace>)> = None;
+impl Explainer<'_> {
+    /// Returns the lines of a wrong step, one for each function. Then come the function that the first one relies on, and its
+    /// caller if that has decided it. They follow the `earlier` ones.
+    pub(super) fn lines_of_step(&self, wrong: &WrongStep, earlier: Diagnosis) -> Diagnosis {
+        let mut found = earlier;
+        let mut first: Option<(&Step, Vec<SourcePlace>)> = None;
         for (position, (step, selector)) in wrong.selectors.iter().enumerate() {
-            let is_first = self.found.is_empty();
+            let is_first = found.locations.is_empty();
             if !is_first && !has_taken_part(*selector, step) {
                 continue;
             }
-            let Some(Choice { stack, says }) = self.choose(step, *selector) else { continue };
-            self.add_function(&stack[0], step, &says);
+            let Some((step, Choice { stack, says })) = self.follow(step, *selector) else { continue };
+            let mut line = self.at_place(&stack[0], Some(step.end), &says);
             if is_first && position == 0 && self.has_made_wrong_value(wrong, &stack[0]) {
-                self.underline();
+                line = line.map(|line| self.underlined(line));
+            }
+            found = found.function(line);
+            if is_first {
+                found = found.on(step.server.server);
             }
             // Either a predicate is wrong, or what its caller does with the answer.
             if is_first && stack.len() > 1 && self.line_is(&stack[0], Line::is_in_predicate) {
-                self.add_function(&stack[1], step, &self.has_called(&stack[0]));
+                found = found.function(self.at_caller(&stack[1], &stack[0], Some(step.end)));
             }
             first = first.or(Some((step, stack)));
         }
-        let Some((step, stack)) = first else { return };
-        if !self.found.first().is_some_and(|first| first.is_wrong) {
-            self.add_callee(step, &stack[0], &[]);
+        let Some((step, stack)) = first else { return found };
+        if !found.locations.first().is_some_and(|first| first.is_wrong) {
+            found = found.function(self.at_callee(step, &stack[0], &[]));
         }
-        if stack.len() > 1 && !self.line_is(&stack[0], Line::is_guarded) {
-            self.add_function(&stack[1], step, &self.has_called(&stack[0]));
-        }
+        let caller = stack.get(1).filter(|_| !self.line_is(&stack[0], Line::is_guarded));
+        found.function(caller.and_then(|caller| self.at_caller(caller, &stack[0], Some(step.end))))
     }
 
-    /// Adds the function from which a line has got a value. The functions of the `running` lines have not returned.
-    pub(super) fn add_callee(&mut self, step: &Step, place: &SourcePlace, running: &[SourcePlace]) {
+    /// Returns the function from which a line has got a value. The functions of the `running` lines have not returned.
+    pub(super) fn at_callee(&self, step: &Step, place: &SourcePlace, running: &[SourcePlace]) -> Option<Location> {
         let has_returned = |callee: &&SourcePlace| !running.iter().any(|line| self.are_in_one_function(line, callee));
-        if let Some(callee) = self.callees(step, place).into_iter().find(has_returned) {
-            self.add_function(callee, step, &format!("this function returned a value to {place}"));
-        }
+        let callee = self.callees(step, place).into_iter().find(has_returned)?;
+        self.at_place(callee, Some(step.end), &format!("this function returned a value to {place}"))
     }
 
     /// Returns a step, and the later ones of its server.
@@ -77,60 +78,7 @@ impl DiagnosisBuilder<'_> {
             .map(|other| &**other)
     }
 
-    /// Adds a line, unless another one of its function is there.
-    pub(super) fn add_function(&mut self, place: &SourcePlace, step: &Step, says: &str) {
-        if !self.found.iter().any(|known| self.are_in_one_function(&known.source(), place)) {
-            self.add_place(place, Some(step.end), says);
-        }
-    }
-
-    /// Adds the last statement that has produced a datum.
-    pub(super) fn show_origin(&mut self, datum: Datum) -> Option<()> {
-        let selector_in = |step: &Step| match datum {
-            Datum::Request(number) => {
-                step.outputs.requests.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
-            }
-            Datum::Reply(number) | Datum::ReplyTerm(number) => {
-                step.outputs.replies.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
-            }
-            Datum::Memory(server, Variable::Role) => {
-                (server == step.server.server).then_some(Selector::Decided(Variable::Role))
-            }
-            Datum::Memory(server, variable) => (server == step.server.server).then_some(Selector::Changed(variable)),
-            Datum::Saved(server, _) => (server == step.server.server).then_some(Selector::Encoded),
-            Datum::Snapshot(server) => (server == step.server.server).then_some(Selector::Saved),
-            Datum::Deliveries(server) => (server == step.server.server).then_some(Selector::Delivered),
-            _ => None,
-        };
-        // What a server had in memory in an earlier life is gone.
-        let is_restart = |step: &Arc<Step>| {
-            step.boots() && matches!(datum, Datum::Memory(server, _) if server == step.server.server)
-        };
-        let life = &self.steps[self.steps.iter().rposition(is_restart).unwrap_or(0)..];
-        let (step, found) = life.iter().rev().find_map(|step| Some((step, self.choose(step, selector_in(step)?)?)))?;
-        if self.found.is_empty()
-            && self.step.is_none()
-            && let Some(Selector::Decided(variable)) = selector_in(step)
-            && changing(step, variable).is_some_and(|statement| self.stale_reply(step, statement).is_some())
-        {
-            self.miss(Duty::IgnoreStaleReply, format!("{} acted on a reply of an earlier term", step.server.server));
-        }
-        self.add_function(&found.stack[0], step, &found.says);
-        Some(())
-    }
-
-    /// Adds the statement that has last shortened a log of these servers, if raftlab could not compare that step.
-    pub(super) fn show_unchecked(&mut self, servers: &[ServerId]) -> Option<()> {
-        self.found.first()?;
-        let mut unread =
-            self.steps.iter().rev().filter(|step| servers.contains(&step.server.server) && step.after.log.is_none());
-        let step = unread.find(|step| step.lowering(Variable::Log).is_some())?;
-        let Choice { stack, says } = self.choose(step, Selector::Changed(Variable::Log))?;
-        self.add_function(&stack[0], step, &format!("{says}; raftlab cannot check where the log begins"));
-        Some(())
-    }
-
-    fn choose(&self, step: &Step, selector: Selector) -> Option<Choice> {
+    pub(super) fn choose(&self, step: &Step, selector: Selector) -> Option<Choice> {
         let last = |is_it: fn(&Effect) -> bool| step.statements.iter().rfind(|statement| is_it(&statement.act.effect));
         let did = |what: &str| format!("{} {what} here", step.server);
         match selector {
@@ -183,6 +131,14 @@ impl DiagnosisBuilder<'_> {
             Selector::Delivered => {
                 let statement = last(|effect| matches!(effect, Effect::Applies(_)))?;
                 choice(&statement.act.stack, did("gave a message to its service"))
+            }
+            // `follow` finds these in earlier steps.
+            Selector::Stored(_) | Selector::Skipped(_) => None,
+            Selector::SetAtStart(variable) => self.set_at_start(step, variable),
+            Selector::Ends(goroutine) => {
+                let last = step.accesses.iter().rfind(|access| access.goroutine == goroutine)?;
+                let says = format!("a sender of {} came as far as this line, and sent nothing", step.server);
+                choice(self.outside(&last.stack, Line::is_in_accessor), says)
             }
             Selector::Waits(goroutine) => self.wait(step, goroutine),
             Selector::LastBranch => self.last_branch(step),
@@ -239,14 +195,8 @@ impl DiagnosisBuilder<'_> {
     fn check_of_reply<'s>(&self, step: &'s Step, statement: &Statement) -> Option<&'s [SourcePlace]> {
         let first = step.statements.iter().find(|other| other.act.history.heard == statement.act.history.heard)?;
         let check = self.outside(&first.act.history.read_turn, Line::is_in_helper);
-        // The guard of a setter knows nothing of the reply.
-        let is_of_setter = |place: &SourcePlace| {
-            let writer = first.act.stack.first().and_then(|place| self.line(place));
-            writer.is_some_and(|writer| {
-                writer.syntax.assigns_parameter && self.line_is(place, |line| line.is_in_function_of(&writer))
-            })
-        };
-        if check.first().is_some_and(|place| !is_of_setter(place)) {
+        // Any other function knows nothing of the reply, so it cannot make the check.
+        if check.first().is_some_and(|place| self.reads_message(step, place)) {
             return Some(check);
         }
         let read: &Access = step.accesses.iter().rfind(|access| access.usage == Usage::ReadsMessage)?;
@@ -309,9 +259,11 @@ impl DiagnosisBuilder<'_> {
 
     /// Returns whether another line than `caller` has led to the same statements, and a save has followed outside of them.
     fn others_save(&self, callees: &[SourcePlace], caller: &SourcePlace) -> bool {
+        // A function with a result can tell the same caller when to save.
+        let has_result = callees.last().is_some_and(|callee| self.line_is(callee, |line| line.owner.returns_value));
         let is_same = |other: &Statement| {
             let stack = &other.act.stack;
-            callees.iter().all(|place| stack.contains(place)) && !stack.contains(caller)
+            callees.iter().all(|place| stack.contains(place)) && (has_result || !stack.contains(caller))
         };
         let is_inside = |place: &SourcePlace| callees.iter().any(|callee| self.are_in_one_function(callee, place));
         let saves_outside = |other: &Statement| other.saves() && !other.act.stack.iter().any(is_inside);

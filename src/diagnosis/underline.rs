@@ -1,6 +1,6 @@
 //! An underline says that this statement has made the wrong value. A missing check or a missing save has no such statement.
 
-use super::builder::DiagnosisBuilder;
+use super::explainer::Explainer;
 use super::record::{Statement, Step};
 use super::selectors::changing;
 use super::wrong_step::{Selector, WrongStep};
@@ -8,7 +8,7 @@ use crate::base::SourcePlace;
 use crate::sources::Line;
 use crate::trace::{Access, Argument, Usage, Variable};
 
-impl DiagnosisBuilder<'_> {
+impl Explainer<'_> {
     /// Returns whether the line at `place`, which the first selector of a step has chosen, has made its wrong value.
     pub(super) fn has_made_wrong_value(&self, wrong: &WrongStep, place: &SourcePlace) -> bool {
         let Some((step, selector)) = wrong.selectors.first() else { return false };

@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use super::record::{State, Step};
-use crate::base::Instant;
+use crate::base::{Index, Instant};
 use crate::runner::internal::{Certainty, Datum, Duty, MissedDuty, Values};
 use crate::trace::{Argument, Call, Variable};
 
@@ -35,6 +35,14 @@ pub(super) enum Selector {
     Woke(Call),
     /// The one at which this goroutine has begun to wait.
     Waits(u32),
+    /// The last one of this goroutine, which has ended.
+    Ends(u32),
+    /// The one that has put this entry into the log, in this step or an earlier one.
+    Stored(Index),
+    /// The one outside of the applier that has moved `lastApplied` over this index.
+    Skipped(Index),
+    /// The one that has set this variable after the saved state was read.
+    SetAtStart(Variable),
     Saved,
     /// The last one that has encoded a value for that.
     Encoded,

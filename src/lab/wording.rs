@@ -19,7 +19,7 @@ impl Wording {
     /// they name a year.
     pub(crate) fn cite(&self, source: &str) -> String {
         static PART: LazyLock<Regex> =
-            LazyLock::new(|| Regex::new(r"\b(2[A-D]|[34][AB])\b( since \d+)?").expect("valid regex"));
+            LazyLock::new(|| Regex::new(r"\b(2[A-D]|[34][AB])\b( (?:since|of) \d+)?").expect("valid regex"));
         let renumbered = PART.replace_all(source, |found: &Captures<'_>| match (self.labs, &found[1]) {
             _ if found.get(2).is_some() => found[0].to_owned(),
             (Some(Services::Of2023), part) => part.to_owned(),

@@ -23,6 +23,7 @@
 //! - `world`, `tracking`: what the servers have shown
 //! - `heard`: sets of events, by which each rule says what it needs
 //! - `findings`: the first violation of each rule
+//! - `recovery`: when a lack of progress has ended
 //! - `judged`, `shown`: how much each rule has judged, and what it has lacked
 //! - `measured`: the worst timings of a run
 //! - `properties`: the subjects, the rank and the first part of a rule
@@ -42,6 +43,7 @@ mod judged;
 pub mod linearizability;
 mod measured;
 mod properties;
+mod recovery;
 mod rule;
 mod rule_set;
 mod rules;

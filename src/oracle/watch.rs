@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::findings::Findings;
 use super::internal::{Judged, Measured, RuleSet, Severity, Shown, Stage, Violation, World};
+use super::recovery::Recovery;
 use super::rules::Rules;
 use super::tracking::apply_times::ApplyTimes;
 use super::tracking::occasions::Occasions;
@@ -21,6 +22,7 @@ pub(crate) struct Watch {
     shown: Shown,
     occasions: Occasions,
     apply_times: ApplyTimes,
+    recovery: Recovery,
     world: World,
     rules: Rules,
     hides_snapshots: bool,
@@ -43,6 +45,7 @@ impl Watch {
             shown,
             occasions: Occasions::default(),
             apply_times: ApplyTimes::default(),
+            recovery: Recovery::default(),
             world: World::new(checked.looks_inside()),
             rules: Rules::new(|rule| checked.has(rule.name)),
             hides_snapshots: false,
@@ -93,6 +96,11 @@ impl Watch {
     /// Returns the first violation of every broken rule, the most serious first.
     pub(crate) fn violations(&self) -> Vec<Violation> {
         self.findings.sorted()
+    }
+
+    /// Returns when the servers have overcome the lack of progress in a violation.
+    pub(crate) fn recovery_from(&self, violation: &Violation) -> Option<Instant> {
+        self.recovery.after(violation)
     }
 
     /// Number of broken rules.
@@ -158,6 +166,9 @@ impl Sink for Watch {
             self.rules.forget_states();
         }
         self.world.settle(at, event);
+        if self.findings.count() > 0 {
+            self.recovery.observe(at, event);
+        }
     }
 }
 

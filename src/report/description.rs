@@ -6,6 +6,7 @@ use super::ReplayCommand;
 use super::explanation::explanation_text;
 use super::finding::{beside, rule_line};
 use super::lines::{Lines, Need};
+use super::question::NextQuestion;
 use super::snippet::{other_location, position, snippet};
 use super::units::{count, percent};
 use crate::cluster::Circumstances;
@@ -166,7 +167,9 @@ impl<'a> Description<'a> {
     pub(crate) fn text(&self, detail: Detail, replay: &ReplayCommand) -> String {
         let lines = self.lines(detail, replay);
         match detail {
-            Detail::Lines(most) => lines.text_within(most + self.diagnosis.story.len()),
+            Detail::Lines(most) => {
+                lines.text_within(most + self.diagnosis.story.len() + usize::from(self.question().is_some()))
+            }
             Detail::Full => lines.text(),
         }
     }
@@ -200,7 +203,14 @@ impl<'a> Description<'a> {
         );
         lines.labelled(Need::Third, "trace", result.trace.as_ref().map(|trace| trace.display().to_string()));
         lines.labelled(Need::Always, "repeat", (!self.is_secret).then(|| replay.of_run(result)));
+        let command =
+            |question: NextQuestion| format!("{} {} {}", replay.of_run(result), question.options, question.position);
+        lines.labelled(Need::Always, "debug", self.question().map(command));
         lines
+    }
+
+    fn question(&self) -> Option<NextQuestion> {
+        NextQuestion::about(self.result, self.finding, self.diagnosis).filter(|_| !self.is_secret)
     }
 
     fn add_locations(&self, lines: &mut Lines) {

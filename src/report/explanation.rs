@@ -127,6 +127,7 @@ mod tests {
 
     fn finding() -> Finding {
         Finding {
+            recovered: None,
             function: None,
             rule: "rule".to_owned(),
             at: None,

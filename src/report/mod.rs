@@ -29,7 +29,7 @@
 //! | `totals`, `row`, `units` | results and numbers as text |
 //! | `plain` | texts of implementations without colours and control characters |
 //! | `scenario` | a shrunk scenario as a test |
-//! | `replay` | the commands that repeat a run, and draw it |
+//! | `replay`, `question` | the commands that repeat a run, draw it, and ask about its problem |
 //! | `view` | views of a trace as text |
 //! | `diagram` | a run as an interactive page |
 
@@ -62,6 +62,7 @@ mod pairs;
 mod plain;
 mod prints;
 mod problems;
+mod question;
 mod replay;
 mod row;
 mod scenario;
@@ -99,6 +100,7 @@ pub(crate) use plain::{link, without_commands};
 pub(crate) use prints::Prints;
 pub use problems::vet_text;
 pub(crate) use problems::{first_text, run_text};
+pub(crate) use question::NextQuestion;
 pub use replay::{ReplayCommand, quoted};
 pub use units::count;
 pub use view::{Filter, UnknownTopic, View, topics_named};

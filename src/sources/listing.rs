@@ -132,6 +132,12 @@ impl Listing {
         self.line_at(&SourcePlace::parse(place))
     }
 
+    /// Returns whether the values of the fields with this name cannot influence a server in Go.
+    pub(crate) fn is_inert(&self, field: &str) -> bool {
+        let mut inert = self.files.values().flat_map(|file| &file.syntax().inert_fields);
+        inert.any(|name| name.rsplit('.').next() == Some(field))
+    }
+
     pub(crate) fn line_at(&self, place: &SourcePlace) -> Option<Line<'_>> {
         let (name, number) = (&*place.file, place.line);
         // Cargo names the files of a workspace's member from the workspace's folder.

@@ -63,6 +63,11 @@ pub struct Access {
     /// Whether its goroutine has itself got a request or a reply.
     pub(crate) has_message: bool,
     pub(crate) usage: Usage,
+    /// The bytes that it has used last. A wait has none. For an element of a map, it is the first byte of the map.
+    pub(crate) address: u32,
+    pub(crate) size: u32,
+    /// The accesses of one life of a server are numbered in their order.
+    pub(crate) number: u64,
     /// For `nextIndex` and `matchIndex`, the follower means nothing.
     pub(crate) variable: Option<Variable>,
     pub(crate) work: Option<Work>,
@@ -102,6 +107,15 @@ pub(crate) enum Work {
 }
 
 impl Access {
+    pub(crate) fn covers(&self, address: u32) -> bool {
+        address != 0 && address.wrapping_sub(self.address) < self.size
+    }
+
+    /// Returns whether it has used a value of the same server, or a map around that.
+    pub(crate) fn touches(&self, field: &FieldChange) -> bool {
+        field.addresses.iter().any(|address| self.covers(*address))
+    }
+
     pub(crate) fn is_to(&self, variable: Variable) -> bool {
         self.variable.is_some_and(|own| std::mem::discriminant(&own) == std::mem::discriminant(&variable))
     }
@@ -135,6 +149,8 @@ pub struct FieldChange {
     pub hash: u64,
     /// Who has changed it.
     pub writer: Writer,
+    /// That of the value, of the innermost map around it, and of the variable with that map. 0 stands for none.
+    pub(crate) addresses: [u32; 3],
 }
 
 #[cfg_attr(target_family = "wasm", allow(dead_code, reason = "a submission compares no fields"))]

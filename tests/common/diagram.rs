@@ -29,6 +29,7 @@ const USER: &str = r##"<script>
         points: page.failure?.points.length,
         location: byId("location")?.textContent,
         statement: byId("statement").textContent,
+        code: byId("code").textContent,
         folded: page.folds.groups.filter(servers => page.folds.isFolded(servers)).length,
         shardRows: page.folds.shards(),
         owners: page.shards.periods.map(periods => periods.map(({ gid }) => gid)),
@@ -44,6 +45,11 @@ const USER: &str = r##"<script>
         statesFit: panels.every(panel => panel.scrollWidth <= panel.clientWidth + 12),
         rolesAgree: panels.every(panel => (roleOf(panel) === "candidate") === Boolean(panel.querySelector(".candidate"))),
     };
+
+    works.codeIsText = byId("code").childElementCount === 0;
+    document.querySelector(".involved [data-fact=term]")?.click();
+    page.draw();
+    found.writes = byId("code").textContent;
 
     for (const button of document.querySelectorAll("#folds [aria-expanded=false]")) button.click();
     works.unfolds = filters.shown.length === trace.count;
@@ -93,6 +99,16 @@ const USER: &str = r##"<script>
     location.hash = link;
     await pause();
     works.followsLinks = link.startsWith("#t=") && page.now === found.at;
+
+    // Each delivery of a request has a line that ends at its receiver.
+    const repeated = trace.calls.find(call => call?.copies.length && call.type === "append");
+    found.deliveries = repeated?.stages().filter(stage => trace.kinds[stage] === raftlab.Kind.ARRIVED).map(arrival => {
+        page.show(page.scale.events[repeated.sent] - 10, page.scale.events[arrival] + 10);
+        filters.shows.fill(0)[repeated.sent] = 1;
+        page.drawPeriod();
+        const y = diagram.latest.rows.get(repeated.to).middle + 8 * Math.sign(repeated.from - repeated.to);
+        return raftlab.flightAt(diagram.latest, diagram.latest.xOf(arrival), y) === repeated.sent;
+    });
 
     found.broken = Object.keys(works).filter(name => !works[name]);
     document.body.append(raftlab.element("pre", { id: "found" }, JSON.stringify(found)));

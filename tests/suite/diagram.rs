@@ -110,6 +110,17 @@ mod page {
 
     #[test]
     #[ignore = "needs a browser: ci/check.sh --full runs it"]
+    fn draws_each_delivery_of_a_duplicated_request() {
+        let bench = Bench::new();
+        let steps = "duplicate 1000 of 1000 requests\nsleep 5 s";
+        bench.write("twice.toml", &format!("[[test]]\nname = 'twice'\nservers = 3\nsteps = '''{steps}'''\n"));
+        bench.run(&["view", "twice.toml", "--seed", "1", "--out", "page.html"]).says(0, &["passed"]);
+        let Some(found) = used(&bench, "page.html") else { return };
+        assert_eq!(found["deliveries"], json!([true, true]), "{found}");
+    }
+
+    #[test]
+    #[ignore = "needs a browser: ci/check.sh --full runs it"]
     fn opens_at_the_time_in_a_link() {
         let bench = Bench::new();
         bench.run(&["view", TEST, "--seed", "1", "--out", "page.html"]).says(0, &["passed"]);

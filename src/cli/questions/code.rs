@@ -166,9 +166,8 @@ fn of_message(
 }
 
 fn with_footer(selection: &Selection<'_>, hint: Option<String>, screen: Screen<'_>) -> String {
-    let rows = if screen.rows == usize::MAX { usize::MAX } else { screen.rows - 1 };
-    let (text, is_shortened) = Screen { rows, ..screen }.code(selection);
-    let more = is_shortened.then(|| "some statements are left out: add --all".to_owned());
+    let (text, is_shortened) = screen.without(1).code(selection);
+    let more = is_shortened.then(|| "--all adds the statements that are left out (…)".to_owned());
     let footer: Vec<String> = more.into_iter().chain(hint).collect();
     if footer.is_empty() { text } else { format!("{text}{}\n", footer.join("; ")) }
 }

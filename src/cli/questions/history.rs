@@ -27,10 +27,11 @@ pub(super) fn changes<'a>(
     let topic = Topic::Changes(fields.clone());
     let mut record = inquiry.ask(Question { topic, windows: vec![window.clone()], wants_all: args.all });
     choices::check_fields(&fields, &record, &scope(&window))?;
+    let next = Vec::from_iter(record.changes.extract_if(.., |change| change.context.began > *window.time.end()));
     let earlier = record.changes.partition_point(|change| change.context.at < *window.time.start());
     record.changes.drain(..earlier);
     record.is_cut &= earlier == 0;
-    Ok((inquiry, screen.changes(&record, &fields, &scope(&window))))
+    Ok((inquiry, screen.changes(&record, next.first(), &fields, &scope(&window))))
 }
 
 pub(super) fn visits<'a>(

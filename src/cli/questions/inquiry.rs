@@ -104,7 +104,7 @@ impl<'a> Inquiry<'a> {
             output::say(&format!("the run has kept its digest {digest}"));
         } else {
             let (cause, advice) = if has_expressions {
-                ("an expression", "; use one that changes nothing and takes no lock")
+                ("an expression or its recording", "; use one that changes nothing and takes no lock")
             } else {
                 ("recording the statements", "")
             };

@@ -36,7 +36,7 @@ view! {
     Finding
     same: rule, at, servers, place, circumstances;
     viewed: evidence;
-    others: function = None;
+    others: function = None, recovered = None;
 }
 
 impl Finding {

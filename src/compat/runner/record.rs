@@ -95,7 +95,7 @@ view! {
     FindingRecord
     same: rule, severity, at_us, servers, evidence, place, phase, roles;
     viewed: facts;
-    others: typed_facts = None, function = None;
+    others: typed_facts = None, function = None, recovered_us = None;
 }
 
 impl Record {

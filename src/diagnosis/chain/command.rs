@@ -179,6 +179,11 @@ impl<'a> Chain<'a> {
         };
         let useless =
             snapshot.filter(|(_, rpc)| refuses_after(rpc.last_index())).and_then(|(_, rpc)| self.handler(rpc.call));
+        if rpc.approves() == Some(true)
+            && let Some(wrong) = self.many_senders(leader, follower)
+        {
+            return Some(wrong);
+        }
         let wrong = match rpc.approves() {
             _ if is_deposed => WrongStep::doubtful(
                 step,

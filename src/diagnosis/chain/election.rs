@@ -11,8 +11,8 @@ use crate::diagnosis::words;
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::oracle::ELECTION_BOUND;
 use crate::runner::internal::{Datum, Duty};
-use crate::trace::Argument;
 use crate::trace::Variable::{Next, Role, Term, Timer, Vote};
+use crate::trace::{Argument, Awaited};
 
 /// No election timeout of the labs is shorter.
 const SHORTEST_TIMEOUT: Duration = Duration::from_millis(150);
@@ -200,7 +200,7 @@ impl Chain<'_> {
         let heard = earlier.find_map(|step| Some((step, *step.outputs.replies.iter().find(|rpc| is_of_leader(rpc))?)));
         let Some((handler, rpc)) = heard.filter(|(step, _)| campaign.at.since(step.at) < SHORTEST_TIMEOUT) else {
             let leader = self.backwards().find(|step| step.after.leads() && step.number < campaign.number)?;
-            return self.up_to(campaign).silence(leader.server.server, follower);
+            return self.up_to(campaign).gap(leader.server.server, follower, true);
         };
         let what = format!(
             "started an election {} ms after a request of its leader",
@@ -222,6 +222,11 @@ impl Chain<'_> {
 
     /// Explains why a leader has sent a follower nothing lately.
     pub(super) fn silence(&self, leader: ServerId, follower: ServerId) -> Option<WrongStep> {
+        self.gap(leader, follower, false)
+    }
+
+    /// `is_replaced` says that the gap has been long enough for the follower to campaign.
+    fn gap(&self, leader: ServerId, follower: ServerId, is_replaced: bool) -> Option<WrongStep> {
         let last = self.of(leader).find(|step| step.after.leads())?;
         // An applier can poll, too, but has no interest in the role.
         let as_leader = || self.of(leader).filter(|step| step.after.leads() && step.uses(Role));
@@ -236,21 +241,26 @@ impl Chain<'_> {
                     .at([Selector::Changed(Role)]),
             );
         };
-        if self.end.since(step.at) < SHORTEST_TIMEOUT {
+        // A leader whose heartbeats are merely a little slow is not silent between two of them.
+        let interval = self.requests(leader, follower).nth(1).map(|(earlier, _)| step.at.since(earlier.at));
+        let usual = interval.filter(|interval| *interval < 2 * SHORTEST_TIMEOUT && !is_replaced).unwrap_or_default();
+        if self.end.since(step.at) < SHORTEST_TIMEOUT.max(usual) {
             return self.unanswered(step, rpc);
         }
         let is_tick = |one: &&Arc<Step>| one.inputs.is_empty() && one.outputs.accepted.is_empty();
         let tick = as_leader().take_while(|one| one.number > step.number).find(is_tick);
         let what = format!("leads, but has sent {follower} nothing since {}", step.at);
         let mut wrong = WrongStep::doubtful(last, Duty::SendHeartbeats, what);
-        if let Some((waiting, goroutine)) = self.sender_in_call(step, rpc.call) {
-            wrong = wrong.also_at(Some(waiting), [Selector::Waits(goroutine)]);
-            wrong.note = Some("a call to a server that is away can take seconds, so heartbeats must not wait for it");
+        match (self.stuck_sender(step, rpc.call), self.returned_sender(step, rpc.call)) {
+            (Some((waiting, goroutine, awaited)), _) if awaited != Awaited::Sleep => {
+                wrong = wrong.also_at(Some(waiting), [Selector::Waits(goroutine)]);
+                let note = "a call to a server that is away can take seconds, so heartbeats must not wait for it";
+                wrong.note = (awaited == Awaited::Call).then_some(note);
+            }
+            (_, Some((later, goroutine))) => wrong = wrong.also_at(Some(later), [Selector::Ends(goroutine)]),
+            _ => wrong = wrong.also_at(Some(step), [Selector::Woke(rpc.call)]),
         }
-        let wrong = wrong
-            .also_at(Some(step), [Selector::Woke(rpc.call)])
-            .also_at(tick, [Selector::LastBranch])
-            .also_at(Some(step), [Selector::Sent(rpc.call)]);
+        let wrong = wrong.also_at(tick, [Selector::LastBranch]).also_at(Some(step), [Selector::Sent(rpc.call)]);
         Some(wrong.using([last.memory(Next(follower))]))
     }
 

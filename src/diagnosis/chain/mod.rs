@@ -5,11 +5,13 @@
 //! | `election` | A server times out, asks, gets votes, leads, and keeps the others from timing out |
 //! | `command` | A command is appended, sent, accepted, counted, committed, announced and applied |
 //! | `pace` | The links are there, but too frequent or too slow |
+//! | `timer` | The election timer is restarted at the wrong moments |
 //! | `waiting` | Where the goroutines of a silent server wait |
 
 mod command;
 mod election;
 mod pace;
+mod timer;
 mod waiting;
 
 use std::sync::Arc;
@@ -78,6 +80,8 @@ impl<'a> Chain<'a> {
                 self.too_frequent(leader.server, to, first)
             }
             Fact::RequestStorm { server, to, since, .. } => self.storm(server.server, to, since),
+            Fact::HeardNothing { server } => self.needless_restart(server.server),
+            Fact::AnsweredWithoutRestart { server, .. } => self.missing_restart(server.server),
             Fact::HastyElections { .. } => self.hasty_election(first?),
             Fact::TooSlow { .. } => self.too_slow(Duration::ZERO),
             Fact::RepeatedAppend { leader, to, .. } | Fact::SentSnapshot { leader, to, .. } => {

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use super::Chain;
 use crate::base::{Instant, OrderBy as _, ServerId};
-use crate::diagnosis::record::{Shown, Statement, Step};
+use crate::diagnosis::record::{Rpc, Shown, Statement, Step};
 use crate::diagnosis::wrong_step::{Selector, WrongStep};
 use crate::runner::internal::Duty;
-use crate::trace::{Call, Variable};
+use crate::trace::{Call, RpcKind, Variable};
 
 /// The time between two heartbeats at the highest rate that the labs allow, less what late timers can take from it.
 const HEARTBEAT: Duration = Duration::from_micros(99_700);
@@ -51,6 +51,35 @@ impl Chain<'_> {
             }
             Some(_) => self.too_frequent(server, to, first),
         }
+    }
+
+    /// Describes a leader that counts its replies, but has many senders with the same entries at once.
+    pub(super) fn many_senders(&self, leader: ServerId, to: ServerId) -> Option<WrongStep> {
+        /// So many of the last requests are looked at, and so many of them must overlap.
+        const LAST: usize = 100;
+        const MANY: usize = 20;
+        let counts = |one: &Statement| {
+            let is_of_reply =
+                one.act.history.heard.is_some_and(|heard| heard.is_reply && heard.kind == RpcKind::AppendEntries);
+            is_of_reply && one.changed(Variable::Next(to)).is_some_and(|[before, after]| before < after)
+        };
+        self.of(leader).take_while(|step| self.is_recent(step)).find(|step| step.statements.iter().any(counts))?;
+        let mut last: Vec<_> = self.requests(leader, to).take(LAST).collect();
+        last.order_by_key(|(_, rpc)| rpc.call.number);
+        let overlaps = |pair: &&[(&Arc<Step>, &Rpc)]| {
+            let [(_, earlier), (step, later)] = **pair else { return false };
+            let answer = self.handler(earlier.call).and_then(|handler| handler.message(earlier.call));
+            earlier.request == later.request
+                && answer.zip(step.message(later.call)).is_some_and(|(answer, send)| send.at < answer.at)
+        };
+        let count = Some(last.windows(2).filter(overlaps).count()).filter(|count| *count >= MANY)?;
+        let (step, rpc) = last.last()?;
+        let what =
+            format!("has many senders for {to}: {count} times, one repeated a request that {to} had not answered yet");
+        Some(
+            WrongStep::doubtful(step, Duty::LimitSenders, what)
+                .at([Selector::Started(rpc.call), Selector::Sent(rpc.call)]),
+        )
     }
 
     /// Describes the wait that most requests to a follower have followed since `first`.

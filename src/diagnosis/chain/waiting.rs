@@ -61,10 +61,29 @@ impl<'a> Chain<'a> {
         None
     }
 
-    /// Returns the step and the goroutine of the loop that has sent a request, if that loop is stuck in a `Call`.
-    pub(super) fn sender_in_call(&self, sender: &Step, call: Call) -> Option<(&'a Arc<Step>, u32)> {
+    /// Returns the step and the goroutine of the loop that has sent a request, and what it has long been waiting for.
+    pub(super) fn stuck_sender(&self, sender: &Step, call: Call) -> Option<(&'a Arc<Step>, u32, Awaited)> {
         let goroutine = sender.message(call)?.act.history.waiter;
         let waiting = self.waiting(sender.server).into_iter().find(|waiting| waiting.goroutine == goroutine)?;
-        (waiting.blocked.on == Awaited::Call && self.is_long(&waiting)).then_some((waiting.step, goroutine))
+        self.is_long(&waiting).then_some((waiting.step, goroutine, waiting.blocked.on))
+    }
+
+    /// Returns a later goroutine that has begun like the one that sent a request, but has ended without a wait.
+    pub(super) fn returned_sender(&self, sender: &Step, call: Call) -> Option<(&'a Arc<Step>, u32)> {
+        let send = &sender.message(call)?.act.stack;
+        let own = sender.accesses.iter().find(|access| access.blocked.is_some() && access.stack == *send)?.goroutine;
+        let start = &sender.accesses.iter().find(|access| access.goroutine == own)?.stack;
+        let ended_in = |step: &Step| {
+            let waits =
+                |goroutine| step.accesses.iter().any(|other| other.goroutine == goroutine && other.blocked.is_some());
+            let alike = step.accesses.iter().filter(|access| access.stack == *start && !access.has_message);
+            alike.map(|access| access.goroutine).find(|goroutine| !waits(*goroutine))
+        };
+        // Some always end like that, such as the one for the leader itself.
+        if ended_in(sender).is_some() {
+            return None;
+        }
+        let later = self.of(sender.server.server).take_while(|step| step.number > sender.number);
+        later.filter(|step| step.after.leads()).find_map(|step| Some((step, ended_in(step)?)))
     }
 }

@@ -92,8 +92,19 @@ pub(super) fn delivers(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
             ),
             _ => return None,
         };
+        let origin = match *delivery {
+            Delivery::Command { index, .. } if index > previous.saturating_add(1) => {
+                Some(Selector::Skipped(previous + 1))
+            }
+            // An applier that takes the wrong entry delivers a command that exists, and one that drops commands drops all.
+            Delivery::Command { index, hash } if uses == Datum::entry(index) && member.last_delivery.is_some() => {
+                group.commands.values().all(|known| *known != hash).then_some(Selector::Stored(index))
+            }
+            _ => None,
+        };
         Some(
             WrongStep::doubtful(step, Duty::DeliverInOrder, what)
+                .at(origin)
                 .using([uses])
                 .spoiling([Datum::entry(delivery.index())]),
         )

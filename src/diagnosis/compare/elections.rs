@@ -24,6 +24,7 @@ pub(super) fn boots_as_follower(step: &Arc<Step>, group: &Group) -> Option<Wrong
         return None;
     }
     let wrong = WrongStep::certain(step, Duty::BootAsFollower, format!("started as the leader of term {term}"))
+        .at([Selector::SetAtStart(Role)])
         .at(has_led.then_some(Selector::Restored))
         .at([Selector::Function("Make")]);
     Some(wrong.spoiling([step.memory(Role), Datum::Election(term)]))

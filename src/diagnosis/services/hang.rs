@@ -6,17 +6,18 @@ use super::ServiceRecord;
 use super::calls::{Attempts, Ending, Tries};
 use crate::base::{ClientId, Gid, Instant, ServerId, shard_of};
 use crate::cluster::{LabKind, Wait, Waiter};
-use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::diagnosis::explainer::Explainer;
 use crate::fact::internal::Fact;
+use crate::runner::internal::Diagnosis;
 use crate::trace::Assignment;
 
 /// Maximum number of kinds of retries that are described, and of callers of a statement.
 const KINDS: usize = 3;
 const CALLERS: usize = 2;
 
-impl DiagnosisBuilder<'_> {
+impl Explainer<'_> {
     /// Describes the operation that has waited longest at `end`, if the evidence names one.
-    pub(in crate::diagnosis) fn hang(&mut self, evidence: &[Fact], end: Instant) -> Option<()> {
+    pub(in crate::diagnosis) fn hang(&self, evidence: &[Fact], end: Instant) -> Option<Diagnosis> {
         let record = self.service?;
         let (client, name, key, called) = evidence.iter().find_map(|fact| match fact {
             Fact::CallNotReturned { client, operation, key, called } => Some((*client, operation, key, *called)),
@@ -34,43 +35,56 @@ impl DiagnosisBuilder<'_> {
         };
         let since = since.unwrap_or(called);
 
+        let mut found = Diagnosis::UNKNOWN;
         if !record.lab.has_contracts() {
-            self.missing_link(client, recently, end);
+            found = found.and(self.missing_link(client, recently, end));
         }
         if let Some(open) = blocked {
             let (name, server) = (open.call.name, open.call.to);
             let (number, named) = (open.call.number, record.name(&[server]));
-            self.notes.push(format!("{named} has not answered {name}#{number} since {}", open.since));
-            self.waiting(record.wait(Waiter::Handler(number)), since, &format!("{server} waits here in {name}"));
+            found.notes.push(format!("{named} has not answered {name}#{number} since {}", open.since));
+            found = found.and(self.waiting(
+                record.wait(Waiter::Handler(number)),
+                since,
+                &format!("{server} waits here in {name}"),
+            ));
         }
         if is_silent && blocked.is_none() {
-            self.notes.push(format!("{client} has sent nothing since {since}"));
-            self.waiting(record.wait(Waiter::Clerk(client)), since, &format!("the clerk of {client} waits here"));
+            found.notes.push(format!("{client} has sent nothing since {since}"));
+            found = found.and(self.waiting(
+                record.wait(Waiter::Clerk(client)),
+                since,
+                &format!("the clerk of {client} waits here"),
+            ));
         } else {
             let verb = if is_silent { "waits for the answer" } else { "tries again and again" };
-            self.waiting(record.wait(Waiter::Sender(client)), since, &format!("the clerk of {client} {verb}"));
+            found = found.and(self.waiting(
+                record.wait(Waiter::Sender(client)),
+                since,
+                &format!("the clerk of {client} {verb}"),
+            ));
         }
-        self.notes.extend(record.retries(client, operation, recently));
+        found.notes.extend(record.retries(client, operation, recently));
         if evidence.iter().any(|fact| matches!(fact, Fact::NothingNew { .. })) && !operation.tries.is_empty() {
-            self.notes.push(format!("these requests are counted up to {end}"));
+            found.notes.push(format!("these requests are counted up to {end}"));
         }
-        self.notes.extend(record.shard_of(name, key));
+        found.notes.extend(record.shard_of(name, key));
         if !is_silent && blocked.is_none() && since < recently {
-            self.notes.push(format!("no answer has been new since {since}"));
+            found.notes.push(format!("no answer has been new since {since}"));
         }
-        Some(())
+        Some(found)
     }
 
-    /// Adds the statement at which a goroutine waits, and its callers.
-    fn waiting(&mut self, wait: Option<&Wait>, since: Instant, says: &str) -> Option<()> {
+    /// Returns the statement at which a goroutine waits, and its callers.
+    fn waiting(&self, wait: Option<&Wait>, since: Instant, says: &str) -> Option<Diagnosis> {
         let wait = wait?;
         let (statement, callers) = wait.stack.split_first()?;
         // A clerk's last try is not where the problem began.
-        self.add_place(statement, Some(wait.since.min(since)), says);
+        let mut found = Diagnosis::UNKNOWN.line(self.at_place(statement, Some(wait.since.min(since)), says));
         for (callee, caller) in wait.stack.iter().zip(callers).take(CALLERS) {
-            self.add_caller(caller, callee, None);
+            found = found.line(self.at_caller(caller, callee, None));
         }
-        Some(())
+        Some(found)
     }
 }
 
@@ -114,7 +128,10 @@ impl ServiceRecord {
             };
             let arguments = operation.arguments.get(name).map_or("", String::as_str);
             let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
-            format!("{client} has sent {name}{arguments} to {} {times}: {result}", self.name(&servers))
+            format!(
+                "{client} has sent {name} to {} {times}: {result}; its last request was {arguments}",
+                self.name(&servers)
+            )
         };
         alike.into_iter().take(KINDS).map(describe).collect()
     }

@@ -8,6 +8,7 @@
 //! | `contracts/` | Compares these with a model of each layer |
 //! | `calls` | Sums up what the clients have tried |
 //! | `hang`, `open_call` | Where a call waits, and up to 2024 the first link that it lacks |
+//! | `waiters` | How the applier finds the call that waits for an entry |
 //! | `results` | Chooses what explains a finding |
 //! | `writes`, `write_faults` | Up to 2024: the first write that has gone wrong, and its lines |
 //! | `reads` | Up to 2024: where a read has lost its value |
@@ -26,6 +27,7 @@ mod results;
 mod snapshots;
 #[cfg(test)]
 pub(super) mod tests;
+mod waiters;
 mod write_faults;
 mod writes;
 

@@ -8,14 +8,14 @@ use super::operations::{Entry, Fate, Operation, Reply, Request};
 use super::write_faults::named;
 use crate::base::{ClientId, Incarnation, Index, Instant, shard_of};
 use crate::cluster::Waiter;
-use crate::diagnosis::builder::DiagnosisBuilder;
-use crate::runner::internal::{Change, Duty};
+use crate::diagnosis::explainer::Explainer;
+use crate::runner::internal::{Change, Diagnosis, Duty, Location};
 use crate::sources::Line;
-use crate::trace::{Access, Usage, Work};
+use crate::trace::{Access, Work};
 
-impl DiagnosisBuilder<'_> {
+impl Explainer<'_> {
     /// Describes the last request of an operation that has reached a leader, if that is still of interest after `recently`.
-    pub(super) fn missing_link(&mut self, client: ClientId, recently: Instant, end: Instant) -> Option<()> {
+    pub(super) fn missing_link(&self, client: ClientId, recently: Instant, end: Instant) -> Option<Diagnosis> {
         let record = self.service.filter(|record| record.follows_entries && !record.operations.is_full())?;
         let operations = &record.operations;
         let operation =
@@ -38,7 +38,8 @@ impl DiagnosisBuilder<'_> {
             && operations.fate(entry) == Fate::Open
         {
             let Entry { server, index, .. } = entry;
-            self.notes.push(format!("{server} accepted {} at index {index}, but has not applied it", named(operation)));
+            let note = format!("{server} accepted {} at index {index}, but has not applied it", named(operation));
+            return Some(Diagnosis::UNKNOWN.note(note));
         }
         // A group must refuse a clerk that does not read the configuration again.
         let has_queried = |attempts: &Attempts| {
@@ -60,88 +61,87 @@ impl DiagnosisBuilder<'_> {
             return None;
         }
         let leads = if reply.is_of_leader { " leads, but" } else { "" };
-        self.notes.push(format!("{}{leads} answers {} without a new entry", reply.server, named(operation)));
+        let found = Diagnosis::UNKNOWN.note(format!(
+            "{}{leads} answers {} without a new entry",
+            reply.server,
+            named(operation)
+        ));
         let handler = self.path_of(reply.server, Work::Request(request.call.number));
-        let has_write =
-            record.lab.has_groups() && self.add_last_write(&handler, reply.server, shard_of(&operation.key)).is_some();
+        let write =
+            self.at_last_write(&handler, reply.server, shard_of(&operation.key)).filter(|_| record.lab.has_groups());
         // Otherwise, a follower may only have said that it does not lead.
-        if !reply.is_of_leader && !has_write {
-            return None;
+        if !reply.is_of_leader && write.is_none() {
+            return Some(found);
         }
-        self.add_last(&handler, Line::compares, reply.at, "the handler tested this before that reply");
-        self.add_handler(&handler, reply.at, &format!("the handler answered {}", reply.message))
+        let found = found.on(reply.server.server).line(write).line(self.at_last(
+            &handler,
+            Line::compares,
+            reply.at,
+            "the handler tested this before that reply",
+        ));
+        Some(found.line(self.at_handler(&handler, reply.at, &format!("the handler answered {}", reply.message))))
     }
 
-    /// Adds the last change of a shard's field that a handler has read.
-    fn add_last_write(&mut self, handler: &[&Access], server: Incarnation, shard: usize) -> Option<()> {
+    /// Returns the last change of a shard's field that a handler has read.
+    fn at_last_write(&self, handler: &[&Access], server: Incarnation, shard: usize) -> Option<Location> {
         let of_shard = format!("[{shard}]");
         let was_read = |change: &&Change| {
-            let field = change.field.pattern.trim_end_matches("[]").rsplit('.').next().unwrap_or_default();
             let is_of_shard = change.field.pattern.matches('[').count() == 1 && change.field.path.contains(&of_shard);
-            let mut lines = handler.iter().map(|access| &access.stack[0]);
-            change.server == server
-                && is_of_shard
-                && lines.any(|place| self.line_is(place, |line| line.names_field(field)))
+            change.server == server && is_of_shard && handler.iter().any(|access| access.touches(&change.field))
         };
         let change = self.service?.states.changes.iter().rfind(was_read)?;
-        self.add(
+        self.at_stack(
             &change.statement,
             change.at,
             &format!("{}, and the handler read that", change.fact().text(self.terms)),
         )
     }
 
-    fn after_apply(&mut self, operation: &Operation, request: &Request, entry: &Entry, end: Instant) -> Option<()> {
+    fn after_apply(&self, operation: &Operation, request: &Request, entry: &Entry, end: Instant) -> Option<Diagnosis> {
         let record = self.service?;
         let (server, index, name) = (entry.server, entry.index, named(operation));
         let handler = self.path_of(server, Work::Request(request.call.number));
         let answered = request.reply.as_ref().map_or(end, |reply| reply.at);
-        match (record.operations.fate(entry), &request.reply) {
+        Some(match (record.operations.fate(entry), &request.reply) {
             (Fate::Applied(_), Some(reply)) if record.operations.means_success(operation, reply) == Some(true) => {
                 operation.tries().next_back().filter(|last| reply.delivered.is_some_and(|at| at <= last.sent))?;
-                self.notes.push(format!("{server} answered {name} with {}, but the clerk tried again", reply.message));
-                None
+                Diagnosis::UNKNOWN
+                    .note(format!("{server} answered {name} with {}, but the clerk tried again", reply.message))
             }
             (Fate::Applied(at), _) if at + WAKE_UP < answered => {
-                self.miss(
-                    Duty::WakeHandler,
-                    format!("{server} applied {name} at index {index}, but its handler went on waiting"),
-                );
-                self.add_wake_up(&handler, server, index, at);
-                self.add_wait(&handler, at, "the handler went on waiting here")
+                self.missed_result(&handler, entry).unwrap_or_else(|| {
+                    let sentence = format!("{server} applied {name} at index {index}, but its handler went on waiting");
+                    Diagnosis::missed(Duty::WakeHandler, sentence)
+                        .on(server.server)
+                        .and(self.wake_up(&handler, server, index, at))
+                        .line(self.at_wait(&handler, at, "the handler went on waiting here"))
+                })
             }
-            (Fate::Replaced(_), None) => {
-                self.notes.push(format!("{server} applied another command at index {index}, where {name} still waits"));
-                None
-            }
+            (Fate::Replaced(_), None) => Diagnosis::UNKNOWN
+                .note(format!("{server} applied another command at index {index}, where {name} still waits")),
             (Fate::Applied(at), Some(reply)) if !record.lab.has_groups() => {
                 let order = if answered < at { "before" } else { "after" };
                 let message = &reply.message;
-                self.notes
-                    .push(format!("{server} answered {name} with {message} {order} it applied its index {index}"));
-                self.add_wait(&handler, answered, "the handler waited here");
-                self.add_handler(&handler, answered, "the handler gave that reply")
+                Diagnosis::UNKNOWN
+                    .on(server.server)
+                    .note(format!("{server} answered {name} with {message} {order} it applied its index {index}"))
+                    .line(self.at_wait(&handler, answered, "the handler waited here"))
+                    .line(self.at_handler(&handler, answered, "the handler gave that reply"))
             }
-            _ => None,
-        }
+            _ => return None,
+        })
     }
 
-    /// Adds the line at which the service has looked for the handler that waits for an entry.
-    pub(super) fn add_wake_up(&mut self, handler: &[&Access], server: Incarnation, index: Index, at: Instant) {
-        let writes = handler.iter().filter(|access| access.usage == Usage::Writes);
-        let registers = |access: &&Access| self.line(&access.stack[0])?.syntax.stores_in.clone();
-        let tables: Vec<String> = writes.filter_map(registers).collect();
-        if tables.is_empty() {
-            self.add_wait(handler, at, "the handler waited here");
-        }
-        let path = self.path_of(server, Work::Entry(index));
-        let is_lookup = |line: &Line<'_>| tables.iter().any(|table| line.names_field(table));
-        match path.iter().find(|access| self.line_is(&access.stack[0], is_lookup)) {
-            Some(lookup) => {
+    /// Returns the line at which the service has looked for the handler that waits for an entry.
+    pub(super) fn wake_up(&self, handler: &[&Access], server: Incarnation, index: Index, at: Instant) -> Diagnosis {
+        let wait =
+            self.at_wait(handler, at, "the handler waited here").filter(|_| self.registrations(handler).is_empty());
+        Diagnosis::UNKNOWN.line(wait).line(match self.lookup(handler, &self.path_of(server, Work::Entry(index))) {
+            Some((_, lookup)) => {
                 let stack = self.outside(&lookup.stack, Line::is_in_accessor);
-                self.add_place(&stack[0], Some(at), "this line used the map in which the handler had registered")
+                self.at_place(&stack[0], Some(at), "this line used the map in which the handler registers")
             }
-            None => self.add_taker(at, "the service took that entry here"),
-        };
+            None => self.at_taker(at, "the service took that entry here"),
+        })
     }
 }

@@ -1,16 +1,19 @@
 //! Records which statements of a service have run for each request and each entry, and chooses lines among them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
 
 use super::operations::Request;
 use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::Waiter;
-use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::diagnosis::explainer::Explainer;
+use crate::runner::internal::{Change, Location};
 use crate::sources::Line;
 use crate::trace::internal::{Access, ClientMessage, Crossing, CrossingKind, Effect, Event, Sink, Stack, Usage, Work};
 
 /// Maximum number of accesses. Work that begins after the last one has no path.
-const ACCESSES: usize = 1_000_000;
+const ACCESSES: usize = 1_500_000;
 
 #[derive(Default)]
 pub(super) struct Paths {
@@ -28,6 +31,18 @@ pub(super) struct Paths {
     /// The snapshots that Raft has given to a service, and the servers that have taken one.
     pub(super) installed: BTreeSet<(Incarnation, Index)>,
     pub(super) compacted: BTreeSet<Incarnation>,
+    pub(super) stalls: Vec<Stall>,
+    /// The last index that `Start` has returned on each server.
+    accepted: BTreeMap<Incarnation, Index>,
+}
+
+/// A goroutine of a service has lost the processor for at most `time`.
+pub(super) struct Stall {
+    pub(super) server: Incarnation,
+    pub(super) at: Instant,
+    pub(super) time: Duration,
+    pub(super) place: SourcePlace,
+    pub(super) accepted: Index,
 }
 
 impl Paths {
@@ -48,9 +63,12 @@ impl Paths {
             self.begin(server, work);
         }
         let Some(path) = access.work.and_then(|work| self.paths.get_mut(&(server, work))) else { return };
-        // A loop only leaves its last round.
-        match path.iter().position(|known| known.usage == access.usage && known.stack == access.stack) {
-            Some(position) => path[position..].rotate_left(1),
+        // A loop only leaves its last round. Each access within a line has a stack of its own.
+        match path.iter().position(|known| known.usage == access.usage && Arc::ptr_eq(&known.stack, &access.stack)) {
+            Some(position) => {
+                path[position] = access.clone();
+                path[position..].rotate_left(1);
+            }
             None => {
                 path.push(access.clone());
                 self.count += 1;
@@ -60,8 +78,13 @@ impl Paths {
 }
 
 impl Sink for Paths {
-    fn event(&mut self, _: Instant, event: &Event<'_>) {
+    fn event(&mut self, at: Instant, event: &Event<'_>) {
         match *event {
+            Event::CommandAccepted { server, index, .. } => _ = self.accepted.insert(server, index),
+            Event::Stalled { server, time, place, .. } => {
+                let accepted = self.accepted.get(&server).copied().unwrap_or(0);
+                self.stalls.push(Stall { server, at, time, place: SourcePlace::parse(place), accepted });
+            }
             Event::Client { call, message: ClientMessage::Delivered(server) } => {
                 self.begin(Some(server), Work::Request(call.number));
             }
@@ -90,7 +113,7 @@ impl Sink for Paths {
     }
 }
 
-impl<'a> DiagnosisBuilder<'a> {
+impl<'a> Explainer<'a> {
     /// Returns the accesses for a request or an entry in their order, without those of prints.
     pub(super) fn path_of(&self, server: impl Into<Option<Incarnation>>, work: Work) -> Vec<&'a Access> {
         let path = self.service.and_then(|record| record.paths.paths.get(&(server.into(), work)));
@@ -98,40 +121,44 @@ impl<'a> DiagnosisBuilder<'a> {
         path.into_iter().flatten().filter(matters).collect()
     }
 
-    /// Adds the last line of a path that passes a test.
-    pub(super) fn add_last(
-        &mut self,
+    /// Returns the last line of a path that passes a test.
+    pub(super) fn at_last(
+        &self,
         path: &[&Access],
         test: impl Fn(&Line<'a>) -> bool,
         at: Instant,
         says: &str,
-    ) -> Option<()> {
+    ) -> Option<Location> {
         let mut places = path.iter().rev().flat_map(|access| access.stack.iter());
         let place = places.find(|place| self.line_is(place, &test))?;
-        self.add_place(place, Some(at), says)
+        self.at_place(place, Some(at), says)
     }
 
-    /// Adds the last line that a handler has run in its own function.
-    pub(super) fn add_handler(&mut self, path: &[&Access], at: Instant, says: &str) -> Option<()> {
-        self.add_place(path.last()?.stack.last()?, Some(at), says)
+    pub(super) fn at_change(&self, change: &Change) -> Option<Location> {
+        self.at_stack(&change.statement, change.at, &change.fact().text(self.terms))
     }
 
-    pub(super) fn add_sender(&mut self, request: &Request, says: &str) -> Option<()> {
+    /// Returns the last line that a handler has run in its own function.
+    pub(super) fn at_handler(&self, path: &[&Access], at: Instant, says: &str) -> Option<Location> {
+        self.at_place(path.last()?.stack.last()?, Some(at), says)
+    }
+
+    pub(super) fn at_sender(&self, request: &Request, says: &str) -> Option<Location> {
         let waiter = Waiter::SenderOf(request.call.from, request.call.name);
         let mut waits = self.service?.final_state.waits.iter();
         let sender = waits.rfind(|wait| wait.waiter == waiter && wait.since <= request.sent)?;
-        self.add(&sender.stack, request.sent, says)
+        self.at_stack(&sender.stack, request.sent, says)
     }
 
-    /// Adds the statement with which a service takes what Raft applies. Its loop executes the commands.
-    pub(super) fn add_taker(&mut self, at: Instant, says: &str) -> Option<()> {
-        self.add(&self.service?.paths.taker, at, says)
+    /// Returns the statement with which a service takes what Raft applies. Its loop executes the commands.
+    pub(super) fn at_taker(&self, at: Instant, says: &str) -> Option<Location> {
+        self.at_stack(&self.service?.paths.taker, at, says)
     }
 
-    /// Adds the function of a package that has started a server. Without a folder, it is that of the whole service.
-    pub(in crate::diagnosis) fn add_constructor(&mut self, folder: Option<&str>, says: &str) -> Option<()> {
+    /// Returns the function of a package that has started a server. Without a folder, it is that of the whole service.
+    pub(in crate::diagnosis) fn at_constructor(&self, folder: Option<&str>, says: &str) -> Option<Location> {
         let line = self.line(self.service?.interfaces.lives.values().find_map(|life| life.starter(folder))?)?;
-        self.add_place(&SourcePlace::new(line.file, line.owner.first), None, says)
+        self.at_place(&SourcePlace::new(line.file, line.owner.first), None, says)
     }
 
     /// Returns whether a clerk, a lock or a controller has read a field at this place that nothing had written.

@@ -4,14 +4,14 @@ use super::operations::{Operation, Reply};
 use super::write_faults::named;
 use super::writes::{EMPTY, KeyHistory, WriteFault};
 use crate::base::shard_of;
-use crate::diagnosis::builder::DiagnosisBuilder;
-use crate::runner::internal::{Change, Duty};
+use crate::diagnosis::explainer::Explainer;
+use crate::runner::internal::{Change, Diagnosis, Duty};
 use crate::sources::Line;
 use crate::trace::{Access, Usage, Work, Writer};
 
-impl<'a> DiagnosisBuilder<'a> {
-    /// Adds nothing if the read has passed the log, and has returned what its server had.
-    pub(super) fn follow_read(&mut self, history: &KeyHistory<'a>, read: &'a Operation) -> Option<()> {
+impl<'a> Explainer<'a> {
+    /// Returns none if the read has passed the log, and has returned what its server had.
+    pub(super) fn follow_read(&self, history: &KeyHistory<'a>, read: &'a Operation) -> Option<Diagnosis> {
         let (record, returned) = (self.service?, read.returned?);
         let operations = &record.operations;
         if !record.follows_entries || operations.raft_failed.is_some_and(|at| at <= returned) {
@@ -26,17 +26,12 @@ impl<'a> DiagnosisBuilder<'a> {
             let (request, reply) = read.last_reply()?;
             Some(WriteFault::EarlyReply(request, reply))
         });
-        self.show_break(
-            history,
-            returned,
-            read,
-            broken.filter(|_| operations.knows_entries(&read.requests, returned))?,
-        );
-        Some(())
+        let broken = broken.filter(|_| operations.knows_entries(&read.requests, returned))?;
+        Some(self.broken_write(history, returned, read, broken))
     }
 
     /// Describes a read from a server that has never had the key, although another group has.
-    fn lost_in_move(&mut self, history: &KeyHistory<'a>, read: &Operation, reply: &Reply) -> Option<()> {
+    fn lost_in_move(&self, history: &KeyHistory<'a>, read: &Operation, reply: &Reply) -> Option<Diagnosis> {
         let record = self.service.filter(|record| record.lab.has_groups())?;
         let (server, states) = (reply.server, &record.states);
         let owner =
@@ -45,7 +40,10 @@ impl<'a> DiagnosisBuilder<'a> {
             return None;
         }
         let [new, old] = [server, owner].map(|life| record.name(&[life.server]));
-        self.miss(Duty::MoveShard, format!("{new} answered {}, but had never got this key from {old}", named(read)));
+        let found = Diagnosis::missed(
+            Duty::MoveShard,
+            format!("{new} answered {}, but had never got this key from {old}", named(read)),
+        );
         let element = format!("[{}]", shard_of(&read.key));
         let is_of_shard = |change: &&Change| {
             let field = &change.field;
@@ -53,13 +51,10 @@ impl<'a> DiagnosisBuilder<'a> {
             is_applied && field.path.contains(&element) && field.pattern.matches('[').count() == 1
         };
         let last: Vec<&Change> = states.changes.iter().rev().filter(is_of_shard).take(2).collect();
-        for change in last.into_iter().rev() {
-            self.add(&change.statement, change.at, &change.fact().text(self.terms));
-        }
-        Some(())
+        Some(last.into_iter().rev().fold(found.on(server.server), |found, change| found.line(self.at_change(change))))
     }
 
-    fn lost_value(&mut self, history: &KeyHistory<'a>, read: &Operation) -> Option<()> {
+    fn lost_value(&self, history: &KeyHistory<'a>, read: &Operation) -> Option<Diagnosis> {
         let record = self.service?;
         let (request, reply @ &Reply { server, at, ref message, .. }) = read.last_reply()?;
         let entry = request.entries.first().filter(|entry| history.knows(server, entry.index))?;
@@ -75,28 +70,25 @@ impl<'a> DiagnosisBuilder<'a> {
         }
 
         let field = &stored.field.path;
-        self.miss(
-            Duty::ReturnValue,
-            format!("{} returned {}, but {server} had {value} in {field}", named(read), read.value),
-        );
-        self.notes.push(format!("its entry had index {}, and its reply was {message}", entry.index));
+        let sentence = format!("{} returned {}, but {server} had {value} in {field}", named(read), read.value);
+        let found = Diagnosis::missed(Duty::ReturnValue, sentence)
+            .note(format!("its entry had index {}, and its reply was {message}", entry.index));
         if message.has_text(value) {
-            return self.add_sender(request, "the clerk got the right value here, and returned another one");
+            return Some(
+                found.line(self.at_sender(request, "the clerk got the right value here, and returned another one")),
+            );
         }
         let handler = self.path_of(server, Work::Request(request.call.number));
         let sets_value = |access: &&Access| {
             access.usage == Usage::Writes && self.line_is(&access.stack[0], |line| line.syntax.fills_text)
         };
-        if !handler.iter().any(sets_value) {
-            self.add_handler(&handler, at, "the handler gave that reply");
-        }
-        let path = [self.path_of(server, Work::Entry(entry.index)), handler.clone()].concat();
-        let map = stored.collection()?;
-        let looks_up = |line: &Line<'_>| line.names_field(map) && !line.encodes();
-        if self.add_last(&path, looks_up, at, &format!("the service last used {map} here for this read")).is_none() {
-            self.add_taker(at, "the service took that entry here");
-        }
-        self.add_handler(&handler, at, "the handler gave that reply");
-        self.add_taker(at, "the service took that entry here")
+        let answer = self.at_handler(&handler, at, "the handler gave that reply");
+        let taker = self.at_taker(at, "the service took that entry here");
+        let found = found.on(server.server).line(answer.clone().filter(|_| !handler.iter().any(sets_value)));
+        let mut path = [self.path_of(server, Work::Entry(entry.index)), handler].concat();
+        path.retain(|access| access.touches(&stored.field) && !self.line_is(&access.stack[0], Line::encodes));
+        let says = format!("the service last used {} here for this read", stored.collection().unwrap_or(field));
+        let lookup = self.at_last(&path, |_| true, at, &says);
+        Some(found.line(lookup.or(taker.clone())).line(answer).line(taker))
     }
 }

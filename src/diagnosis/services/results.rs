@@ -5,13 +5,13 @@ use super::operations::Operation;
 use super::writes::{KeyHistory, WriteFault};
 use crate::base::Instant;
 use crate::cluster::LabKind;
-use crate::diagnosis::builder::DiagnosisBuilder;
 use crate::diagnosis::chain::has_old_call;
+use crate::diagnosis::explainer::Explainer;
 use crate::diagnosis::record::{Shown, Statement};
 use crate::fact::Value;
 use crate::fact::internal::{ClientOperation, Fact};
 use crate::oracle::{EXACTLY_ONCE, Subject};
-use crate::runner::internal::{Change, Difference, Finding};
+use crate::runner::internal::{Change, Diagnosis, Difference, Finding, Location};
 use crate::trace::Writer;
 
 const TAKES: &str = "the service takes its commands here";
@@ -38,23 +38,28 @@ impl ServiceRecord {
     }
 }
 
-impl<'a> DiagnosisBuilder<'a> {
-    /// Adds the lines of a call that does not return, or of a wrong result.
-    pub(in crate::diagnosis) fn of_service(&mut self, finding: &Finding, at: Instant) -> Option<()> {
+impl<'a> Explainer<'a> {
+    /// Returns the lines of a call that does not return, or of a wrong result.
+    pub(in crate::diagnosis) fn of_service(&self, finding: &Finding, at: Instant) -> Option<Diagnosis> {
         self.service?;
         let is_time_limit = matches!(finding.evidence.first(), Some(Fact::TestNotEnded { .. }));
         let has_open_call = finding.evidence.iter().any(|fact| matches!(fact, Fact::CallNotReturned { .. }));
         if is_time_limit && has_open_call && !has_old_call(finding) {
-            self.notes.push("no call hangs: each open one has only just begun, so the test is too slow".to_owned());
-            return None;
+            let note = "no call hangs: each open one has only just begun, so the test is too slow";
+            return Some(Diagnosis::UNKNOWN.note(note.to_owned()).and(self.slow_through_missed_results(at)));
+        }
+        if finding.evidence.iter().any(|fact| matches!(fact, Fact::TooSlow { .. })) {
+            return self.slow_through_missed_results(at);
         }
         // Only services in Go have contracts. Without a caller, the compiler generates no code for them.
-        if cfg!(any(feature = "go", test)) && self.broken_contract(finding, at).is_some() {
-            return Some(());
+        if cfg!(any(feature = "go", test))
+            && let Some(found) = self.broken_contract(finding, at)
+        {
+            return Some(found);
         }
-        self.hang(&finding.evidence, at);
-        if !self.found.is_empty() {
-            return Some(());
+        let mut found = self.hang(&finding.evidence, at).unwrap_or(Diagnosis::UNKNOWN);
+        if !found.locations.is_empty() {
+            return Some(found);
         }
         if let [Fact::SavedTooMuch { server, .. }, ..]
         | [Fact::GaveSnapshot { server, .. }, Fact::SnapshotsAreOff { .. }] = finding.evidence[..]
@@ -65,18 +70,19 @@ impl<'a> DiagnosisBuilder<'a> {
             return self.snapshot_decision(self.service?.interfaces.lives.keys().next_back()?.server, at);
         }
         if finding.is_result_of_service() || finding.is_about(Subject::Applying) {
-            self.wrong_state(finding, at);
+            found = found.and(self.wrong_state(finding, at));
         }
-        if self.step.is_some() && !self.found.is_empty() {
-            return Some(());
+        if found.step.is_some() && !found.locations.is_empty() {
+            return Some(found);
         }
-        finding.evidence.iter().find_map(|fact| self.of_services(fact))
+        Some(found.and(finding.evidence.iter().find_map(|fact| self.of_services(fact))))
     }
 
-    /// Adds the lines at which the state of a service has gone wrong before a finding.
-    fn wrong_state(&mut self, finding: &Finding, at: Instant) -> Option<()> {
-        if self.altered_command(at).is_some() || !finding.is_result_of_service() {
-            return None;
+    /// Returns the lines at which the state of a service has gone wrong before a finding.
+    fn wrong_state(&self, finding: &Finding, at: Instant) -> Option<Diagnosis> {
+        let altered = self.altered_command(at);
+        if altered.is_some() || !finding.is_result_of_service() {
+            return altered;
         }
         let record = self.service?;
         let difference = record.states.first_difference(at);
@@ -85,7 +91,7 @@ impl<'a> DiagnosisBuilder<'a> {
             let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");
             let explains =
                 |one: &Difference<'_>| one.after_snapshot().is_some() && !finding.evidence.iter().any(is_query);
-            return self.different_replicas(&difference.filter(explains)?);
+            return Some(self.different_replicas(&difference.filter(explains)?));
         }
         let operation = self.operation_of(finding, at);
         let history = operation.map(|operation| KeyHistory::new(record, &operation.key));
@@ -98,16 +104,16 @@ impl<'a> DiagnosisBuilder<'a> {
             None => !is_of_key || record.can_change_results(difference),
         };
         if let Some(difference) = difference.filter(explains) {
-            return self.different_replicas(&difference);
+            return Some(self.different_replicas(&difference));
         }
         if let Some((history, (at, write, broken))) = history.as_ref().zip(broken) {
-            self.show_break(history, at, write, broken);
-            return Some(());
+            return Some(self.broken_write(history, at, write, broken));
         }
         if finding.rule == EXACTLY_ONCE {
-            return self.stored(finding.evidence.iter().find_map(Fact::read_operation)?);
+            return Some(Diagnosis::at(&[self.stored(finding.evidence.iter().find_map(Fact::read_operation)?)?]));
         }
         self.stored_configuration(&finding.evidence)
+            .map(|line| Diagnosis::at(&[line]))
             .or_else(|| self.follow_read(history.as_ref()?, operation.filter(|read| read.name == "Get")?))
     }
 
@@ -124,8 +130,8 @@ impl<'a> DiagnosisBuilder<'a> {
         just_returned.or_else(|| all.iter().find(|own| own.is_write && has_key(own)))
     }
 
-    /// Adds the statement with which a shard controller has stored a badly balanced configuration.
-    fn stored_configuration(&mut self, evidence: &[Fact]) -> Option<()> {
+    /// Returns the statement with which a shard controller has stored a badly balanced configuration.
+    fn stored_configuration(&self, evidence: &[Fact]) -> Option<Location> {
         let (Fact::ShardWithoutGroup { number, .. }
         | Fact::ShardsUneven { number, .. }
         | Fact::ShardLeftGroup { number, .. }) = evidence.first()?
@@ -134,16 +140,17 @@ impl<'a> DiagnosisBuilder<'a> {
         };
         let path = format!("[{number}].Shards[");
         let change = self.service?.states.changes.iter().find(|change| change.field.path.contains(&path))?;
-        self.add(&change.statement, change.at, &format!("this line stored the shards of configuration {number}"))
+        self.at_stack(&change.statement, change.at, &format!("this line stored the shards of configuration {number}"))
     }
 
     /// If a command has changed in the log, the service has kept a part of it.
-    fn altered_command(&mut self, at: Instant) -> Option<()> {
+    fn altered_command(&self, at: Instant) -> Option<Diagnosis> {
         let states = &self.service?.states;
         let altered = states.altered.as_ref().filter(|altered| altered.at == at && !states.changes.is_empty())?;
         let index = altered.index;
-        self.notes.push(format!("the command at index {index} has changed since `Start` accepted it"));
-        self.notes.push("a map, a slice or a pointer in it shares memory with the service; copy it".to_owned());
+        let mut found = Diagnosis::UNKNOWN
+            .note(format!("the command at index {index} has changed since `Start` accepted it"))
+            .note("a map, a slice or a pointer in it shares memory with the service; copy it".to_owned());
         let is_stored = |change: &&Change| {
             let is_applied = change.index == index && change.field.writer == Writer::Applier;
             is_applied && states.group(change.server) == altered.group && change.field.value.is_some()
@@ -151,45 +158,42 @@ impl<'a> DiagnosisBuilder<'a> {
         // An empty map has no values, so its statement may have changed nothing that is recorded.
         let in_collection = |change: &&Change| change.field.pattern.contains('[');
         if let Some(change) = states.changes.iter().filter(is_stored).find(in_collection) {
-            self.add(
-                &change.statement,
-                change.at,
-                &format!("this line stored {} from that command", change.field.path),
-            );
+            let says = format!("this line stored {} from that command", change.field.path);
+            found = found.line(self.at_stack(&change.statement, change.at, &says));
         }
         // raftlab only knows the statement with which the groups take their commands.
         if altered.group > 0 || !self.service?.lab.has_groups() {
-            self.add_taker(at, TAKES);
+            found = found.line(self.at_taker(at, TAKES));
         }
-        Some(())
+        Some(found)
     }
 
-    fn different_replicas(&mut self, difference: &Difference<'_>) -> Option<()> {
-        self.notes.push(difference.fact().text(self.terms));
-        self.lost_in_snapshot(difference);
+    fn different_replicas(&self, difference: &Difference<'_>) -> Diagnosis {
+        let mut found =
+            Diagnosis::UNKNOWN.note(difference.fact().text(self.terms)).line(self.lost_in_snapshot(difference));
         for (statement, at, effect) in difference.statements() {
-            self.add(statement, at, &effect.text(self.terms));
+            found = found.line(self.at_stack(statement, at, &effect.text(self.terms)));
         }
-        Some(())
+        found
     }
 
-    /// Adds the statement that has last stored the key of a read, on the server that has answered it.
-    fn stored(&mut self, read: &ClientOperation) -> Option<()> {
+    /// Returns the statement that has last stored the key of a read, on the server that has answered it.
+    fn stored(&self, read: &ClientOperation) -> Option<Location> {
         let answer = self.answer_to(read)?;
         let is_write =
             |change: &&Change| change.server == answer.server && change.at <= answer.at && change.is_of_key(&read.key);
         let change = self.service?.states.changes.iter().rfind(is_write)?;
-        self.add(&change.statement, change.at, &change.fact().text(self.terms))
+        self.at_change(change)
     }
 
-    fn of_services(&mut self, fact: &Fact) -> Option<()> {
+    fn of_services(&self, fact: &Fact) -> Option<Diagnosis> {
         match fact {
             Fact::ReadWithoutPut { read, .. }
             | Fact::ReadWithoutAppend { read, .. }
             | Fact::ReadLeadsBack { read, .. } => self.answered(read, "the handler returned the value of this read"),
             Fact::ClientStillAsks { client, .. } => {
                 let answer = self.statements().find(|statement| statement.shown == Shown::Result(*client));
-                self.statement(answer, "the handler answered without submitting a command")
+                Some(Diagnosis::at(&[self.at_statement(answer?, "the handler answered without submitting a command")?]))
             }
             Fact::CallReturned { call, .. } if self.service?.lab == LabKind::Single2024 => {
                 self.answered(call, &format!("the handler answered this {}", call.name))
@@ -198,12 +202,11 @@ impl<'a> DiagnosisBuilder<'a> {
         }
     }
 
-    /// Adds the statements that have answered an operation and stored its key.
-    fn answered(&mut self, operation: &ClientOperation, says: &str) -> Option<()> {
+    /// Returns the statements that have answered an operation and stored its key.
+    fn answered(&self, operation: &ClientOperation, says: &str) -> Option<Diagnosis> {
         let answer = self.answer_to(operation)?;
-        self.statement(Some(answer), says)?;
-        self.stored(operation).or_else(|| self.add_taker(answer.at, TAKES));
-        Some(())
+        let found = Diagnosis::at(&[self.at_statement(answer, says)?]).on(answer.server.server);
+        Some(found.line(self.stored(operation).or_else(|| self.at_taker(answer.at, TAKES))))
     }
 
     fn answer_to(&self, operation: &ClientOperation) -> Option<&'a Statement> {

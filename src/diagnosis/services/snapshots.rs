@@ -1,14 +1,14 @@
 //! Finds the lines behind a snapshot of a service that is not taken, not complete, or not restored.
 
 use crate::base::{Instant, OrderBy as _, ServerId, SourcePlace};
-use crate::diagnosis::builder::DiagnosisBuilder;
-use crate::runner::internal::Difference;
+use crate::diagnosis::explainer::Explainer;
+use crate::runner::internal::{Diagnosis, Difference, Location};
 use crate::sources::Line;
 
 /// The names under which a service can ask for the size of Raft's state, and its limit in the course's skeleton.
 const SIZES: [&str; 3] = ["RaftStateSize", "PersistBytes", "maxraftstate"];
 
-impl<'a> DiagnosisBuilder<'a> {
+impl<'a> Explainer<'a> {
     /// Returns the lines of the service that have run, and that pass a test.
     fn executed(&self, test: impl Fn(&Line<'a>) -> bool) -> Vec<Line<'a>> {
         let places = self.service.into_iter().flat_map(|record| &record.paths.places);
@@ -23,20 +23,18 @@ impl<'a> DiagnosisBuilder<'a> {
         if lines.iter().all(|line| line.is_in_function_of(&lines[0])) { lines } else { vec![] }
     }
 
-    /// Adds the step in which a snapshot has lost a field, unless that is its decoder.
-    pub(super) fn lost_in_snapshot(&mut self, difference: &Difference<'_>) -> Option<()> {
+    /// Returns the step in which a snapshot has lost a field, unless that is its decoder.
+    pub(super) fn lost_in_snapshot(&self, difference: &Difference<'_>) -> Option<Location> {
         let (settled, through, decoder) = difference.after_snapshot()?;
         let Some(decoder) = decoder.first() else {
             if self.service?.paths.installed.contains(&(settled.server, through)) {
-                return self.add_taker(
-                    settled.at,
-                    &format!("the service took the snapshot through index {through} from Raft"),
-                );
+                return self
+                    .at_taker(settled.at, &format!("the service took the snapshot through index {through} from Raft"));
             }
             let (_, writer) = difference.sides.iter().find(|(_, change)| change.is_some())?;
             let says =
                 format!("this function started {} with a saved snapshot through index {through}", settled.server);
-            return self.add_constructor(Some((*writer)?.statement.first()?.folder()), &says);
+            return self.at_constructor(Some((*writer)?.statement.first()?.folder()), &says);
         };
         let field = difference.path.split(['.', '[']).nth(1)?;
         let decoder = self.line(decoder)?;
@@ -47,35 +45,34 @@ impl<'a> DiagnosisBuilder<'a> {
         if !self.executed(is_use).is_empty() {
             return None;
         }
-        self.add_place(
+        self.at_place(
             &last.telling_place(),
             None,
             &format!("this function encoded the snapshot, and did not use {field}"),
         )
     }
 
-    /// Adds the encoder of a snapshot if the function at this place decodes one. With `if_shorter`, it must write fewer values.
-    pub(in crate::diagnosis) fn add_encoder(&mut self, decoder: &SourcePlace, if_shorter: bool) -> Option<()> {
+    /// Returns the encoder of a snapshot if the function at this place decodes one. With `if_shorter`, it must write fewer values.
+    pub(in crate::diagnosis) fn at_encoder(&self, decoder: &SourcePlace, if_shorter: bool) -> Option<Location> {
         let decoder = self.line(decoder).filter(|line| line.owner.decodes > 0)?;
         let encoders = self.encoders_for(&decoder);
         let values: usize = encoders.iter().map(|line| line.syntax.encodes).sum();
         let last = encoders.last().filter(|_| !if_shorter || values < decoder.owner.decodes)?;
-        self.add_place(&last.telling_place(), None, &format!("this function encoded what {} decodes", decoder.function))
+        self.at_place(&last.telling_place(), None, &format!("this function encoded what {} decodes", decoder.function))
     }
 
-    /// Adds the line that decides when to take a snapshot.
-    pub(super) fn snapshot_decision(&mut self, server: ServerId, at: Instant) -> Option<()> {
+    /// Returns the line that decides when to take a snapshot.
+    pub(super) fn snapshot_decision(&self, server: ServerId, at: Instant) -> Option<Diagnosis> {
         let has_compacted = self.service?.paths.compacted.iter().any(|life| life.server == server);
         let checks = self.executed(|line| line.compares() && SIZES.iter().any(|name| line.names_field(name)));
-        if !has_compacted {
-            self.notes.push(format!("raftlab has seen no snapshot from the service of {server}"));
-        }
-        match checks.first() {
+        let note = (!has_compacted).then(|| format!("raftlab has seen no snapshot from the service of {server}"));
+        let line = match checks.first() {
             Some(check) => {
-                self.add_place(&check.telling_place(), None, "this line tests the size of Raft's state, or its limit")
+                self.at_place(&check.telling_place(), None, "this line tests the size of Raft's state, or its limit")
             }
             None if has_compacted => None,
-            None => self.add_taker(at, "the service takes the commands here that make the log grow"),
-        }
+            None => self.at_taker(at, "the service takes the commands here that make the log grow"),
+        };
+        Some(Diagnosis::UNKNOWN.note(note).line(line))
     }
 }

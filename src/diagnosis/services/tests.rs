@@ -7,7 +7,7 @@ use super::{Calls, Operations, Paths, ServiceRecord};
 use crate::api::Submission;
 use crate::base::{ClientId, Command, Incarnation, Index, Instant, ServerId};
 use crate::cluster::{LabKind, Wait, Waiter};
-use crate::diagnosis::tests::{builder, stories};
+use crate::diagnosis::tests::{explainer, stories};
 use crate::fact::internal::Fact;
 use crate::runner::internal::{Duty, FinalState, Finding, States};
 use crate::sources::Listing;
@@ -95,8 +95,14 @@ impl Story {
         self.event(&Event::Applied { server, index, command: &Command::integer(index) });
         if let Some(value) = value {
             let (path, pattern) = ("Server.values[\"k\"]".to_owned(), "Server.values[]".to_owned());
-            let change =
-                FieldChange { path, pattern, value: Some(FieldChange::text(value)), hash: 0, writer: Writer::Applier };
+            let change = FieldChange {
+                path,
+                pattern,
+                value: Some(FieldChange::text(value)),
+                hash: 0,
+                addresses: [0; 3],
+                writer: Writer::Applier,
+            };
             self.event(&Event::Executed { server, act: &Act::at(Effect::Sets(Arc::new(change)), "server.go:1") });
         }
         self.event(&Event::Executed { server, act: &Act::at(Effect::Settles, "server.go:2") })
@@ -135,10 +141,12 @@ impl Story {
 
     fn missed_duty(&self) -> Option<Duty> {
         let listing = Listing::default();
-        let mut builder = builder(&[], &listing);
-        builder.service = Some(&self.record);
-        builder.of_service(&Finding::new("linearizability", self.evidence.clone()), self.now);
-        builder.step.map(|step| step.duty)
+        let mut explainer = explainer(&[], &listing);
+        explainer.service = Some(&self.record);
+        explainer
+            .of_service(&Finding::new("linearizability", self.evidence.clone()), self.now)?
+            .step
+            .map(|step| step.duty)
     }
 }
 

@@ -30,6 +30,10 @@ fn no_agreement() -> Fact {
     Fact::NoAgreement { command: "7".to_owned(), servers: 3 }
 }
 
+fn no_restart() -> Fact {
+    Fact::AnsweredWithoutRestart { at: Instant::START, server: life(1), request: crate::trace::RpcKind::AppendEntries }
+}
+
 fn silence() -> Fact {
     Fact::LeaderSilent { leader: life(0), follower: ServerId::new(1), since: Instant::START, at: Instant::START }
 }
@@ -68,6 +72,12 @@ stories! { check;
             story.campaign(0, term).asks(1).gets().term(term).when(wrong, Story::restarts_timer).answers(false).hears();
         }
         story
+    });
+    lets_timer_run, LetTimerRun: (Fact::HeardNothing { server: life(1) }, |story, wrong| {
+        story.on(1).when(wrong, Story::restarts_timer)
+    });
+    vote_restarts_timer, RestartForVote: (no_restart(), |story, wrong| {
+        story.campaign(0, 2).asks(1).gets().term(2).when(!wrong, Story::restarts_timer).answers(true)
     });
     asks_for_votes, AskForVotes: (no_leader(), |story, wrong| story.campaign(0, 2).when(!wrong, |step| step.asks(1)));
     answers, Answer: (no_leader(), |story, wrong| story.campaign(0, 2).asks(1).gets().when(!wrong, |step| step.answers(true)));

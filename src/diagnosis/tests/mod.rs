@@ -27,7 +27,7 @@ mod story;
 use std::sync::Arc;
 
 use self::story::Story;
-use super::builder::DiagnosisBuilder;
+use super::explainer::Explainer;
 use super::record::Step;
 use crate::base::ServerId;
 use crate::fact::Terms;
@@ -35,8 +35,8 @@ use crate::runner::internal::{Datum, Duty};
 use crate::sources::Listing;
 use crate::trace::Variable;
 
-pub(super) fn builder<'a>(steps: &'a [Arc<Step>], listing: &'a Listing) -> DiagnosisBuilder<'a> {
-    DiagnosisBuilder {
+pub(super) fn explainer<'a>(steps: &'a [Arc<Step>], listing: &'a Listing) -> Explainer<'a> {
+    Explainer {
         steps,
         wrong: &[],
         listing,
@@ -44,10 +44,6 @@ pub(super) fn builder<'a>(steps: &'a [Arc<Step>], listing: &'a Listing) -> Diagn
         terms: const { &Terms::Rust },
         encodes_state: true,
         service: None,
-        found: vec![],
-        notes: vec![],
-        story: vec![],
-        step: None,
     }
 }
 
@@ -61,9 +57,11 @@ fn vote_of_an_earlier_term_is_a_stale_reply() {
         }
         story.hears().leads();
         let (steps, listing) = (story.steps(), Listing::default());
-        let mut builder = builder(&steps, &listing);
-        builder.show_origin(Datum::Memory(ServerId::new(0), Variable::Role));
-        assert_eq!(builder.step.map(|step| step.duty), is_wrong.then_some(Duty::IgnoreStaleReply));
+        let origin = explainer(&steps, &listing).origin_of(Datum::Memory(ServerId::new(0), Variable::Role));
+        assert_eq!(
+            origin.and_then(|origin| origin.step).map(|step| step.duty),
+            is_wrong.then_some(Duty::IgnoreStaleReply)
+        );
     }
 }
 
@@ -84,6 +82,8 @@ fn every_duty_has_a_story() {
         super::services::tests::DUTIES,
         super::services::contracts::tests::DUTIES,
         &[Duty::IgnoreStaleReply, Duty::IgnoreOldSnapshot],
+        // These need real goroutines, so the cases in `tests/cases/origin` have them.
+        &[Duty::WaitBeforeApply, Duty::LimitSenders],
     ]
     .concat();
     let missing: Vec<&Duty> = Duty::ALL.iter().filter(|duty| !told.contains(duty)).collect();

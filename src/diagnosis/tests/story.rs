@@ -113,6 +113,9 @@ impl Story {
         let has_message = act.history.heard.is_some();
         let stack = act.stack.clone();
         step.accesses.push(Access {
+            address: 0,
+            size: 0,
+            number: 0,
             stack,
             goroutine: 1,
             has_message,
@@ -134,8 +137,18 @@ impl Story {
         let holds = locks.iter().map(|lock| (*lock, "rf.mu".to_owned())).collect();
         let blocked = Some(Arc::new(Blocked { on, since: self.now, holds }));
         let stack = [SourcePlace::new("raft/raft.go", goroutine)].into();
-        let wait =
-            Access { stack, goroutine, has_message: false, usage: Usage::Waits, variable: None, work: None, blocked };
+        let wait = Access {
+            stack,
+            goroutine,
+            has_message: false,
+            usage: Usage::Waits,
+            address: 0,
+            size: 0,
+            number: 0,
+            variable: None,
+            work: None,
+            blocked,
+        };
         self.step().accesses.push(wait);
         self
     }

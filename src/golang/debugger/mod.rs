@@ -27,7 +27,7 @@ mod visits;
 mod watcher;
 
 pub(crate) use question::{FieldPath, Question, Topic, Window};
-pub(crate) use record::{Cause, Context, Pause, Record, Row, RowKind, Turn};
+pub(crate) use record::{Cause, Change, Context, Pause, Record, Row, RowKind, Turn};
 pub(crate) use selection::Selection;
 pub(crate) use session::Session;
 pub(crate) use sites::{LineProbe, Probes, Refusal};

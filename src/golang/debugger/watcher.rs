@@ -107,7 +107,12 @@ impl Watcher {
     }
 
     fn is_over(&self) -> bool {
-        self.windows.iter().all(|window| *window.end() < self.scene.began)
+        // A change that comes too late can be the mistake, so a field is followed to its next one.
+        let reached = match &self.recorder {
+            Recorder::Fields(fields) => fields.changes.back().map_or(Instant::START, |last| last.context.began),
+            _ => self.scene.began,
+        };
+        self.windows.iter().all(|window| *window.end() < reached)
     }
 
     /// Returns whether the program should evaluate the user's expressions.

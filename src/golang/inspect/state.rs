@@ -173,6 +173,13 @@ impl Layout {
         self.timer.as_ref().filter(|_| root != 0)?.read(&Memory { bytes, at: root }, date)
     }
 
+    /// Returns the address of that instant, if the election timer is a `time.Timer` or a `time.Ticker`.
+    pub(in crate::golang) fn end_of_timer(&self, bytes: &[u8], root: u32) -> Option<u32> {
+        let Timer { field, .. } =
+            self.timer.as_ref().filter(|timer| root != 0 && matches!(timer.field.kind, Kind::Timer { .. }))?;
+        Memory { bytes, at: root }.address(field)
+    }
+
     /// Returns whether Raft's mutex is held, or none if it has no mutex.
     pub(in crate::golang) fn is_locked(&self, bytes: &[u8], root: u32) -> Option<bool> {
         let is_held = |lock: &Field| Memory { bytes, at: root }.number(lock) == Some(1);
@@ -271,7 +278,7 @@ impl Layout {
         for field in role.into_iter().chain(self.leader.as_ref().filter(|leader| Some(*leader) != role)) {
             add(Variable::Role, field, memory.number(field).map(i64::cast_unsigned));
         }
-        // Go's library changes a `time.Timer` without a hook, so its writer would be a guess.
+        // Go's library changes a `time.Timer` without the hook of a write. The journal sees `Reset` instead.
         if let Some(Timer { field, .. }) = &self.timer
             && !matches!(field.kind, Kind::Timer { .. })
         {

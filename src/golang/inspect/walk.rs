@@ -85,6 +85,8 @@ pub(in crate::golang) struct Position {
     pub(in crate::golang) pattern: String,
     /// The addresses of the value and of all that contain it, the outermost first.
     pub(in crate::golang) addresses: Vec<u32>,
+    /// Those of the innermost map around it, and of the variable with that map.
+    pub(in crate::golang) map: [u32; 2],
 }
 
 /// The structs with which a server handles requests.
@@ -241,10 +243,12 @@ impl<'a> Walk<'a, '_> {
             Shape::Map { layout, key, element } => {
                 // Deleting a key writes to the map itself.
                 self.at.addresses.push(word(0)?);
+                let outer = std::mem::replace(&mut self.at.map, [word(0)?, address]);
                 for (key_at, element_at) in layout.entries(memory, address) {
                     let key = self.key(*key, key_at);
                     self.inside(["[", &key, "]"], |walk| walk.value(*element, element_at, visit));
                 }
+                self.at.map = outer;
                 self.at.addresses.pop();
             }
             Shape::Interface { has_methods } => {

@@ -54,7 +54,12 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
         monitor.record_for_service(|service, symbols| service.write(stack, stack.argument(1), symbols));
         monitor.access_by_gob(stack, Kind::Write);
     })?;
-    tells(linker, "edge", |monitor, stack| monitor.edge(stack.argument(0), stack.argument(1), stack.argument(2)))?;
+    tells(linker, "edge", |monitor, stack| {
+        if stack.argument(2) & RELEASES != 0 {
+            monitor.record_in_journal(|journal, symbols| journal.releases(stack, stack.argument(1), symbols));
+        }
+        monitor.edge(stack.argument(0), stack.argument(1), stack.argument(2));
+    })?;
     tells(linker, "acquire", |monitor, stack| monitor.library_edge(stack, stack.argument(0), ACQUIRES))?;
     tells(linker, "release", |monitor, stack| monitor.library_edge(stack, stack.argument(0), RELEASES))?;
     tells(linker, "atomic_load", |monitor, stack| monitor.atomic(stack, ACQUIRES))?;

@@ -32,6 +32,9 @@ const BYTES: u32 = 256;
 /// Size of Go's `hchan`, within which the race detector reads for a send.
 const CHANNEL: u32 = 96;
 
+/// The runtime's `timer` has its field `when` within so many bytes.
+const TIMER: u32 = 40;
+
 /// Maximum number of stacks, addresses, calls and offers that are remembered.
 const CAPACITY: usize = 1 << 20;
 
@@ -209,17 +212,37 @@ impl Journal {
         }
         let history = self.history(stack.goroutine);
         self.path.write(address, self.at.root);
-        self.note_access(stack, &places, Usage::Writes, self.variable_at(address));
+        self.note_access(stack, size, &places, Usage::Writes, self.variable_at(address));
         self.note_source(address, &places, &history);
         self.last_write = Some(Write { stack: places, history, address, polls: POLLS });
+    }
+
+    /// Notes that the runtime passes something on through an object. `Reset` does that with a timer, and has no other hook.
+    pub(super) fn releases(&mut self, stack: Stack<'_>, object: u32, symbols: &Symbols) {
+        let end = self.glass.layout.as_ref().and_then(|layout| layout.end_of_timer(stack.memory, self.at.root));
+        if end.is_none_or(|end| end.wrapping_sub(object) >= TIMER) {
+            return;
+        }
+        let places = self.places(stack, symbols);
+        if !places.is_empty() {
+            let effect = Effect::Writes { variable: Variable::Timer, values: [None; 2] };
+            self.acts.push(Act { effect, stack: places, history: self.history(stack.goroutine) });
+        }
     }
 
     fn variable_at(&self, address: u32) -> Option<Variable> {
         self.watched[0].iter().find(|watched| watched.addresses[0].contains(&address)).map(|watched| watched.variable)
     }
 
-    fn note_access(&mut self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) {
-        self.path.add(self.access(stack, places, usage, variable));
+    fn note_access(
+        &mut self,
+        stack: Stack<'_>,
+        size: u32,
+        places: &trace::Stack,
+        usage: Usage,
+        variable: Option<Variable>,
+    ) {
+        self.path.add(Access { address: stack.argument(0), size, ..self.access(stack, places, usage, variable) });
     }
 
     fn access(&self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) -> Access {
@@ -227,7 +250,18 @@ impl Journal {
         let known = self.goroutines.get(&goroutine);
         let has_message = known.is_some_and(|known| known.history.heard.is_some());
         let work = known.and_then(|known| known.work);
-        Access { stack: places.clone(), goroutine, has_message, usage, variable, work, blocked: None }
+        Access {
+            stack: places.clone(),
+            goroutine,
+            has_message,
+            usage,
+            address: 0,
+            size: 0,
+            number: 0,
+            variable,
+            work,
+            blocked: None,
+        }
     }
 
     /// Notes the address of a struct that handles requests.
@@ -268,7 +302,7 @@ impl Journal {
         }
     }
 
-    pub(super) fn read(&mut self, stack: Stack<'_>, symbols: &Symbols) {
+    pub(super) fn read(&mut self, stack: Stack<'_>, size: u32, symbols: &Symbols) {
         let address = stack.argument(0);
         if self.channel != 0 && address.wrapping_sub(self.channel) < CHANNEL {
             let offer = (self.places(stack, symbols), self.history(stack.goroutine));
@@ -282,7 +316,7 @@ impl Journal {
             self.goroutines.entry(stack.goroutine).or_default().history.stale_source = Some(source.clone());
         }
         let (variable, places) = (self.variable_at(address), self.places(stack, symbols));
-        self.note_access(stack, &places, self.path.kind_of_read(stack, self.at.root), variable);
+        self.note_access(stack, size, &places, self.path.kind_of_read(stack, self.at.root), variable);
         let Some(variable) = variable else { return };
         // A getter's caller can be the one that compares. A print or a save checks nothing.
         let lines = self.addresses.iter().flat_map(|address| symbols.lines_at(*address));
@@ -307,7 +341,7 @@ impl Journal {
             }
             DECODING => {}
             EXITING => {
-                self.note_access(stack, &places, Usage::Returns, None);
+                self.note_access(stack, 0, &places, Usage::Returns, None);
                 self.interfaces.returns(goroutine, &places);
             }
             STARTING => self.interfaces.add(goroutine, CrossingKind::Starts, places),

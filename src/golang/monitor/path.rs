@@ -24,7 +24,7 @@ type Key = (usize, Id, Usage, Option<Discriminant<Variable>>, Option<Work>);
 #[derive(Default)]
 pub(super) struct Accesses {
     /// Each access has the number of its last occurrence.
-    accesses: FxHashMap<Key, (u64, Access)>,
+    accesses: FxHashMap<Key, Access>,
     count: u64,
     /// The addresses of the fields of the last messages, and of those of the server that were written since it was made.
     messages: VecDeque<u32>,
@@ -74,14 +74,14 @@ impl Accesses {
         self.count += 1;
         let variable = access.variable.as_ref().map(discriminant);
         let key = (access.stack.as_ptr().addr(), access.goroutine, access.usage, variable, access.work);
-        self.accesses.insert(key, (self.count, access));
+        self.accesses.insert(key, Access { number: self.count, ..access });
     }
 
     /// Returns the accesses so far, and begins again.
     pub(super) fn take(&mut self) -> Act {
-        let mut accesses: Vec<(u64, Access)> = std::mem::take(&mut self.accesses).into_values().collect();
-        accesses.sort_unstable_by_key(|(number, _)| *number);
-        let effect = Effect::Runs(accesses.into_iter().map(|(_, access)| access).collect());
+        let mut accesses: Vec<Access> = std::mem::take(&mut self.accesses).into_values().collect();
+        accesses.sort_unstable_by_key(|access| access.number);
+        let effect = Effect::Runs(accesses.into());
         Act { effect, stack: Default::default(), history: History::default() }
     }
 }

@@ -83,7 +83,7 @@ impl Monitor {
     #[inline]
     fn tell_journal(&mut self, stack: Stack<'_>, size: u32, kind: Kind) {
         self.record_in_journal(|journal, symbols| {
-            if kind.writes() { journal.write(stack, size, symbols) } else { journal.read(stack, symbols) }
+            if kind.writes() { journal.write(stack, size, symbols) } else { journal.read(stack, size, symbols) }
         });
         if kind.writes() {
             self.record_for_service(|service, symbols| service.write(stack, size, symbols));

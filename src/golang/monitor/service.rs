@@ -51,6 +51,7 @@ struct Known {
     /// The last reading that has found it.
     reading: u64,
     addresses: Vec<u32>,
+    map: [u32; 2],
 }
 
 impl ServiceLog {
@@ -134,18 +135,20 @@ impl ServiceLog {
             let write = known.addresses.iter().rev().find_map(|address| written.get(&(address & !7)));
             let (line, writer) = write.copied().unwrap_or((0, Writer::Unknown));
             let (path, pattern) = (path.to_owned(), known.pattern.clone());
-            changes.push((line, FieldChange { path, pattern, value, hash: known.hash, writer }));
+            let addresses = [known.addresses.last().copied().unwrap_or(0), known.map[0], known.map[1]];
+            changes.push((line, FieldChange { path, pattern, value, hash: known.hash, writer, addresses }));
         };
 
         let (values, reading) = (&mut self.values, self.readings);
-        let steps = self.objects.walk(memory, raft, &mut |Position { path, pattern, addresses }, leaf| {
+        let steps = self.objects.walk(memory, raft, &mut |Position { path, pattern, addresses, map }, leaf| {
             let hash = leaf.hash();
             if let Some(known) = values.get_mut(path).filter(|known| known.hash == hash) {
                 known.reading = reading;
                 known.addresses.clone_from(addresses);
+                known.map = *map;
                 return;
             }
-            let known = Known { pattern: pattern.clone(), hash, reading, addresses: addresses.clone() };
+            let known = Known { pattern: pattern.clone(), hash, reading, addresses: addresses.clone(), map: *map };
             add(path, &known, Some(leaf.to_string()));
             values.insert(path.clone(), known);
         });

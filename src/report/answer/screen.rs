@@ -9,13 +9,13 @@ use crate::diagnosis::Problem;
 use crate::fact::Terms;
 use crate::memory::{Change, Changed};
 use crate::oracle::{RuleSet, rules};
-use crate::report::ReplayCommand;
 use crate::report::blindness::partly_blind_rules;
 use crate::report::headline::full_name;
 use crate::report::replay::{program, quoted};
 use crate::report::totals::unfinished_runs;
 use crate::report::units::count;
 use crate::report::wrap::wrap;
+use crate::report::{NextQuestion, ReplayCommand};
 use crate::runner::internal::Summary;
 use crate::verdict::{Status, Verdict};
 
@@ -144,26 +144,40 @@ impl Answer<'_> {
         Some(format!("{what}; --verbose has details."))
     }
 
-    /// Returns the rows with the next commands. They are never broken.
-    fn commands(&self, problems: &[Problem<'_>], shortened: Shortened) -> Vec<String> {
-        let mut commands: Vec<(String, String)> = Vec::new();
-        match (problems.first().filter(|first| !first.is_unwritten()), self.solution_options) {
-            (Some(first), Some(options)) => {
-                let test = first.lead().result.test.path();
-                commands.push((command("replay", options), format!("print this run of {test}")));
-                commands.push((command("view", options), "draw it".to_owned()));
-            }
-            (Some(first), None) => commands.push((self.replay.of_run(&first.lead().result), String::new())),
-            (None, _) => {}
+    /// Returns commands with their effects. The last one tells most about the first problem.
+    fn commands_for_problems(&self, problems: &[Problem<'_>], shortened: Shortened) -> Vec<(String, String)> {
+        let first = problems.first().filter(|first| !first.is_unwritten());
+        let question =
+            first.and_then(|first| NextQuestion::about(&first.lead().result, &first.lead().finding, first.diagnosis()));
+        let Some(options) = self.solution_options else {
+            let asked =
+                question.map(|question| format!(" {} {}", question.options, question.position)).unwrap_or_default();
+            return Vec::from_iter(
+                first.map(|first| (self.replay.of_run(&first.lead().result) + &asked, String::new())),
+            );
+        };
+        let replay = command("replay", options);
+        let asked = question.map(|question| (format!("{replay} {}", question.options), question.effect.to_owned()));
+        if shortened >= Shortened::Commands && first.is_some() {
+            let (command, effect) = asked.unwrap_or((replay, "print this run".to_owned()));
+            let next = if problems.len() > 1 { " and `replay 2`" } else { "" };
+            return vec![(command, format!("{effect}; see also `view`{next}"))];
         }
-        if let Some(options) = self.solution_options.filter(|_| problems.len() > 1) {
+        let mut commands = Vec::new();
+        if let Some(first) = first {
+            commands.push((replay, format!("print this run of {}", first.lead().result.test.path())));
+            commands.push((command("view", options), "draw it".to_owned()));
+        }
+        if problems.len() > 1 {
             commands.push((command("replay 2", options), "show the next problem".to_owned()));
         }
-        if shortened >= Shortened::Commands && commands.len() > 1 {
-            let next = if problems.len() > 1 { " and `replay 2`" } else { "" };
-            commands.truncate(1);
-            commands[0].1 = format!("print this run; see also `view`{next}");
-        }
+        commands.extend(asked);
+        commands
+    }
+
+    /// Returns the rows with the next commands. They are never broken.
+    fn commands(&self, problems: &[Problem<'_>], shortened: Shortened) -> Vec<String> {
+        let commands = self.commands_for_problems(problems, shortened);
         let longest = commands.iter().map(|(command, _)| command.chars().count()).max().unwrap_or_default();
         let row = |(command, effect): &(String, String)| format!("{command:longest$}   {}", effect.dimmed());
         let mut rows: Vec<String> = commands.iter().map(|command| row(command).trim_end().to_owned()).collect();

@@ -29,7 +29,7 @@ impl Screen<'_> {
         let selection = &self.without_idle_turns(selection);
         let entries = &entries(selection);
         let margin = entries.iter().map(|entry| self.place(&entry.row.place).chars().count()).max().unwrap_or(0);
-        let layout = Layout {
+        let mut layout = Layout {
             selection,
             entries,
             statements: entries.iter().map(|entry| self.statement(entry, margin)).collect(),
@@ -46,6 +46,7 @@ impl Screen<'_> {
                 }
             }
         }
+        layout.mark_gaps(&shown);
         (layout.rows(&shown).into_iter().flat_map(|row| [row, "\n"]).collect(), shown.contains(&false))
     }
 
@@ -116,7 +117,7 @@ impl Screen<'_> {
         if notes.is_empty() {
             return vec![head];
         }
-        if self.rows < usize::MAX && rows.len() > ROWS_OF_STATEMENT {
+        if self.is_limited() && rows.len() > ROWS_OF_STATEMENT {
             rows.truncate(ROWS_OF_STATEMENT);
             rows[ROWS_OF_STATEMENT - 1] = clipped(&format!("{} …", rows[ROWS_OF_STATEMENT - 1]), self.width);
         }
@@ -149,6 +150,17 @@ fn clipped(text: &str, width: usize) -> String {
 }
 
 impl Layout<'_> {
+    /// Marks each statement before which another one of its call is left out. That would look like a branch that was not taken.
+    fn mark_gaps(&mut self, shown: &[bool]) {
+        let mut has_gap = vec![false; shown.len()];
+        for (place, entry) in self.entries.iter().enumerate() {
+            let first = &mut self.statements[place][0];
+            if std::mem::replace(&mut has_gap[entry.call], !shown[place]) && first.starts_with(' ') {
+                first.replace_range(..1, "…");
+            }
+        }
+    }
+
     fn rows(&self, shown: &[bool]) -> Vec<&str> {
         let mut rows: Vec<&String> = Vec::new();
         let places: Vec<usize> = (0..shown.len()).filter(|place| shown[*place]).collect();

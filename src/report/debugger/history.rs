@@ -2,7 +2,7 @@
 
 use super::{Screen, occasion, time_and_server};
 use crate::base::{Instant, SourcePlace};
-use crate::golang::debugger::{FieldPath, Record};
+use crate::golang::debugger::{Change, FieldPath, Record};
 use crate::report::plain::line;
 use crate::report::units::count;
 
@@ -16,27 +16,31 @@ const VISIT_ROWS: usize = 6;
 type Block = (Instant, Vec<String>);
 
 impl Screen<'_> {
-    /// `scope` names the servers and the time.
-    pub(crate) fn changes(&self, record: &Record, fields: &[FieldPath], scope: &str) -> String {
+    /// `scope` names the servers and the time, and `next` is the first change after that.
+    pub(crate) fn changes(&self, record: &Record, next: Option<&Change>, fields: &[FieldPath], scope: &str) -> String {
         let names = line(&Vec::from_iter(fields.iter().map(|field| field.text.as_str())).join(" and "));
-        if record.changes.is_empty() {
-            return format!("{names} did not change {scope}\n");
-        }
         let last = &record.changes[record.changes.len().saturating_sub(self.rows)..];
         let mut cells = Vec::new();
-        for change in last {
+        for change in last.iter().chain(next) {
             let name = if fields.len() > 1 { format!("{}: ", fields[change.field].text) } else { String::new() };
             cells.push([name + &change.text, self.writer(&change.stack)]);
         }
         let widest = |column: usize| cells.iter().map(|row| row[column].chars().count().min(PADDED)).max().unwrap_or(0);
         let [first, second] = [widest(0), widest(1)];
         let mut blocks = Vec::new();
-        for (change, [values, writer]) in last.iter().zip(&cells) {
+        for (change, [values, writer]) in last.iter().chain(next).zip(&cells) {
             let head = time_and_server(&change.context) + "  ";
             let text = format!("{values:first$}  {writer:second$}  {}", occasion(&change.context).unwrap_or_default());
             blocks.push((change.context.at, self.wrapped(&head, &text, head.len() + 2)));
         }
-        format!("changes of {names} {scope}\n{}", self.last_blocks(&blocks, record.changes.len(), record.is_cut))
+        let next =
+            blocks.pop_if(|_| next.is_some()).map(|(_, rows)| format!("the next change:\n{}\n", rows.join("\n")));
+        let next = next.unwrap_or_default();
+        if blocks.is_empty() {
+            return format!("{names} did not change {scope}\n{next}");
+        }
+        let rows = self.without(next.lines().count()).last_blocks(&blocks, record.changes.len(), record.is_cut);
+        format!("changes of {names} {scope}\n{rows}{next}")
     }
 
     /// A small function only does what its caller has decided.
@@ -62,20 +66,20 @@ impl Screen<'_> {
                 visit.expressions.iter().chain(visit.locals.iter().rev()).map(String::as_str).collect();
             let occasion = occasion(&visit.context).map(|text| format!("({text})  ")).unwrap_or_default();
             let mut rows = self.wrapped(&head, &(occasion + &values.join(", ")), 4);
-            if self.rows < usize::MAX && rows.len() > VISIT_ROWS {
+            if self.is_limited() && rows.len() > VISIT_ROWS {
                 rows.splice(VISIT_ROWS - 1.., ["    … --all shows the rest".to_owned()]);
             }
             blocks.push((visit.context.at, rows));
         }
         let code = self.listing.line_at(place).map_or_else(String::new, |own| line(own.text));
         let code = crate::base::shortened(&code, self.width - 4);
-        let rest = Screen { rows: self.rows - 1, ..*self }.last_blocks(&blocks, record.visits.len(), record.is_cut);
+        let rest = self.without(1).last_blocks(&blocks, record.visits.len(), record.is_cut);
         format!("values before {name}, {scope}\n    {code}\n{rest}")
     }
 
     /// Returns as many of the last blocks as fit below a title. There are `total`, or more if the record `is_cut`.
     fn last_blocks(&self, blocks: &[Block], total: usize, is_cut: bool) -> String {
-        let mut room = self.rows - 2;
+        let mut room = self.rows.saturating_sub(2);
         let mut first = blocks.len();
         while first > 0 && blocks[first - 1].1.len() <= room {
             first -= 1;
@@ -88,7 +92,7 @@ impl Screen<'_> {
             0 => "more".to_owned(),
             number => format!("{}{number} more", if is_cut { "over " } else { "" }),
         };
-        let all = if self.rows < usize::MAX - 1 { "--all, or " } else { "" };
+        let all = if self.is_limited() { "--all, or " } else { "" };
         format!("… {earlier} before these: add {all}--to {}\n{rows}", shown[0].0)
     }
 }

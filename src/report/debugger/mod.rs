@@ -20,10 +20,20 @@ use crate::sources::Listing;
 pub(crate) struct Screen<'a> {
     pub(crate) listing: &'a Listing,
     pub(crate) width: usize,
+    /// `usize::MAX` if there is no limit.
     pub(crate) rows: usize,
 }
 
 impl Screen<'_> {
+    fn is_limited(&self) -> bool {
+        self.rows < usize::MAX
+    }
+
+    /// Returns the room beside so many other rows.
+    pub(crate) fn without(self, rows: usize) -> Self {
+        if self.is_limited() { Screen { rows: self.rows.saturating_sub(rows), ..self } } else { self }
+    }
+
     /// Leaves the folder out, unless another file has the same name.
     pub(crate) fn place(&self, place: &SourcePlace) -> String {
         let name = place.file.rsplit('/').next().unwrap_or_default();

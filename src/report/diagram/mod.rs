@@ -40,7 +40,7 @@ use crate::trace::internal::{Event, Sink, TextSink};
 const PAGE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("style.css");
 /// The scripts, in the order in which they are loaded.
-const SCRIPTS: [&str; 27] = [
+const SCRIPTS: [&str; 28] = [
     include_str!("scripts/base.js"),
     include_str!("scripts/trace.js"),
     include_str!("scripts/scale.js"),
@@ -64,6 +64,7 @@ const SCRIPTS: [&str; 27] = [
     include_str!("scripts/servers.js"),
     include_str!("scripts/lines.js"),
     include_str!("scripts/sources.js"),
+    include_str!("scripts/code.js"),
     include_str!("scripts/search.js"),
     include_str!("scripts/export.js"),
     include_str!("scripts/keys.js"),

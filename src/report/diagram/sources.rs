@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::base::Instant;
 use crate::sources::Listing;
-use crate::trace::internal::{ClientMessage, Effect, Event, Stack, Variable};
+use crate::trace::internal::{Act, ClientMessage, Effect, Event, Stack, Variable};
 
 /// Maximum number of statements. A page with more would not open.
 const MOST: usize = 500_000;
@@ -17,6 +17,33 @@ pub(super) struct Sources {
     /// The instant, the server, the kind of effect, the number of the call or 0, and the number of the stack.
     acts: Vec<(u64, usize, &'static str, u64, usize)>,
     stacks: BTreeMap<Stack, usize>,
+    writes: Vec<Write>,
+}
+
+/// The place of an act, the page's name for its variable, the follower if it has one, the two values, and the message.
+type Write = (usize, &'static str, Option<usize>, [Option<u64>; 2], String);
+
+fn write_of(place: usize, act: &Act) -> Option<Write> {
+    let Effect::Writes { variable, values } = act.effect else { return None };
+    let (name, follower) = match variable {
+        Variable::Term => ("term", None),
+        Variable::Vote => ("vote", None),
+        Variable::Log => ("log", None),
+        Variable::Commit => ("commit", None),
+        Variable::Applied => ("applied", None),
+        Variable::Next(follower) => ("next", Some(follower.number())),
+        Variable::Match(follower) => ("match", Some(follower.number())),
+        Variable::Role | Variable::Base | Variable::Timer => return None,
+    };
+    let message = act.history.heard.and_then(|heard| {
+        Some(format!(
+            "after {}{:?}, sent in term {}",
+            if heard.is_reply { "a reply to " } else { "" },
+            heard.kind,
+            heard.term?
+        ))
+    });
+    Some((place, name, follower, values, message.unwrap_or_default()))
 }
 
 impl Sources {
@@ -33,6 +60,7 @@ impl Sources {
                     Effect::Writes { .. } => "writes",
                     Effect::Sets(_) | Effect::Settles | Effect::Runs(_) => return,
                 };
+                self.writes.extend(write_of(self.acts.len(), act));
                 let next = self.stacks.len();
                 let stack = *self.stacks.entry(act.stack.clone()).or_insert(next);
                 return self.acts.push((at.as_micros(), server.server.number(), kind, 0, stack));
@@ -57,6 +85,6 @@ impl Sources {
             stacks[*number] =
                 lines.map(|line| json!([line.place().to_string(), line.function, line.text.trim()])).collect();
         }
-        json!({ "acts": self.acts, "stacks": stacks }).to_string().into_bytes()
+        json!({ "acts": self.acts, "stacks": stacks, "writes": self.writes }).to_string().into_bytes()
     }
 }

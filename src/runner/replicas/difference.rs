@@ -149,7 +149,15 @@ mod tests {
         let sets = fields.iter().map(|&(path, hash, writer)| {
             let pattern = path.split_once('[').map_or(path.to_owned(), |(field, _)| format!("{field}[]"));
             Effect::Sets(
-                FieldChange { path: path.to_owned(), pattern, value: Some(hash.to_string()), hash, writer }.into(),
+                FieldChange {
+                    path: path.to_owned(),
+                    pattern,
+                    value: Some(hash.to_string()),
+                    hash,
+                    addresses: [0; 3],
+                    writer,
+                }
+                .into(),
             )
         });
         for effect in sets.chain([Effect::Settles]) {

@@ -126,6 +126,8 @@ duties! {
             .rules(&["request truth"]).warns(Log);
         SendHeartbeats "send heartbeats": row("A leader sends each follower a request at once, and then regularly.", "Figure 2")
             .rules(&["first heartbeat", "leader silence"]);
+        LimitSenders "limit the senders": row("A leader does not send the same entries many times at once.", "§5.3")
+            .rules(&["repeated request"]);
         WaitBetweenHeartbeats "wait between heartbeats": row("A leader sends at most ten heartbeats per second.", "the handout")
             .rules(&["heartbeat rate", "idle traffic", "request storm"]);
         SendEntries "send the entries": row("A leader sends a follower the entries that it lacks.", "Figure 2").rules(&["catch-up"]);
@@ -147,8 +149,8 @@ duties! {
         GiveVote "give the vote": row("A server gives its vote if nothing forbids that.", "Figure 2").rules(&["re-election"]);
         KeepTimer "keep the timer": row("A refused vote does not restart the election timer.", "Figure 2")
             .rules(&["timer rule"]).mistake("timer-reset-by-any-vote-request");
-    } others {
-        row("A granted vote restarts the election timer.", "Figure 2").rules(&["timer rule"]);
+        RestartForVote "restart the timer for a vote": row("A granted vote restarts the election timer.", "Figure 2")
+            .rules(&["timer rule"]);
     }
 
     "The reply to RequestVote" {
@@ -179,6 +181,8 @@ duties! {
     "AppendEntries" {
         RestartTimer "restart the timer": row("A request of the current leader restarts the election timer.", "Figure 2")
             .rules(&["timer rule"]).mistake("timer-not-reset-by-append");
+        LetTimerRun "let the timer run": row("Only the current leader, a granted vote and an election restart the election timer.", "Figure 2")
+            .rules(&["timer rule"]);
         CheckPreviousEntry "check the previous entry": row("A follower refuses entries if it lacks the one before them.", "Figure 2")
             .rules(&["reply truth"]).warns(Log);
         AcceptMatchingEntries "accept matching entries": row("A follower accepts entries if it has the one before them.", "Figure 2")
@@ -263,6 +267,7 @@ duties! {
             .rules(&["exactly once"]);
         WaitForCommand "wait for the command": row("A handler only reports a success after its own command is applied.", "§8")
             .rules(&["linearizability"]);
+        WaitBeforeApply "wait before it is applied": row("A call is ready for its result before its command can be applied.", "§8");
         WakeHandler "wake the handler": row("A handler returns after its command is applied.", "§8");
         StoreValue "store the value": row("The service executes each new write.", "§8").rules(&["exactly once"]);
         RecogniseCopy "recognise a copy": row("The service does not execute the copy of a write.", "§8")

@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use super::data::Datum;
 use super::outcome::{DEADLOCK, Finding};
+use crate::base::SourcePlace;
 use crate::cluster::Check;
+use crate::fact::internal::Fact;
 use crate::lab::TestInfo;
 use crate::oracle::Subject::{Applying, Persistence, Progress, Service, Sizes, Traffic};
 use crate::oracle::{Rank, properties};
@@ -66,10 +68,14 @@ fn share_data(cause: &Finding, effect: &Finding) -> bool {
     cause.data().into_iter().filter(can_link).any(|spoiled| used.iter().any(|datum| datum.overlaps(spoiled)))
 }
 
-/// A service relies on what Raft delivers. After a wrong message, its results prove nothing about its own code.
+/// A service relies on what Raft delivers. After a wrong message, its results and its panics prove nothing about its own code.
 fn misleads_service(cause: &Finding, effect: &Finding) -> bool {
     let is_of_call = [Check::Answer, Check::Count].iter().any(|check| effect.rule == check.name());
-    cause.is_about(Applying) && (effect.is_about(Service) || is_of_call)
+    let is_in_service =
+        effect.place.as_ref().is_some_and(|place| place.contains(".go:") && !SourcePlace::parse(place).is_in_raft());
+    let has_panicked =
+        effect.is_panic() && is_in_service && effect.servers.iter().any(|own| cause.servers.contains(own));
+    cause.is_about(Applying) && (effect.is_about(Service) || is_of_call || has_panicked)
 }
 
 /// Returns whether both findings measure the same thing: all messages, the saved bytes, one wait, or the replies to clients.
@@ -77,9 +83,11 @@ fn restates(rule: &Finding, other: &Finding) -> bool {
     let are_about = |subject| rule.is_about(subject) && other.is_about(subject);
     let longest = if other.rule == Check::Wait.name() { LONGEST_WAIT } else { LONGEST_CHECK };
     let is_one_wait = rule.at.zip(other.at).is_some_and(|(first, second)| second.since(first) <= longest);
+    let still_holds = rule.recovered.is_none_or(|recovered| Some(recovered) >= other.at);
+    let has_own_cause = other.evidence.iter().any(|fact| matches!(fact, Fact::StartReturnedNoIndex { .. }));
     are_about(Traffic)
         || are_about(Sizes)
-        || (are_about(Progress) && is_one_wait)
+        || (are_about(Progress) && is_one_wait && still_holds && !has_own_cause)
         || (rule.is_about(Service) && other.is_result_of_service())
 }
 
@@ -87,7 +95,7 @@ fn restates(rule: &Finding, other: &Finding) -> bool {
 mod tests {
     use super::*;
     use crate::base::{Incarnation, Instant, ServerId};
-    use crate::fact::internal::{Claim, Fact};
+    use crate::fact::internal::Claim;
     use crate::lab::{Edition, Lab};
     use crate::trace::{Call, RpcKind};
 
@@ -131,6 +139,14 @@ mod tests {
         let follows = |cause, rule| are_linked(&Finding::new(cause, vec![]), Finding::new(rule, vec![]));
         assert_eq!(["stale read", "count", "one"].map(|rule| follows("apply order", rule)), [true, true, false]);
         assert!(!follows("vote uniqueness", "stale read"));
+    }
+
+    #[test]
+    fn needless_election_only_explains_a_failure_before_the_servers_have_recovered() {
+        let election =
+            |millis| Finding { recovered: Some(Instant::from_millis(millis)), ..Finding::new("stable leader", vec![]) };
+        assert!(are_linked(&election(1_000), Finding::new("one", vec![])));
+        assert!(!are_linked(&election(800), Finding::new("one", vec![])));
     }
 
     #[test]

@@ -52,8 +52,11 @@ impl Member {
 
     /// Returns the violations of the rules, with the servers' numbers in the run.
     pub(in crate::runner) fn findings(&self) -> Vec<Finding> {
-        let violations = self.watch.borrow().violations();
-        violations.iter().map(|violation| self.in_run(self.notes.finding(violation))).collect()
+        let watch = self.watch.borrow();
+        let finding =
+            |violation| Finding { recovered: watch.recovery_from(violation), ..self.notes.finding(violation) };
+        let violations = watch.violations();
+        violations.iter().map(finding).map(|finding| self.in_run(finding)).collect()
     }
 
     /// Gives the servers in a finding their numbers in the run.

@@ -52,6 +52,9 @@ pub(crate) struct Finding {
     pub(crate) place: Option<String>,
     /// For a panic in Go, the function with the statement that has failed.
     pub(crate) function: Option<String>,
+    /// For a lack of progress, when the servers have overcome it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) recovered: Option<Instant>,
     /// The circumstances, or none if they are unknown.
     #[serde(skip)]
     pub(crate) circumstances: Option<Circumstances>,
@@ -67,6 +70,7 @@ impl Finding {
             evidence,
             place: None,
             function: None,
+            recovered: None,
             circumstances: None,
         }
     }

@@ -104,6 +104,9 @@ pub(crate) struct FindingRecord {
     /// For a panic in Go, the function with the statement that has failed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) function: Option<String>,
+    /// For a lack of progress, when the servers have overcome it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) recovered_us: Option<Instant>,
     /// How far the test's faults had gone. None if that is unknown.
     pub(crate) phase: Option<Phase>,
     /// The roles of the servers, such as `restarted follower`.
@@ -191,7 +194,7 @@ impl Record {
 
 impl FindingRecord {
     fn of(finding: &Finding, result: &RunResult) -> FindingRecord {
-        let Finding { rule, at, servers, evidence, place, function, circumstances } = finding;
+        let Finding { rule, at, servers, evidence, place, function, recovered, circumstances } = finding;
         let facts: Vec<Fact> = evidence.iter().map(Fact::downgraded).collect();
         FindingRecord {
             rule: rule.clone(),
@@ -203,6 +206,7 @@ impl FindingRecord {
             evidence: result.wording.terms.sentences(evidence),
             place: place.clone(),
             function: function.clone(),
+            recovered_us: *recovered,
             phase: circumstances.as_ref().map(|circumstances| circumstances.phase),
             roles: circumstances.as_ref().map_or_else(Vec::new, |circumstances| circumstances.roles.clone()),
         }
@@ -220,6 +224,7 @@ impl FindingRecord {
             evidence: self.typed_facts.unwrap_or(self.facts),
             place: self.place,
             function: self.function,
+            recovered: self.recovered_us,
             circumstances,
         })
     }
@@ -246,6 +251,7 @@ mod tests {
         let test = Lab::course(Edition::To2023).tests().next().expect("there are tests").info.clone();
         let finding = Finding {
             function: None,
+            recovered: None,
             rule: "one".to_owned(),
             at: Some(Instant::from_micros(12_345_678)),
             servers: vec![ServerId::new(0), ServerId::new(2)],

@@ -175,7 +175,7 @@ impl<'a> Contracts<'_, 'a> {
         let usual = other.and_then(|call| self.callers(call).iter().find(entered));
         // The first function that the loop has called for this message, unless it only computes a value.
         let is_own_work = |place: &&SourcePlace| {
-            self.builder.line_is(place, |line| !line.is_in_accessor() && !line.is_in_predicate())
+            self.explainer.line_is(place, |line| !line.is_in_accessor() && !line.is_in_predicate())
         };
         let taker = self.record.paths.taker.first().and_then(|place| self.function_of(place));
         let callee = path.iter().find_map(|access| {
@@ -183,7 +183,7 @@ impl<'a> Contracts<'_, 'a> {
             access.stack[..depth].last().filter(is_own_work)
         });
         let exit = callee.and_then(|place| self.last_in(&path, self.function_of(place)?));
-        let is_branch = |place: &&SourcePlace| self.builder.line_is(place, Line::compares);
+        let is_branch = |place: &&SourcePlace| self.explainer.line_is(place, Line::compares);
         let branch =
             path.iter().filter(|access| access.usage != Usage::Waits).map(|access| &access.stack[0]).rfind(is_branch);
         match (usual, exit) {

@@ -34,10 +34,10 @@ use self::model::Model;
 use super::ServiceRecord;
 use crate::base::{ClientId, Instant, SourcePlace};
 use crate::cluster::LabKind;
-use crate::diagnosis::builder::DiagnosisBuilder;
+use crate::diagnosis::explainer::Explainer;
 use crate::fact::internal::Fact;
 use crate::oracle::Subject;
-use crate::runner::internal::{Duty, Finding};
+use crate::runner::internal::{Diagnosis, Duty, Finding};
 
 /// A broken contract.
 struct Breach {
@@ -79,7 +79,7 @@ fn first(breaches: impl IntoIterator<Item = Breach>) -> Option<Breach> {
 
 /// A run up to a finding.
 struct Contracts<'b, 'a> {
-    builder: &'b DiagnosisBuilder<'a>,
+    explainer: &'b Explainer<'a>,
     record: &'a ServiceRecord,
     finding: &'b Finding,
     end: Instant,
@@ -138,16 +138,16 @@ impl Contracts<'_, '_> {
     }
 }
 
-impl DiagnosisBuilder<'_> {
-    /// Adds the first broken contract on which a finding depends.
-    pub(super) fn broken_contract(&mut self, finding: &Finding, end: Instant) -> Option<()> {
+impl Explainer<'_> {
+    /// Returns the first broken contract on which a finding depends.
+    pub(super) fn broken_contract(&self, finding: &Finding, end: Instant) -> Option<Diagnosis> {
         let record = self.service.filter(|record| record.lab.has_contracts())?;
         if record.interfaces.is_full() || record.operations.is_full() {
             return None;
         }
         let exchanges = &Exchanges::of(record, end);
         let model = &Model::of(record, exchanges);
-        let contracts = Contracts { builder: self, record, finding, end, exchanges, model };
+        let contracts = Contracts { explainer: self, record, finding, end, exchanges, model };
         let breach = contracts.breach();
         let of_raft = match &breach {
             // What a service does with wrong messages is no mistake of its own.
@@ -155,19 +155,16 @@ impl DiagnosisBuilder<'_> {
             None => contracts.without_leader(),
         };
         if let Some(note) = of_raft {
-            self.notes.push(note);
-            return Some(());
+            return Some(Diagnosis::UNKNOWN.note(note));
         }
         let Breach { at, duty, sentence, lines, notes, story } = breach?;
-        self.miss(duty, sentence);
-        self.notes.extend(notes);
-        self.story = story;
+        let mut found = Diagnosis { notes, story, ..Diagnosis::missed(duty, sentence) };
         for (place, mut says) in lines {
             if self.line_is(&place, |line| line.telling_place() != place) {
                 says += &format!(", at the end of this block in line {}", place.line);
             }
-            self.add_place(&place, Some(at), &says);
+            found = found.line(self.at_place(&place, Some(at), &says));
         }
-        Some(())
+        Some(found)
     }
 }

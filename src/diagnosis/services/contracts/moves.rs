@@ -268,7 +268,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
         let breach = Breach::new(at, Duty::PublishChange, sentence);
         if operation.requests.is_empty() {
             // Go compiles an empty function into its caller, so only the course's name leads to it.
-            let function = self.builder.listing.declared("shardctrler", operation.name);
+            let function = self.explainer.listing.declared("shardctrler", operation.name);
             return breach.line(function.as_ref(), "this function sent no request").story(story);
         }
         let missing = shard
@@ -316,7 +316,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
     fn last_decider(&self, exchanges: &[&Exchange<'a>]) -> Option<super::places::FunctionId<'a>> {
         let last = exchanges.iter().rfind(|exchange| exchange.is_move()).or(exchanges.last())?;
         let stack = self.in_own_package(&last.sender);
-        let returns_value = |place| self.builder.line_is(place, |line| line.owner.returns_value);
+        let returns_value = |place| self.explainer.line_is(place, |line| line.owner.returns_value);
         let callee = stack.iter().rev().skip(1).position(returns_value);
         self.function_of(callee.and_then(|depth| stack.iter().rev().nth(depth)).or(stack.first())?)
     }

@@ -24,7 +24,7 @@ fn ended(exchange: &Exchange<'_>) -> String {
 
 impl<'a> Contracts<'_, 'a> {
     pub(super) fn function_of(&self, place: &SourcePlace) -> Option<FunctionId<'a>> {
-        self.builder.line(place).map(|line| (line.file, line.owner.first))
+        self.explainer.line(place).map(|line| (line.file, line.owner.first))
     }
 
     /// Returns the place of a stack that is in a function.
@@ -47,14 +47,14 @@ impl<'a> Contracts<'_, 'a> {
         let Some((work, function)) = work.zip(self.declaration(call).and_then(|place| self.function_of(place))) else {
             return vec![];
         };
-        let mut path = self.builder.path_of(call.server, work);
+        let mut path = self.explainer.path_of(call.server, work);
         path.retain(|access| self.place_in(&access.stack, function).is_some());
         path
     }
 
     /// Returns what the goroutine that takes Raft's messages has done for one, without the state machine and its snapshots.
     pub(super) fn path_of_taker(&self, server: Incarnation, index: Index) -> Vec<&'a Access> {
-        let mut path = self.builder.path_of(server, Work::Entry(index));
+        let mut path = self.explainer.path_of(server, Work::Entry(index));
         path.retain(|access| access.stack.iter().all(|place| place.folder() == access.stack[0].folder()));
         path
     }
@@ -68,7 +68,7 @@ impl<'a> Contracts<'_, 'a> {
     }
 
     pub(super) fn waits_for_lock(&self, access: &Access) -> bool {
-        access.usage == Usage::Waits && self.builder.line_is(&access.stack[0], |line| line.syntax.locks)
+        access.usage == Usage::Waits && self.explainer.line_is(&access.stack[0], |line| line.syntax.locks)
     }
 
     /// Returns the last wait of a path that is not for a mutex.
@@ -87,7 +87,7 @@ impl<'a> Contracts<'_, 'a> {
 
     pub(super) fn path_of_handler(&self, exchange: &Exchange<'a>) -> Vec<&'a Access> {
         let server = exchange.reply.map(|reply| reply.server).or(exchange.submit.and_then(|call| call.server));
-        self.builder.path_of(server, Work::Request(exchange.request.call.number))
+        self.explainer.path_of(server, Work::Request(exchange.request.call.number))
     }
 
     /// Returns where the function has ended that has called `Submit` for a request, or else the handler.
@@ -95,7 +95,7 @@ impl<'a> Contracts<'_, 'a> {
         let path = self.path_of_handler(exchange);
         let caller = exchange.submit.and_then(|call| self.callers(call).first());
         // A function that returns its results leaves the reply to the handler.
-        let caller = caller.filter(|place| self.builder.line_is(place, |line| !line.owner.returns_value));
+        let caller = caller.filter(|place| self.explainer.line_is(place, |line| !line.owner.returns_value));
         self.last_in(&path, self.function_of(caller.or_else(|| path.last()?.stack.last())?)?)
     }
 
@@ -152,11 +152,11 @@ impl<'a> Contracts<'_, 'a> {
         };
         let has_got_the_work = |exit: &&&Access| {
             let [callee, caller, ..] = &exit.stack[..] else { return false };
-            let is_in_return = caller == place && self.builder.line_is(place, |line| line.syntax.returns);
-            let is_idle = self.builder.line_is(callee, |line| !line.owner.returns_value)
+            let is_in_return = caller == place && self.explainer.line_is(place, |line| line.syntax.returns);
+            let is_idle = self.explainer.line_is(callee, |line| !line.owner.returns_value)
                 && !has_written(self.function_of(callee));
-            let has_work = is_in_return && !self.builder.line_is(callee, Line::is_in_helper) || is_idle;
-            exit.usage == Usage::Returns && self.builder.are_in_one_function(caller, place) && has_work
+            let has_work = is_in_return && !self.explainer.line_is(callee, Line::is_in_helper) || is_idle;
+            exit.usage == Usage::Returns && self.explainer.are_in_one_function(caller, place) && has_work
         };
         let callee = path.iter().rfind(has_got_the_work).map(|exit| &exit.stack[0]);
         breach.line(callee, ended(exchange)).line(Some(place), ended(exchange))
@@ -198,12 +198,12 @@ impl<'a> Contracts<'_, 'a> {
 
     /// Returns the line of a lock or a controller that has sent a request, outside of small functions that only pass it on.
     pub(super) fn place_of_request<'s>(&self, exchange: &'s Exchange<'a>) -> Option<&'s SourcePlace> {
-        self.builder.outside(self.in_own_package(&exchange.sender), Line::is_in_helper).first()
+        self.explainer.outside(self.in_own_package(&exchange.sender), Line::is_in_helper).first()
     }
 
     /// Returns the innermost function of a lock or a controller through which all of these requests have passed.
     pub(super) fn common_function(&self, exchanges: &[&Exchange<'a>]) -> Option<FunctionId<'a>> {
-        let stack = self.builder.outside(self.in_own_package(&exchanges.first()?.sender), Line::is_in_helper);
+        let stack = self.explainer.outside(self.in_own_package(&exchanges.first()?.sender), Line::is_in_helper);
         let is_common = |function: &FunctionId<'a>| {
             exchanges.iter().all(|exchange| self.place_in(&exchange.sender, *function).is_some())
         };
@@ -213,7 +213,7 @@ impl<'a> Contracts<'_, 'a> {
     /// Returns the statements that have run for a call of the tester on the clerks.
     pub(super) fn path_of_operation(&self, operation: &Operation) -> Vec<&'a Access> {
         let work = self.record.interfaces.works.get(&(operation.client, operation.called, operation.name));
-        work.map(|work| self.builder.path_of(None, *work)).unwrap_or_default()
+        work.map(|work| self.explainer.path_of(None, *work)).unwrap_or_default()
     }
 
     /// Returns where an operation has left a function, or else the one that the tester has called.

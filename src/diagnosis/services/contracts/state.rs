@@ -64,7 +64,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
             let write = statuses.into_iter().flatten().find(|change| change.field.path.contains(&of_shard));
             let mut breach = Breach::new(done, Duty::ServeShard, sentence);
             if let Some(write) = write {
-                breach = breach.line(write.statement.first(), write.fact().text(self.builder.terms));
+                breach = breach.line(write.statement.first(), write.fact().text(self.explainer.terms));
             }
             return Some(if breach.lines.is_empty() { self.executed(breach, step) } else { breach });
         }
@@ -144,7 +144,7 @@ impl<'b, 'a> Contracts<'b, 'a> {
                 self.lost_by_snapshot((server, at), index, &what, lacks).or_else(|| {
                     let change = fields.iter().max_by_key(|change| change.at).filter(|change| change.at > written)?;
                     let sentence = format!("{server} lost {what} at {}", change.at);
-                    let says = change.fact().text(self.builder.terms);
+                    let says = change.fact().text(self.explainer.terms);
                     Some(Breach::new(change.at, Duty::FollowVersions, sentence).line(change.statement.first(), says))
                 })
             }

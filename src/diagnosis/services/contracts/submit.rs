@@ -6,13 +6,14 @@ use std::time::Duration;
 use super::super::WAKE_UP;
 use super::super::interfaces::InterfaceCall;
 use super::super::operations::{Entry, Fate};
+use super::super::waiters::LateWaiter;
 use super::exchange::{is_ok, shown_values};
 use super::{Breach, Contracts, first};
 use crate::base::{Instant, SourcePlace};
 use crate::fact::internal::Fact;
 use crate::runner::Duty;
 use crate::sources::Line;
-use crate::trace::internal::{Function, Usage};
+use crate::trace::internal::Function;
 
 /// The course's tests give a call this long to notice a new term.
 const NEW_TERM: Duration = Duration::from_millis(500);
@@ -25,19 +26,10 @@ impl<'a> Contracts<'_, 'a> {
         waiter.and_then(|function| self.last_in(&path, function)).or_else(|| call.end.as_ref()?.statement.first())
     }
 
-    /// Returns the names of the maps in which a call has stored something.
-    fn tables_of(&self, call: &'a InterfaceCall) -> Vec<String> {
-        let writes = self.path_in(call).into_iter().filter(|access| access.usage == Usage::Writes);
-        writes.filter_map(|access| self.builder.line(&access.stack[0])?.syntax.stores_in.clone()).collect()
-    }
-
     /// Returns the line at which the goroutine that takes Raft's messages has looked for a waiting call.
     fn lookup_of(&self, call: &'a InterfaceCall, entry: &Entry) -> Option<&'a SourcePlace> {
-        let tables = self.tables_of(call);
-        let is_lookup = |line: &Line<'_>| tables.iter().any(|table| line.names_field(table));
-        let taker = self.path_of_taker(entry.server, entry.index);
-        let lookup = taker.into_iter().find(|access| self.builder.line_is(&access.stack[0], is_lookup))?;
-        self.builder.outside(&lookup.stack, Line::is_in_accessor).first()
+        let (_, lookup) = self.explainer.lookup(&self.path_in(call), &self.path_of_taker(entry.server, entry.index))?;
+        self.explainer.outside(&lookup.stack, Line::is_in_accessor).first()
     }
 
     fn exit_after_do_op(&self, entry: &Entry) -> Option<&'a SourcePlace> {
@@ -114,6 +106,9 @@ impl<'a> Contracts<'_, 'a> {
         if let Fate::Applied(at) = fate
             && at + WAKE_UP < until
         {
+            if let Some(LateWaiter { at, sentence, lines, note }) = self.explainer.late_waiter(&path, entry) {
+                return Some(Breach { lines, ..Breach::new(at, Duty::WaitBeforeApply, sentence).notes(note) });
+            }
             let sentence =
                 format!("{server} applied the command of a Submit at index {index}, but the call went on waiting");
             let breach = Breach::new(at, Duty::WakeHandler, sentence);
@@ -124,7 +119,7 @@ impl<'a> Contracts<'_, 'a> {
             }
             let breach = match self.lookup_of(call, entry) {
                 Some(lookup) => breach.line(Some(lookup), "this line looked for the waiting call"),
-                None if self.tables_of(call).is_empty() => breach,
+                None if self.explainer.registrations(&path).is_empty() => breach,
                 None => {
                     breach.line(self.exit_after_do_op(entry), "this function got the result of DoOp, and ended here")
                 }

@@ -20,10 +20,22 @@ func (p *prober) condition(condition ast.Expr, at token.Pos, variables []Slot) {
 	p.insert(condition.Pos(), fmt.Sprintf("%s && %s.Is(%d, ", p.report("tests", at, variables...), probe, p.site("decides", at, "")))
 	if isLogical(condition) {
 		p.terms(condition, at)
-	} else {
-		p.comparison(condition, at)
+	} else if !p.comparison(condition, at) {
+		p.filling(condition, at)
 	}
 	p.insert(condition.End(), ")")
+}
+
+// filling reports the reply in a condition such as !Call(name, &args, &reply).
+func (p *prober) filling(condition ast.Expr, at token.Pos) {
+	if negation, isUnary := condition.(*ast.UnaryExpr); isUnary && negation.Op == token.NOT {
+		condition = negation.X
+	}
+	if filled := p.variables(p.filledBy(condition)); len(filled) > 0 {
+		arguments := condition.(*ast.CallExpr).Args
+		p.insert(condition.Pos(), fmt.Sprintf("%s.Fills(%d, ", probe, p.site("sets", at, "", filled...)))
+		p.insert(condition.End(), fmt.Sprintf(", %s)", types.ExprString(arguments[len(arguments)-1])))
+	}
 }
 
 // storedCondition does the same for the terms of a value that a statement assigns or returns.
@@ -162,7 +174,8 @@ func (p *prober) filledBy(expression ast.Expr) ast.Expr {
 	if address, isUnary := last.(*ast.UnaryExpr); isUnary && address.Op == token.AND && isName(address.X) {
 		return address.X
 	}
-	if isName(last) && pointsToStruct(p.info.TypeOf(last)) && !p.info.Types[last].IsNil() {
+	// A function with a single pointer mostly reads it.
+	if len(call.Args) > 1 && isName(last) && pointsToStruct(p.info.TypeOf(last)) && !p.info.Types[last].IsNil() {
 		return last
 	}
 	return nil

@@ -96,7 +96,8 @@ func (p *prober) withProbes(probing *Probing) string {
 	return p.file.edited(p.edits)
 }
 
-func (p *prober) insert(at token.Pos, text string) { p.edits = append(p.edits, insert(at, text)) }
+// insert begins with a space, because a keyword may end at this position, as in if(x).
+func (p *prober) insert(at token.Pos, text string) { p.edits = append(p.edits, insert(at, " "+text)) }
 
 // physicalLine ignores //line directives.
 func physicalLine(at token.Pos) int { return positions.PositionFor(at, false).Line }

@@ -182,7 +182,8 @@
 
     /** Returns an event, and the answer if a server gives one at the same instant. Not all lines are cited. */
     function withAnswer(trace, event) {
-        const answer = trace.kinds[event] === Kind.ARRIVED ? trace.calls[event].answered : -1;
+        const isAnswer = stage => stage > event && trace.kinds[stage] === Kind.ANSWERED;
+        const answer = trace.kinds[event] === Kind.ARRIVED ? trace.calls[event].stages().find(isAnswer) ?? -1 : -1;
         return answer >= 0 && trace.times[answer] === trace.times[event] ? [event, answer] : [event];
     }
 

@@ -61,13 +61,18 @@
         pen.lineTo(toX - dx + dy * 0.5, toY - dy - dx * 0.5);
     }
 
-    /** Returns the line of a flight on the canvas, or undefined if it is not visible. */
-    function lineOf(frame, event) {
+    /** Returns the visible lines of a flight on the canvas: one for each delivery. */
+    function linesOf(frame, event) {
+        const ends = [frame.arrivalOf(event), ...frame.trace.flights.laterArrivals(event).map(frame.xOf)];
+        return ends.map(toX => lineOf(frame, event, toX)).filter(Boolean);
+    }
+
+    function lineOf(frame, event, toX) {
         const { trace, rows } = frame;
         const { flights } = trace;
         const [start, end] = [rows.get(trace.lanes[event]), rows.get(flights.target(event))];
         if (!start || !end || start === end) return undefined;
-        const [fromX, toX] = [frame.xOf(event), frame.arrivalOf(event)];
+        const fromX = frame.xOf(event);
         if (toX < frame.left || fromX > frame.width) return undefined;
         const direction = Math.sign(end.middle - start.middle);
         const [fromY, wholeY] = [start.middle + direction * EDGE, end.middle - direction * EDGE];
@@ -92,7 +97,7 @@
         const { flights } = frame.trace;
         for (const event of flights.long) {
             if (event >= frame.first) break;
-            if (flights.ends[event] >= frame.from) yield event;
+            if (flights.lastEnd(event) >= frame.from) yield event;
         }
         for (let event = frame.first; event < frame.last; event++) if (flights.ends[event]) yield event;
     }
@@ -114,16 +119,17 @@
                 isComplete = false;
                 continue;
             }
-            const line = lineOf(frame, event);
-            if (!line) continue;
+            const lines = linesOf(frame, event);
+            if (!lines.length) continue;
             if (isCited) {
-                cited.add(colours.accent, call.sent === event ? 2.4 : 1.4, 1, line);
-                frame.cited.push(line);
+                for (const line of lines) cited.add(colours.accent, call.sent === event ? 2.4 : 1.4, 1, line);
+                frame.cited.push(...lines);
                 continue;
             }
             last.set(key, x);
             const width = call.sent !== event ? WIDTHS.reply : call.isHeartbeat ? WIDTHS.heartbeat : WIDTHS.request;
-            strokes.add(colours[call.type], width, page.causes && !page.causes.hasFlight(event) ? 0.16 : normal, line);
+            const alpha = page.causes && !page.causes.hasFlight(event) ? 0.16 : normal;
+            for (const line of lines) strokes.add(colours[call.type], width, alpha, line);
         }
         strokes.draw(frame.pen);
         cited.draw(frame.pen);
@@ -134,8 +140,8 @@
     raftlab.flightAt = (frame, x, y) => {
         let [best, nearest] = [-1, 6];
         for (const event of visible(frame)) {
-            const line = frame.page.filters.shows[event] && lineOf(frame, event);
-            const distance = line ? distanceTo(line, x, y) : Infinity;
+            const lines = frame.page.filters.shows[event] ? linesOf(frame, event) : [];
+            const distance = Math.min(...lines.map(line => distanceTo(line, x, y)));
             if (distance < nearest) [best, nearest] = [event, distance];
         }
         return best;

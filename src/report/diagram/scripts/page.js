@@ -6,7 +6,7 @@
     const GLIDE = 180;
 
     class Page {
-        constructor(about, trace, sources) {
+        constructor(about, trace, sources, steps) {
             Object.assign(this, { about, trace, sources });
             this.histories = raftlab.histories(trace);
             this.shards = new raftlab.Shards(trace);
@@ -31,6 +31,7 @@
             this.minimap = new raftlab.Minimap(this);
             this.servers = new raftlab.Servers(this);
             this.lines = new raftlab.Lines(this);
+            this.code = new raftlab.Code(this, steps);
             this.search = new raftlab.Search(this);
             if (this.failure) this.causes = new Causes(trace, this.failure.events);
         }
@@ -62,6 +63,7 @@
             byId("sentence").textContent = trace.count
                 ? `${clock(trace.times[selected])}  ${raftlab.sentence(trace, selected)}` : "The run has no events.";
             this.sources.draw(this);
+            this.code.draw();
             byId("scale").hidden = false;
             byId("scale").firstElementChild.textContent = this.scale.isReal ? "Real time" : "Idle time is shortened";
             byId("everything").ariaPressed = String(!this.causes);
@@ -110,6 +112,7 @@
 
         /** Selects an event, and moves so that it is visible. `time` can be that of a statement after it. */
         select(event, time) {
+            this.code.variable = null;
             this.selected = clamp(event, 0, this.trace.count - 1);
             const lane = this.trace.lanes[this.selected];
             this.folds.reveal(lane);
@@ -287,9 +290,9 @@
     async function open() {
         const about = JSON.parse(byId("about").textContent);
         introduce(about);
-        const [text, records, sources] = await Promise.all(["trace", "records", "sources"].map(raftlab.embedded));
+        const [text, records, sources, steps] = await Promise.all(["trace", "records", "sources", "steps"].map(raftlab.embedded));
         await hasRoom();
-        const page = new Page(about, new Trace(text, JSON.parse(records)), new raftlab.Sources(sources));
+        const page = new Page(about, new Trace(text, JSON.parse(records)), new raftlab.Sources(sources), steps);
         raftlab.page = page;
         if (page.failure) raftlab.showFailure(page);
         page.listen();

@@ -8,8 +8,8 @@
     const span = (className, ...children) => element("span", { className }, ...children);
 
     /** Shows a value. An old value is crossed out. */
-    function fact(name, value, { title = "", old = value } = {}) {
-        const properties = { className: "fact", title, dataset: { fact: name } };
+    function fact(name, value, { title = "", old = value, leader = "" } = {}) {
+        const properties = { className: "fact", title, dataset: { fact: name, leader } };
         const before = old === value ? [] : [element("s", {}, String(old)), " "];
         return element("span", properties, `${name} `, ...before, element("b", {}, String(value)));
     }
@@ -98,8 +98,9 @@
             const latest = leaders.sort((a, b) => b.term - a.term)[0];
             if (!latest || latest.leader === server) return [];
             const title = `As S${latest.leader}, the leader of term ${latest.term}, knows it`;
-            const next = latest.next ? [fact("next", latest.next[server], { title })] : [];
-            return [...next, fact("match", latest.match[server], { title })];
+            const about = { title, leader: latest.leader };
+            const next = latest.next ? [fact("next", latest.next[server], about)] : [];
+            return [...next, fact("match", latest.match[server], about)];
         }
 
         log({ state, before }, columns, leader) {
@@ -109,7 +110,7 @@
             const boxes = state.last && !isUnknown ? raftlab.boxes(columns, state, before, leader) : [none];
             const removed = raftlab.removed(state, before);
             const text = removed && `removes ${raftlab.entryRange(removed)} of term ${removed.term}`;
-            const log = element("div", { className: "log" }, ...boxes);
+            const log = element("div", { className: "log", dataset: { fact: "log" } }, ...boxes);
             return text ? [log, element("div", { className: "removed" }, text)] : [log];
         }
     }

@@ -13,10 +13,19 @@
     class Sources {
         /** `text` is the embedded JSON, and can be empty. */
         constructor(text) {
-            const { acts = [], stacks = [] } = JSON.parse(text || "{}");
+            const { acts = [], stacks = [], writes = [] } = JSON.parse(text || "{}");
             this.stacks = stacks;
             this.acts = acts.filter(act => stacks[act[4]].length);
             this.times = this.acts.map(([time]) => time);
+            this.writes = writes.map(([act, name, follower, values, message]) => {
+                const [at, server, , , stack] = acts[act];
+                return { at, server, name, follower, values, message, stack: stacks[stack] };
+            });
+        }
+
+        writesOf({ name, server, follower }, until) {
+            const isWanted = write => write.name === name && write.server === server && write.follower === follower;
+            return this.writes.filter(write => write.at <= until && isWanted(write));
         }
 
         actsAt(time) {

@@ -152,11 +152,11 @@
         }
 
         answers(event, server, call) {
-            if (call.type === "vote" && call.reply?.vote_granted) {
+            if (call.type === "vote" && this.trace.answer(event)?.vote_granted) {
                 this.set(event, server, { role: "follower", vote: call.from });
             }
             const request = this.sent.get(call);
-            if (request && call.reply?.success) this.appends(event, server, request);
+            if (request && this.trace.answer(event)?.success) this.appends(event, server, request);
         }
 
         /** Entries are only replaced from the first conflict on. */

@@ -47,11 +47,13 @@
             this.reply = null;
             this.isHeartbeat = false;
             this.heldUntil = 0;
+            /** The later arrivals and answers of a request that the network has duplicated. */
+            this.copies = [];
         }
 
         /** Returns the events of this call in their order. */
         stages() {
-            const events = Object.values(STAGES).map(stage => this[stage]);
+            const events = Object.values(STAGES).map(stage => this[stage]).concat(this.copies);
             return events.filter(event => event >= 0).sort((a, b) => a - b);
         }
     }
@@ -130,6 +132,11 @@
             return this.kinds[event] === Kind.RETURNED ? call.answered : -1;
         }
 
+        /** Returns the reply that a server gives in an event. Each copy of a request can get another one. */
+        answer(event) {
+            return fieldsOf(this.record(event).reply);
+        }
+
         read(event) {
             const details = this.details(event);
             if (!details) return this.continueLine(event);
@@ -162,10 +169,12 @@
 
         readMessage(event, kind, record) {
             const call = this.call(this.cells[ROW * event + CALL], ...record.call);
-            call[STAGES[kind]] = event;
+            const isCopy = (kind === Kind.ARRIVED || kind === Kind.ANSWERED) && call[STAGES[kind]] >= 0;
+            if (isCopy) call.copies.push(event);
+            else call[STAGES[kind]] = event;
             if (kind === Kind.HELD) call.heldUntil = record.until_us;
             if (kind === Kind.SENT) call.request = fieldsOf(record.request);
-            if (kind === Kind.ANSWERED) call.reply = fieldsOf(record.reply);
+            if (kind === Kind.ANSWERED && !isCopy) call.reply = fieldsOf(record.reply);
             call.isHeartbeat = call.type === "append" && call.request?.entries === 0;
             if (call.isHeartbeat && this.groups[event] === Group.APPENDS) this.groups[event] = Group.HEARTBEATS;
             this.calls[event] = call;
@@ -230,7 +239,17 @@
             if (!call) return;
             if (call.sent === event) this.request(event, call);
             else if (call.answered === event) this.reply(event, call);
-            if (this.ends[event] - this.trace.times[event] > LONG) this.long.push(event);
+            if (this.lastEnd(event) - this.trace.times[event] > LONG) this.long.push(event);
+        }
+
+        /** Returns the events in which the message of a flight arrives again. */
+        laterArrivals(event) {
+            const { sent, copies } = this.trace.calls[event];
+            return sent === event ? copies.filter(copy => this.trace.kinds[copy] === Kind.ARRIVED) : [];
+        }
+
+        lastEnd(event) {
+            return this.trace.times[this.laterArrivals(event).at(-1)] ?? this.ends[event];
         }
 
         request(event, call) {

@@ -22,7 +22,8 @@
         return describe && call.request ? describe(call.request) : `${call.name}#${call.number}`;
     }
 
-    function answers(trace, event, { from, type, request, reply }) {
+    function answers(trace, event, { from, type, request }) {
+        const reply = trace.answer(event);
         const caller = trace.name(from);
         if (type === "vote" && request && reply) {
             return `${reply.vote_granted ? "votes" : "does not vote"} for ${caller} in term ${request.term}`;
@@ -51,7 +52,7 @@
             ? `asks ${trace.name(call.to)} for its vote in term ${call.request.term}`
             : `sends ${trace.name(call.to)} ${carries(call)}`,
         [Kind.ARRIVED]: (trace, event, call) =>
-            `receives ${carries(call)} from ${trace.name(call.from)}${since(trace, event, call.sent)}`,
+            `receives ${carries(call)} from ${trace.name(call.from)}${call.arrived === event ? "" : " again"}${since(trace, event, call.sent)}`,
         [Kind.ANSWERED]: answers,
         [Kind.RETURNED]: (trace, event, call) =>
             `receives ${trace.name(call.to)}'s reply to ${carries(call)}${since(trace, event, call.answered)}`,

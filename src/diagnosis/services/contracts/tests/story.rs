@@ -10,7 +10,7 @@ use crate::cluster::LabKind;
 use crate::diagnosis::services::messages::Message;
 use crate::diagnosis::services::operations::Request;
 use crate::diagnosis::services::{Calls, Interfaces, Operations, Paths, ServiceRecord};
-use crate::diagnosis::tests::builder;
+use crate::diagnosis::tests::explainer;
 use crate::fact::internal::{ClientOperation, Fact};
 use crate::runner::internal::{Diagnosis, FinalState, Finding, States};
 use crate::sources::Listing;
@@ -78,10 +78,11 @@ impl Story {
 
     pub(super) fn diagnosis(&self) -> Diagnosis {
         let listing = Listing::default();
-        let mut builder = builder(&[], &listing);
-        builder.service = Some(&self.record);
-        builder.broken_contract(&Finding::new(self.rule, self.evidence.clone()), self.now);
-        builder.finish()
+        let mut explainer = explainer(&[], &listing);
+        explainer.service = Some(&self.record);
+        explainer
+            .broken_contract(&Finding::new(self.rule, self.evidence.clone()), self.now)
+            .unwrap_or(Diagnosis::UNKNOWN)
     }
 
     pub(super) fn when(&mut self, holds: bool, more: impl FnOnce(&mut Self) -> &mut Self) -> &mut Self {
@@ -259,7 +260,8 @@ impl Story {
         let server = self.server();
         for (path, value) in fields {
             let (path, value) = ((*path).to_owned(), (!value.is_empty()).then(|| (*value).to_owned()));
-            let change = FieldChange { pattern: path.clone(), path, value, hash: 0, writer: Writer::Applier };
+            let change =
+                FieldChange { pattern: path.clone(), path, value, hash: 0, addresses: [0; 3], writer: Writer::Applier };
             self.event(&Event::Executed { server, act: &Act::at(Effect::Sets(Arc::new(change)), "machine/a.go:1") });
         }
         self.event(&Event::Executed { server, act: &Act::at(Effect::Settles, "machine/a.go:2") })

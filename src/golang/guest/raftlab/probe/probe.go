@@ -33,6 +33,12 @@ func Value[T any](site uintptr, value T) T {
 // Is does the same for a condition.
 func Is[T ~bool](site uintptr, value T) bool { return At(site, value) && bool(value) }
 
+// Fills reports what the call in a condition has filled in.
+func Fills[T any](site uintptr, result T, filled any) T {
+	At(site, filled)
+	return result
+}
+
 // Equal reports both sides of a == b.
 func Equal[T comparable](site uintptr, a, b T) bool { return At(site, a, b) && a == b }
 

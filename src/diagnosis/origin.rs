@@ -1,0 +1,142 @@
+//! Follows a value back to the statement that has written it, which can be many steps earlier.
+
+use std::sync::Arc;
+
+use super::explainer::Explainer;
+use super::path::{Choice, choice};
+use super::record::{Statement, Step};
+use super::selectors::changing;
+use super::words::{change, name, occasion};
+use super::wrong_step::Selector;
+use crate::base::{Index, ServerId};
+use crate::runner::internal::{Datum, Diagnosis, Duty, Location};
+use crate::sources::Line;
+use crate::trace::internal::{Access, Effect, Usage, Variable};
+
+/// Number of last changes of an index that a report without a wrong step lists.
+const HISTORY: usize = 2;
+
+impl Explainer<'_> {
+    /// Chooses the line of a selector, and returns it with the step in which it has run.
+    pub(super) fn follow<'s>(&'s self, step: &'s Step, selector: Selector) -> Option<(&'s Step, Choice)> {
+        match selector {
+            Selector::Stored(index) => self.storing(step, index),
+            Selector::Skipped(index) => self.skipping(step, index),
+            _ => Some((step, self.choose(step, selector)?)),
+        }
+    }
+
+    /// Returns the steps of a server's life up to one of them, that one first.
+    fn up_to<'s>(&'s self, step: &'s Step) -> impl Iterator<Item = &'s Step> {
+        let earlier = self.steps.iter().rev().filter(|other| other.server == step.server && other.number < step.number);
+        std::iter::once(step).chain(earlier.map(|other| &**other))
+    }
+
+    fn storing<'s>(&'s self, later: &'s Step, index: Index) -> Option<(&'s Step, Choice)> {
+        let term = later.after.term_at(index);
+        let step = self.up_to(later).find(|step| step.before.term_at(index) != term)?;
+        // The leader has got the command itself.
+        step.received_requests().next()?;
+        let says = format!("{} stored entry {index} here {}", step.server, occasion(step));
+        Some((step, choice(&step.change_of(Variable::Log)?.act.stack, says)?))
+    }
+
+    fn skipping<'s>(&'s self, later: &'s Step, index: Index) -> Option<(&'s Step, Choice)> {
+        let passes = |one: &&Statement| {
+            one.changed(Variable::Applied).is_some_and(|[before, after]| before < Some(index) && Some(index) <= after)
+        };
+        let (step, write) = self.up_to(later).find_map(|step| Some((step, step.statements.iter().rfind(passes)?)))?;
+        let delivery = later.statements.iter().rfind(|one| matches!(one.act.effect, Effect::Applies(_)))?;
+        // A function that only notes a snapshot leaves its delivery to the applier.
+        let delivers_too = write.act.stack.iter().any(|place| self.line_is(place, |line| line.owner.applies));
+        if !delivers_too || self.are_in_one_function(write.act.stack.last()?, delivery.act.stack.last()?) {
+            return None;
+        }
+        let says =
+            format!("{}, before the service had got index {index} or a snapshot with it", change(write, self.terms));
+        Some((step, choice(self.outside(&write.act.stack, Line::is_in_setter), says)?))
+    }
+
+    /// Chooses the statement that has set a variable after the saved state was read. raftlab only knows the variables once `Make` has
+    /// returned, so later steps tell the address.
+    pub(super) fn set_at_start(&self, boot: &Step, variable: Variable) -> Option<Choice> {
+        let mut accesses = self.steps.iter().filter(|step| step.server == boot.server).flat_map(|step| &step.accesses);
+        let address = accesses.find(|access| access.is_to(variable))?.address;
+        let restore =
+            boot.statements.iter().find(|one| matches!(one.act.effect, Effect::Restores))?.act.stack.last()?;
+        let later = &boot.accesses[boot.accesses.iter().position(|access| access.stack.last() == Some(restore))?..];
+        let write: &Access = later.iter().rfind(|access| access.usage == Usage::Writes && access.address == address)?;
+        let guarded = write.stack.iter().position(|place| self.line_is(place, Line::is_guarded)).unwrap_or(0);
+        choice(
+            &write.stack[guarded..],
+            format!("{} set {} here while it started", boot.server, name(variable, self.terms)),
+        )
+    }
+
+    /// Returns the last statement that has produced a datum.
+    pub(super) fn origin_of(&self, datum: Datum) -> Option<Diagnosis> {
+        let selector_in = |step: &Step| match datum {
+            Datum::Request(number) => {
+                step.outputs.requests.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
+            }
+            Datum::Reply(number) | Datum::ReplyTerm(number) => {
+                step.outputs.replies.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
+            }
+            Datum::Memory(server, Variable::Role) => {
+                (server == step.server.server).then_some(Selector::Decided(Variable::Role))
+            }
+            Datum::Memory(server, variable) => (server == step.server.server).then_some(Selector::Changed(variable)),
+            Datum::Saved(server, _) => (server == step.server.server).then_some(Selector::Encoded),
+            Datum::Snapshot(server) => (server == step.server.server).then_some(Selector::Saved),
+            Datum::Deliveries(server) => (server == step.server.server).then_some(Selector::Delivered),
+            _ => None,
+        };
+        // What a server had in memory in an earlier life is gone.
+        let is_restart = |step: &Arc<Step>| {
+            step.boots() && matches!(datum, Datum::Memory(server, _) if server == step.server.server)
+        };
+        let life = &self.steps[self.steps.iter().rposition(is_restart).unwrap_or(0)..];
+        let (step, found) = life.iter().rev().find_map(|step| Some((step, self.choose(step, selector_in(step)?)?)))?;
+        let server = step.server.server;
+        let mut diagnosis = Diagnosis::UNKNOWN;
+        if let Some(Selector::Decided(variable)) = selector_in(step)
+            && changing(step, variable).is_some_and(|statement| self.stale_reply(step, statement).is_some())
+        {
+            diagnosis =
+                Diagnosis::missed(Duty::IgnoreStaleReply, format!("{server} acted on a reply of an earlier term"));
+        }
+        Some(diagnosis.on(server).line(self.at_place(&found.stack[0], Some(step.end), &found.says)))
+    }
+
+    /// Returns the statement that has last shortened a log of these servers, if raftlab could not compare that step.
+    pub(super) fn at_unchecked(&self, servers: &[ServerId]) -> Option<Location> {
+        let mut unread =
+            self.steps.iter().rev().filter(|step| servers.contains(&step.server.server) && step.after.log.is_none());
+        let step = unread.find(|step| step.lowering(Variable::Log).is_some())?;
+        let Choice { stack, says } = self.choose(step, Selector::Changed(Variable::Log))?;
+        self.at_place(&stack[0], Some(step.end), &format!("{says}; raftlab cannot check where the log begins"))
+    }
+
+    /// Lists the last changes of an index, and returns its name in the code. This is for a finding without a known wrong step.
+    pub(super) fn history_of(&self, datum: Datum) -> Option<(Vec<String>, String)> {
+        let Datum::Memory(server, variable) = datum else { return None };
+        let field = match variable {
+            Variable::Commit | Variable::Applied | Variable::Base => name(variable, self.terms),
+            // In a group, the code has other numbers for the servers than the report.
+            Variable::Next(_) => self.terms.variable("next_index"),
+            Variable::Match(_) => self.terms.variable("match_index"),
+            _ => return None,
+        };
+        let last = self.steps.iter().rfind(|step| step.server.server == server)?;
+        let changes = self
+            .up_to(last)
+            .flat_map(|step| step.statements.iter().rev())
+            .filter(|one| one.changed(variable).is_some());
+        let mut notes = Vec::new();
+        for one in changes.take(HISTORY) {
+            let place = self.outside(&one.act.stack, Line::is_in_setter).first()?;
+            notes.insert(0, format!("at {}, {} in {place}", one.at, change(one, self.terms)));
+        }
+        (!notes.is_empty()).then_some((notes, field))
+    }
+}

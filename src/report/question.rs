@@ -1,0 +1,38 @@
+//! Chooses the question of `raftlab replay` that tells most about a problem.
+
+use super::replay::quoted;
+use crate::fact::Terms;
+use crate::oracle::Subject;
+use crate::runner::internal::{Diagnosis, Finding, RunResult};
+
+pub(crate) struct NextQuestion {
+    /// Enough for a problem that is named by its number.
+    pub(crate) options: String,
+    /// What follows them for a run that is named by its seed, which can have several problems.
+    pub(crate) position: String,
+    pub(crate) effect: &'static str,
+}
+
+impl NextQuestion {
+    /// Returns none if there is no such question, or no statement to ask about.
+    pub(crate) fn about(result: &RunResult, finding: &Finding, diagnosis: &Diagnosis) -> Option<NextQuestion> {
+        let is_lab_in_go = result.wording.terms != Terms::Rust && result.run.profile.has_course_interface;
+        if !is_lab_in_go || result.run.events == 0 || diagnosis.unwritten.is_some() || finding.is_about(Subject::Gob) {
+            return None;
+        }
+        let at = diagnosis.locations.first()?.at.or(finding.at)?;
+        let Some((field, server)) = diagnosis.field.as_ref().zip(diagnosis.server.or(finding.servers.first().copied()))
+        else {
+            return Some(NextQuestion {
+                options: "--code".to_owned(),
+                position: at.to_string(),
+                effect: "show what this code did",
+            });
+        };
+        Some(NextQuestion {
+            options: format!("--writes {}", quoted(&format!("rf.{field}"))),
+            position: format!("--server {} --to {at}", server.number()),
+            effect: "show who changed it",
+        })
+    }
+}

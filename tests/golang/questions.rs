@@ -1,0 +1,102 @@
+//! `replay --writes`, `--code` and `--line` show what ordinary prints show, and leave the run as it is.
+
+use regex::Regex;
+
+use crate::common::{Bench, Ended};
+use crate::{Solution, reference};
+
+const KEPT: &str = "the run has kept its digest";
+const RUN: &str = "replay 3B/basic-agree --iteration 1";
+
+/// Returns the first group of each match.
+fn found(ended: &Ended, pattern: &str) -> Vec<String> {
+    let pattern = Regex::new(pattern).expect("it is valid");
+    let texts: Vec<String> = pattern.captures_iter(ended.text()).map(|groups| groups[1].to_owned()).collect();
+    assert!(!texts.is_empty(), "no {pattern} in:\n{}{}", ended.text(), ended.stderr);
+    texts
+}
+
+fn answer(solution: &Solution, command: &str) -> Ended {
+    let ended = solution.line(command);
+    assert!(ended.stderr.contains(KEPT), "{command}: {}", ended.stderr);
+    let fits = ended.text().lines().count() < 24 && ended.text().lines().all(|line| line.chars().count() <= 120);
+    assert!(fits || command.contains("--all"), "{}", ended.text());
+    ended
+}
+
+#[test]
+fn answers_agree_with_prints() {
+    let write = "rf.commitIndex = commit";
+    let solution = Solution::new().with("raft/replication.go", "package raft", "package raft; import \"fmt\"").with(
+        "raft/replication.go",
+        write,
+        &format!("fmt.Println(`SET`, rf.commitIndex, `->`, commit); {write}"),
+    );
+    let trace = solution.line(RUN);
+    let server = found(&trace, r"S(\d)\.1 .*SET").remove(0);
+    let printed = |pattern: &str| found(&trace, &format!(r"S{server}\.1 .*SET {pattern}"));
+    let ask = |question: &str| answer(&solution, &format!("{RUN} --server {server} {question}"));
+
+    let writes = ask("--field rf.commitIndex");
+    assert_eq!(found(&writes, r"(\d -> \d) +\S*replication.go:179 in AppendEntries"), printed("(.*)"));
+
+    let visits = ask("--line replication.go:179 --eval rf.commitIndex --eval args.Entries[99]");
+    assert_eq!(found(&visits, r"rf.commitIndex = (\d)"), printed(r"(\d)"));
+    assert_eq!(found(&visits, r"commit\s+=\s+(\d)"), printed(r"\d -> (\d)"));
+    found(&visits, r"(panics: runtime error)");
+    assert_eq!(found(&ask("--line replication.go:179 --if commit==2"), r"commit = (\d)"), ["2"]);
+
+    let message = found(&writes, r"(AppendEntries#\d+)").remove(0);
+    let code = ask(&format!("--code {message} --all"));
+    found(&code, r"163 +if args.Term < rf.currentTerm \{ +(no: 1 < 1)");
+    found(&code, r"(rf.commitIndex = 1)");
+    found(&answer(&solution, &format!("{RUN} --code {message} --sender")), r"(started)");
+
+    let changing = solution.line(&format!("{RUN} --line replication.go:179 --eval rf.seeTerm(9)"));
+    assert!(changing.stderr.contains("has changed the run") && !changing.stderr.contains(KEPT), "{}", changing.stderr);
+}
+
+#[test]
+fn probes_keep_the_meaning_of_odd_code() {
+    let solution = Solution::new().with("raft/replication.go", "rf.role = Leader", "rf.role = Leader; odd()");
+    solution.0.write("src/raft/odd.go", include_str!("odd_syntax.go.txt"));
+    let trace = solution.line(RUN);
+    let (at, printed) = (found(&trace, r"(?m)^(\S+) .* ODD").remove(0), found(&trace, "ODD (.*)").remove(0));
+    let code = answer(&solution, &format!("{RUN} --code {at} --all"));
+    assert_eq!(found(&code, r#"result = "(.*)""#), [printed]);
+    found(&code, "(48 more rounds)");
+}
+
+#[test]
+fn wrong_question_names_the_nearest_choices() {
+    let solution = Solution::new();
+    for (question, advice) in [
+        ("--writes rf.comitIndex", "the nearest are commitIndex"),
+        ("--line replicaton.go:179", "the nearest are raft/replication.go"),
+        ("--line replication.go:165", "try line 164 or 166"),
+        ("--line replication.go:179 --eval args.Trem", "the nearest names are Term"),
+        ("--line replication.go:179 --if commit>", "is no expression in Go"),
+        ("--code AppendEntries#99999", "AppendEntries#99999"),
+    ] {
+        solution.line(&format!("{RUN} {question}")).says(2, &[advice]);
+    }
+    Bench::new().run(&["replay", "basic-agree", "--iteration", "1", "--code"]).says(2, &["Go"]);
+}
+
+#[test]
+fn questions_default_to_the_last_problem() {
+    let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
+    let solution = Solution::new().with_bug(&patch);
+    found(&solution.line("check 3C/persist1 -n 1"), "(raftlab replay --code)");
+    found(&answer(&solution, "replay --code"), r"(rf.votedFor = \d)");
+    assert_eq!(found(&answer(&solution, "replay --writes votedFor"), r"(-1 -> \d).*RequestVote#").len(), 1);
+}
+
+#[test]
+fn services_answer_for_their_own_fields_and_for_raft() {
+    let solution = Solution::new().with_services();
+    let run = "replay 4B/kv-snapshot-rpc --iteration 1 --server 0";
+    let writes = answer(&solution, &format!("{run} --writes rf.lastApplied"));
+    let at = found(&writes, r"(?m)^(\S+) .* -> ").remove(0);
+    found(&answer(&solution, &format!("{run} --code {at} --all")), r"(replica\S*\.go)");
+}
