@@ -57,11 +57,13 @@ def check(raftlab: Path, solution: Path, test: str, answers: list[Answer]) -> st
         return None
     file, line, field = added
     replay = [str(raftlab), "replay", test, "--iteration", "1", "--server", "0"]
-    printed = re.findall(r"^(\S+) .*SHOWN &?(\{.*\}) (-?\d+)$", ask(replay, file.parent).text, re.M)
+    trace = ask(replay, file.parent).text
+    printed = re.findall(r"^(\S+) .*SHOWN &?(\{.*\}) (-?\d+)$", trace, re.M)
     if not printed:
         return None
     at, request, _ = printed[-1]
-    questions = [["--line", f"{file.name}:{line}", "--eval", field], ["--code", at], ["--writes", field]]
+    message = re.findall(r" S0\.\d+ .* (RequestVote#\d+) delivered", trace[: trace.rindex("SHOWN")])[-1]
+    questions = [["--line", f"{file.name}:{line}", "--eval", field], ["--code", message], ["--writes", field]]
     own = [ask([*replay, *question, "--all", "--to", at], file.parent) for question in questions]
     answers.extend(own)
     for answer in own:

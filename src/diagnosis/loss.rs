@@ -24,13 +24,13 @@ pub(super) fn has_reached(loss: &Finding, diagnosis: &Diagnosis, history: Option
         // What a server does with a committed command does not depend on a reply.
         Some(Fact::ReplyReused { .. }) if matches!(duty, Some(Duty::RecogniseCopy | Duty::StoreValue)) => return false,
         Some(Fact::ReplyReused { field, .. }) => (field, None),
+        Some(Fact::LowerCaseField { owner, field, .. }) if listing.is_inert(&format!("{owner}.{field}")) => {
+            return false;
+        }
         Some(Fact::LowerCaseField { field, used, .. }) => (field, used.as_deref().map(SourcePlace::parse)),
         _ => return true,
     };
     let field = field.rsplit('.').next().unwrap_or(field);
-    if listing.is_inert(field) {
-        return false;
-    }
     // A call decodes its message at once. What the code encodes itself waits on the disk.
     let is_saved = encoder.as_ref().and_then(|place| listing.line_at(place)).is_some_and(|line| line.encodes());
     let has_failed_there = diagnosis.locations.iter().any(|line| Some(line.source()) == encoder);

@@ -21,7 +21,7 @@ impl Explainer<'_> {
     pub(super) fn follow<'s>(&'s self, step: &'s Step, selector: Selector) -> Option<(&'s Step, Choice)> {
         match selector {
             Selector::Stored(index) => self.storing(step, index),
-            Selector::Skipped(index) => self.skipping(step, index),
+            Selector::Skipped(index) => self.skipping(step, index).or_else(|| self.skipping_at_start(step, index)),
             _ => Some((step, self.choose(step, selector)?)),
         }
     }
@@ -55,6 +55,15 @@ impl Explainer<'_> {
         let says =
             format!("{}, before the service had got index {index} or a snapshot with it", change(write, self.terms));
         Some((step, choice(self.outside(&write.act.stack, Line::is_in_setter), says)?))
+    }
+
+    fn skipping_at_start<'s>(&'s self, later: &'s Step, index: Index) -> Option<(&'s Step, Choice)> {
+        let boot = self.up_to(later).find(|step| step.boots())?;
+        // The service gets the entries of a snapshot by itself.
+        let applied = boot.after.applied.filter(|applied| index <= *applied && boot.after.base() < Some(*applied))?;
+        let found = self.set_at_start(boot, Variable::Applied).or_else(|| self.choose(boot, Selector::Restored))?;
+        let says = format!("{}, and began with {} = {applied}", found.says, name(Variable::Applied, self.terms));
+        Some((boot, Choice { says, ..found }))
     }
 
     /// Chooses the statement that has set a variable after the saved state was read. raftlab only knows the variables once `Make` has
@@ -137,6 +146,8 @@ impl Explainer<'_> {
             let place = self.outside(&one.act.stack, Line::is_in_setter).first()?;
             notes.insert(0, format!("at {}, {} in {place}", one.at, change(one, self.terms)));
         }
-        (!notes.is_empty()).then_some((notes, field))
+        // Reports put their notes after the word "why".
+        notes.first_mut()?.insert_str(0, "unknown; ");
+        Some((notes, field))
     }
 }

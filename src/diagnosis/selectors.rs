@@ -172,13 +172,25 @@ impl Explainer<'_> {
         choice(stack, format!("a goroutine of {} {verb}{holding}", step.server))
     }
 
+    /// Chooses the function that does other work in the step, too. Without one, it is the caller of the function with the timer.
     fn restart(&self, step: &Step) -> Option<Choice> {
         let statement = step.change_of(Variable::Timer)?;
         let others = step.statements.iter().filter(|other| other.changed(Variable::Timer).is_none());
         let busy: Vec<Line<'_>> =
             others.flat_map(|other| other.act.stack.iter()).filter_map(|place| self.line(place)).collect();
-        let stack = self.outside(&statement.act.stack, |line| !busy.iter().any(|other| other.is_in_function_of(line)));
-        choice(stack, format!("{} {}", change(statement, self.terms), occasion(step)))
+        let stack = &statement.act.stack;
+        // A stack goes on with the `go` statement, which has run long ago.
+        let is_start = |pair: &[SourcePlace]| {
+            let callee = self.line(&pair[0]).map_or("", |line| line.function);
+            self.line_is(&pair[1], |caller| caller.owner.starts.iter().any(|name| name == callee))
+        };
+        let own = &stack[..stack.windows(2).position(is_start).map_or(stack.len(), |last| last + 1)];
+        let works = |place: &SourcePlace| {
+            self.reads_message(step, place)
+                || self.line_is(place, |line| busy.iter().any(|other| other.is_in_function_of(line)))
+        };
+        let first = own.iter().position(works).unwrap_or(usize::from(own.len() > 1));
+        choice(&own[first..], format!("{} {}", change(statement, self.terms), occasion(step)))
     }
 
     /// Returns the term of a request of an earlier term, if the goroutine of a statement acts on its reply.
@@ -195,8 +207,10 @@ impl Explainer<'_> {
     fn check_of_reply<'s>(&self, step: &'s Step, statement: &Statement) -> Option<&'s [SourcePlace]> {
         let first = step.statements.iter().find(|other| other.act.history.heard == statement.act.history.heard)?;
         let check = self.outside(&first.act.history.read_turn, Line::is_in_helper);
+        let mut reads = step.accesses.iter().filter(|access| access.usage == Usage::ReadsMessage);
+        let gets_fields = reads.any(|access| access.stack.first() == check.get(1));
         // Any other function knows nothing of the reply, so it cannot make the check.
-        if check.first().is_some_and(|place| self.reads_message(step, place)) {
+        if gets_fields || check.first().is_some_and(|place| self.reads_message(step, place)) {
             return Some(check);
         }
         let read: &Access = step.accesses.iter().rfind(|access| access.usage == Usage::ReadsMessage)?;

@@ -56,6 +56,14 @@ impl Explainer<'_> {
         if variable == Variable::Log && !changes.all(is_here) {
             return false;
         }
+        // An append is right, but ends up at the wrong index if another line has lengthened the log before.
+        let lengthens = |other: &Statement| {
+            other.act.stack != statement.act.stack
+                && other.changed(Variable::Log).is_some_and(|[before, after]| before < after)
+        };
+        if variable == Variable::Log && step.statements.iter().any(lengthens) {
+            return false;
+        }
         // Otherwise, a caller may just have called its function at the wrong time.
         self.line_is(place, Line::is_guarded)
             || self.reads_message(step, place)

@@ -55,7 +55,8 @@ impl Recovery {
     }
 
     fn is_stable_from(&self, elected: Instant) -> Option<Instant> {
-        let challenged = self.campaigns.iter().copied().find(|at| *at > elected).unwrap_or(self.end);
+        let next = self.campaigns.partition_point(|at| *at <= elected);
+        let challenged = self.campaigns.get(next).copied().unwrap_or(self.end);
         Some(elected + STABLE).filter(|stable| *stable <= challenged)
     }
 }

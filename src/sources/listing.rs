@@ -132,10 +132,10 @@ impl Listing {
         self.line_at(&SourcePlace::parse(place))
     }
 
-    /// Returns whether the values of the fields with this name cannot influence a server in Go.
+    /// Returns whether the values of a field such as `Raft.lastSeen` cannot influence a server in Go.
     pub(crate) fn is_inert(&self, field: &str) -> bool {
         let mut inert = self.files.values().flat_map(|file| &file.syntax().inert_fields);
-        inert.any(|name| name.rsplit('.').next() == Some(field))
+        inert.any(|name| name == field)
     }
 
     pub(crate) fn line_at(&self, place: &SourcePlace) -> Option<Line<'_>> {

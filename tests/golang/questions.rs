@@ -43,7 +43,7 @@ fn answers_agree_with_prints() {
     let visits = ask("--line replication.go:179 --eval rf.commitIndex --eval args.Entries[99]");
     assert_eq!(found(&visits, r"rf.commitIndex = (\d)"), printed(r"(\d)"));
     assert_eq!(found(&visits, r"commit\s+=\s+(\d)"), printed(r"\d -> (\d)"));
-    found(&visits, r"(panics: runtime error)");
+    found(&visits, "(panics: \"runtime error)");
     assert_eq!(found(&ask("--line replication.go:179 --if commit==2"), r"commit = (\d)"), ["2"]);
 
     let message = found(&writes, r"(AppendEntries#\d+)").remove(0);
@@ -63,7 +63,7 @@ fn probes_keep_the_meaning_of_odd_code() {
     let trace = solution.line(RUN);
     let (at, printed) = (found(&trace, r"(?m)^(\S+) .* ODD").remove(0), found(&trace, "ODD (.*)").remove(0));
     let code = answer(&solution, &format!("{RUN} --code {at} --all"));
-    assert_eq!(found(&code, r#"result = "(.*)""#), [printed]);
+    assert_eq!(found(&code, r"result = (\d+)"), [printed]);
     found(&code, "(48 more rounds)");
 }
 
@@ -76,7 +76,7 @@ fn wrong_question_names_the_nearest_choices() {
         ("--line replication.go:165", "try line 164 or 166"),
         ("--line replication.go:179 --eval args.Trem", "the nearest names are Term"),
         ("--line replication.go:179 --if commit>", "is no expression in Go"),
-        ("--code AppendEntries#99999", "AppendEntries#99999"),
+        ("--code AppendEntries#99999", "its numbers go from 1 to"),
     ] {
         solution.line(&format!("{RUN} {question}")).says(2, &[advice]);
     }
@@ -87,13 +87,25 @@ fn wrong_question_names_the_nearest_choices() {
 fn questions_default_to_the_last_problem() {
     let patch = std::fs::read_to_string(reference().join("bugs/vote-not-saved.patch")).expect("it is there");
     let solution = Solution::new().with_bug(&patch);
-    found(&solution.line("check 3C/persist1 -n 1"), "(raftlab replay --code)");
+    solution.line("check 3C/persist1 -n 1").says(1, &["raftlab replay --code"]);
     found(&answer(&solution, "replay --code"), r"(rf.votedFor = \d)");
     assert_eq!(found(&answer(&solution, "replay --writes votedFor"), r"(-1 -> \d).*RequestVote#").len(), 1);
 }
 
 #[test]
-fn services_answer_for_their_own_fields_and_for_raft() {
+fn code_of_a_reply_names_the_question_about_its_request() {
+    let solution = Solution::new().with("raft/replication.go", "peer, prev+len(entries)", "peer, prev+len(entries)+1");
+    found(&answer(&solution, &format!("{RUN} --code")), r"(--code AppendEntries#\d+ --sender)");
+}
+
+#[test]
+fn code_of_a_deadlock_is_found_long_before_its_report() {
+    let solution = Solution::new().beginning("raft/persist.go", "persist()", "rf.mu.Lock()");
+    found(&answer(&solution, &format!("{RUN} --code")), r"> persist.go:\d+ .*(rf.mu.Lock)");
+}
+
+#[test]
+fn delivery_of_an_entry_shows_the_code_of_the_service() {
     let solution = Solution::new().with_services();
     let run = "replay 4B/kv-snapshot-rpc --iteration 1 --server 0";
     let writes = answer(&solution, &format!("{run} --writes rf.lastApplied"));

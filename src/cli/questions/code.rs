@@ -8,7 +8,7 @@ use super::inquiry::{FOR_EVER, Inquiry, Spot, scope};
 use crate::base::{Instant, ServerId};
 use crate::cli::args::{CodeSubject, ReplayArgs};
 use crate::cli::single_run::SingleRun;
-use crate::golang::debugger::{Cause, Question, Record, Selection, Topic, Window};
+use crate::golang::debugger::{Cause, Question, Record, Selection, Topic, Turn, Window};
 use crate::report::StepCode;
 use crate::report::debugger::Screen;
 use crate::runner::internal::{Diagnosis, Finding};
@@ -21,7 +21,7 @@ const AFTER: Duration = Duration::from_millis(100);
 
 /// Number of turns before each instant whose code a diagram has, and the room for each.
 const DRAWN: usize = 150;
-const DRAWN_SIZE: (usize, usize) = (130, 50);
+const DRAWN_SIZE: (usize, usize) = (105, 50);
 
 /// The events of one call.
 #[derive(Default)]
@@ -116,16 +116,39 @@ fn of_instant(
     if !chosen.is_empty() && !spot.servers.iter().any(|server| chosen.contains(server)) {
         spot.place = None;
     }
-    let record = record_around(inquiry, chosen, &[spot.at]);
-    let place = spot.place.as_ref().and_then(|place| inquiry.probed.statement_at(place));
+    let place = spot.place.as_ref().and_then(|place| inquiry.probed.statement_at(place)).cloned();
+    let place = place.as_ref();
+    let mut record = record_around(inquiry, chosen, &[spot.at]);
+    let servers = if chosen.is_empty() { &spot.servers } else { chosen };
+    let whole = Window { servers: servers.to_vec(), time: Instant::START..=spot.at };
+    let near = record.step_at(spot.at, &spot.servers, place);
+    // A server can be stuck for long before anybody notices it.
+    if near.turns.is_empty() || place.is_some() && near.focus.is_none() {
+        let topic = Topic::Statements(vec![spot.at]);
+        record = inquiry.ask(Question { topic, windows: vec![whole.clone()], wants_all: false });
+    }
     let selection = record.step_at(spot.at, &spot.servers, place);
     if selection.turns.is_empty() {
-        let window = around(chosen, spot.at);
-        return Ok(format!("no statement ran {}\n", scope(&Window { time: *window.time.start()..=spot.at, ..window })));
+        return Ok(format!("no statement ran {}\n", scope(&whole)));
     }
     let missed = place.filter(|_| selection.focus.is_none());
     let hint = missed.map(|place| format!("this step lacks the report's line: see --line {}", screen.place(place)));
-    Ok(with_footer(&selection, hint, screen))
+    Ok(with_footer(&selection, hint.or_else(|| next_question(&selection, screen)), screen))
+}
+
+/// Says what the statements around the report's line leave open.
+fn next_question(selection: &Selection<'_>, screen: Screen<'_>) -> Option<String> {
+    let (turn, row) = selection.focus?;
+    let (turn, _) = selection.turns[turn];
+    let place = &turn.rows[row].place;
+    let has_run_it = |other: &Turn| {
+        !other.context.has_goroutine_of(&turn.context) && other.rows.iter().any(|row| row.place == *place)
+    };
+    if selection.turns.iter().any(|(other, _)| has_run_it(other)) {
+        return Some(format!("other goroutines ran the line, too: see --line {}", screen.place(place)));
+    }
+    let Cause::Reply(message) = turn.context.cause? else { return None };
+    Some(format!("--code {}#{} --sender adds the request", message.name.escape_debug(), message.number))
 }
 
 fn of_message(
@@ -167,7 +190,7 @@ fn of_message(
 
 fn with_footer(selection: &Selection<'_>, hint: Option<String>, screen: Screen<'_>) -> String {
     let (text, is_shortened) = screen.without(1).code(selection);
-    let more = is_shortened.then(|| "--all adds the statements that are left out (…)".to_owned());
+    let more = is_shortened.then(|| "--all adds what is left out (…)".to_owned());
     let footer: Vec<String> = more.into_iter().chain(hint).collect();
     if footer.is_empty() { text } else { format!("{text}{}\n", footer.join("; ")) }
 }

@@ -230,7 +230,9 @@ pub(super) fn wins_with_majority(step: &Arc<Step>, group: &Group) -> Option<Wron
     let what = format!("became the leader of term {term} with {votes} of {} votes", group.members.len());
     let wrong = WrongStep::certain(step, Duty::WinWithMajority, what)
         .at((step.before.term != term).then_some(Selector::Changed(Term)))
-        .at([Selector::Decided(Role), Selector::LastBranch])
+        .at([Selector::Decided(Role)])
+        // Otherwise, the last condition can be that of a handler.
+        .at(step.received_requests().next().is_none().then_some(Selector::LastBranch))
         .using([step.memory(Role)]);
     Some(wrong.spoiling([step.memory(Role), Datum::Election(term)]))
 }

@@ -37,7 +37,9 @@
             const text = this.variable ? this.writes() : this.statements();
             if (text === panel.textContent) return;
             panel.textContent = text;
-            panel.scrollTop = 0;
+            const rows = text.split("\n");
+            const marked = rows.findIndex(row => row.startsWith(">"));
+            panel.scrollTop = panel.scrollHeight * marked / rows.length - panel.clientHeight * 0.8;
         }
 
         writes() {
@@ -60,6 +62,8 @@
             const server = trace.lanes[selected];
             if (server < 0 || server >= trace.servers) return "Select an event of a server to see its code.";
             const own = this.steps.filter(step => step.server === server && step.began <= now && now <= step.at);
+            // One step can end when the next one begins. Only a message belongs to the beginning.
+            own.sort((one, other) => one.at - other.at);
             const number = trace.times[selected] === now ? trace.calls[selected]?.number : undefined;
             const isAbout = step => number === (trace.kinds[selected] === Kind.SENT ? step.sent : step.heard);
             const step = own.find(isAbout) ?? own.find(({ sent }) => sent === null) ?? own[0];
