@@ -31,25 +31,39 @@ first=(
 
 # The tests that belong to the last command. Each takes about half a minute or more of CPU time, and faster ones cover most of its code.
 slowest=(
+    adapters::adapter_in_the_manual_passes
     adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
     both_compilers_play_the_same_runs
+    cached::cached_check_gives_the_report_of_a_fresh_one_whatever_has_changed
     concurrency::shrinking_names_the_stall_that_matters
     duties::check_of_a_part_gives_each_branch_an_occasion
+    explained::wrong_result_leads_to_the_first_missing_link
+    going_back::check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first
+    hangs::check_ends_a_hang_without_a_verdict_and_replay_repeats_that
     hangs::test_goes_on_to_the_time_limit
     hundreds_of_goroutines_may_poll
     library::one_process_tests_twenty_solutions
     planted_bugs_are_caught
+    prints::failure_is_replayed_with_prints_and_searched_after_other_edits
+    servers_share_their_registered_types
     services::diagram_opens_at_the_failure
     services::mistake_in_the_raft_of_a_group_has_its_line
     services::planted_bugs_are_caught
     services::same_seed_gives_the_same_run
     several::three_bugs_are_reported_once_each_and_followed_through_a_fix
     solution_may_apply_while_it_holds_its_lock
+    steps::report_names_the_first_wrong_step_or_the_missing_link
     toolchains::newer_go_fails_the_check_if_it_hides_races_or_maps
     unfinished::check_stops_at_the_part_that_is_not_written
+    unfinished::storms_end_early_and_never_pass
+    watch::terminal::bug_is_shown_and_its_repair_confirmed
+    autograder::crate_is_found_in_a_subfolder
+    class::runs_of_a_submission_share_a_time_quota
     fairness::repairing_a_mistake_never_lowers_the_score
     go_slices::gnu_parallel_grades_a_class
+    interrupted::full_disk_is_reported_with_the_file
     interrupted::killed_and_resumed_grading_gives_the_same_grades
+    same_runs::graded_runs_equal_those_of_students
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
     student::solution_passes_and_its_readme_commands_work

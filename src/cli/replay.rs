@@ -73,11 +73,6 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         if let Some(problem) = fields.problem() {
             return Err(Failed::usage(problem));
         }
-        if scene.is_none() {
-            output::note(
-                "--writes shows only the last changes before the problem, each with its old value and its message",
-            );
-        }
         let text =
             scene.as_ref().map_or_else(|| fields.changes().to_owned(), |scene| scene_text(scene) + &fields.values());
         (run, Destination::write(&mut output, text.as_bytes()).and_then(|()| output.close()))

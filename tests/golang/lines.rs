@@ -38,6 +38,8 @@ fn cause_begins_with_the_wrong_statement_in_every_report() {
         .split("\n\n")
         .find(|block| block.contains("\n  vote uniqueness at "))
         .expect("there is such a block");
+    let (block, question) = block.split_once("\n  debug ").expect("it ends with a question");
+    assert!(question.contains("--code") && !question.contains('\n'), "{question}");
     assert!(block.lines().count() <= 15 && block.contains("also    role transitions"), "{block}");
     assert!(!ended.stderr.contains(".rs:"), "{}", ended.stderr);
 

@@ -84,21 +84,15 @@ func taken(message Message) {
 	if message.IsCommand {
 		lastApplied = message.Index
 		host.Apply(message.Index, applied(message.Index, message.Command))
-	} else if !message.IsSnapshot {
-		host.Mark(host.Ignoring)
 	} else if offered = message; !canAsk {
 		settle(true)
 	}
 }
 
 func settle(isUsed bool) {
-	if offered.IsSnapshot {
-		if isUsed {
-			lastApplied, compacted = offered.Index, max(compacted, offered.Index)
-			host.ApplySnapshot(offered.Index, offered.Term, offered.Snapshot)
-		} else {
-			host.Mark(host.Ignoring)
-		}
+	if offered.IsSnapshot && isUsed {
+		lastApplied, compacted = offered.Index, max(compacted, offered.Index)
+		host.ApplySnapshot(offered.Index, offered.Term, offered.Snapshot)
 	}
 	offered = Message{}
 }
