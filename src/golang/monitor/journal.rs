@@ -46,7 +46,6 @@ pub(super) const TAKING: u32 = 4;
 const EXITING: u32 = 5;
 const STARTING: u32 = 6;
 const COMPACTING: u32 = 7;
-const IGNORING: u32 = 8;
 
 pub(in crate::golang) struct Journal {
     glass: Arc<Glass>,
@@ -341,7 +340,6 @@ impl Journal {
                 self.acts.push(Act { effect: Effect::Restores, stack: places, history: History::default() });
             }
             DECODING => {}
-            IGNORING => _ = self.offers.pop_front(),
             EXITING => {
                 self.note_access(stack, 0, &places, Usage::Returns, None);
                 self.interfaces.returns(goroutine, &places);
