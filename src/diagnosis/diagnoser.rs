@@ -275,7 +275,7 @@ fn with_origins(explainer: &Explainer<'_>, mut found: Diagnosis, finding: &Findi
     let mut data = finding.data();
     // A save is right more often than the value that it gets.
     data.order_by_key(|datum| matches!(datum, Datum::Saved(..)));
-    for mut origin in data.iter().filter_map(|datum| explainer.origin_of(*datum)) {
+    for mut origin in data.iter().filter_map(|datum| explainer.origin_of(*datum, finding.at.unwrap_or_default())) {
         found = if found.locations.is_empty() { found.and(origin) } else { found.function(origin.locations.pop()) };
     }
     if !found.is_proven() && !found.locations.is_empty() {

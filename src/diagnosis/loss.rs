@@ -47,7 +47,9 @@ pub(super) fn has_reached(loss: &Finding, diagnosis: &Diagnosis, history: Option
         None => wrong.step.received_replies().next().is_some(),
     };
     let reads = |line: Line<'_>| line.syntax.reads.iter().any(|name| name == field) && !line.syntax.prints;
-    has_decoded || wrong.step.accesses.iter().any(|access| listing.line_at(&access.stack[0]).is_some_and(reads))
+    // A field that gob has left out is zero. So a line that has read no zero has used another value of that name.
+    let mut fitting = wrong.step.accesses.iter().filter(|access| access.was_zero || encoder.is_none());
+    has_decoded || fitting.any(|access| listing.line_at(&access.stack[0]).is_some_and(reads))
 }
 
 /// Returns whether a step has got a request that the line `call` has sent, or its reply.

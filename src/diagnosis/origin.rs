@@ -8,13 +8,21 @@ use super::record::{Statement, Step};
 use super::selectors::changing;
 use super::words::{change, name, occasion};
 use super::wrong_step::Selector;
-use crate::base::{Index, ServerId};
+use crate::base::{Index, Instant, ServerId};
 use crate::runner::internal::{Datum, Diagnosis, Duty, Location};
 use crate::sources::Line;
 use crate::trace::internal::{Access, Effect, Usage, Variable};
 
 /// Number of last changes of an index that a report without a wrong step lists.
 const HISTORY: usize = 2;
+
+/// Handlers that queue at the lock are one step. Returns the change that the last of them has made up to an instant.
+fn change_among_handlers(step: &Step, variable: Variable, at: Instant) -> Option<&Statement> {
+    step.received_requests().nth(1)?;
+    let last = step.statements.iter().rfind(|one| one.at <= at && one.changed(variable).is_some())?;
+    let lowers = |one: &&Statement| one.changed(variable).is_some_and(|[before, after]| after < before);
+    step.statements.iter().filter(|one| one.at == last.at).find(lowers).or(Some(last))
+}
 
 impl Explainer<'_> {
     /// Chooses the line of a selector, and returns it with the step in which it has run.
@@ -82,8 +90,8 @@ impl Explainer<'_> {
         )
     }
 
-    /// Returns the last statement that has produced a datum.
-    pub(super) fn origin_of(&self, datum: Datum) -> Option<Diagnosis> {
+    /// Returns the last statement that has produced a datum, for a finding at this instant.
+    pub(super) fn origin_of(&self, datum: Datum, at: Instant) -> Option<Diagnosis> {
         let selector_in = |step: &Step| match datum {
             Datum::Request(number) => {
                 step.outputs.requests.iter().find(|rpc| rpc.call.number == number).map(|rpc| Selector::Sent(rpc.call))
@@ -108,6 +116,16 @@ impl Explainer<'_> {
         let (step, found) = life.iter().rev().find_map(|step| Some((step, self.choose(step, selector_in(step)?)?)))?;
         let server = step.server.server;
         let mut diagnosis = Diagnosis::UNKNOWN;
+        if let Some(Selector::Changed(variable)) = selector_in(step)
+            && let Some(statement) = change_among_handlers(step, variable, at)
+        {
+            let place = self.outside(&statement.act.stack, Line::is_in_setter).first()?;
+            return Some(diagnosis.on(server).line(self.at_place(
+                place,
+                Some(statement.at),
+                &change(statement, self.terms),
+            )));
+        }
         if let Some(Selector::Decided(variable)) = selector_in(step)
             && changing(step, variable).is_some_and(|statement| self.stale_reply(step, statement).is_some())
         {

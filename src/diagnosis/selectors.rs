@@ -2,21 +2,32 @@
 
 use super::explainer::Explainer;
 use super::path::{Choice, choice};
-use super::record::{Shown, Statement, Step};
+use super::record::{Input, Shown, Statement, Step};
 use super::words::{change, occasion};
 use super::wrong_step::{Selector, WrongStep};
 use crate::base::{SourcePlace, Term};
 use crate::fact::CallId;
 use crate::runner::internal::{Diagnosis, Location};
 use crate::sources::Line;
-use crate::trace::internal::{Access, Awaited, Effect, RpcKind, Usage, Variable};
+use crate::trace::internal::{Access, Awaited, Description, Effect, RpcKind, Usage, Variable};
 
 /// Number of later steps of a server in which another goroutine is searched.
 const LATER: usize = 200;
 
 /// Returns the statement that has changed a variable. One that has lowered it is preferred, because another often follows.
 pub(super) fn changing(step: &Step, variable: Variable) -> Option<&Statement> {
-    step.lowering(variable).or(step.change_of(variable))
+    let overlong = lengthening_too_much(step).filter(|_| variable == Variable::Log);
+    step.lowering(variable).or(overlong).or(step.change_of(variable))
+}
+
+/// Returns the first statement that adds more to the log than the step's request has brought.
+fn lengthening_too_much(step: &Step) -> Option<&Statement> {
+    let [Input::Request(rpc)] = &step.inputs[..] else { return None };
+    let Description::AppendEntries { entries, .. } = rpc.request else { return None };
+    step.statements.iter().find(|statement| {
+        let Some([Some(before), Some(after)]) = statement.changed(Variable::Log) else { return false };
+        after.saturating_sub(before) > entries as u64
+    })
 }
 
 /// Returns whether the line that a selector chooses has passed something on to the wrong value. Other lines only show how
@@ -165,7 +176,7 @@ impl Explainer<'_> {
             Awaited::Call => ("waits here for a reply", self.outside(&access.stack, Line::is_in_helper)),
             Awaited::Lock(_) => ("waits here for the lock", self.outside(&access.stack, Line::is_in_helper)),
             Awaited::Sleep => ("sleeps here", &access.stack[..]),
-            Awaited::Other => ("waits here", &access.stack[..]),
+            Awaited::Receiver | Awaited::Other => ("waits here", &access.stack[..]),
         };
         let locks: Vec<&str> = blocked.holds.iter().map(|(_, name)| name.as_str()).collect();
         let holding = if locks.is_empty() { String::new() } else { format!(", holding {}", locks.join(" and ")) };

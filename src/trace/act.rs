@@ -66,6 +66,8 @@ pub struct Access {
     /// The bytes that it has used last. A wait has none. For an element of a map, it is the first byte of the map.
     pub(crate) address: u32,
     pub(crate) size: u32,
+    /// Whether the first of these bytes was zero before.
+    pub(crate) was_zero: bool,
     /// The accesses of one life of a server are numbered in their order.
     pub(crate) number: u64,
     /// For `nextIndex` and `matchIndex`, the follower means nothing.
@@ -91,6 +93,8 @@ pub(crate) enum Awaited {
     /// The lock at this address.
     Lock(u32),
     Sleep,
+    /// Somebody who takes its message from a channel.
+    Receiver,
     Other,
 }
 

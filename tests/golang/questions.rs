@@ -112,3 +112,18 @@ fn delivery_of_an_entry_shows_the_code_of_the_service() {
     let at = found(&writes, r"(?m)^(\S+) .* -> ").remove(0);
     found(&answer(&solution, &format!("{run} --code {at} --all")), r"(replica\S*\.go)");
 }
+
+#[test]
+fn code_of_a_race_is_that_without_the_lock() {
+    let read = "var seen atomic.Int64\nfunc (rf *Raft) peek(caller string) {\nseen.Store(int64(rf.currentTerm))\n}\n";
+    let callers = "go func() { time.Sleep(600 * time.Millisecond); rf.peek(`bare`); \
+        go func() { rf.mu.Lock(); rf.peek(`locked`); rf.mu.Unlock() }() }()";
+    let solution = Solution::new().with("raft/raft.go", "// Raft is one server.", read).with(
+        "raft/raft.go",
+        "go rf.apply()",
+        &format!("go rf.apply(); {callers}"),
+    );
+    let code = answer(&solution, &format!("{RUN} --code"));
+    assert_eq!(found(&code, r#"caller = "(\w+)"\n> "#), ["bare"]);
+    found(&code, "(other goroutines ran the line, too)");
+}

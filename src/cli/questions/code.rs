@@ -116,7 +116,7 @@ fn of_instant(
     if !chosen.is_empty() && !spot.servers.iter().any(|server| chosen.contains(server)) {
         spot.place = None;
     }
-    let place = spot.place.as_ref().and_then(|place| inquiry.probed.statement_at(place)).cloned();
+    let place = spot.statement(&inquiry.probed);
     let place = place.as_ref();
     let mut record = record_around(inquiry, chosen, &[spot.at]);
     let servers = if chosen.is_empty() { &spot.servers } else { chosen };
@@ -131,7 +131,7 @@ fn of_instant(
     if selection.turns.is_empty() {
         return Ok(format!("no statement ran {}\n", scope(&whole)));
     }
-    let missed = place.filter(|_| selection.focus.is_none());
+    let missed = place.filter(|_| selection.focus.is_none()).map(|missed| &missed.place);
     let hint = missed.map(|place| format!("this step lacks the report's line: see --line {}", screen.place(place)));
     Ok(with_footer(&selection, hint.or_else(|| next_question(&selection, screen)), screen))
 }
@@ -209,7 +209,7 @@ pub(in crate::cli) fn near_failure(
         return Err(Failed::trouble("recording the statements has changed the run"));
     }
     let screen = Screen { listing: &single.listing, width: DRAWN_SIZE.0, rows: DRAWN_SIZE.1 };
-    let place = spot.place.as_ref().and_then(|place| inquiry.probed.statement_at(place));
+    let place = spot.statement(&inquiry.probed);
     let mut steps: Vec<StepCode> = Vec::new();
     for at in instants {
         let eventful =
@@ -222,8 +222,11 @@ pub(in crate::cli) fn near_failure(
                 _ => None,
             };
             let sent = turn.sent.map(|message| message.number);
-            let whole_step =
-                record.step_at(at, &[server], place.filter(|_| at == spot.at && spot.servers.contains(&server)));
+            let whole_step = record.step_at(
+                at,
+                &[server],
+                place.as_ref().filter(|_| at == spot.at && spot.servers.contains(&server)),
+            );
             let selection = if sent.is_some() { record.step_of(number) } else { whole_step };
             steps.push(StepCode { server: server.number(), began, at, heard, sent, text: screen.code(&selection).0 });
         }

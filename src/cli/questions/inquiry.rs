@@ -6,8 +6,9 @@ use std::rc::Rc;
 use crate::base::{Instant, ServerId, SourcePlace};
 use crate::cli::args::ReplayArgs;
 use crate::cli::single_run::SingleRun;
-use crate::golang::debugger::{Question, Record, Window};
-use crate::runner::internal::{Diagnosis, Finding, Run, RunConfig, play_watched};
+use crate::fact::internal::Fact;
+use crate::golang::debugger::{Question, Record, Reported, Window};
+use crate::runner::internal::{Diagnosis, Finding, Location, Run, RunConfig, play_watched};
 use crate::trace::Digest;
 use crate::trace::internal::Sink;
 use crate::verdict::Verdict;
@@ -30,17 +31,31 @@ pub(super) struct Inquiry<'a> {
 pub(super) struct Spot {
     pub(super) at: Instant,
     pub(super) servers: Vec<ServerId>,
-    pub(super) place: Option<SourcePlace>,
+    pub(super) place: Option<Reported>,
 }
 
 impl Spot {
     pub(super) fn of(finding: &Finding, diagnosis: &Diagnosis) -> Option<Spot> {
         let first = diagnosis.locations.first();
+        let reported = |line: &Location| {
+            let own = line.source();
+            let is_unlocked = |fact: &Fact| match fact {
+                Fact::Accessed { place, locks, .. } => locks.is_empty() && SourcePlace::parse(place) == own,
+                _ => false,
+            };
+            Reported { lacks_lock: finding.evidence.iter().any(is_unlocked), place: own }
+        };
         Some(Spot {
             at: first.and_then(|line| line.at).or(finding.at)?,
             servers: diagnosis.server.map_or_else(|| finding.servers.clone(), |server| vec![server]),
-            place: first.map(|line| line.source()),
+            place: first.map(reported),
         })
+    }
+
+    /// Returns the beginning of the statement around its line.
+    pub(super) fn statement(&self, probed: &Probed) -> Option<Reported> {
+        let line = self.place.as_ref()?;
+        Some(Reported { place: probed.statement_at(&line.place)?.clone(), ..*line })
     }
 }
 

@@ -34,6 +34,10 @@ impl Explainer<'_> {
         if let Some((request, entry)) = submitted.iter().rfind(|(_, entry)| had_time(entry)) {
             return self.after_apply(operation, request, entry, end);
         }
+        let mut open = submitted.iter().rev().filter(|(_, entry)| operations.fate(entry) == Fate::Open);
+        if let Some(found) = open.find_map(|(_, entry)| self.stuck_applier(entry.server, recently)) {
+            return Some(found);
+        }
         if let Some((_, entry)) = submitted.iter().find(|(request, _)| request.reply.is_some())
             && operations.fate(entry) == Fate::Open
         {

@@ -8,8 +8,9 @@ use super::operations::Request;
 use crate::base::{Incarnation, Index, Instant, SourcePlace};
 use crate::cluster::Waiter;
 use crate::diagnosis::explainer::Explainer;
-use crate::runner::internal::{Change, Location};
+use crate::runner::internal::{Change, Diagnosis, Location};
 use crate::sources::Line;
+use crate::trace::Awaited;
 use crate::trace::internal::{Access, ClientMessage, Crossing, CrossingKind, Effect, Event, Sink, Stack, Usage, Work};
 
 /// Maximum number of accesses. Work that begins after the last one has no path.
@@ -153,6 +154,20 @@ impl<'a> Explainer<'a> {
     /// Returns the statement with which a service takes what Raft applies. Its loop executes the commands.
     pub(super) fn at_taker(&self, at: Instant, says: &str) -> Option<Location> {
         self.at_stack(&self.service?.paths.taker, at, says)
+    }
+
+    /// Returns the send at which a service has been stuck since before `recently`, in its work on the last entry that it has taken.
+    pub(super) fn stuck_applier(&self, server: Incarnation, recently: Instant) -> Option<Diagnosis> {
+        let paths = &self.service.filter(|record| record.paths.count < ACCESSES)?.paths;
+        let entries = (Some(server), Work::Entry(0))..=(Some(server), Work::Entry(Index::MAX));
+        let ((_, Work::Entry(index)), path) = paths.paths.range(entries).next_back()? else { return None };
+        // The goroutines that the applier starts have the same work.
+        let applier = path.first()?.goroutine;
+        let last = path.iter().rfind(|access| access.goroutine == applier)?;
+        let blocked =
+            last.blocked.as_ref().filter(|blocked| blocked.on == Awaited::Receiver && blocked.since < recently)?;
+        let says = format!("{server} took index {index} from Raft, and has waited here for a receiver ever since");
+        Some(Diagnosis::UNKNOWN.on(server.server).line(self.at_stack(&last.stack, blocked.since, &says)))
     }
 
     /// Returns the function of a package that has started a server. Without a folder, it is that of the whole service.

@@ -57,7 +57,8 @@ fn vote_of_an_earlier_term_is_a_stale_reply() {
         }
         story.hears().leads();
         let (steps, listing) = (story.steps(), Listing::default());
-        let origin = explainer(&steps, &listing).origin_of(Datum::Memory(ServerId::new(0), Variable::Role));
+        let origin = explainer(&steps, &listing)
+            .origin_of(Datum::Memory(ServerId::new(0), Variable::Role), crate::base::Instant::START);
         assert_eq!(
             origin.and_then(|origin| origin.step).map(|step| step.duty),
             is_wrong.then_some(Duty::IgnoreStaleReply)

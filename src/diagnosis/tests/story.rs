@@ -122,6 +122,7 @@ impl Story {
             usage: Usage::Writes,
             variable: None,
             work: None,
+            was_zero: false,
             blocked: None,
         });
         step.statements.push(Statement { at: step.at, server: step.server, act, shown });

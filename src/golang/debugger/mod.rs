@@ -28,7 +28,7 @@ mod watcher;
 
 pub(crate) use question::{FieldPath, Question, Topic, Window};
 pub(crate) use record::{Cause, Change, Context, Pause, Record, Row, RowKind, Turn};
-pub(crate) use selection::Selection;
+pub(crate) use selection::{Reported, Selection};
 pub(crate) use session::Session;
 pub(crate) use sites::{LineProbe, Probes, Refusal};
 pub(super) use {session::Shared, tape::Tape, values::Arguments, watcher::Watcher};

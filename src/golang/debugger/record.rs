@@ -1,6 +1,6 @@
 //! What a play with probes has shown. Its texts come from the solution.
 
-use crate::base::{Incarnation, Index, Instant, SourcePlace, Term};
+use crate::base::{Incarnation, Index, Instant, ServerId, SourcePlace, Term};
 
 /// Each list is in the order of the run.
 #[derive(Default)]
@@ -21,6 +21,8 @@ pub(crate) struct Message {
     pub(crate) name: &'static str,
     pub(crate) number: u64,
     pub(crate) term: Option<Term>,
+    /// Only its sender knows this.
+    pub(crate) to: Option<ServerId>,
 }
 
 /// What a goroutine has got.
@@ -99,6 +101,8 @@ pub(crate) struct Row {
     /// The functions that it has called, each with its results.
     pub(crate) results: Vec<(SourcePlace, String)>,
     pub(crate) panics: bool,
+    /// Whether its goroutine held any lock when it began.
+    pub(super) has_lock: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -14,6 +14,14 @@ pub(crate) struct Selection<'a> {
     pub(crate) focus: Option<(usize, usize)>,
 }
 
+/// The statement that a report names.
+#[derive(Clone)]
+pub(crate) struct Reported {
+    pub(crate) place: SourcePlace,
+    /// A race is only about the times that it has run without a lock.
+    pub(crate) lacks_lock: bool,
+}
+
 impl Context {
     fn has_step_of(&self, other: &Context) -> bool {
         (self.instance, self.step) == (other.instance, other.step)
@@ -30,8 +38,8 @@ impl Turn {
         matches!(self.pause, Some((Pause::Lock | Pause::Stall | Pause::Send, _)))
     }
 
-    fn row_at(&self, place: &SourcePlace) -> Option<usize> {
-        self.rows.iter().rposition(|row| row.place == *place)
+    fn row_at(&self, reported: &Reported) -> Option<usize> {
+        self.rows.iter().rposition(|row| row.place == reported.place && !(reported.lacks_lock && row.has_lock))
     }
 
     fn has_effect(&self) -> bool {
@@ -68,7 +76,7 @@ impl Record {
 
     /// Returns the step at an instant, or else the last one before it. One that has run the statement at `place` is preferred,
     /// and then one of these servers.
-    pub(crate) fn step_at(&self, at: Instant, servers: &[ServerId], place: Option<&SourcePlace>) -> Selection<'_> {
+    pub(crate) fn step_at(&self, at: Instant, servers: &[ServerId], place: Option<&Reported>) -> Selection<'_> {
         let rank = |turn: &Turn| {
             let has_place = place.is_some_and(|place| turn.row_at(place).is_some());
             let has_server = turn.context.server.is_some_and(|life| servers.contains(&life.server));
@@ -105,7 +113,7 @@ impl Record {
         self.turns[..place].iter().rposition(|turn| {
             let Context { instance, goroutine, step, .. } = turn.context;
             (instance, goroutine, step) == (child.instance, origin.parent, origin.step)
-                && turn.row_at(&origin.place).is_some()
+                && turn.rows.iter().any(|row| row.place == origin.place)
         })
     }
 

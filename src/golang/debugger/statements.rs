@@ -54,6 +54,7 @@ impl Row {
             decision: None,
             results: vec![],
             panics: false,
+            has_lock: false,
         }
     }
 }
@@ -118,7 +119,11 @@ impl Statements {
             rows.push(Row::new(RowKind::Cut, probe.site.place.clone(), 0));
             return;
         }
+        let known = rows.len();
         Writer { rows, frames: &mut self.frames }.add(probe);
+        for row in rows.iter_mut().skip(known) {
+            row.has_lock = probe.arguments.has_lock;
+        }
     }
 }
 

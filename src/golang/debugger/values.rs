@@ -26,6 +26,7 @@ pub(in crate::golang) struct Arguments<'a> {
     /// The addresses of the goroutine's stack.
     pub(in crate::golang) stack: Range<u32>,
     pub(in crate::golang) is_panicking: bool,
+    pub(in crate::golang) has_lock: bool,
 }
 
 /// A probe that has been reached.

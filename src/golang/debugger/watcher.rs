@@ -12,7 +12,7 @@ use super::sites::{Event, Probes};
 use super::statements::Statements;
 use super::values::{Arguments, Probe};
 use super::visits::Visits;
-use crate::base::{Incarnation, Index, Instant, SourcePlace, Term};
+use crate::base::{Incarnation, Index, Instant, ServerId, SourcePlace, Term};
 use crate::golang::inspect::Reader;
 
 /// Maximum number of callers that a change names.
@@ -183,7 +183,7 @@ impl Watcher {
 
     /// Notes the name and the number that the trace gives a request to the instance.
     pub(in crate::golang) fn is_requested(&mut self, request: u32, name: &'static str, number: u64) {
-        self.requests.insert(request, Message { name, number, term: None });
+        self.requests.insert(request, Message { name, number, ..Message::default() });
     }
 
     pub(in crate::golang) fn calls(&mut self, goroutine: u32, call: u32, term: Option<Term>) {
@@ -194,8 +194,8 @@ impl Watcher {
     }
 
     /// Notes the same for a call, which only gets its number when its step has ended.
-    pub(in crate::golang) fn has_sent(&mut self, call: u32, name: &'static str, number: u64) {
-        self.calls.entry(call).and_modify(|message| *message = Message { name, number, ..*message });
+    pub(in crate::golang) fn has_sent(&mut self, call: u32, name: &'static str, number: u64, to: ServerId) {
+        self.calls.entry(call).and_modify(|message| *message = Message { name, number, to: Some(to), ..*message });
     }
 
     /// Notes that a goroutine gets a request with this term, or the reply to a call.

@@ -139,6 +139,7 @@ impl Monitor {
                 (Some(lock), _) => Awaited::Lock(lock),
                 (None, Operation::Call) => Awaited::Call,
                 (None, Operation::Sleep) => Awaited::Sleep,
+                (None, Operation::Send) => Awaited::Receiver,
                 _ => Awaited::Other,
             };
             let holds = self.locks.names_of(stack.goroutine, &self.symbols);

@@ -213,8 +213,15 @@ fn probe<G: Monitored>(mut call: Caller<'_, G>, pointer: u32) -> Result<()> {
     let is_wanted = monitor.watcher.as_ref().is_some_and(|watcher| {
         let stack = Stack::at(memory, pointer, monitor.runtime);
         let [site, first, count] = [0, 1, 2].map(|place| stack.argument(place));
-        let arguments =
-            Arguments { memory, site, first, count, stack: stack.bounds(), is_panicking: stack.is_panicking() };
+        let arguments = Arguments {
+            memory,
+            site,
+            first,
+            count,
+            stack: stack.bounds(),
+            is_panicking: stack.is_panicking(),
+            has_lock: monitor.holds_lock(stack.goroutine),
+        };
         watcher.open().probe(stack.goroutine, &arguments)
     });
     // The result follows the return address, the site and a slice.

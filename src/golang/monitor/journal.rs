@@ -46,6 +46,7 @@ pub(super) const TAKING: u32 = 4;
 const EXITING: u32 = 5;
 const STARTING: u32 = 6;
 const COMPACTING: u32 = 7;
+const IGNORING: u32 = 8;
 
 pub(in crate::golang) struct Journal {
     glass: Arc<Glass>,
@@ -242,7 +243,9 @@ impl Journal {
         usage: Usage,
         variable: Option<Variable>,
     ) {
-        self.path.add(Access { address: stack.argument(0), size, ..self.access(stack, places, usage, variable) });
+        let address = stack.argument(0);
+        let was_zero = stack.is_zero_byte(address);
+        self.path.add(Access { address, size, was_zero, ..self.access(stack, places, usage, variable) });
     }
 
     fn access(&self, stack: Stack<'_>, places: &trace::Stack, usage: Usage, variable: Option<Variable>) -> Access {
@@ -257,6 +260,7 @@ impl Journal {
             usage,
             address: 0,
             size: 0,
+            was_zero: false,
             number: 0,
             variable,
             work,
@@ -340,6 +344,7 @@ impl Journal {
                 self.acts.push(Act { effect: Effect::Restores, stack: places, history: History::default() });
             }
             DECODING => {}
+            IGNORING => _ = self.offers.pop_front(),
             EXITING => {
                 self.note_access(stack, 0, &places, Usage::Returns, None);
                 self.interfaces.returns(goroutine, &places);

@@ -85,6 +85,10 @@ impl<'a> Stack<'a> {
         word(self.memory, address, 0) == 0
     }
 
+    pub(super) fn is_zero_byte(&self, address: u32) -> bool {
+        self.memory.get(address as usize) == Some(&0)
+    }
+
     /// Returns whether an address is a local variable that no other goroutine can reach.
     #[inline]
     pub(super) fn contains(&self, address: u32) -> bool {

@@ -173,7 +173,7 @@ impl Monitor {
         Some(if drawn.awaits_message { POLL } else { drawn.time })
     }
 
-    fn holds_lock(&self, goroutine: Id) -> bool {
+    pub(super) fn holds_lock(&self, goroutine: Id) -> bool {
         self.locks.lines_of(goroutine)[0] != 0
     }
 

@@ -71,7 +71,8 @@ fn cause_text(cause: Cause) -> String {
         Cause::Entry(index) => return format!("index {index} from the apply channel"),
     };
     let term = message.term.map(|term| format!(", sent in term {term}")).unwrap_or_default();
-    format!("{part}{}#{}{term}", message.name, message.number)
+    let peer = message.to.map(|to| format!("{to}'s ")).unwrap_or_default();
+    format!("{peer}{part}{}#{}{term}", message.name, message.number)
 }
 
 /// Names the message of a goroutine. Of one that has got none itself, raftlab only knows what has come before.

@@ -126,7 +126,7 @@ duties! {
             .rules(&["request truth"]).warns(Log);
         SendHeartbeats "send heartbeats": row("A leader sends each follower a request at once, and then regularly.", "Figure 2")
             .rules(&["first heartbeat", "leader silence"]);
-        LimitSenders "limit the senders": row("A leader does not send the same entries many times at once.", "§5.3")
+        LimitSenders "limit the senders": row("A leader does not send the same entries many times at once.", "the course's tests of speed")
             .rules(&["repeated request"]);
         WaitBetweenHeartbeats "wait between heartbeats": row("A leader sends at most ten heartbeats per second.", "the handout")
             .rules(&["heartbeat rate", "idle traffic", "request storm"]);
@@ -267,7 +267,7 @@ duties! {
             .rules(&["exactly once"]);
         WaitForCommand "wait for the command": row("A handler only reports a success after its own command is applied.", "§8")
             .rules(&["linearizability"]);
-        WaitBeforeApply "wait before it is applied": row("A call is ready for its result before its command can be applied.", "§8");
+        WaitBeforeApply "wait before it is applied": row("A call is ready for its result before its command can be applied.", "the course's tests of speed");
         WakeHandler "wake the handler": row("A handler returns after its command is applied.", "§8");
         StoreValue "store the value": row("The service executes each new write.", "§8").rules(&["exactly once"]);
         RecogniseCopy "recognise a copy": row("The service does not execute the copy of a write.", "§8")

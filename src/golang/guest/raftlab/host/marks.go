@@ -14,6 +14,8 @@ const (
 	Exiting
 	Starting
 	Compacting
+	// Ignoring is for a message from the apply channel that has no effect.
+	Ignoring
 )
 
 // Mark reports what the student's code is about to do.

@@ -84,6 +84,8 @@ func taken(message Message) {
 	if message.IsCommand {
 		lastApplied = message.Index
 		host.Apply(message.Index, applied(message.Index, message.Command))
+	} else if !message.IsSnapshot {
+		host.Mark(host.Ignoring)
 	} else if offered = message; !canAsk {
 		settle(true)
 	}
@@ -93,6 +95,8 @@ func settle(isUsed bool) {
 	if offered.IsSnapshot && isUsed {
 		lastApplied, compacted = offered.Index, max(compacted, offered.Index)
 		host.ApplySnapshot(offered.Index, offered.Term, offered.Snapshot)
+	} else if offered.IsSnapshot {
+		host.Mark(host.Ignoring)
 	}
 	offered = Message{}
 }

@@ -144,6 +144,7 @@ func deliver(raft Raft, message observe.Message) bool {
 	case message.IsSnapshot && agreesToInstall(raft, message):
 		host.ApplySnapshot(message.Index, message.Term, message.Snapshot)
 	default:
+		host.Mark(host.Ignoring)
 		return false
 	}
 	return true
