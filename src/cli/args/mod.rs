@@ -5,6 +5,7 @@ mod others;
 mod questions;
 mod results;
 mod run;
+mod short_help;
 mod traces;
 
 use clap::{Parser, Subcommand, ValueEnum};
@@ -26,6 +27,7 @@ Exit codes:
 /// Test implementations of the MIT 6.824 / 6.5840 Raft labs in deterministic virtual time.
 #[derive(Parser)]
 #[command(name = "raftlab", version, long_version = version::LONG.as_str(), after_help = EXIT_CODES, infer_subcommands = true)]
+#[command(mut_subcommands = short_help::shortened)]
 pub(super) struct Args {
     /// When to use colours.
     #[arg(long, value_enum, default_value_t, global = true, value_name = "WHEN")]
