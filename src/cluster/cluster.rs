@@ -64,7 +64,7 @@ pub struct Cluster {
     pub(super) network: Network,
     pub(super) cut: rules::Cut,
     /// The rules that are always installed.
-    pub(super) _always: [RuleGuard; 4],
+    pub(super) _always: Vec<RuleGuard>,
     pub(super) unreliable: RefCell<Option<RuleGuard>>,
     pub(super) reordering: RefCell<Option<RuleGuard>>,
     /// Number of active faults that the course's tester does not have.
@@ -107,12 +107,16 @@ impl Cluster {
         let ends = rules::ClientEnds::default();
         // The labs above Raft have no long delays (`lab-spec/kv.md` §2).
         let unreachable = if has_service { rules::Unreachable::SHORT } else { rules::Unreachable::LONG };
-        let always = [
+        let mut always = vec![
             network.add_rule(ends.clone()),
             network.add_rule(cut.clone()),
             network.add_rule(rules::Latency(settings.latency.clone())),
             network.add_rule(unreachable),
         ];
+        if settings.has_overtaking {
+            let random = settings.streams.stream("overtaking");
+            always.push(network.add_rule(rules::Overtaking::new(sim.clone(), *settings.latency.end(), random)));
+        }
         let began = Cell::new(sim.now());
         Rc::new(Cluster {
             sim,
@@ -283,6 +287,11 @@ impl Cluster {
     /// Passes the events of this group to `listener` until the result is dropped.
     pub(crate) fn listen(&self, listener: impl FnMut(&Event<'_>) + 'static) -> Listening {
         self.trace.listen(listener)
+    }
+
+    /// Returns the virtual time up to the test's limit.
+    pub(crate) fn time_left(&self) -> Duration {
+        self.sim.limits().virtual_time.saturating_sub(self.now().since(Instant::START))
     }
 
     /// Writes to the trace what the scenario does, for actions that no other event reports.

@@ -12,6 +12,7 @@ use super::lab_kind::{LabKind, Layout};
 use super::recording::Recording;
 use super::remote::Instances;
 use crate::base::{Gid, ServerId};
+use crate::trace::aims::Aims;
 use crate::trace::internal::{Deployed, Event, Trace};
 use crate::trace::pairs::Pairs;
 
@@ -31,6 +32,7 @@ pub(crate) struct Deployment {
     pub(crate) instances: Instances,
     /// What aimed faults have reached.
     pub(crate) pairs: RefCell<Pairs>,
+    pub(crate) aims: RefCell<Aims>,
 }
 
 impl Deployment {
@@ -50,6 +52,7 @@ impl Deployment {
             last_gid: Cell::new(0),
             instances: Instances::default(),
             pairs: RefCell::default(),
+            aims: RefCell::default(),
         });
         deployment.create(0, if lab.layout() == Layout::FixedGroups { LabKind::Controller } else { lab });
         deployment

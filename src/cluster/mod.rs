@@ -101,7 +101,7 @@ pub use services::controller_client::ControllerClient;
 pub use services::sharded::Sharded;
 pub(crate) use settings::Settings;
 pub(crate) use slowdown::Slowdown;
-pub(crate) use stalls::SHORT_STALL;
+pub(crate) use stalls::{AFTER_TIMEOUT, SHORT_STALL};
 pub use stalls::{Stall, Stalling};
 pub(crate) use tester_settings::TesterSettings;
 #[cfg(feature = "go")]

@@ -23,6 +23,8 @@ pub(crate) struct Settings {
     pub(crate) snapshots: bool,
     /// How long a message travels in each direction.
     pub(crate) latency: RangeInclusive<Duration>,
+    /// Whether requests overtake each other without a fault.
+    pub(crate) has_overtaking: bool,
     pub(crate) streams: Streams,
     pub(crate) factory: Arc<dyn Factory>,
     pub(crate) tester: TesterSettings,

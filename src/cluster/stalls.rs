@@ -57,11 +57,13 @@ pub(crate) struct Drawn {
 const SHARE: u32 = 10;
 const BURST: Duration = Duration::from_millis(12);
 
-/// On the normal machine, one of this many runs shares the processors with another program. There, one of this many calls of `Start`
-/// is followed by a stall of so many microseconds.
-const SHARED_MACHINE: u64 = 4;
-const PREEMPTED_START: u64 = 100;
-const PREEMPTION: RangeInclusive<u64> = 500..=10_000;
+/// On the normal machine, one of this many calls of `Start` is followed by a stall of so many microseconds.
+/// `docs/design/go.md` has the measurements.
+const PREEMPTED_START: u64 = 2_000;
+const PREEMPTION: RangeInclusive<u64> = 5_000..=10_000;
+
+/// The place of a [`Stall`] for a handler that goes on after it has waited long for the result of `Start`.
+pub(crate) const AFTER_TIMEOUT: &str = "timeout";
 
 /// Maximum number of chosen stalls that a report names.
 const NAMED: usize = 10;
@@ -75,8 +77,7 @@ struct Plan {
     stalling: Stalling,
     /// Whether the run is only played for its stalls, so that it needs many.
     is_dense: bool,
-    /// Whether it is on the normal machine, beside another program.
-    is_shared: bool,
+    stalls_after_start: bool,
     random: Option<Random>,
     /// The bits that choose the rate, the length and the places of this run, and those that choose the stalls.
     profile: u64,
@@ -105,18 +106,21 @@ impl StallPlan {
         *self.open() = Plan { stalling, is_dense, profile, salt, random: Some(random), ..Plan::default() };
     }
 
-    /// Lets some runs of the normal machine share it.
-    pub(crate) fn may_share_machine(&self) {
-        let mut plan = self.open();
-        plan.is_shared = plan.profile.is_multiple_of(SHARED_MACHINE);
+    pub(crate) fn stall_after_start(&self) {
+        self.open().stalls_after_start = true;
     }
 
     /// Decides whether a goroutine of a service stalls after `Start`. That wakes other threads, and one can take its processor.
     pub(crate) fn draw_after_start(&self) -> Option<Drawn> {
         let plan = &mut *self.open();
-        let random = plan.random.as_mut().filter(|_| plan.is_shared)?;
+        let random = plan.random.as_mut().filter(|_| plan.stalls_after_start)?;
         let time = random.chance(1, PREEMPTED_START).then(|| Duration::from_micros(random.between(PREEMPTION)))?;
         Some(Drawn { time, awaits_message: false, number: None, is_anywhere: true })
+    }
+
+    /// Returns the chosen stall of a handler that has stopped waiting for its result.
+    pub(crate) fn draw_after_timeout(&self, server: ServerId) -> Option<Drawn> {
+        self.open().take_chosen(server, AFTER_TIMEOUT, || true).map(|drawn| Drawn { is_anywhere: true, ..drawn })
     }
 
     pub(super) fn set(&self, stalling: Stalling) {
@@ -240,17 +244,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_some_runs_of_the_normal_machine_stall_after_start() {
-        let stalls = |seed: &u64, is_normal: bool| {
-            let plan = StallPlan::default();
-            plan.begin(Stalling::None, false, Random::new(*seed));
-            if is_normal {
-                plan.may_share_machine();
-            }
-            (0..2_000).any(|_| plan.draw_after_start().is_some())
-        };
-        let [normal, other] = [true, false].map(|is_normal| (0..100).filter(|seed| stalls(seed, is_normal)).count());
-        assert!((15..=35).contains(&normal) && other == 0, "{normal} {other}");
+    fn normal_machine_stalls_after_start_at_the_measured_rate() {
+        let plan = StallPlan::default();
+        plan.begin(Stalling::None, false, Random::new(1));
+        let stalls = || (0..100_000).filter_map(|_| plan.draw_after_start()).count();
+        assert_eq!(stalls(), 0);
+        plan.stall_after_start();
+        assert!((35..=65).contains(&stalls()));
     }
 
     #[test]

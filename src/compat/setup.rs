@@ -89,6 +89,7 @@ impl Cluster {
         let max_raft_state = kv.and_then(|kv| kv.max_raft_state);
         let tester = crate::cluster::TesterSettings::USUAL;
         let settings = Settings {
+            has_overtaking: false,
             servers,
             voters: servers,
             options: Default::default(),

@@ -11,6 +11,8 @@ use crate::sources::{Line, Listing};
 /// Returns the warning about a value that gob has lost before a finding that can follow from this.
 pub(crate) fn loss_behind<'a>(run: &'a Run, own: &Finding) -> Option<&'a Finding> {
     let is_unrelated = own.is_only_traffic() || properties(&own.rule).is_some_and(|rule| rule.is_of_go());
+    // The waiting goroutines are the proof of a deadlock.
+    let is_unrelated = is_unrelated || own.evidence.iter().any(|fact| matches!(fact, Fact::NoticedBy { .. }));
     // What a clerk loses cannot make Raft break a rule.
     let is_of_raft = properties(&own.rule).is_some_and(|rule| !rule.is_about(Subject::Service));
     let mut earlier = run.also.iter().filter(|loss| !(is_of_raft && loss.servers.is_empty()));

@@ -215,6 +215,8 @@ impl Summary {
                 !is_earlier_error,
                 !problem.is_unwritten(),
                 problem.unwritten,
+                problem.rank == Rank::Warning,
+                self.is_only_of_challenges(problem),
                 problem.rank,
                 !problem.is_error_later,
                 self.first_part(problem.failed_tests()),
@@ -224,6 +226,17 @@ impl Summary {
                 Reverse(problem.runs().values().sum::<u64>()),
             )
         });
+    }
+
+    /// Returns whether a student who skips the optional challenges can ignore a problem.
+    pub(crate) fn is_only_of_challenges(&self, problem: &Problem<'_>) -> bool {
+        let is_mistake = |symptom: &Symptom| {
+            let breaks_rule = properties(&symptom.finding.rule).is_some();
+            breaks_rule
+                || symptom.finding.is_panic()
+                || symptom.runs.keys().any(|test| !self.tests[*test].test.is_challenge())
+        };
+        !problem.all_symptoms().any(is_mistake)
     }
 
     fn always_follows(&self, symptom: &Symptom) -> bool {

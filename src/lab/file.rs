@@ -65,6 +65,9 @@ struct TestFile {
     /// By default, the words of the name.
     title: Option<String>,
     points: Option<Points>,
+    /// Whether it is a challenge that students may skip.
+    #[serde(default)]
+    optional: bool,
     /// The name of a scenario in Rust. A test has either this or steps. With neither, it is the built-in test of its name.
     scenario: Option<Spanned<String>>,
     steps: Option<Spanned<String>>,
@@ -256,6 +259,7 @@ impl Source {
             ("course", course.is_some()),
             ("service", entry.service.is_some()),
             ("course_name", course_name.is_some()),
+            ("optional", entry.optional),
             ("shrunk", entry.shrunk.is_some()),
             ("voters", entry.voters.is_some()),
             ("options", entry.options.is_some()),
@@ -319,6 +323,9 @@ impl Source {
         }
         .with_named_lab(lab)
         .with_points(test.points.unwrap_or_default());
+        if test.optional {
+            whole.set(Variant::Optional);
+        }
         if let Some(voters) = &test.voters {
             if !(1..=servers).contains(voters.get_ref()) {
                 return Err(self.wrong(voters, "voters", &format!("1 to {servers} of the test's servers can vote")));

@@ -24,7 +24,7 @@ pub(crate) enum Preset {
     Standard,
     /// Points in proportion to the runs that pass the course's checks, without deductions
     Tests,
-    /// A test only earns points if no run fails a check or breaks a rule
+    /// A test only earns points if no run fails a check or breaks a rule, except for races
     Strict,
 }
 

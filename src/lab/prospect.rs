@@ -18,6 +18,11 @@ pub(crate) struct Prospect {
 const CHECK_EVENTS: u64 = 10_000;
 
 impl Prospect {
+    /// Returns its events for each unit of its weight.
+    pub(crate) fn price(self) -> u64 {
+        self.events / self.weight
+    }
+
     /// Returns whether an X test finds enough for its cost to join the check of a part.
     pub(crate) fn suits_check(self) -> bool {
         self.events <= CHECK_EVENTS * self.weight

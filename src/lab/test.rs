@@ -144,9 +144,9 @@ impl Test {
         LabKind::ALL.into_iter().find(|lab| *lab as u64 == number)
     }
 
-    /// Returns the parameters without the entry that names the service.
+    /// Returns the parameters without the entries that have a key of their own in a lab file.
     pub(crate) fn stated_parameters(&self) -> impl Iterator<Item = (&String, &u64)> {
-        self.parameters.iter().filter(|(name, _)| *name != SERVICE)
+        self.parameters.iter().filter(|(name, _)| *name != SERVICE && *name != Variant::Optional.key())
     }
 
     pub(crate) fn with_named_lab(mut self, lab: Option<LabKind>) -> Test {
@@ -187,6 +187,7 @@ impl Test {
         let Test { info, script, mut parameters, servers, unreliable, snapshots, latency, time_limit, grading: _ } =
             self.clone().with_points(Points::default());
         Variant::FewHistories.remove(Arc::make_mut(&mut parameters));
+        Variant::Optional.remove(Arc::make_mut(&mut parameters));
         let mut digest = Digest::EMPTY;
         let what = (script, parameters, servers, unreliable, snapshots, latency, time_limit);
         digest.bytes(format!("{} {what:?}", info.path()).as_bytes());

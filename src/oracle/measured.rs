@@ -1,5 +1,6 @@
 //! The worst timings of one run or of many, and other figures that the course's tester does not count.
 
+use crate::trace::aims::Aims;
 use crate::trace::pairs::Pairs;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
@@ -13,6 +14,8 @@ pub(crate) struct Measured {
     /// What aimed faults have reached.
     #[serde(default, skip_serializing_if = "Pairs::is_empty")]
     pub(crate) pairs: Pairs,
+    #[serde(default, skip_serializing_if = "Aims::is_empty")]
+    pub(crate) aims: Aims,
     /// How many of a single run's bytes were gob's descriptions of types.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) type_bytes: Option<u64>,
@@ -41,6 +44,7 @@ impl Measured {
             heartbeats_per_second: self.heartbeats_per_second.max(other.heartbeats_per_second),
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
             pairs: self.pairs.or(other.pairs),
+            aims: self.aims.or(other.aims),
             type_bytes: None,
             time_to_apply_us: None,
             unread_appends: self.unread_appends.saturating_add(other.unread_appends),

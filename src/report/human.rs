@@ -13,7 +13,7 @@ use indicatif::{HumanBytes, ProgressBar, ProgressDrawTarget, ProgressState, Prog
 use super::checklist::{first_pass_line, result_line};
 use super::internal::{ReplayCommand, failure_block};
 use super::limits::{disabled_rules, limits};
-use super::pairs::pairs_table;
+use super::pairs::{pairs_table, situations};
 use super::problems::{full_text, short_text, vet_text};
 use super::replay::{program, quoted};
 use super::row::Row;
@@ -210,6 +210,7 @@ impl Human {
         lines.extend(rates(summary));
         if self.verbose {
             lines.extend(pairs_table(summary.measured.pairs));
+            lines.extend(situations(summary.measured.pairs, summary.measured.aims));
         }
         lines.push(format!("seed {}, digest {}", summary.seed, summary.digest()));
         lines.extend(disabled_rules(summary, self.rules));

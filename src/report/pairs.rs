@@ -1,5 +1,6 @@
 //! The table of the situations and disturbances that a campaign has brought together.
 
+use crate::trace::aims::Aims;
 use crate::trace::pairs::{DISTURBANCES, Pairs, SITUATIONS};
 
 const FIRST_COLUMN: usize = 26;
@@ -24,5 +25,20 @@ pub(super) fn pairs_table(pairs: Pairs) -> Vec<String> {
         });
         lines.push(format!("  {name:FIRST_COLUMN$}{}", cells.join("  ").trim_end()));
     }
+    lines
+}
+
+/// Counts the situations at which tests have aimed, and names those that never arose. The tests say nothing about these.
+pub(super) fn situations(pairs: Pairs, aims: Aims) -> Vec<String> {
+    let mut all: Vec<(&str, bool)> = aims.tried().collect();
+    for (situation, name) in SITUATIONS.into_iter().filter(|(situation, _)| pairs.possible.has(*situation)) {
+        all.push((name, pairs.reached.has(situation)));
+    }
+    if all.is_empty() {
+        return vec![];
+    }
+    let missed: Vec<&str> = all.iter().filter(|(_, has_arisen)| !has_arisen).map(|(name, _)| *name).collect();
+    let mut lines = vec![format!("aimed situations: {} of {} arose", all.len() - missed.len(), all.len())];
+    lines.extend(missed.iter().map(|name| format!("  never arose: {name}")));
     lines
 }

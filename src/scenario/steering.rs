@@ -19,6 +19,9 @@ const ELECTION_BOUND: Duration = Duration::from_secs(5);
 /// reply is the first message with the higher term, it may first have to send its next heartbeat.
 const STEP_DOWN_BOUND: Duration = Duration::from_secs(2);
 
+/// How often a test in Go tries to bring a situation about.
+pub(super) const TRIES: usize = 3;
+
 /// Waits until `condition` holds, and checks it every 5 ms. Returns whether it holds within `limit`.
 pub(super) async fn until(t: &Tester, limit: Duration, mut condition: impl FnMut() -> bool) -> bool {
     let end = t.now() + limit;

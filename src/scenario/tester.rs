@@ -10,6 +10,7 @@ use std::sync::Arc;
 use super::Variant;
 use crate::base::ServerId;
 use crate::cluster::{Cluster, Deployment, Layout, Sharded, Step};
+use crate::trace::aims::Aim;
 
 /// A running scenario.
 pub type Play = Pin<Box<dyn Future<Output = Step>>>;
@@ -79,6 +80,11 @@ impl Tester {
     /// Returns whether the test is played in this way.
     pub(super) fn has(&self, variant: Variant) -> bool {
         variant.is_in(&self.parameters)
+    }
+
+    /// Notes for the report whether a situation has arisen.
+    pub(super) fn note_aim(&self, aim: Aim, has_arisen: bool) {
+        self.deployment().aims.borrow_mut().add(aim, has_arisen);
     }
 
     /// Disconnects a server, or crashes it in the editions that do so.

@@ -20,7 +20,7 @@ pub(super) struct Trigger {
 }
 
 impl Trigger {
-    /// Fires at the `count`-th event for which `concerns` returns a server. It must only use events that are a part of the
+    /// Fires at the `count`-th event for which `concerns` returns a server. It must only use stalls and the events of the
     /// digest, because the others depend on the chosen rules.
     pub(super) fn new(
         t: &Tester,

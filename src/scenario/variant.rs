@@ -38,11 +38,15 @@ pub(crate) enum Variant {
     NoStalls,
     /// Goroutines stall as in the X parts.
     HarshStalls,
+    /// As under `go test`, a service's requests overtake each other, and its goroutines sometimes stall after `Start`.
+    NormalMachine,
+    /// The course does not demand that a solution passes the test.
+    Optional,
 }
 
 impl Variant {
     /// Stored campaigns and shrunk tests depend on these texts, which are also the names of the variants.
-    const fn key(self) -> &'static str {
+    pub(crate) const fn key(self) -> &'static str {
         match self {
             Variant::OnlyCourseChecks => "OnlyCourseChecks",
             Variant::AnyTerm => "AnyTerm",
@@ -59,6 +63,8 @@ impl Variant {
             Variant::RacesCost => "RacesCost",
             Variant::NoStalls => "NoStalls",
             Variant::HarshStalls => "HarshStalls",
+            Variant::NormalMachine => "NormalMachine",
+            Variant::Optional => "Optional",
         }
     }
 

@@ -23,6 +23,8 @@
 //! | `subject` | Whom an event is about |
 
 mod act;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) mod aims;
 mod crossing;
 mod description;
 mod digest;
@@ -32,7 +34,6 @@ mod folded;
 mod forward;
 mod inspection;
 mod invocation;
-#[cfg(not(target_family = "wasm"))]
 pub(crate) mod pairs;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod parse;

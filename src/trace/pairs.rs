@@ -74,6 +74,10 @@ impl PairSet {
         self.0[situation as usize] & 1 << disturbance as u8 != 0
     }
 
+    pub(crate) fn has(self, situation: Situation) -> bool {
+        self.0[situation as usize] != 0
+    }
+
     pub(crate) fn len(self) -> u32 {
         self.0.iter().map(|bits| bits.count_ones()).sum()
     }

@@ -67,6 +67,8 @@ pub(super) struct Goroutine {
     pub(super) wait: Wait,
     /// The request that it handles, as the instance counts them.
     pub(super) request: Option<u32>,
+    /// When it has called `Start`, unless the solution has started this goroutine.
+    pub(super) submitted: Option<Instant>,
     /// The lock that it is about to take.
     pub(super) wants: Option<u32>,
     /// Whether its next sleep is raftlab's idea.

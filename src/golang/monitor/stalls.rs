@@ -31,6 +31,9 @@ const WAKE_UP: Duration = Duration::from_micros(200);
 const BURST: usize = 16;
 const QUEUEING: Duration = Duration::from_micros(3);
 
+/// A handler that goes on this long after `Start` has waited. Random stalls are shorter.
+const TIMEOUT: Duration = Duration::from_millis(40);
+
 /// A stall that has begun.
 #[derive(Clone)]
 pub(in crate::golang) struct Stall {
@@ -159,8 +162,15 @@ impl Monitor {
             goroutine.is_interrupted = true;
             return Some(self.stalls.service_time);
         }
+        let has_waited = goroutine.submitted.take_if(|at| *at + TIMEOUT <= self.now).is_some();
         let drawn = match self.stalls.preempted.take_if(|(preempted, _)| *preempted == stack.goroutine) {
             Some((_, drawn)) if !is_locked() => drawn,
+            _ if has_waited
+                && !is_locked()
+                && let Some(drawn) = plan.draw_after_timeout(server.server) =>
+            {
+                drawn
+            }
             _ => plan.draw(server.server, place, self.now, is_locked)?,
         };
         let after = (before != 0 && before != line).then(|| self.symbols.line(before).place.clone());
@@ -179,6 +189,9 @@ impl Monitor {
 
     /// Notes that a goroutine comes back from `Start`. Without a lock, its command can be applied before it goes on.
     pub(super) fn has_started(&mut self, goroutine: Id) {
+        if let Some(handler) = self.goroutines.get_mut(&goroutine).filter(|own| own.origin == 0) {
+            handler.submitted = Some(self.now);
+        }
         let plan = self.stalls.plan.as_ref().filter(|_| !self.holds_lock(goroutine));
         if let Some(drawn) = plan.and_then(|(_, plan)| plan.draw_after_start()) {
             self.stalls.preempted = Some((goroutine, drawn));

@@ -126,6 +126,9 @@ fn meaning(problem: &Problem<'_>, summary: &Summary) -> Lines {
     if tests > 1 {
         effect += &format!(" and {}", count(tests as u64 - 1, "other test"));
     }
+    if summary.is_only_of_challenges(problem) {
+        effect += ", which the course calls optional";
+    }
     if name != headline(problem) {
         effect += &format!(": {name}");
     }

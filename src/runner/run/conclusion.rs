@@ -90,6 +90,7 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
         .in_groups(parts.deployment.lab == LabKind::Sharded);
     let mut measured = watches().fold(Measured::default(), |all, watch| all.or(watch.measured()));
     measured.pairs = parts.deployment.pairs.take();
+    measured.aims = parts.deployment.aims.take();
     measured.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();
     measured.time_to_apply_us = median(watches().flat_map(|watch| watch.apply_times_us().to_vec()).collect());
     if is_watched {

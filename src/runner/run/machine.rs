@@ -12,9 +12,11 @@ use super::config::RunConfig;
 use super::outcome::{Outcome, UNSUPPORTED};
 use super::run_result::Run;
 use crate::base::Seed;
+use crate::cluster::LabKind;
 use crate::cluster::internal::Concurrency;
 use crate::fact::internal::Fact;
 use crate::lab::{Test, TestInfo};
+use crate::scenario::Variant;
 
 /// The longest times that a message takes on a slow machine, in microseconds. The seed chooses one. Fast messages
 /// are needed, too, because more of them arrive during a stall.
@@ -68,6 +70,16 @@ pub(in crate::runner) fn with_latency<'a>(test: &'a Test, config: &RunConfig, se
     let choice = seed.stream("slow messages").below(LATENCIES.len() as u64);
     let longest = Duration::from_micros(LATENCIES[choice as usize]).max(*test.latency.end());
     Cow::Owned(Test { latency: *test.latency.start()..=longest, ..test.clone() })
+}
+
+/// Returns the test with all that the seed's machine does to its messages and to calls of `Start`.
+pub(in crate::runner) fn on_machine<'a>(test: &'a Test, config: &RunConfig, seed: Seed) -> Cow<'a, Test> {
+    let mut test = with_latency(test, config, seed);
+    // The tests of Raft alone pause between their commands, or submit a burst that `monitor/stalls.rs` reorders.
+    if Machine::of(&test, config, seed) == Some(Machine::Normal) && test.lab() != LabKind::Raft {
+        test.to_mut().set(Variant::NormalMachine);
+    }
+    test
 }
 
 impl Run {

@@ -236,6 +236,7 @@ impl GroupBuilder {
             unreliable: test.unreliable,
             snapshots: test.snapshots,
             latency: test.latency.clone(),
+            has_overtaking: test.has(Variant::NormalMachine) && !test.unreliable,
             streams: if position == 0 { self.streams.clone() } else { self.streams.of_part("group", position as u64) },
             factory: self.config.factory.clone(),
             tester: if test.has(Variant::OnlyCourseChecks) { tester } else { tester.outside_of_course() },

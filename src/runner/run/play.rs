@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::conclusion::conclude;
 use super::config::RunConfig;
-use super::machine::{Machine, with_latency};
+use super::machine::{Machine, on_machine};
 use super::panics::Panic;
 use super::parts::RunParts;
 use super::run_result::Run;
@@ -17,6 +17,7 @@ use crate::cluster::library::{Offer, Options};
 use crate::cluster::{Concurrency, Recorded, Wait};
 use crate::fact::internal::Fact;
 use crate::lab::Test;
+use crate::scenario::Variant;
 use crate::sim::{Limits, Pulse, Sim, Simulation};
 use crate::trace::internal::{Event, Sink};
 
@@ -128,7 +129,7 @@ fn perform(
     variation: Variation,
 ) -> Played {
     let machine = Machine::of(test, config, seed);
-    let test = &*with_latency(test, config, seed);
+    let test = &*on_machine(test, config, seed);
     let stalling = goroutines::stalling(test, machine);
     let clock = Rc::new(Clock::default());
     let streams = Streams::turning(seed, variation.turn);
@@ -144,8 +145,8 @@ fn perform(
     let parts = RunParts::new(simulation.handle(), clock, listener, test, config, streams.clone(), seed);
     let sim = &parts.sim;
     goroutines::begin(&sim.shared(), stalling, config.rules, seed, streams.stream("stalls"));
-    if machine == Some(Machine::Normal) {
-        sim.shared::<Concurrency>().stalls.may_share_machine();
+    if test.has(Variant::NormalMachine) {
+        sim.shared::<Concurrency>().stalls.stall_after_start();
     }
 
     let script_group = *parts.script_group.get_or_init(|| sim.group("scenario"));

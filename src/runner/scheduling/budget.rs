@@ -9,11 +9,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::cluster::Check;
+use crate::cluster::{Check, LabKind};
 use crate::lab::Test;
 use crate::runner::campaign::Planned;
 use crate::runner::results::summary::Skip;
 use crate::runner::run::run_result::Run;
+use crate::scenario::Variant;
 
 /// Work, in units that take about a nanosecond.
 pub(crate) type Work = u64;
@@ -45,6 +46,9 @@ const HURRY_OF_OTHERS: Work = 4;
 
 /// No test waits for one with more events than this, whose run takes seconds.
 const LONG_TEST: u64 = 50_000;
+
+/// A test of a service with up to this many events runs before the X tests, and shows whether the service works at all.
+const SHORT_TEST: u64 = 5_400;
 
 /// The work of the reference in Go for each event, with all that belongs to it.
 const USUAL_EVENT: Work = 25_000;
@@ -189,7 +193,11 @@ impl Budget {
         for test in 0..self.accounts.len() {
             self.accounts[test].skip = self.accounts[test].skip.or_else(|| self.obstacle(test));
         }
-        let for_verdict = self.plan(Budget::runs_for_verdict);
+        let for_verdict = self
+            .plan(|budget, test| if budget.waits_for_x_tests(test) { 0 } else { budget.runs_for_verdict(test) })
+            .or_else(|| {
+                self.plan(|budget, test| budget.runs_for_verdict(test) + u64::from(budget.is_early_x_test(test)))
+            });
         // Other tests wait for such a verdict.
         let for_verdict =
             for_verdict.or_else(|| self.resume(|account| comes_first(&account.test) && !account.has_worked));
@@ -210,11 +218,19 @@ impl Budget {
             round.runs.extend((1..=more(self, test)).map(|number| (test, account.runs + number)));
             // A single test has nothing to wait for.
             if self.accounts.len() > 1 {
-                round.allowances.insert(test, account.allowance());
+                round.allowances.insert(test, account.allowance(self.slowness(account.test.lab())));
             }
         }
         round.runs.iter().for_each(|(test, _)| self.accounts[*test].runs += 1);
         (!round.runs.is_empty()).then_some(round)
+    }
+
+    /// Returns how many times the reference's work a service needs in its best test. If it is slow everywhere, putting off a
+    /// run only wastes its work.
+    fn slowness(&self, lab: LabKind) -> u64 {
+        let own = self.accounts.iter().filter(|account| account.test.lab() == lab && lab != LabKind::Raft);
+        let ratios = own.filter_map(|account| account.spent.checked_div(account.finished * usual_work(&account.test)));
+        ratios.min().unwrap_or(1).max(1)
     }
 
     /// Returns the runs that the `chosen` tests have put off, without a limit.
@@ -251,9 +267,27 @@ impl Budget {
         if is_awaited { missing } else { missing.min(account.more(self.share)) }
     }
 
+    /// Most of the course's tests of a service take long, and find less than its X tests. So they share a round with those.
+    fn waits_for_x_tests(&self, test: usize) -> bool {
+        let own = &self.accounts[test].test;
+        let is_pending = |other: &Account| {
+            other.is_added && other.runs == 0 && other.skip.is_none() && other.test.lab() == own.lab()
+        };
+        own.lab() != LabKind::Raft && own.prospect().events > SHORT_TEST && self.accounts.iter().any(is_pending)
+    }
+
+    /// Returns whether it is time for the first run of a service's X test, because the short tests of the course have passed.
+    fn is_early_x_test(&self, test: usize) -> bool {
+        let account = &self.accounts[test];
+        let is_due =
+            account.foundations.iter().all(|other| self.accounts[*other].has_worked || self.waits_for_x_tests(*other));
+        account.is_added && account.test.lab() != LabKind::Raft && account.runs == 0 && account.skip.is_none() && is_due
+    }
+
     fn share_of(&self, test: usize) -> Work {
         let own = &self.accounts[test].test;
         let failing = self.accounts.iter().filter(|other| other.test.info.is_of_course() && other.always_fails());
+        let failing = failing.filter(|other| !other.test.has(Variant::Optional));
         let is_affected = |other: &Account| other.test.info.part == own.info.part || own.builds_on(&other.test);
         let hurry = failing.map(|other| if is_affected(other) { HURRY } else { HURRY_OF_OTHERS }).max().unwrap_or(1);
         let account = &self.accounts[test];
@@ -282,7 +316,7 @@ impl Budget {
 }
 
 pub(super) fn is_expensive(test: &Test) -> bool {
-    test.prospect().events > LONG_TEST
+    test.prospect().price() > LONG_TEST
 }
 
 fn comes_first(test: &Test) -> bool {
@@ -296,8 +330,9 @@ impl Account {
     }
 
     /// Returns the instructions that its next runs may take.
-    fn allowance(&self) -> u64 {
-        let each = self.spent.checked_div(self.runs).unwrap_or_default().max(usual_work(&self.test));
+    fn allowance(&self, slowness: u64) -> u64 {
+        let expected = usual_work(&self.test).saturating_mul(slowness);
+        let each = self.spent.checked_div(self.runs).unwrap_or_default().max(expected);
         each.saturating_mul(EXCESS).saturating_add(LEAST_ALLOWANCE)
     }
 
@@ -337,7 +372,7 @@ mod tests {
             let test = lab.tests().find(|test| test.info.name == *name).expect("there is such a test");
             Planned { test: test.clone(), iterations: Some(100) }
         };
-        let added = ["2X/swarm-log", "2X/quiet-minute"].map(str::to_owned);
+        let added = ["2X/swarm-log", "2X/quiet-minute", "3X/kv-chained"].map(str::to_owned);
         Budget { share: 1_000, ..Budget::new(&names.iter().map(plan).collect::<Vec<_>>(), skips_later_parts, &added) }
     }
 
@@ -401,6 +436,25 @@ mod tests {
     fn expensive_test_of_the_course_has_its_first_run_with_the_x_tests() {
         let played = rounds(&mut budget(&["kv-speed", "kv-restarts", "kv-swarm"], false), |_, _| (100, None));
         assert_eq!(played[..2], [[1, 0, 0], [1, 1, 1]]);
+    }
+
+    #[test]
+    fn x_test_of_a_service_only_waits_for_its_short_tests() {
+        let names = ["kv-one-key", "kv-basic", "kv-chained"];
+        assert_eq!(rounds(&mut budget(&names, false), |_, _| (100, None))[..2], [[1, 0, 0], [1, 1, 1]]);
+        let failed = rounds(&mut budget(&names, false), |test, _| (100, (test == 0).then_some("one")));
+        assert_eq!(failed[failed.len() - 1], [3, 1, 0]);
+    }
+
+    #[test]
+    fn service_that_is_slow_in_all_tests_gets_larger_allowances() {
+        let allowance = |slowness: u64| {
+            let mut budget = budget(&["kv-one-key", "kv-chained"], false);
+            budget.next_round();
+            budget.count(0, &Run::without_end(Outcome::Passed), slowness * usual_work(&budget.accounts[0].test));
+            budget.next_round().expect("the X test follows").allowances[&1] - LEAST_ALLOWANCE
+        };
+        assert_eq!(allowance(10), 10 * allowance(1));
     }
 
     #[test]

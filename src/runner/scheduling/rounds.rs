@@ -150,13 +150,18 @@ impl Check<'_> {
         builder.expect(&work);
     }
 
-    /// Expensive tests come last. The others have the order of their parts, and there the cheapest comes first.
+    /// Expensive tests come last. The others have the order of their parts, and there the cheapest comes first. Within the lab of a
+    /// service, the test comes first that finds most for its cost.
     fn schedule(&self, runs: &BTreeSet<(usize, u64)>) -> Schedule {
         let mut order = Vec::new();
         for planned in &self.session.campaign.tests {
             let test = &planned.test;
             let class = if is_expensive(test) { 1 + u8::from(!test.info.is_of_course()) } else { 0 };
-            order.push((class, &test.info.part, test.prospect().events));
+            let (part, prospect) = (test.info.part.as_str(), test.prospect());
+            order.push(match test.lab() {
+                LabKind::Raft => (class, part, prospect.events),
+                _ => (class, part.trim_end_matches(char::is_alphabetic), prospect.price()),
+            });
         }
         let ranks: Vec<u64> =
             order.iter().map(|own| order.iter().filter(|other| *other < own).count() as u64).collect();

@@ -12,7 +12,7 @@ use crate::cluster::internal::{Action, FaultKind, LabKind, Omissions, Stalling};
 use crate::lab::{Test, TestInfo};
 use crate::runner::run::config::RunConfig;
 use crate::runner::run::goroutines::stalling;
-use crate::runner::run::machine::{Machine, with_latency};
+use crate::runner::run::machine::{Machine, on_machine};
 use crate::runner::run::play::{play, play_recorded};
 use crate::runner::run::run_result::Run;
 use crate::runner::scheduling::stop::Stop;
@@ -35,7 +35,7 @@ pub(crate) struct FewerFaults {
 impl FewerFaults {
     /// Returns a run as a test of the user, in which neither the part nor the machine decides anything.
     pub(super) fn whole(original: &Test, config: &RunConfig, seed: Seed, run: Run) -> FewerFaults {
-        let mut test = with_latency(original, config, seed).into_owned();
+        let mut test = on_machine(original, config, seed).into_owned();
         match stalling(original, Machine::of(original, config, seed)) {
             Stalling::None => test.set(Variant::NoStalls),
             Stalling::Short => {}

@@ -16,6 +16,7 @@ use crate::scenario::steering::{
     all_agree, once_in, pause, prefer, revive, revive_all, submit_everywhere, submit_many,
 };
 use crate::trace::RpcKind;
+use crate::trace::aims::Aim;
 
 /// The test keeps copies of all requests across crashes, elections and snapshots, and delivers them again at any
 /// time. It delays some replies for just as long.
@@ -79,7 +80,9 @@ pub(in crate::scenario) async fn stale_replies(t: Tester) -> Step {
     replace_tail(&t, [leader, follower], &others).await?;
 
     // The old leader leads again. Only one other follower can receive its appends.
-    if prefer(&t, leader).await {
+    let leads_again = prefer(&t, leader).await;
+    t.note_aim(Aim::LeaderAgain, leads_again);
+    if leads_again {
         [follower, others[1], others[2]].iter().for_each(|server| t.disconnect(*server));
         let started = t.submit(leader, t.random_command()).await;
         t.sleep_elections(1).await;

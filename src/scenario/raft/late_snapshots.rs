@@ -8,11 +8,16 @@ use std::time::Duration;
 
 use super::persistence::restart;
 use crate::base::{Quorum, ServerId};
-use crate::cluster::{Retry, Step};
+use crate::cluster::{Retry, SNAPSHOT_INTERVAL, Step};
 use crate::net::Messages;
+use crate::net::rules::Lose;
 use crate::scenario::Tester;
-use crate::scenario::steering::{all_agree, once_in, pause, revive, revive_all, submit_everywhere};
-use crate::trace::RpcKind;
+use crate::scenario::steering::{
+    TRIES, all_agree, once_in, pause, revive, revive_all, submit_everywhere, submit_many, term_of, until,
+};
+use crate::scenario::trigger::{PATIENCE, Trigger};
+use crate::trace::aims::Aim;
+use crate::trace::internal::{Event, RpcKind, Slow};
 
 const SNAPSHOTS: Messages = Messages::REQUESTS.of(RpcKind::InstallSnapshot);
 const APPENDS: Messages = Messages::REQUESTS.of(RpcKind::AppendEntries);
@@ -53,6 +58,7 @@ pub(in crate::scenario) async fn slow_snapshots(t: Tester) -> Step {
     let slow = t.random(|random| random.between(50..=600));
     for _ in 0..6 {
         pause(&t, slow..=slow + 100).await;
+        t.note_aim(Aim::SlowSnapshot, !snapshots.is_empty());
         snapshots.release_first();
     }
     drop((snapshots, appends));
@@ -68,6 +74,7 @@ pub(in crate::scenario) async fn late_snapshot(t: Tester) -> Step {
     restart(&t, follower)?;
     all_agree(&t).await?;
     let leader = t.check_one_leader().await?;
+    t.note_aim(Aim::SnapshotAgain, leader != follower && !copies.is_empty());
     if leader != follower {
         let third = t.servers().find(|server| ![leader, follower].contains(server)).unwrap_or(follower);
         t.disconnect(third);
@@ -83,11 +90,52 @@ pub(in crate::scenario) async fn late_snapshot(t: Tester) -> Step {
     }
     drop(copies);
     all_agree(&t).await?;
-    overtaken_snapshot(&t).await
+    if !t.has_closing_phases() {
+        return overtaken_snapshot(&t).await;
+    }
+    let follower = t.after(t.check_one_leader().await?, 1);
+    t.cluster().stop_snapshots(follower);
+    for attempt in 0..TRIES {
+        let has_arisen = snapshot_of_applied_entries(&t, follower, attempt % 2 == 1).await?;
+        t.note_aim(Aim::OvertakenSnapshot, has_arisen);
+        all_agree(&t).await?;
+        if has_arisen {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// A follower applies entries, but the leader does not hear of that, and sends their snapshot. The follower gets its requests
+/// meanwhile, so it does not campaign. Returns whether this has worked.
+///
+/// A leader that waits for each reply only goes on if the replies are lost, and not held.
+async fn snapshot_of_applied_entries(t: &Tester, follower: ServerId, loses_replies: bool) -> Step<bool> {
+    let leader = t.check_one_leader().await?;
+    let (term, replies) = (term_of(t, follower), Messages::REPLIES.of(RpcKind::AppendEntries).from(follower));
+    let lost = loses_replies.then(|| t.cluster().add_fault(Lose::new(replies, None)));
+    let held = t.cluster().hold(replies);
+    let snapshots = t.cluster().hold(SNAPSHOTS.to(follower));
+    // The leader should send its entries and its commit index before it takes the snapshot.
+    let slow = t.cluster().slow_down(leader, Slow::Service, Duration::from_millis(if loses_replies { 120 } else { 5 }));
+    let compacted = Trigger::new(t, 1, move |event| match *event {
+        Event::SnapshotTaken { server, .. } => (server.server == leader).then_some(leader),
+        _ => None,
+    });
+    submit_many(t, leader, SNAPSHOT_INTERVAL + 2).await;
+    compacted.wait().await;
+    let index = t.last_applied(leader);
+    drop(slow);
+    let is_sent = until(t, PATIENCE, || !snapshots.is_empty()).await;
+    drop((lost, held));
+    let has_campaigned = || term_of(t, follower) != term;
+    let is_applied = until(t, PATIENCE, || t.last_applied(follower) > index || has_campaigned()).await;
+    // Dropping the snapshots delivers them.
+    Ok(is_sent && is_applied && !has_campaigned())
 }
 
 /// A follower that takes no snapshots itself receives a snapshot. Before that, it has already received all entries
-/// that follow the snapshot.
+/// that follow the snapshot. Runs in Rust keep these fixed times, so that their stored grades go on.
 async fn overtaken_snapshot(t: &Tester) -> Step {
     let leader = t.check_one_leader().await?;
     let follower = t.after(leader, 1);

@@ -85,6 +85,7 @@ steps! {
         /// Stalls the next goroutine that reaches a line such as `"raft.go:101"`, or the N-th one. The line must lock, use a
         /// channel or a `Cond`, start a goroutine or send a request. Without a line, it stalls the next goroutine that does
         /// so while Raft's lock is free, or the next task in Rust. The others go on. More than 50 ms count as a fault.
+        /// The place `"timeout"` stands for a handler in Go that goes on 40 ms or more after its call of `Start`.
         Stall("stall") { "" servers: Servers, "at" place: Option<Text>, "for" time: Time, "on pass" pass: Option<Index> }
     }
     "Network" {

@@ -80,6 +80,8 @@ impl Revisit {
         // A student who has worked on another lab knows that this problem is still there.
         let entry = tracker.entry(first);
         let may_end = how.may_end_early && entry.is_error && !entry.is_fully_checked(tracker.code());
+        let is_required = |(test, _): &(usize, Example)| !plan.selection.tests[*test].test.info.is_challenge();
+        let may_end = may_end && visits[0].repeats.front().is_none_or(is_required);
         visits.order_by_key(|visit| !visit.is_edited);
         Some(Revisit {
             how,

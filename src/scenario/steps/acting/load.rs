@@ -139,9 +139,13 @@ impl Player {
         });
     }
 
+    pub(super) fn has_open_calls(&self) -> bool {
+        self.shared.load.open.get() > 0
+    }
+
     /// Checks that all calls return. There must be no faults.
     pub(super) async fn await_calls(&self) -> Outcome {
-        let have_returned = until(&self.t, COMPLETION, || self.shared.load.open.get() == 0).await;
+        let have_returned = until(&self.t, COMPLETION, || !self.has_open_calls()).await;
         self.check_background()?;
         if have_returned {
             return Ok(());

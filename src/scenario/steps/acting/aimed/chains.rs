@@ -13,6 +13,7 @@ use crate::scenario::steering::revive_all;
 use crate::scenario::steps::acting::play::Player;
 use crate::scenario::tester::Tester;
 use crate::scenario::trigger::Trigger;
+use crate::trace::aims::Aim;
 use crate::trace::internal::Event;
 
 /// A round begins up to this many calls for a snapshot, with this pause.
@@ -113,7 +114,7 @@ impl Round<'_> {
     }
 
     /// Crashes another group, and lets it join or leave. Returns the groups that now have unfinished moves.
-    async fn block_move(&self, joins: bool) -> Outcome<Vec<Tester>> {
+    pub(super) async fn block_move(&self, joins: bool) -> Outcome<Vec<Tester>> {
         let player = self.player;
         let mut others: Vec<Gid> = player.gids().iter().copied().filter(|gid| *gid != self.t.gid()).collect();
         player.draw(|random| random.shuffle(&mut others));
@@ -124,10 +125,7 @@ impl Round<'_> {
             player.await_calls().await?;
             self.await_new_configuration().await;
         }
-        // The join would otherwise start the group.
-        player.tester_of(down)?;
-        player.shared.departed.borrow_mut().remove(&down);
-        self.t.deployment().shut_down(down);
+        player.shut_down(down)?;
         player.toggle(down);
         self.await_new_configuration().await;
         player.members().into_iter().filter(|gid| *gid != down).map(|gid| player.tester_of(gid)).collect()
@@ -146,7 +144,7 @@ impl Round<'_> {
     }
 
     /// The course tells groups to ask for the configuration every 100 ms.
-    async fn await_new_configuration(&self) {
+    pub(super) async fn await_new_configuration(&self) {
         self.sleep(150..=300).await;
     }
 
@@ -159,7 +157,9 @@ impl Round<'_> {
         });
         for _ in 0..SNAPSHOT_CALLS {
             self.player.submit(1);
-            if compacted.within(CALL_PAUSE).await.is_some() {
+            let is_taken = compacted.within(CALL_PAUSE).await.is_some();
+            self.t.note_aim(Aim::SnapshotWhileBlocked, is_taken);
+            if is_taken {
                 // The other servers learn of the commit with the next heartbeat.
                 return self.sleep(0..=150).await;
             }

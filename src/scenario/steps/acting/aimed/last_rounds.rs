@@ -1,4 +1,5 @@
 //! The last rounds of a test of Raft. Each reaches branches of its duties that the random pairs seldom or never reach.
+//! It returns whether its situation has arisen.
 
 use std::time::Duration;
 
@@ -19,24 +20,22 @@ const SLOW_SERVICE: Duration = Duration::from_millis(900);
 
 impl Round<'_> {
     /// Two servers campaign in one term. The requests of the second one arrive after the first one has won.
-    pub(super) async fn elect_one_of_two_rivals(&self) {
+    pub(super) async fn elect_one_of_two_rivals(&self) -> bool {
         let (old, others) = (self.leader, self.t.servers().count() - 1);
-        self.t.announce(format_args!("aims at {old}: replaced by one of two rivals, then the other's requests"));
         let _silence = self.lose(Messages::REQUESTS.from(old));
         let held = self.t.cluster().hold(Messages::REQUESTS.of(RpcKind::RequestVote));
-        until(&self.t, PATIENCE, || held.len() >= 2 * others).await;
+        let has_rivals = until(&self.t, PATIENCE, || held.len() >= 2 * others).await;
         let elected = Trigger::election(&self.t, move |server| server != old);
         let mut first = 0..others;
         held.release(|_| first.next().is_some());
-        elected.within(HEARTBEATS).await;
+        elected.within(HEARTBEATS).await.is_some() && has_rivals
     }
 
     /// The leader's snapshot overtakes one that a follower's slow service is about to take. Its reply and a copy of it come
     /// after the next snapshots.
-    pub(super) async fn overtake_service(&self) -> Outcome {
+    pub(super) async fn overtake_service(&self) -> Outcome<bool> {
         let follower = self.follower;
         self.commit_until_snapshot_in(2).await?;
-        self.t.announce(format_args!("aims at {follower}: its service is slow, then a newer snapshot"));
         let slow = self.t.cluster().slow_down(follower, Slow::Service, SLOW_SERVICE);
         self.player.submit(2);
         self.t.sleep(HEARTBEATS).await;
@@ -47,7 +46,7 @@ impl Round<'_> {
         self.player.submit(BURST);
         self.leave_behind(follower).await;
         drop(lost);
-        until(&self.t, PATIENCE, || !replies.is_empty()).await;
+        let is_installed = until(&self.t, PATIENCE, || !replies.is_empty()).await;
         drop(slow);
         self.player.submit(BURST);
         self.t.sleep(HEARTBEATS).await;
@@ -55,32 +54,28 @@ impl Round<'_> {
         self.player.await_calls().await?;
         all_agree(&self.t).await?;
         drop(copies);
-        Ok(())
+        Ok(is_installed)
     }
 
     /// A follower lacks committed entries when the leader changes. The new leader has nothing of its own to send, and
     /// no command follows, because that would repair many mistakes.
-    pub(super) async fn leave_follower_behind(&self) -> Outcome {
+    pub(super) async fn leave_follower_behind(&self) -> Outcome<bool> {
         let Round { leader, follower, .. } = *self;
-        self.t.announce(format_args!("aims at {follower}: behind a new leader, then no command"));
         let behind = self.cut_off(follower);
         self.t.one(self.t.random_command(), self.t.servers().count() - 1, Retry::Allowed).await?;
         let cut = self.cut_off(leader);
         drop(behind);
-        Trigger::election(&self.t, move |server| server != leader).wait().await;
+        let successor = Trigger::election(&self.t, move |server| server != leader).wait().await;
         drop(cut);
         await_catch_up(&self.t).await;
-        Ok(())
+        Ok(successor.is_some())
     }
 
     /// A leader takes a snapshot of an entry of whose commit nobody hears, and restarts. Its successor knows less.
-    pub(super) async fn restart_with_snapshot_ahead(&self) -> Outcome {
+    pub(super) async fn restart_with_snapshot_ahead(&self) -> Outcome<bool> {
         let servers = self.t.servers().count();
         self.commit_until_snapshot_in(1).await?;
-        let Some(leader) = self.t.any_leader() else { return Ok(()) };
-        self.t.announce(format_args!(
-            "aims at {leader}: restarted with a snapshot ahead of the next leader, then no command"
-        ));
+        let Some(leader) = self.t.any_leader() else { return Ok(false) };
         let stored = Trigger::new(&self.t, servers as u64 / 2, move |event| match *event {
             Event::Saved { server, .. } if server.server != leader => Some(server.server),
             _ => None,
@@ -92,7 +87,7 @@ impl Round<'_> {
             Event::SnapshotTaken { server, .. } => Some(server.server),
             _ => None,
         });
-        compacted.within(HEARTBEATS).await;
+        let is_ahead = compacted.within(HEARTBEATS).await == Some(leader);
         // It must have the time to save.
         self.sleep(10..=20).await;
         self.t.crash(leader);
@@ -101,7 +96,7 @@ impl Round<'_> {
         revive_all(&self.t)?;
         self.t.sleep(2 * HEARTBEATS).await;
         await_catch_up(&self.t).await;
-        Ok(())
+        Ok(is_ahead)
     }
 
     /// Commits commands on all servers, until their services take a snapshot after so many more.

@@ -10,6 +10,7 @@ use crate::cluster::{Held, LabKind, Step as Outcome};
 use crate::net::Messages;
 use crate::scenario::steering::until;
 use crate::scenario::trigger::Trigger;
+use crate::trace::aims::Aim;
 
 /// How long a clerk may take to try all servers.
 const TOUR: Duration = Duration::from_secs(1);
@@ -22,9 +23,10 @@ impl Round<'_> {
 
         let old = self.leader;
         let cut = self.cut_off(old);
-        let Some(successor) = Trigger::election(&self.t, move |server| server != old).wait().await else {
-            return Ok(());
-        };
+        let successor = Trigger::election(&self.t, move |server| server != old).wait().await;
+        let has_copy = copies.messages().iter().any(|request| Some(request.to()) == successor.map(Party::Server));
+        self.t.note_aim(Aim::OvertakenCall, has_copy);
+        let Some(successor) = successor else { return Ok(()) };
         copies.release(|request| request.to() == Party::Server(successor));
         self.sleep(10..=20).await;
         // The clerk remembers the old leader. The cut ends before its call can time out.

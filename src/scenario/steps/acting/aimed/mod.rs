@@ -5,8 +5,10 @@
 //! | `round` | The group and the faults of one round |
 //! | `situations` | Brings a situation about, and waits for its instant |
 //! | `disturbances` | What happens then |
+//! | `fixed_rounds` | Chooses the rounds at the end of a test, and repeats those that miss |
 //! | `last_rounds` | Fixed rounds at the end of a test of Raft, for rare branches of its duties |
 //! | `service_rounds` | The same for a key/value service |
+//! | `late_result`, `outages`, `late_writes`, `repeated_move` | The same for timeouts, long outages, and new or old requests during a move |
 //! | `chains` | Rounds that block work across a snapshot and a restart |
 //! | `late_request` | Lets an earlier request of a clerk take the index at which it waits |
 //! | `reactions` | Stalls the code that reacts to an event |
@@ -14,19 +16,25 @@
 
 mod chains;
 mod disturbances;
+mod fixed_rounds;
 mod last_rounds;
 mod late_request;
+mod late_result;
+mod late_writes;
 mod moves;
+mod outages;
 mod reactions;
+mod repeated_move;
 mod round;
 mod service_rounds;
 mod situations;
 
 use std::time::Duration;
 
+use self::chains::Blocked;
 use self::round::Round;
 use super::play::Player;
-use crate::base::ClientId;
+use crate::base::{ClientId, OrderBy as _};
 use crate::cluster::library::Feature;
 use crate::cluster::{Held, LabKind, Step as Outcome};
 use crate::scenario::library::healthy::members_agree;
@@ -40,6 +48,13 @@ const IDLE: Duration = Duration::from_millis(500);
 
 /// That time after the last round. The rules about duties need it.
 const LONG_IDLE: Duration = Duration::from_secs(3);
+
+/// Returns the first pair of each situation, then the second one of each, and so on.
+fn situations_in_turn(pairs: &[Pair]) -> Vec<Pair> {
+    let mut ordered = pairs.to_vec();
+    ordered.order_by_key(|pair| pairs.iter().filter(|other| other.0 == pair.0).position(|other| other == pair));
+    ordered
+}
 
 impl Player {
     /// Plays the pairs in a random order, so that all are equally likely, and none repeats before the others have come.
@@ -56,11 +71,18 @@ impl Player {
         let mut pairs = self.possible_pairs(without);
         pairs.iter().for_each(|pair| deployment.pairs.borrow_mut().possible.insert(*pair));
         self.draw(|random| random.shuffle(&mut pairs));
-        for pair in pairs.into_iter().cycle() {
+        // With groups, a run only has time for a few rounds. Each situation should have one.
+        if self.t.has_closing_phases() && self.t.lab().has_groups() {
+            pairs = situations_in_turn(&pairs);
+        }
+        let (mut order, mut again) = (pairs.into_iter().cycle(), None);
+        while let Some(pair) = again.or_else(|| order.next()) {
             if let Some(round) = Round::begin(self).await? {
                 let _reader = (with == Some(Feature::Reads)).then(|| Reader::begin(&self.t));
                 round.play(pair, with == Some(Feature::Changes)).await?;
             }
+            let is_missing = self.t.has_closing_phases() && !deployment.pairs.borrow().reached.has(pair.0);
+            again = (is_missing && again.is_none()).then_some(pair);
             self.heal()?;
             self.await_calls().await?;
             self.t.sleep(if self.t.now() + IDLE < end { IDLE } else { LONG_IDLE }).await;
@@ -69,66 +91,20 @@ impl Player {
                 break;
             }
         }
-        // A shrunk test asks for a single round.
-        if !time.is_zero() {
-            self.play_last_rounds(without).await?;
+        if self.has_fixed_rounds(time) {
+            self.end_aimed_faults(without).await?;
         }
         self.shared.load.is_off.set(false);
         Ok(())
     }
 
-    async fn play_last_rounds(&self, without: Option<Unwritten>) -> Outcome {
-        // A majority must remain without one server.
-        if !self.t.has_closing_phases() || self.t.servers().count() < 3 {
-            return Ok(());
-        }
-        match self.t.lab() {
-            LabKind::Raft => self.play_last_rounds_of_raft(without).await,
-            LabKind::KeyValue | LabKind::Replicated if without.is_none() => self.play_last_rounds_of_service().await,
-            _ => Ok(()),
-        }
-    }
-
-    async fn play_last_rounds_of_service(&self) -> Outcome {
-        if let Some(round) = Round::begin(self).await? {
-            round.give_next_call_the_same_index().await?;
-            self.check_service().await?;
-        }
-        if self.t.has_snapshots()
-            && let Some(round) = Round::begin(self).await?
-        {
-            round.retry_after_restore().await?;
-            self.check_service().await?;
-        }
-        Ok(())
-    }
-
-    async fn play_last_rounds_of_raft(&self, without: Option<Unwritten>) -> Outcome {
-        let has_commands = without != Some(Unwritten::Commands);
-        let has_snapshots = has_commands && self.t.has_snapshots();
-        if let Some(round) = Round::begin(self).await? {
-            round.elect_one_of_two_rivals().await;
-            self.t.sleep(IDLE).await;
-            self.check_service().await?;
-        }
-        if has_snapshots && let Some(round) = Round::begin(self).await? {
-            round.overtake_service().await?;
-        }
-        if has_commands && let Some(round) = Round::begin(self).await? {
-            round.leave_follower_behind().await?;
-        }
-        if has_snapshots
-            && without.is_none()
-            && let Some(round) = Round::begin(self).await?
-        {
-            round.restart_with_snapshot_ahead().await?;
-        }
-        self.await_calls().await?;
-        self.check_service().await
-    }
-
     /// Blocks each kind of work in turn, in a random order.
     pub(super) async fn chain_faults(&self, time: Duration) -> Outcome {
+        if self.has_fixed_rounds(time) && self.t.lab().has_groups() && self.spare_time() / 2 > time {
+            self.t.let_crashes_end_calls();
+            self.heal()?;
+            self.start_group_late().await?;
+        }
         let end = self.t.now() + time;
         self.prepare_rounds().await?;
         self.write_all_keys().await?;
@@ -137,7 +113,9 @@ impl Player {
             self.t.lab().has_versions() || !self.keys().is_empty() && self.draw(|random| random.chance(1, 2));
         let mut late = Vec::new();
         for blocked in std::iter::repeat_with(|| self.draw_blocked_work()).flatten() {
-            let mut copies = if has_copies { self.copy_requests() } else { vec![] };
+            // Only one rule can copy a request, and this round has its own.
+            let copies_itself = blocked == Blocked::OvertakenCall && self.t.has_closing_phases();
+            let mut copies = if has_copies && !copies_itself { self.copy_requests() } else { vec![] };
             if let Some(round) = Round::begin(self).await? {
                 round.chain(blocked).await?;
             }
@@ -153,6 +131,9 @@ impl Player {
             if is_last {
                 break;
             }
+        }
+        if self.has_fixed_rounds(time) {
+            self.end_chained_faults().await?;
         }
         Ok(())
     }
@@ -197,10 +178,14 @@ impl Player {
         if self.t.lab() == LabKind::Raft {
             return all_agree(&self.t).await;
         }
+        self.begin_reads();
+        self.submit(1);
+        self.await_calls().await
+    }
+
+    fn begin_reads(&self) {
         for key in self.keys() {
             self.begin_call(async move |player| player.read(key, None, ClientId::new(1), None).await);
         }
-        self.submit(1);
-        self.await_calls().await
     }
 }

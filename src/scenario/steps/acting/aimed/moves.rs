@@ -27,8 +27,12 @@ impl Player {
 
     /// Lets another group join or leave, so that this one gives or takes shards.
     pub(super) fn move_shards_of(&self, gid: Gid) {
+        self.toggle(self.other_group(gid));
+    }
+
+    pub(super) fn other_group(&self, gid: Gid) -> Gid {
         let others: Vec<Gid> = self.gids().iter().copied().filter(|other| *other != gid).collect();
-        self.toggle(self.pick(&others));
+        self.pick(&others)
     }
 
     pub(super) fn toggle(&self, gid: Gid) {

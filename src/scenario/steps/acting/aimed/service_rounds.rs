@@ -1,4 +1,5 @@
 //! The last rounds of a test of a key/value service. Each needs more faults in a row than a random pair has.
+//! It returns whether its situation has arisen.
 
 use std::time::Duration;
 
@@ -22,14 +23,13 @@ const OTHER_CLIENT: ClientId = ClientId::new(2);
 impl Round<'_> {
     /// A clerk completes a write at a new leader. Its next one gets the same index at the old leader, whose handler then sees
     /// a command of its own clerk.
-    pub(super) async fn give_next_call_the_same_index(&self) -> Outcome {
+    pub(super) async fn give_next_call_the_same_index(&self) -> Outcome<bool> {
         let (old, key) = (self.leader, self.player.keys()[0]);
-        self.t.announce(format_args!("aims at {old}: deposed, then a clerk's next call at the index of its last one"));
         self.t.sleep(HEARTBEATS).await;
         let cut = self.cut_off(old);
         let away = self.lose(Messages::CLIENT_REQUESTS.to(old));
         let Some(successor) = Trigger::election(&self.t, move |server| server != old).wait().await else {
-            return Ok(());
+            return Ok(false);
         };
         self.player.begin_write(key, CLIENT);
         self.player.await_calls().await?;
@@ -37,18 +37,17 @@ impl Round<'_> {
         let lost = self.lose(Messages::CLIENT_REQUESTS.to(successor));
         let accepted = self.accepted_by(old);
         self.player.begin_write(key, CLIENT);
-        accepted.wait().await;
+        let is_accepted = accepted.wait().await.is_some();
         drop(cut);
         self.t.sleep(HEARTBEATS).await;
         drop(lost);
-        self.player.await_calls().await
+        Ok(is_accepted)
     }
 
     /// A leader is deposed while a write is under way, and refuses it. The write is committed nevertheless. The clerk's next
     /// try arrives when all servers only know of it from their snapshots.
-    pub(super) async fn retry_after_restore(&self) -> Outcome {
+    pub(super) async fn retry_after_restore(&self) -> Outcome<bool> {
         let (old, keys) = (self.leader, self.player.keys());
-        self.t.announce(format_args!("aims at {old}: deposed with a write, then its copy after a restart"));
         // Since 2025, the tester reads the version first.
         let writes = Trigger::new(&self.t, 1, move |event| match *event {
             Event::Client { call, message: ClientMessage::Sent { .. } } if !call.name.ends_with(".Get") => Some(old),
@@ -80,11 +79,11 @@ impl Round<'_> {
         self.t.servers().for_each(|server| self.t.crash(server));
         revive_all(&self.t)?;
         until(&self.t, PATIENCE, || self.t.any_leader().is_some()).await;
-        drop(next_try);
-        self.player.await_calls().await
+        // Dropping the next try delivers it.
+        Ok(compacted.has_fired() && !next_try.is_empty())
     }
 
-    fn accepted_by(&self, leader: ServerId) -> Trigger {
+    pub(super) fn accepted_by(&self, leader: ServerId) -> Trigger {
         Trigger::new(&self.t, 1, move |event| match *event {
             Event::CommandAccepted { server, .. } => (server.server == leader).then_some(leader),
             _ => None,
