@@ -139,6 +139,7 @@ impl Story {
         let blocked = Some(Arc::new(Blocked { on, since: self.now, holds }));
         let stack = [SourcePlace::new("raft/raft.go", goroutine)].into();
         let wait = Access {
+            was_zero: false,
             stack,
             goroutine,
             has_message: false,

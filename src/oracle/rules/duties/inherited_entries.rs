@@ -17,6 +17,7 @@ use crate::trace::internal::{ClientMessage, Description, Event};
 pub(crate) const RULE: &str = "inherited entries";
 
 const BOUND: Duration = Duration::from_secs(5);
+const TIME_TO_SUBMIT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct InheritedEntries {
@@ -32,15 +33,19 @@ struct Leader {
     since: Instant,
     last_index: Index,
     commit_index: Index,
+    first_asked: Option<Instant>,
 }
 
 impl InheritedEntries {
     fn asks(&mut self, world: &World, at: Instant, client: ClientId, server: ServerId) -> Result<(), Violation> {
-        let (Some(Leader { since, last_index, commit_index }), Some(&called)) =
-            (*self.leaders.of(server), self.operations.get(&client))
-        else {
+        let (Some(leader), Some(&called)) = (self.leaders.of(server), self.operations.get(&client)) else {
             return Ok(());
         };
+        // A client that has paused for long may be the first one to ask.
+        if at < *leader.first_asked.get_or_insert(at) + TIME_TO_SUBMIT {
+            return Ok(());
+        }
+        let Leader { since, last_index, commit_index, .. } = *leader;
         let members = world.members();
         let is_whole = members.live().count() == members.all().count();
         if commit_index >= last_index || !is_whole || world.calm_time(since.max(called), at) <= BOUND {
@@ -70,7 +75,7 @@ impl Oracle for InheritedEntries {
         match *event {
             Event::StateChanged { server, is_leader, .. } => {
                 *self.leaders.of(server.server) =
-                    is_leader.then_some(Leader { since: at, last_index: 0, commit_index: 0 });
+                    is_leader.then_some(Leader { since: at, last_index: 0, commit_index: 0, first_asked: None });
             }
             Event::CommandAccepted { server, .. } => *self.leaders.of(server.server) = None,
             Event::RequestSent {
@@ -113,14 +118,19 @@ mod tests {
 
     #[test]
     fn passive_leader_is_illegal() {
-        waiting(3).at(6_000).client_reaches(0).illegal(6_000, &[0]);
+        waiting(3).client_reaches(0).at(6_000).client_reaches(0).illegal(6_000, &[0]);
+    }
+
+    #[test]
+    fn leader_that_nobody_has_asked_yet_is_legal() {
+        waiting(3).at(6_000).client_reaches(0).legal();
     }
 
     #[test]
     fn waiting_for_something_else_is_legal() {
-        waiting(5).at(6_000).client_reaches(0).legal();
-        waiting(3).at(6_000).client_reaches(1).legal();
-        waiting(3).crash(2).at(6_000).client_reaches(0).legal();
-        waiting(3).accept(0, 6, 2, 7).at(6_000).client_reaches(0).legal();
+        waiting(5).client_reaches(0).at(6_000).client_reaches(0).legal();
+        waiting(3).client_reaches(1).at(6_000).client_reaches(1).legal();
+        waiting(3).crash(2).client_reaches(0).at(6_000).client_reaches(0).legal();
+        waiting(3).accept(0, 6, 2, 7).client_reaches(0).at(6_000).client_reaches(0).legal();
     }
 }
