@@ -34,7 +34,10 @@ mod tests {
                 command.get_arguments().filter(|option| !option.is_hide_set() && !option.is_hide_short_help_set());
             let count = shown.filter_map(clap::Arg::get_long).count();
             assert!(count <= 12, "{command}");
-            if let Some((_, common)) = COMMON.iter().find(|(name, _)| *name == command.get_name()) {
+            // Without that feature, some options do not exist.
+            if cfg!(feature = "grade")
+                && let Some((_, common)) = COMMON.iter().find(|(name, _)| *name == command.get_name())
+            {
                 assert_eq!(count, common.split(' ').count(), "{command}");
             }
         }
