@@ -49,6 +49,9 @@ const IDLE: Duration = Duration::from_millis(500);
 /// That time after the last round. The rules about duties need it.
 const LONG_IDLE: Duration = Duration::from_secs(3);
 
+/// Only Go has fixed rounds. Behind a constant, the compiler generates no code for them in other builds.
+const HAS_GO: bool = cfg!(feature = "go");
+
 /// Returns the first pair of each situation, then the second one of each, and so on.
 fn situations_in_turn(pairs: &[Pair]) -> Vec<Pair> {
     let mut ordered = pairs.to_vec();
@@ -91,7 +94,7 @@ impl Player {
                 break;
             }
         }
-        if self.has_fixed_rounds(time) {
+        if HAS_GO && self.has_fixed_rounds(time) {
             self.end_aimed_faults(without).await?;
         }
         self.shared.load.is_off.set(false);
@@ -100,7 +103,7 @@ impl Player {
 
     /// Blocks each kind of work in turn, in a random order.
     pub(super) async fn chain_faults(&self, time: Duration) -> Outcome {
-        if self.has_fixed_rounds(time) && self.t.lab().has_groups() && self.spare_time() / 2 > time {
+        if HAS_GO && self.has_fixed_rounds(time) && self.t.lab().has_groups() && self.spare_time() / 2 > time {
             self.t.let_crashes_end_calls();
             self.heal()?;
             self.start_group_late().await?;
@@ -132,7 +135,7 @@ impl Player {
                 break;
             }
         }
-        if self.has_fixed_rounds(time) {
+        if HAS_GO && self.has_fixed_rounds(time) {
             self.end_chained_faults().await?;
         }
         Ok(())
