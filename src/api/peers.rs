@@ -82,6 +82,11 @@ impl RequestSender {
         self.network.last_number()
     }
 
+    #[cfg(feature = "go")]
+    pub(crate) fn number_in_run(&self, server: ServerId) -> ServerId {
+        self.network.number_in_run(server)
+    }
+
     /// Returns the client for which it sends, unless it sends for a Raft.
     #[cfg(feature = "go")]
     pub(crate) fn client(&self) -> Option<crate::base::ClientId> {

@@ -107,6 +107,12 @@ impl Network {
         self.0.numbers.borrow().get()
     }
 
+    /// Returns the number that the trace gives one of this network's servers. Each group counts its own from 0.
+    #[cfg(feature = "go")]
+    pub(crate) fn number_in_run(&self, server: ServerId) -> ServerId {
+        ServerId::new(self.0.first.get() + server.number())
+    }
+
     /// Sends the messages on a shelf that are `wanted`. Their travel time starts now. A request goes to the current
     /// life of its target, and is lost if the target is down. Released messages arrive even if their link is cut.
     pub fn release(&self, shelf: &Shelf, wanted: impl FnMut(&Message) -> bool) {

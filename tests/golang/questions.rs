@@ -127,3 +127,10 @@ fn code_of_a_race_is_that_without_the_lock() {
     assert_eq!(found(&code, r#"caller = "(\w+)"\n> "#), ["bare"]);
     found(&code, "(other goroutines ran the line, too)");
 }
+
+#[test]
+fn reply_in_a_group_names_its_sender_as_the_trace_does() {
+    let question = "replay 5B/shards-join-leave --iteration 1 --server 3,4,5 --writes rf.matchIndex";
+    let senders = found(&answer(&Solution::new().with_services(), question), r"S(\d+)'s\s+reply");
+    assert!(senders.iter().all(|sender| ["3", "4", "5"].contains(&sender.as_str())), "{senders:?}");
+}

@@ -45,7 +45,7 @@ pub(super) fn send(
             .guest
             .open()
             .monitor
-            .tell_watcher(|watcher| watcher.has_sent(*id, name, sender.last_number(), to));
+            .tell_watcher(|watcher| watcher.has_sent(*id, name, sender.last_number(), sender.number_in_run(to)));
     }
     let (id, caller) = (*id, from.clone());
     from.instance().spawn(async move {
