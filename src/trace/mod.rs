@@ -34,6 +34,7 @@ mod folded;
 mod forward;
 mod inspection;
 mod invocation;
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod pairs;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod parse;
