@@ -232,7 +232,9 @@ impl Summary {
     pub(crate) fn is_only_of_challenges(&self, problem: &Problem<'_>) -> bool {
         let is_mistake = |symptom: &Symptom| {
             let breaks_rule = properties(&symptom.finding.rule).is_some();
+            // A deadlock has a place in the code, and a failed check has none.
             breaks_rule
+                || symptom.finding.place.is_some()
                 || symptom.finding.is_panic()
                 || symptom.runs.keys().any(|test| !self.tests[*test].test.is_challenge())
         };
