@@ -34,3 +34,10 @@ fn aimed_run_shrinks_to_plain_steps() {
     bench.becomes("reference");
     bench.run(&["test", "small.toml", "-n", "1", "--traces", "none"]).says(0, &["1 run passed"]);
 }
+
+#[test]
+fn situations_that_never_arose_are_named() {
+    let bench = Bench::new();
+    bench.write("short.toml", "[[test]]\nname = 'short'\nservers = 3\nsteps = 'aim faults for 1 s'\n");
+    bench.run(&["test", "short.toml", "-n", "1", "-v"]).says(0, &["aimed situations: 1 of 5 arose", "never arose: "]);
+}
