@@ -77,7 +77,7 @@ impl Answer<'_> {
             [top, notes, self.commands(problems, shortened)].map(|rows| rows.join("\n")).into();
         blocks.retain(|block| !block.is_empty());
         let has_gaps = shortened < Shortened::EmptyRows;
-        if !problems.is_empty() {
+        if !problems.is_empty() && !self.only_names_challenge() {
             let taken: usize = blocks.iter().map(|block| block.lines().count() + usize::from(has_gaps)).sum();
             if has_gaps && taken + self.page.rows_for_evidence(problems, self.summary) > ROWS {
                 return None;
@@ -88,10 +88,22 @@ impl Answer<'_> {
         Some(blocks.join(if has_gaps { "\n\n" } else { "\n" }))
     }
 
+    /// Returns whether the first problem only gets a line. Most students skip the optional challenges. Those who work on one
+    /// select it alone.
+    fn only_names_challenge(&self) -> bool {
+        let Some(first) = self.verdict.problems.first() else { return false };
+        let has_other_tests = self.summary.tests.iter().any(|test| !test.test.is_challenge());
+        has_other_tests && first.is_error && self.summary.is_only_of_challenges(first)
+    }
+
     /// Each list names so many problems.
     fn notes(&self, problems: &[Problem<'_>], named: usize) -> Vec<String> {
         let mut notes = self.notes.clone();
         let terms = &self.summary.terms;
+        if self.only_names_challenge() {
+            let name = full_name(&self.verdict.changes.current[0].name, terms);
+            notes.push(format!("A challenge that the course calls optional fails: {name}."));
+        }
         if let [_, others @ ..] = problems
             && !others.is_empty()
         {
