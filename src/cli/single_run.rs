@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::args::RunArgs;
@@ -189,7 +190,7 @@ impl SingleRun {
 
     /// Explains a failure.
     pub(super) fn explain(&self, run: &Run, diagnosis: &Diagnosis) -> Option<Explanation> {
-        explain(&self.test, &self.config, self.seed, run, diagnosis.wrong_at(), self.patience)
+        explain(&self.test, &self.config, self.seed, run, diagnosis.wrong_at(), self.patience, &AtomicBool::new(false))
     }
 
     /// Searches the cause of a failure.

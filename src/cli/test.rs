@@ -104,11 +104,15 @@ fn failed_run(plan: &Plan, symptom: &Symptom) -> Option<FailedRun> {
 }
 
 /// Returns the explanation of the run that shows a symptom. Notes in its trace when the failure became inevitable.
-fn explain_symptom(plan: &Plan, symptom: &Symptom, known: &Locations) -> Option<Explanation> {
+fn explain_symptom(campaign: &Campaign, symptom: &Symptom, known: &Locations) -> Option<Explanation> {
+    let Campaign { plan, interrupted, .. } = campaign;
+    if plan.schedule.verdict_only {
+        return None;
+    }
     let FailedRun { test, config, seed } = failed_run(plan, symptom)?;
     let RunResult { run, trace, .. } = &symptom.result;
     let wrong_at = known.diagnosis(seed, &symptom.finding).and_then(Diagnosis::wrong_at);
-    let explanation = explain(&test, config, seed, run, wrong_at, plan.schedule.patience)?;
+    let explanation = explain(&test, config, seed, run, wrong_at, plan.schedule.patience, interrupted)?;
     if let (Some(inevitable), Some(trace)) = (&explanation.inevitable, trace) {
         // The note is an addition. A trace that is no longer there does not matter.
         let _ = inevitable.note_in(trace);
@@ -273,9 +277,7 @@ impl<'a> Reporter<'a> {
             self.human.line(&prints_before(plan, first.lead(), most));
         }
         if self.shows_details {
-            self.human.problems(summary, |symptom| {
-                (!self.campaign.is_interrupted()).then(|| explain_symptom(plan, symptom, &summary.locations))?
-            });
+            self.human.problems(summary, |symptom| explain_symptom(self.campaign, symptom, &summary.locations));
         }
         if self.shows_details
             && let Some(note) = plan.edited_tester(summary)

@@ -1,6 +1,7 @@
 //! Explains and shrinks released runs.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::outcome::{Finding, Run};
@@ -68,7 +69,7 @@ pub fn explain(
     run: &Run,
     patience: Duration,
 ) -> Option<Explanation> {
-    View::of(&own::explain(test, config, seed, &run.own(), None, patience))
+    View::of(&own::explain(test, config, seed, &run.own(), None, patience, &AtomicBool::new(false)))
 }
 
 /// Returns the finding that leads to the line of a run's failure. A value that gob loses comes before any rule about Raft.

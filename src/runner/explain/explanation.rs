@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::inevitable::{Inevitable, inevitable};
@@ -77,6 +78,7 @@ pub(crate) fn explain(
     run: &Run,
     wrong_at: Option<Instant>,
     patience: Duration,
+    interrupted: &AtomicBool,
 ) -> Option<Explanation> {
     let finding = run.outcome.finding().filter(|finding| finding.rule != NOT_WRITTEN)?;
     finding.at?;
@@ -89,12 +91,12 @@ pub(crate) fn explain(
     let stops_at_errors = !config.rules.keep_going;
     let input = Arc::new((test.clone(), config, run.clone()));
     let own = input.clone();
-    let explained = within(patience, move |_| {
+    let explained = within(patience, interrupted, move |_| {
         let (test, config, first) = &*own;
         replay(test, config, seed, first)
     })??;
     let own = input.clone();
-    let inevitable = within(patience, move |alive| {
+    let inevitable = within(patience, interrupted, move |alive| {
         let (test, config, first) = &*own;
         let config = &config.with_rules(config.rules.focused_on(first));
         let focused = play(test, config, seed, None, None);
@@ -108,7 +110,7 @@ pub(crate) fn explain(
     let was_ended = stops_at_errors && run.checks_met.is_none() && matches!(run.outcome, Outcome::Violated(_));
     let later = was_ended
         .then(|| {
-            within(patience, move |_| {
+            within(patience, interrupted, move |_| {
                 let (test, config, _) = &*input;
                 play_on(test, config, seed, &rule)
             })

@@ -10,7 +10,8 @@ mod excerpt;
 mod explanation;
 mod inevitable;
 
-use std::sync::mpsc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
@@ -21,12 +22,19 @@ pub(crate) use explanation::cited_lines;
 pub(crate) use explanation::{Explanation, Later, explain};
 pub use inevitable::Inevitable;
 
+/// How often a wait checks for Ctrl-C.
+const POLL: Duration = Duration::from_millis(50);
+
 /// Returns what `work` returns, or none if it neither ends nor says that it is alive within `patience`. A run can block
-/// when it is played again. So another thread plays it, and this one can stop waiting.
+/// when it is played again. So another thread plays it, and this one can stop waiting, also at an interruption.
 fn within<T: Send + 'static>(
     patience: Duration,
+    interrupted: &AtomicBool,
     work: impl FnOnce(&(dyn Fn() + Sync)) -> T + Send + 'static,
 ) -> Option<T> {
+    if interrupted.load(Ordering::Relaxed) {
+        return None;
+    }
     let (sender, receiver) = mpsc::channel();
     // Sending fails if the caller has stopped waiting. That is fine.
     let played = thread::Builder::new().spawn(move || {
@@ -34,9 +42,31 @@ fn within<T: Send + 'static>(
         drop(sender.send(Some(result)));
     });
     played.ok()?;
-    loop {
-        if let Some(result) = receiver.recv_timeout(patience).ok()? {
-            return Some(result);
+    let mut silence = Duration::ZERO;
+    while silence < patience && !interrupted.load(Ordering::Relaxed) {
+        match receiver.recv_timeout(POLL) {
+            Ok(Some(result)) => return Some(result),
+            Ok(None) => silence = Duration::ZERO,
+            Err(RecvTimeoutError::Timeout) => silence += POLL,
+            Err(RecvTimeoutError::Disconnected) => break,
         }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn interruption_ends_the_wait_for_a_blocked_run() {
+        static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+        assert_eq!(within(Duration::MAX, &INTERRUPTED, |_| 7), Some(7));
+        let (_sender, receiver) = mpsc::channel::<()>();
+        let result = within(Duration::MAX, &INTERRUPTED, move |_| {
+            INTERRUPTED.store(true, Ordering::Relaxed);
+            receiver.recv_timeout(Duration::from_secs(60))
+        });
+        assert_eq!(result, None);
     }
 }
