@@ -25,9 +25,14 @@ pub(crate) enum Aim {
     CopiesEarlyInMove,
     CopiesLateInMove,
     WritesBehindMove,
+    Figure8,
+    RepairedFollowerLeads,
+    ReadAtDeposedLeader,
+    ReadAtNewLeader,
+    CopiesAtRestoredLeader,
 }
 
-const AIMS: [(Aim, &str); 20] = [
+const AIMS: [(Aim, &str); 25] = [
     (Aim::Rivals, "a candidate's requests arrive after its rival has won"),
     (Aim::OvertakenService, "a snapshot reaches a follower whose service is slow"),
     (Aim::FollowerBehind, "a follower lacks entries when the leader changes"),
@@ -48,6 +53,11 @@ const AIMS: [(Aim, &str); 20] = [
     (Aim::CopiesEarlyInMove, "old requests arrive early in a move"),
     (Aim::CopiesLateInMove, "old requests arrive late in a move"),
     (Aim::WritesBehindMove, "writes arrive while the beginning of a move is not committed"),
+    (Aim::Figure8, "a new leader replicates an old entry that can still be replaced"),
+    (Aim::RepairedFollowerLeads, "a follower is elected after its entries were replaced"),
+    (Aim::ReadAtDeposedLeader, "a clerk reads from a deposed leader"),
+    (Aim::ReadAtNewLeader, "a clerk reads a write whose commit only a crashed leader knew"),
+    (Aim::CopiesAtRestoredLeader, "old requests reach a leader that has restarted or caught up"),
 ];
 
 impl Aim {

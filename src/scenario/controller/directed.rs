@@ -12,6 +12,7 @@ use crate::fact::internal::Fact;
 use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::steering::{elected_among, term_of};
+use crate::trace::aims::Aim;
 
 /// Long enough for the controller to handle all requests that were released.
 const SETTLE: Duration = Duration::from_millis(200);
@@ -49,7 +50,9 @@ pub(in crate::scenario) async fn deposed_queries(t: Tester) -> Step {
         let (term, others) = (term_of(&t, old), t.servers().filter(|server| *server != old).collect::<Vec<_>>());
         let below = Rc::new(t.cluster().controller_client_of(&[old]));
         // Let the clerk find the leader. It may happen not to lead any more.
-        if t.within(ANSWER, below.query(None)).await.is_none() {
+        let has_found_leader = t.within(ANSWER, below.query(None)).await.is_some();
+        t.note_aim(Aim::ReadAtDeposedLeader, has_found_leader);
+        if !has_found_leader {
             continue;
         }
         let cut = t.cluster().partition(&[&[old], &others]);

@@ -16,6 +16,7 @@ use crate::scenario::Tester;
 use crate::scenario::steering::{elected_among, revive_all, term_of};
 use crate::sim::JoinHandle;
 use crate::trace::RpcKind;
+use crate::trace::aims::Aim;
 
 /// Long enough for a request to arrive, and for the leader to replicate the command.
 const ARRIVAL: Duration = Duration::from_millis(50);
@@ -109,6 +110,7 @@ pub(in crate::scenario) async fn new_leader_reads(t: Tester) -> Step {
         let wrote = writing.has_ended_within(&t, ANSWER).await;
         t.crash(sides.old);
         elected_among(&t, &sides.others, sides.term).await?;
+        t.note_aim(Aim::ReadAtNewLeader, wrote);
         // If the write has not completed, a read does not have to return its value.
         if wrote {
             check_value(&t, &sides.above(&t), "k", &value).await?;

@@ -14,6 +14,7 @@ use crate::cluster::{Held, Step};
 use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::steering::{elected_among, once_in, pause, prefer, revive_all, term_of};
+use crate::trace::aims::Aim;
 
 /// Number of operations of each client.
 const OPERATIONS: u64 = 100;
@@ -123,7 +124,8 @@ impl Late {
     /// values.
     async fn arrive_at(self, t: &Tester, server: ServerId) -> Step {
         t.sleep_elections(1).await;
-        prefer(t, server).await;
+        let is_elected = prefer(t, server).await;
+        t.note_aim(Aim::CopiesAtRestoredLeader, is_elected && !self.copies.is_empty());
         self.copies.release_all();
         t.sleep(SETTLE).await;
         let everybody: Vec<ServerId> = t.servers().collect();

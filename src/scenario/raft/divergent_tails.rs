@@ -13,6 +13,7 @@ use crate::net::Messages;
 use crate::scenario::Tester;
 use crate::scenario::steering::{all_agree, elected_among, prefer, submit_many};
 use crate::trace::RpcKind;
+use crate::trace::aims::Aim;
 
 /// Long enough for a leader to send all its entries, no matter how it does this.
 const REPLICATION: Duration = Duration::from_secs(1);
@@ -47,7 +48,8 @@ pub(in crate::scenario) async fn tails_and_heartbeats(t: Tester) -> Step {
     drop(late);
     t.sleep_elections(3).await;
 
-    prefer(&t, follower).await;
+    let is_elected = prefer(&t, follower).await;
+    t.note_aim(Aim::RepairedFollowerLeads, is_elected);
     all_agree(&t).await
 }
 

@@ -8,6 +8,7 @@ use crate::base::{Command, ServerId};
 use crate::cluster::{Check, Retry, Step};
 use crate::fact::internal::Fact;
 use crate::scenario::Tester;
+use crate::trace::aims::Aim;
 
 /// An entry of an earlier term reaches a majority of five servers. It may still be replaced, because no entry of the
 /// leader's own term has reached a majority (§5.4.2).
@@ -29,14 +30,15 @@ pub(in crate::scenario) async fn figure8_steps(t: Tester) -> Step {
     let second = t.check_one_leader().await?;
     let rest: Vec<ServerId> = others.into_iter().filter(|other| *other != second).collect();
     rest.iter().for_each(|other| t.disconnect(*other));
-    t.submit(second, Command::integer(300)).await;
+    let rival = t.submit(second, Command::integer(300)).await;
     t.crash(second);
 
     // (c) The first leader or its follower becomes leader again, and the old entry reaches a majority.
     restart(&t, first)?;
     t.connect(follower);
     t.connect(rest[0]);
-    t.check_one_leader().await?;
+    let third = t.check_one_leader().await?;
+    t.note_aim(Aim::Figure8, contested.is_some() && rival.is_some() && [first, follower].contains(&third));
     t.sleep_elections(1).await;
     // A library commits it together with an empty entry of the new term.
     if t.applies(Check::NotCommitted, !t.profile().adds_own_entries)

@@ -13,7 +13,7 @@ use crate::net::Messages;
 use crate::net::rules::Lose;
 use crate::scenario::Tester;
 use crate::scenario::steering::{
-    TRIES, all_agree, once_in, pause, revive, revive_all, submit_everywhere, submit_many, term_of, until,
+    TRIES, all_agree, once_in, pause, prefer, revive, revive_all, submit_everywhere, submit_many, term_of, until,
 };
 use crate::scenario::trigger::{PATIENCE, Trigger};
 use crate::trace::aims::Aim;
@@ -111,7 +111,14 @@ pub(in crate::scenario) async fn late_snapshot(t: Tester) -> Step {
 ///
 /// A leader that waits for each reply only goes on if the replies are lost, and not held.
 async fn snapshot_of_applied_entries(t: &Tester, follower: ServerId, loses_replies: bool) -> Step<bool> {
-    let leader = t.check_one_leader().await?;
+    let mut leader = t.check_one_leader().await?;
+    // It can have won an election in an earlier try. It takes no snapshots, so it cannot send one.
+    if leader == follower {
+        leader = t.after(follower, 1);
+        if !prefer(t, leader).await {
+            return Ok(false);
+        }
+    }
     let (term, replies) = (term_of(t, follower), Messages::REPLIES.of(RpcKind::AppendEntries).from(follower));
     let lost = loses_replies.then(|| t.cluster().add_fault(Lose::new(replies, None)));
     let held = t.cluster().hold(replies);

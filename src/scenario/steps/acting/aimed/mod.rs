@@ -32,6 +32,7 @@ mod situations;
 use std::time::Duration;
 
 use self::chains::Blocked;
+use self::fixed_rounds::only_with_go;
 use self::round::Round;
 use super::play::Player;
 use crate::base::{ClientId, OrderBy as _};
@@ -48,9 +49,6 @@ const IDLE: Duration = Duration::from_millis(500);
 
 /// That time after the last round. The rules about duties need it.
 const LONG_IDLE: Duration = Duration::from_secs(3);
-
-/// Only Go has fixed rounds. Behind a constant, the compiler generates no code for them in other builds.
-const HAS_GO: bool = cfg!(feature = "go");
 
 /// Returns the first pair of each situation, then the second one of each, and so on.
 fn situations_in_turn(pairs: &[Pair]) -> Vec<Pair> {
@@ -94,8 +92,8 @@ impl Player {
                 break;
             }
         }
-        if HAS_GO && self.has_fixed_rounds(time) {
-            self.end_aimed_faults(without).await?;
+        if self.has_fixed_rounds(time) {
+            only_with_go(|| self.end_aimed_faults(without)).await?;
         }
         self.shared.load.is_off.set(false);
         Ok(())
@@ -103,10 +101,10 @@ impl Player {
 
     /// Blocks each kind of work in turn, in a random order.
     pub(super) async fn chain_faults(&self, time: Duration) -> Outcome {
-        if HAS_GO && self.has_fixed_rounds(time) && self.t.lab().has_groups() && self.spare_time() / 2 > time {
+        if self.has_fixed_rounds(time) && self.t.lab().has_groups() && self.spare_time() / 2 > time {
             self.t.let_crashes_end_calls();
             self.heal()?;
-            self.start_group_late().await?;
+            only_with_go(|| self.start_group_late()).await?;
         }
         let end = self.t.now() + time;
         self.prepare_rounds().await?;
@@ -135,8 +133,8 @@ impl Player {
                 break;
             }
         }
-        if HAS_GO && self.has_fixed_rounds(time) {
-            self.end_chained_faults().await?;
+        if self.has_fixed_rounds(time) {
+            only_with_go(|| self.end_chained_faults()).await?;
         }
         Ok(())
     }

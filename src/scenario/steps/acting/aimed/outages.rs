@@ -15,6 +15,11 @@ use crate::trace::internal::Event;
 /// The lengths of outages. Most solutions that give up do so early.
 const SECONDS: [u64; 10] = [5, 5, 5, 5, 6, 6, 8, 8, 12, 30];
 
+/// An outage is cut short near the test's time limit.
+fn is_long(outage: Duration) -> bool {
+    outage.as_secs() >= SECONDS[0]
+}
+
 impl Player {
     /// Lets the last group join while it is down. Its log is empty if no round has come before.
     pub(super) async fn start_group_late(&self) -> Outcome {
@@ -24,8 +29,8 @@ impl Player {
         self.join_first_groups().await?;
         self.write_all_keys().await?;
         self.toggle(late);
-        self.t.note_aim(Aim::LateGroup, true);
         let time = self.wait_out_outage().await;
+        self.t.note_aim(Aim::LateGroup, is_long(time));
         self.recover_from(time).await
     }
 
@@ -60,7 +65,7 @@ impl Round<'_> {
         self.player.submit(2);
         let time = self.player.wait_out_outage().await;
         self.player.recover_from(time).await?;
-        Ok(true)
+        Ok(is_long(time))
     }
 
     /// Calls are executed, but their clerks do not hear of that. A server must still recognise their next tries.
@@ -79,13 +84,13 @@ impl Round<'_> {
         let time = self.player.wait_out_outage().await;
         drop((unanswered, retries));
         self.player.recover_from(time).await?;
-        Ok(true)
+        Ok(is_long(time))
     }
 
     pub(super) async fn crash_sender_for_long(&self) -> Outcome<bool> {
         self.block_move(false).await?;
         let time = self.player.wait_out_outage().await;
         self.player.recover_from(time).await?;
-        Ok(true)
+        Ok(is_long(time))
     }
 }
