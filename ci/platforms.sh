@@ -54,14 +54,17 @@ windows_go() {
     root=$(go env GOROOT)
     cp -RL "$root"/{VERSION,go.env,lib,src} "$1"
     cp -RL "$root/pkg/include" "$1/pkg"
-    GOOS=windows go build -o "$1/pkg/tool/windows_amd64" cmd/{asm,compile,link,vet}
-    GOOS=windows go build -o "$1/bin" cmd/go
+    # Wine 8 lacks the call with which Go deletes files. This switch of Go's own tests selects the call for older systems.
+    echo 'package windows; func init() { TestDeleteatFallback = true }' >"$1/wine.go"
+    printf '{"Replace": {"%s": "%s"}}' "$root/src/internal/syscall/windows/wine.go" "$1/wine.go" >"$1/overlay.json"
+    GOOS=windows go build -overlay "$1/overlay.json" -o "$1/pkg/tool/windows_amd64" cmd/{asm,compile,link,vet}
+    GOOS=windows go build -overlay "$1/overlay.json" -o "$1/bin" cmd/go
 }
 
 windows() {
     build x86_64-pc-windows-gnu
-    export WINEPREFIX=$tools/wine WINEDEBUG=-all WINEPATH=Z:$tools/windows-$version/bin
-    windows_go "$tools/windows-$version"
+    export WINEPREFIX=$tools/wine WINEDEBUG=-all WINEPATH=Z:$tools/wine-go-$version/bin
+    windows_go "$tools/wine-go-$version"
     wineboot --init
     # Wine 8 lacks the library from which Rust and Go get random numbers.
     x86_64-w64-mingw32-gcc -x c -shared -o "$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll" - -ladvapi32 <<'C'
