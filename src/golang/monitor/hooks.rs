@@ -93,7 +93,7 @@ pub(in crate::golang) fn define<G: Monitored>(linker: &mut Linker<G>) -> Result<
     tells(linker, "lock", Monitor::lock)?;
     ends_work(linker, "unlock", Monitor::unlock)?;
     ends_work(linker, "wait", Monitor::wait)?;
-    asks(linker, "busy", 0, |guest, stack| guest.monitor().busy(stack).as_nanos() as u64)?;
+    asks(linker, "busy", 1, |guest, stack| guest.monitor().busy(stack).as_nanos() as u64)?;
     ends_work(linker, "exit", Monitor::exit)?;
     tells(linker, "changed", changed)?;
     tells(linker, "mark", |monitor, stack| {

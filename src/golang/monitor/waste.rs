@@ -39,6 +39,11 @@ impl Monitor {
     pub(super) fn busy(&mut self, stack: Stack<'_>) -> Duration {
         let Some(goroutine) = self.goroutines.get_mut(&stack.goroutine) else { return Duration::ZERO };
         goroutine.is_interrupted = true;
+        // One interruption can take several sleeps.
+        let earlier_sleeps = stack.argument(0);
+        if earlier_sleeps > 0 {
+            return Duration::ZERO;
+        }
         goroutine.interruptions += 1;
         if goroutine.interruptions > INTERRUPTIONS {
             return (self.now.since(self.last_message) / 2).min(LONGEST_PAUSE);

@@ -5,12 +5,40 @@ import _ "unsafe" // for go:linkname
 var (
 	// What the running goroutine has done since it got the processor.
 	raftlabCalls, raftlabInnerUnlocks uint32
+	raftlabStarts                     uint32
 	raftlabLocks                      int32
 	// Rounds of loops since a goroutine has waited. Gosched is no waiting.
 	raftlabRounds uint32
 	// Number of times that a goroutine has got the processor, and that one was forced to pause.
 	raftlabTurns, raftlabForced uint32
+	// Number of steps that have ended.
+	raftlabSteps uint32
 )
+
+// A goroutine that starts this many others in one turn waits for them. On a real machine, they would run on other processors
+// meanwhile, and their first result often ends its loop.
+const raftlabMostStarts = 64
+
+// raftlabStarted is called after each go statement.
+func raftlabStarted() {
+	if getg() == getg().m.curg {
+		raftlabStarts++
+	}
+}
+
+// raftlabAwaitStep sleeps until the step has ended. Only then does the server send its messages.
+func raftlabAwaitStep() {
+	step := raftlabSteps
+	for sleeps := uintptr(0); step == raftlabSteps; sleeps++ {
+		raftlabBusy(sleeps)
+		timeSleep(50_000 << sleeps)
+	}
+}
+
+// Timers that read the clock are no goroutines.
+func raftlabCanSleep() bool {
+	return getg().m.locks == 0 && getg() == getg().m.curg && raftlabMayPause() != 0
+}
 
 // raftlabCount lets a goroutine wait for a moment if it does something many times in one turn. Each pause makes the next
 // one come earlier and last longer, up to 0.8 ms. Otherwise, busy waiting would take most of the processor time.
@@ -19,13 +47,15 @@ func raftlabCount(times *uint32) {
 		raftlabCountInPrint()
 		return
 	}
-	// Timers that read the clock are no goroutines.
-	if *times++; *times >= 50_000>>min(raftlabForced, 9) && getg().m.locks == 0 && getg() == getg().m.curg && raftlabMayPause() != 0 {
+	if raftlabStarts >= raftlabMostStarts && raftlabLocks <= 0 && raftlabCanSleep() {
+		raftlabAwaitStep()
+	}
+	if *times++; *times >= 50_000>>min(raftlabForced, 9) && raftlabCanSleep() {
 		*times = 0
 		pause := int64(50_000) << min(raftlabForced, 4)
 		raftlabForced++
 		// A loop that neither locks nor reads the clock may be computing.
-		if idle := raftlabBusy(); idle > 0 && times == &raftlabCalls {
+		if idle := raftlabBusy(0); idle > 0 && times == &raftlabCalls {
 			timeSleep(max(pause, idle))
 			// A dozen calls show it whether anything is new.
 			raftlabCalls = 50_000>>9 - 12
@@ -73,8 +103,9 @@ func raftlabOverloaded() uint32
 // anyway, so that the server still sends and receives.
 func raftlabTurn() {
 	raftlabEndPrints()
-	raftlabCalls, raftlabInnerUnlocks, raftlabLocks = 0, 0, 0
+	raftlabCalls, raftlabInnerUnlocks, raftlabStarts, raftlabLocks = 0, 0, 0, 0
 	if raftlabTurns++; raftlabTurns%16 == 0 && netpollinited() && raftlabOverloaded() != 0 {
+		raftlabSteps++
 		list, delta := netpoll(1)
 		injectglist(&list)
 		netpollAdjustWaiters(delta)
@@ -98,6 +129,7 @@ func raftlabPoll(now, until int64) (list gList, delta int32, looksAgain bool) {
 			return list, 0, true
 		}
 		raftlabTurns, raftlabRounds = 0, 0
+		raftlabSteps++
 	}
 	list, delta = netpoll(delay)
 	return list, delta, list.empty() && delay != 0

@@ -16,7 +16,7 @@ func raftlabWaits(kind uintptr)
 
 //go:wasmimport gojs busy
 //go:noescape
-func raftlabBusy() int64
+func raftlabBusy(earlierSleeps uintptr) int64
 
 // The kinds of operations, in the same order as in `monitor/goroutine.rs`.
 const (
