@@ -25,6 +25,7 @@ mod same_runs;
 mod schema;
 mod school;
 mod sequences;
+mod shared_cache;
 mod stored;
 mod table;
 mod zero;

@@ -118,8 +118,10 @@ impl School {
         let mut command = self.grade(arguments);
         let mut child = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("it can be started");
         while self.played("raftlab-grades", name) < runs {
-            let ended = child.try_wait().expect("it is a child");
-            assert!(ended.is_none(), "it ended before {runs} runs of {name} were played: {ended:?}");
+            if let Some(status) = child.try_wait().expect("it is a child") {
+                let said = Ended::from(child.wait_with_output().expect("it has ended")).stderr;
+                panic!("it ended with {status} before {runs} runs of {name} were played:\n{said}");
+            }
             std::thread::sleep(Duration::from_millis(5));
         }
         child

@@ -47,9 +47,11 @@ pub struct Library {
 /// If cargo is missing or fails, or if the compiler does not support WebAssembly. Cargo prints its messages to stderr.
 pub fn library(raftlab: &Raftlab, more: &[String], cache: &Path) -> Result<Library, String> {
     let (package, target) = (cache.join("package"), cache.join("target"));
-    take(&package)
-        .and_then(|()| write(&package, raftlab, more))
-        .map_err(|error| format!("cannot write to {}: {error}", package.display()))?;
+    let cannot_write = |error: io::Error| format!("cannot write to {}: {error}", package.display());
+    take(&package).map_err(cannot_write)?;
+    // Another command with this cache would otherwise rewrite the package while cargo reads it.
+    let _lock = owned::lock_marked(&package).map_err(cannot_write)?;
+    write(&package, raftlab, more).map_err(cannot_write)?;
     let chosen = std::env::var_os("RUSTC").filter(|compiler| !compiler.is_empty()).map(PathBuf::from);
     let rustc = chosen.as_deref().unwrap_or(Path::new("rustc"));
     let sysroot = PathBuf::from(ask(rustc, &["--print", "sysroot"], &package)?);
