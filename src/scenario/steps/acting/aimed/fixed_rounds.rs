@@ -102,7 +102,7 @@ impl Player {
             self.t.note_aim(aim, has_arisen);
             self.await_calls().await?;
             self.check_service().await?;
-            if has_arisen {
+            if has_arisen || self.is_too_late_for(aim) {
                 break;
             }
         }

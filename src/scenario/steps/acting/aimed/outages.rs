@@ -42,8 +42,18 @@ impl Player {
         Ok(())
     }
 
+    /// The recovery can take the other half.
+    fn longest_outage(&self) -> Duration {
+        self.spare_time() / 2
+    }
+
+    pub(super) fn is_too_late_for(&self, aim: Aim) -> bool {
+        let is_outage = matches!(aim, Aim::OutageOfServers | Aim::OutageOfClerks | Aim::OutageOfSender);
+        is_outage && !is_long(self.longest_outage())
+    }
+
     async fn wait_out_outage(&self) -> Duration {
-        let time = Duration::from_secs(self.pick(&SECONDS)).min(self.spare_time() / 2);
+        let time = Duration::from_secs(self.pick(&SECONDS)).min(self.longest_outage());
         self.t.sleep(time).await;
         time
     }
