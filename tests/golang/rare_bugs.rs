@@ -38,3 +38,16 @@ fn chained_faults_find_a_wrong_answer_and_a_lost_shard() {
         Solution::new().with_services().with_bug(patch).run(&arguments).says(1, &[finding]);
     }
 }
+
+/// This leader is silent while a reply is held back, so its follower wins an election in the first try.
+#[test]
+fn late_snapshot_arises_with_a_leader_that_waits_for_each_reply() {
+    let one_at_a_time = "if !rf.calling[peer].TryLock() { return }; defer rf.calling[peer].Unlock(); var reply ";
+    let solution = Solution::new()
+        .with("raft/raft.go", "type Raft struct {", "type Raft struct {\n\tcalling [3]sync.Mutex")
+        .with("raft/replication.go", "peer != rf.me && rf.underWay[peer] == nothing", "false")
+        .with("raft/replication.go", "var reply ", one_at_a_time)
+        .with("raft/snapshot.go", "var reply ", one_at_a_time);
+    let ended = solution.run(&["test", "late-snapshot", "-n", "3", "-v", "--verdict-only", "--traces", "none"]);
+    ended.says(0, &["aimed situations: 2 of 2 arose"]);
+}

@@ -41,3 +41,18 @@ fn situations_that_never_arose_are_named() {
     bench.write("short.toml", "[[test]]\nname = 'short'\nservers = 3\nsteps = 'aim faults for 1 s'\n");
     bench.run(&["test", "short.toml", "-n", "1", "-v"]).says(0, &["aimed situations: 1 of 5 arose", "never arose: "]);
 }
+
+#[test]
+fn directed_tests_reach_their_situations() {
+    let tests = [
+        "figure8-steps",
+        "tails-and-heartbeats",
+        "controller-deposed-queries",
+        "kv-new-leader-reads",
+        "kv-copies-and-snapshots",
+    ];
+    for test in tests {
+        let ended = Bench::new().run(&["test", test, "-n", "2", "-v", "--traces", "none"]);
+        ended.says(0, &["aimed situations: 1 of 1 arose"]);
+    }
+}

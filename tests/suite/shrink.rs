@@ -40,6 +40,13 @@ fn result_is_small_and_only_catches_the_mistake() {
 }
 
 #[test]
+fn verdict_only_does_not_search_when_a_failure_became_inevitable() {
+    let bench = Bench::impostor("forgets-log");
+    bench.run(&["test", "2C/persist3", "-n", "20", "--verdict-only", "--verbose", "--out", "runs"]).says(1, &[]);
+    bench.run(&["grep", "inevitable", "runs"]).says(1, &[]);
+}
+
+#[test]
 fn a_campaign_writes_a_small_test_for_each_cause() {
     let bench = Bench::impostor("forgets-log");
     let ended = bench.run(&["test", "2C/persist3", "-n", "20", "--shrink", "--verbose", "--out", "runs"]);
