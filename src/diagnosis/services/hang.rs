@@ -36,7 +36,7 @@ impl Explainer<'_> {
         let since = since.unwrap_or(called);
 
         let mut found = Diagnosis::UNKNOWN;
-        if !record.lab.has_contracts() {
+        if super::HAS_GO && !record.lab.has_contracts() {
             found = found.and(self.missing_link(client, recently, end));
         }
         if let Some(open) = blocked {

@@ -48,6 +48,10 @@ use crate::trace::internal::{Event, Sink};
 /// A handler that polls, or that stalls, has seen its result after this time.
 const WAKE_UP: Duration = Duration::from_millis(60);
 
+/// Only services in Go have contracts, and show their fields and the paths of their requests. The compiler generates no code
+/// behind this condition while it is false.
+const HAS_GO: bool = cfg!(any(feature = "go", test));
+
 /// What a replay has shown of a service.
 pub(super) struct ServiceRecord {
     lab: LabKind,

@@ -14,7 +14,7 @@ impl<'a> Explainer<'a> {
     pub(super) fn follow_read(&self, history: &KeyHistory<'a>, read: &'a Operation) -> Option<Diagnosis> {
         let (record, returned) = (self.service?, read.returned?);
         let operations = &record.operations;
-        if !record.follows_entries || operations.raft_failed.is_some_and(|at| at <= returned) {
+        if !super::HAS_GO || !record.follows_entries || operations.raft_failed.is_some_and(|at| at <= returned) {
             return None;
         }
         let mut replies = read.entries().filter_map(|(request, _)| request.reply.as_ref());

@@ -1,8 +1,8 @@
 //! Which lines explain a wrong result of a service.
 
-use super::ServiceRecord;
 use super::operations::Operation;
 use super::writes::{KeyHistory, WriteFault};
+use super::{HAS_GO, ServiceRecord};
 use crate::base::Instant;
 use crate::cluster::LabKind;
 use crate::diagnosis::chain::has_old_call;
@@ -51,10 +51,7 @@ impl<'a> Explainer<'a> {
         if finding.evidence.iter().any(|fact| matches!(fact, Fact::TooSlow { .. })) {
             return self.slow_through_missed_results(at);
         }
-        // Only services in Go have contracts. Without a caller, the compiler generates no code for them.
-        if cfg!(any(feature = "go", test))
-            && let Some(found) = self.broken_contract(finding, at)
-        {
+        if HAS_GO && let Some(found) = self.broken_contract(finding, at) {
             return Some(found);
         }
         let mut found = self.hang(&finding.evidence, at).unwrap_or(Diagnosis::UNKNOWN);
@@ -85,7 +82,7 @@ impl<'a> Explainer<'a> {
             return altered;
         }
         let record = self.service?;
-        let difference = record.states.first_difference(at);
+        let difference = if HAS_GO { record.states.first_difference(at) } else { None };
         if record.lab.has_contracts() {
             // The groups do not store the configurations.
             let is_query = |fact: &Fact| matches!(fact, Fact::CallReturned { call, .. } if call.name == "Query");

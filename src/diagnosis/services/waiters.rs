@@ -83,6 +83,9 @@ impl Explainer<'_> {
 
     /// Explains a slow test if most of its time has passed in calls that have missed their results, until a timeout ended them.
     pub(super) fn slow_through_missed_results(&self, end: Instant) -> Option<Diagnosis> {
+        if !super::HAS_GO {
+            return None;
+        }
         let mut lost = std::time::Duration::ZERO;
         let mut first = None;
         for (request, entry) in self.service?.operations.all.iter().flat_map(|operation| operation.entries()) {

@@ -30,6 +30,10 @@ pub(super) fn field_budget(test: &Test, rules: RuleSet, is_demanded: bool, mut r
 impl States {
     /// Returns the first violation of the rule.
     pub(super) fn violation(&self, end: Instant) -> Option<Observation> {
+        // Only servers in Go show their fields. This keeps the comparison out of other builds.
+        if !cfg!(any(feature = "go", test)) {
+            return None;
+        }
         let difference = self.first_difference(end)?;
         let (statement, _, effect) =
             difference.statements().into_iter().find(|(statement, ..)| !statement.is_empty())?;
