@@ -29,8 +29,9 @@ first=(
     go_class::course_tests_alone_can_decide
 )
 
-# The tests that belong to the last command. Each takes about half a minute or more of CPU time, and faster ones cover most of its code.
+# The tests that belong to the last command. Each takes from ten seconds to minutes, and faster ones cover most of its code.
 slowest=(
+    a_server_may_pause_before_it_restores_its_state
     adapters::adapter_in_the_manual_passes
     adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
     both_compilers_play_the_same_runs
@@ -38,6 +39,7 @@ slowest=(
     concurrency::shrinking_names_the_stall_that_matters
     duties::check_of_a_part_gives_each_branch_an_occasion
     explained::wrong_result_leads_to_the_first_missing_link
+    garbage_collection_takes_no_virtual_time
     going_back::check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first
     hangs::check_ends_a_hang_without_a_verdict_and_replay_repeats_that
     hangs::test_goes_on_to_the_time_limit
@@ -45,6 +47,8 @@ slowest=(
     library::one_process_tests_twenty_solutions
     planted_bugs_are_caught
     prints::failure_is_replayed_with_prints_and_searched_after_other_edits
+    rare_bugs::chained_faults_find_a_wrong_answer_and_a_lost_shard
+    servers_cannot_exchange_data_as_names_of_types
     servers_share_their_registered_types
     services::diagram_opens_at_the_failure
     services::mistake_in_the_raft_of_a_group_has_its_line
@@ -54,19 +58,27 @@ slowest=(
     solution_may_apply_while_it_holds_its_lock
     steps::report_names_the_first_wrong_step_or_the_missing_link
     toolchains::newer_go_fails_the_check_if_it_hides_races_or_maps
+    toolchains::newer_go_is_checked_once
     unfinished::check_stops_at_the_part_that_is_not_written
+    unfinished::missing_pieces_are_named_instead_of_correct_lines
     unfinished::storms_end_early_and_never_pass
     watch::terminal::bug_is_shown_and_its_repair_confirmed
     autograder::crate_is_found_in_a_subfolder
+    changes::class_that_is_killed_twice_gets_the_same_files
+    class::huge_configurations_end_the_run
     class::runs_of_a_submission_share_a_time_quota
     fairness::repairing_a_mistake_never_lowers_the_score
     go_slices::gnu_parallel_grades_a_class
     interrupted::full_disk_is_reported_with_the_file
     interrupted::killed_and_resumed_grading_gives_the_same_grades
     same_runs::graded_runs_equal_those_of_students
+    campaigns::resume::killed_campaign_can_be_resumed
+    directed::directed_tests_reach_their_situations
     libraries::raft_rs_passes_and_a_new_adapter_says_what_to_write
     student::each_part_passes_once_it_is_written
+    student::new_crate_says_what_to_write_first
     student::solution_passes_and_its_readme_commands_work
+    student::submission_for_an_earlier_release_passes
     variants::patient_clerk
     variants::pulls_shards
     variants::pushes_shards
@@ -215,7 +227,6 @@ full() {
 
 # Runs the built programs as a user would.
 commands() {
-    # tests/suite/student.rs has already built and run raftlab without features, in the release profile.
     main_job 5
     "$target/debug/examples/reference" test 2A --iterations 5 --traces none
 

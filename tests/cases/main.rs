@@ -24,7 +24,7 @@ const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
 /// The seed of the rewrites. It also chooses the cases that are rewritten by day: one in so many.
 const SEED: &str = "1";
-const REWRITTEN_BY_DAY: u32 = 12;
+const REWRITTEN_BY_DAY: u32 = 24;
 
 fn main() -> ExitCode {
     let mut trials = runner_tests::all();

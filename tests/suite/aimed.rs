@@ -43,7 +43,7 @@ fn situations_that_never_arose_are_named() {
 }
 
 #[test]
-fn directed_tests_reach_their_situations() {
+fn directed_tests_record_their_aims() {
     let tests = [
         "figure8-steps",
         "tails-and-heartbeats",

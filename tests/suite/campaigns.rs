@@ -181,7 +181,7 @@ mod resume {
 
     #[test]
     #[cfg(unix)]
-    #[ignore = "slow: ci/check.sh --full runs it"]
+    #[ignore = "slow: ci/check.sh --slow runs it"]
     fn killed_campaign_can_be_resumed() {
         let bench = Bench::new();
         let arguments = ["test", "2A", "-n", "2000", "-j", "1", "--traces", "none", "--out", "out"];

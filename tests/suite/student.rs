@@ -94,7 +94,7 @@ impl Crate {
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --full runs it"]
+#[ignore = "builds a crate: ci/check.sh --slow runs it"]
 fn new_crate_says_what_to_write_first() {
     let student = Crate::new("my-raft", &[]).unoptimised();
     student.is_tidy();
@@ -208,7 +208,7 @@ fn solution_passes_and_its_readme_commands_work() {
 }
 
 #[test]
-#[ignore = "builds a crate: ci/check.sh --full runs it"]
+#[ignore = "builds a crate: ci/check.sh --slow runs it"]
 fn submission_for_an_earlier_release_passes() {
     let student = Crate::new("earlier", &[]).unoptimised();
     fs::remove_dir_all(student.bench.path("earlier/src")).expect("it is there");
