@@ -102,6 +102,15 @@ fn habits_cause_no_error_and_blind_no_rule() {
 }
 
 #[test]
+fn count_of_votes_is_no_other_vote_after_a_restart() {
+    let play = ["test", "swarm-3", "late-messages", "-n", "2", "--rules", "wrong-step", "--traces", "none"];
+    let solution = Solution::new().with_habits(&only(&["counts-votes-in-its-vote"]));
+    solution.run(&play).says(0, &["rules: no findings"]);
+    let forgets = solution.with("raft/persist.go", "&rf.votedFor", "new(int)");
+    forgets.run(&play).says(0, &["votedFor did not come back"]);
+}
+
+#[test]
 fn refused_vote_must_not_restart_a_timer() {
     let solution = Solution::new()
         .with("raft/election.go", "\tif changed {", "\trf.restartTimer()\n\tif changed {")

@@ -76,6 +76,8 @@ pub(in crate::golang) struct State {
     role: Option<[Option<i64>; 2]>,
     /// The value that stands for its own vote, in a solution that hides this.
     own_vote: Option<i64>,
+    /// The term in which it had such a vote when it crashed, until its state is first read.
+    pub(in crate::golang) own_vote_before_crash: Option<Term>,
     /// When its election timer ends, if that is known.
     pub(in crate::golang) deadline: Option<Instant>,
     pub(in crate::golang) base: LogBase,
@@ -120,10 +122,23 @@ impl State {
 
     /// Copies another state, and reuses the memory of this one.
     pub(in crate::golang) fn copy(&mut self, other: &State) {
-        let State { inspection, role, own_vote, deadline, base, compacted, terms, progress, is_torn, extent } = other;
+        let State {
+            inspection,
+            role,
+            own_vote,
+            own_vote_before_crash,
+            deadline,
+            base,
+            compacted,
+            terms,
+            progress,
+            is_torn,
+            extent,
+        } = other;
         (self.inspection, self.role, self.base, self.is_torn, self.extent) =
             (*inspection, *role, *base, *is_torn, *extent);
         (self.own_vote, self.deadline) = (*own_vote, *deadline);
+        self.own_vote_before_crash = *own_vote_before_crash;
         self.compacted = *compacted;
         self.terms.clone_from(terms);
         self.progress.clone_from(progress);
@@ -202,7 +217,9 @@ impl Layout {
             let stored = values.number(&vote.field).filter(|stored| *stored >= 0);
             let follows = self.role.as_ref().is_some_and(|(_, follower)| role == Some(*follower));
             let is_unchanged = (state.inspection.current_term, state.own_vote) == (current_term, stored);
-            state.own_vote = stored.filter(|_| !follows || is_unchanged);
+            // A candidate restarts as a follower, and its value must not be taken for the number of another server.
+            let is_restored = state.own_vote_before_crash.take() == Some(current_term);
+            state.own_vote = stored.filter(|_| !follows || is_unchanged || is_restored);
             voted_for = state.own_vote.map(|_| at.me).or(voted_for);
         }
         let was_read = state.role.replace([role, self.leader.as_ref().and_then(|leader| values.number(leader))]);

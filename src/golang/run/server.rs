@@ -35,6 +35,9 @@ const QUESTIONS: usize = 3;
 /// Pause before the tester asks again whether `Start` has returned.
 const MOMENT: Duration = Duration::from_micros(100);
 
+/// The term in which a server has voted for itself, while it stores another value than its number.
+type OwnVote = Rc<Cell<Option<Term>>>;
+
 /// One life of a server.
 pub(super) struct Server {
     boot: Boot,
@@ -47,6 +50,8 @@ pub(super) struct Server {
     lagging: Cell<Option<ServerState>>,
     /// State that its memory showed when its last actions took effect.
     shown: RefCell<State>,
+    /// All lives of this server share it.
+    own_vote: OwnVote,
     /// The last base of the log that it is known to have saved.
     saved_base: Cell<Option<LogBase>>,
     /// Where the log began in memory when this life last saved something.
@@ -158,7 +163,12 @@ impl Server {
     /// Creates a server that has not begun to work.
     pub(super) fn new(program: Arc<Program>, boot: Boot, outside: Vec<Callee>) -> Rc<Server> {
         let whereabouts = Whereabouts { root: 0, me: boot.me, servers: boot.peers.len() };
-        let instance = Instance::new(program, boot.ctx.environment(), whereabouts);
+        let environment = boot.ctx.environment();
+        let own_votes = environment.shared::<RefCell<FxHashMap<Option<ServerId>, OwnVote>>>();
+        let server = environment.server().map(|life| life.server);
+        let own_vote = own_votes.borrow_mut().entry(server).or_default().clone();
+        let instance = Instance::new(program, environment, whereabouts);
+        instance.guest.open().state.own_vote_before_crash = own_vote.get();
         let has_snapshot = !boot.persister.snapshot().is_empty();
         instance.guest.open().has_snapshot = has_snapshot;
         Rc::new(Server {
@@ -166,6 +176,7 @@ impl Server {
             state: Cell::new(ServerState { term: 0, is_leader: false }),
             lagging: Cell::new(None),
             shown: RefCell::default(),
+            own_vote,
             saved_base: Cell::new(None),
             base_at_save: Cell::new(None),
             base_after_save: Cell::new(None),
@@ -450,6 +461,9 @@ impl Server {
     fn show(&self) {
         let (mailbox, mut shown) = (self.instance.guest.open(), self.shown.borrow_mut());
         shown.copy(&mailbox.state);
+        if shown.own_vote_before_crash.is_none() {
+            self.own_vote.set(shown.hides_own_vote().then_some(shown.inspection.current_term));
+        }
         shown.is_torn |= mailbox.wait.is_none() || mailbox.whereabouts.root == 0;
     }
 
