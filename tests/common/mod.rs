@@ -165,12 +165,18 @@ pub(crate) fn copy_all(from: &Path, to: &Path) {
 
 /// Applies a unified diff to the files in a folder.
 pub(crate) fn patch(folder: &Path, diff: &str) {
+    try_patch(folder, diff).expect("it applies");
+}
+
+/// After an error, some files can have changed.
+pub(crate) fn try_patch(folder: &Path, diff: &str) -> Result<(), diffy::ApplyError> {
     for part in diff.split("--- a/").skip(1).map(|part| format!("--- {part}")) {
         let patch = diffy::Patch::from_str(&part).expect("it is sound");
         let file = folder.join(patch.original().expect("it names a file"));
         let text = std::fs::read_to_string(&file).expect("the file is there");
-        std::fs::write(file, diffy::apply(&text, &patch).expect("it applies")).expect("it can be written");
+        std::fs::write(file, diffy::apply(&text, &patch)?).expect("it can be written");
     }
+    Ok(())
 }
 
 fn example(name: &str) -> PathBuf {

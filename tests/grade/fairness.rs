@@ -25,6 +25,13 @@ fn gallery() -> Vec<String> {
     bugs
 }
 
+/// Two patches can change the same lines.
+fn go_together(bug: &str, other: &str) -> bool {
+    let school = School::for_go();
+    school.hand_in_go("both", Some(bug));
+    common::try_patch(&school.bench.path("both"), &patch(other)).is_ok()
+}
+
 /// Removes all saving, as before part C.
 fn forget_persistence(school: &School, name: &str) {
     let (file, begin) = (format!("{name}/src/raft/persist.go"), "func (rf *Raft) persist() {\n");
@@ -40,9 +47,12 @@ fn score(school: &School, name: &str) -> f64 {
 #[test]
 fn repairing_a_mistake_never_lowers_the_score() {
     let (school, bugs) = (School::for_go(), gallery());
-    // Each bug appears alone, and together with the next one.
-    let pairs: Vec<(&String, &String)> = bugs.iter().zip(bugs.iter().cycle().skip(1)).collect();
-    for (bug, next) in &pairs {
+    // Each bug appears alone, and together with the next one that fits.
+    let mut pairs = Vec::new();
+    for (place, bug) in bugs.iter().enumerate() {
+        let mut others = bugs[place + 1..].iter().chain(&bugs[..place]);
+        let next = others.find(|other| go_together(bug, other)).expect("one of them fits");
+        pairs.push((bug, next));
         school.hand_in_go(&format!("class/{bug}"), Some(bug));
         school.hand_in_go(&format!("class/{bug}+{next}"), Some(bug));
         common::patch(&school.bench.path(format!("class/{bug}+{next}")), &patch(next));
