@@ -130,8 +130,8 @@ runs_in() {
 }
 
 # Prints a summary in JSON. Each slice explains one of its own runs, so a line of code can come with the time and the values of
-# another run than on one machine.
-summary_in() { jq -c 'select(.type != "run") | del(.locations[]? | .at_us, .says)' "$1"; }
+# another run than on one machine. Whether a problem is new depends on the commands before.
+summary_in() { jq -c 'select(.type != "run") | del(.locations[]? | .at_us, .says) | del(.problems[]?.change)' "$1"; }
 
 start_cluster
 cd "$work"
