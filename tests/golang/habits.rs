@@ -110,6 +110,17 @@ fn count_of_votes_is_no_other_vote_after_a_restart() {
     forgets.run(&play).says(0, &["votedFor did not come back"]);
 }
 
+/// In the first run, a leader appends and is elected again during one stall. In the second, a follower answers old requests after a pause.
+#[test]
+fn work_in_several_terms_is_no_wrong_step() {
+    let solution = Solution::new().with_habits(&only(&["polls-its-timer"]));
+    for (test, runs) in [("swarm-3", "1"), ("swarm-log", "33")] {
+        let last = format!("{runs}/{runs}");
+        let play = ["test", test, "-n", runs, "--partition", &last, "--rules", "wrong-step", "--traces", "none"];
+        solution.run(&play).says(0, &["rules: no findings"]);
+    }
+}
+
 #[test]
 fn refused_vote_must_not_restart_a_timer() {
     let solution = Solution::new()

@@ -153,7 +153,10 @@ pub(super) fn keeps_next_in_log(step: &Arc<Step>, group: &Group) -> Option<Wrong
 
 pub(super) fn commits(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let (before, after) = (step.before.commit?, step.after.commit?);
-    let may_have_learned = !step.after.leads() && step.received_replies().count() != step.inputs.len().max(1);
+    // After a pause, a step can answer requests that an earlier one has received.
+    let has_answered = step.outputs.replies.iter().any(|rpc| !rpc.is_for_votes());
+    let has_only_replies = step.received_replies().count() == step.inputs.len().max(1);
+    let may_have_learned = !step.after.leads() && (has_answered || !has_only_replies);
     // A stall can join several steps. The server has then committed in some term that the last state no longer shows.
     let has_several_terms = step.inputs.len() > 1 && step.before.term != step.after.term;
     if after <= before || may_have_learned || has_several_terms || Some(after) <= step.after.base() {

@@ -124,6 +124,7 @@ impl Comparison {
         let Some(member) = self.group.members.get(&server) else { return };
         // After a step that was cut short, the next one contains the rest of its work.
         let is_clear = step.is_whole && (step.boots() || member.last.as_ref().is_none_or(|last| last.is_whole));
+        let is_clear = is_clear && !step.joins_election_with_other_work();
         let own = self.wrong.iter_mut().filter(|((owner, _), _)| *owner == server).flat_map(|(_, list)| list);
         for (_, earlier) in own.filter(|(_, earlier)| earlier.repaired.is_none() && earlier.is_repaired_by(step)) {
             earlier.repaired = Some(step.end);

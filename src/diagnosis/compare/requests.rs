@@ -96,6 +96,10 @@ fn of_candidate(step: &Arc<Step>, rpc: &Rpc, group: &Group) -> Option<WrongStep>
     {
         return None;
     }
+    // A stall can join many changes of the log into one step, which shows no state in between.
+    if [step, campaign.unwrap_or(step)].iter().any(|one| one.before.last_entry() != one.after.last_entry()) {
+        return None;
+    }
     let (own_term, index) = step.after.last_entry()?;
     let field = if index == last_log_index { Argument::EntryTerm } else { Argument::Index };
     let truth = format!("its last entry is at index {index}, and of term {own_term}");

@@ -261,6 +261,16 @@ impl Step {
         self.after.leads() && !(self.before.leads() && self.before.term == self.after.term)
     }
 
+    /// While one goroutine stalls, the others can work in one role, and then win a whole election. The states before and after
+    /// such a step do not show which role has made a change.
+    pub(in crate::diagnosis) fn joins_election_with_other_work(&self) -> bool {
+        let is_new_vote = |rpc: &Rpc| rpc.is_for_votes() && rpc.request.term() == Some(self.after.term);
+        let leads_new_term = self.after.leads() && self.after.term > self.before.term;
+        leads_new_term
+            && self.received_replies().any(is_new_vote)
+            && (self.before.leads() || self.received_requests().any(|rpc| !rpc.is_for_votes()))
+    }
+
     /// Returns whether a statement reads or writes a variable.
     pub(in crate::diagnosis) fn uses(&self, variable: Variable) -> bool {
         self.accesses.iter().any(|access| access.is_to(variable))
