@@ -266,7 +266,12 @@ impl Mailbox {
                     self.questions.sent(&call.facts);
                 }
             }
-            Deed::Answered { facts, .. } if facts.term().is_some() => self.questions.sent(facts),
+            Deed::Answered { facts, .. } => {
+                self.questions.handled();
+                if facts.term().is_some() {
+                    self.questions.sent(facts);
+                }
+            }
             Deed::Started { answer, .. } => {
                 self.monitor.stalls.start_returned(self.monitor.now);
                 self.questions.started(answer.map(|started| started.term));

@@ -24,6 +24,8 @@ pub(super) struct Questions {
     is_leader: bool,
     /// Whether anything has contradicted the last answer.
     is_doubtful: bool,
+    /// The highest term in any of its messages.
+    heard: Term,
     /// Whether it has sent a leader's request since it said that it does not lead. Its memory may show that only later.
     acts_as_leader: bool,
 }
@@ -55,6 +57,12 @@ impl Questions {
     /// Notes the term in a message from another Raft, or that it is unknown.
     pub(super) fn heard(&mut self, term: Option<Term>) {
         self.is_doubtful |= term.is_none_or(|term| term > self.term);
+        self.heard = self.heard.max(term.unwrap_or_default());
+    }
+
+    /// Notes the end of a handler. If that has stalled, the last answer can be from before it adopted the term of its request.
+    pub(super) fn handled(&mut self) {
+        self.is_doubtful |= self.heard > self.term;
     }
 
     /// Notes a request or a reply to another Raft.
@@ -72,6 +80,19 @@ impl Questions {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_answer_during_a_handler_does_not_count_for_its_end() {
+        let mut questions = Questions::default();
+        questions.heard(Some(6));
+        for term in [3, 6] {
+            assert!(questions.ask(0, None, false));
+            questions.answered(term, false);
+            assert!(!questions.ask(0, None, false));
+            questions.handled();
+        }
+        assert!(!questions.ask(0, None, false));
+    }
 
     #[test]
     fn an_unreadable_server_is_asked_after_news_and_from_time_to_time() {
