@@ -29,7 +29,7 @@ first=(
     go_class::course_tests_alone_can_decide
 )
 
-# The tests that belong to the last command. Each takes from ten seconds to minutes, and faster ones cover most of its code.
+# The tests that belong to the last command. Each takes from ten seconds to minutes. Only these compile the crate of `raftlab new`.
 slowest=(
     a_server_may_pause_before_it_restores_its_state
     adapters::adapter_in_the_manual_passes
