@@ -110,6 +110,19 @@ fn count_of_votes_is_no_other_vote_after_a_restart() {
     forgets.run(&play).says(0, &["votedFor did not come back"]);
 }
 
+/// Followers keep their votes, so that they cannot show the mistake.
+#[test]
+fn lost_count_of_votes_is_no_restored_vote() {
+    let forgets = "rf.restore(); if rf.role != Follower { rf.role, rf.votedFor = Follower, 0 }";
+    let solution = Solution::new()
+        .with_habits(&only(&["counts-votes-in-its-vote"]))
+        .with("raft/persist.go", ", rf.log}", ", rf.log, rf.role}")
+        .with("raft/persist.go", "&rf.log}", "&rf.log, &rf.role}")
+        .with("raft/raft.go", "rf.restore()", forgets);
+    let play = ["test", "persist1", "-n", "2", "--rules", "wrong-step", "--traces", "none"];
+    solution.run(&play).says(0, &["votedFor did not come back"]);
+}
+
 /// In the first run, a leader appends and is elected again during one stall. In the second, a follower answers old requests after a pause.
 #[test]
 fn work_in_several_terms_is_no_wrong_step() {

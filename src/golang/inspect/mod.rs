@@ -45,7 +45,7 @@ pub(super) use log::LogBase;
 pub use mapping::{Mapping, Unknown};
 pub(super) use message::{Facts, Messages, Place};
 pub(super) use rivals::{Doubt, Evidence, settle};
-pub(super) use state::{Layout, State, Watched, Whereabouts};
+pub(super) use state::{Layout, State, VoteBeforeCrash, Watched, Whereabouts};
 pub(super) use tree::{Limits, NoPart, Reader, Value, Variable};
 pub(super) use walk::{Arguments, Objects, Position};
 

@@ -32,9 +32,14 @@ pub(in crate::golang) struct Form {
 }
 
 impl Form {
-    pub(super) fn unknown(&self) -> Variables {
+    pub(in crate::golang) fn unknown(&self) -> Variables {
         let vote = if self.vote == Stored::Hidden { Variables::SAVED_VOTE } else { Variables::NONE };
         if self.log == Stored::Hidden { vote.and(Variables::SAVED_LOG) } else { vote }
+    }
+
+    /// Decodes the term and the vote of a saved state. Unlike the log, they need nothing from the server's memory.
+    pub(in crate::golang) fn read_at_boot(&self, bytes: &[u8], servers: usize) -> Option<SavedState> {
+        self.read(bytes, &[LogBase::default()], (None, servers), &mut None).map(|(saved, _)| saved)
     }
 
     /// Decodes a saved state, and the terms of the saved entries. Returns none if the base of the log is unknown. `vote` is

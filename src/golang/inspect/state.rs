@@ -7,7 +7,7 @@ use super::log::{Log, LogBase, Number, natural};
 use super::timer::Timer;
 use super::value::{Memory, Values};
 use crate::base::{Index, Instant, ServerId, Term};
-use crate::trace::{Inspection, Progress, Role, Variable, Variables};
+use crate::trace::{Inspection, Progress, Role, SavedState, Variable, Variables};
 
 /// Where a solution keeps its state in memory.
 #[derive(Clone, Debug)]
@@ -57,6 +57,21 @@ impl Vote {
     }
 }
 
+/// A server's vote for itself, for which it stores another value than its number.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::golang) struct VoteBeforeCrash {
+    pub(in crate::golang) term: Term,
+    /// What it has saved, if raftlab can decode the vote in that.
+    pub(in crate::golang) saved: Option<SavedState>,
+}
+
+impl VoteBeforeCrash {
+    /// `value` is the field after the restart, read as the number of a server.
+    fn is_restored(self, term: Term, value: Option<ServerId>) -> bool {
+        self.term == term && self.saved.is_none_or(|saved| saved.voted_for == value)
+    }
+}
+
 /// The server whose memory is read.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::golang) struct Whereabouts {
@@ -76,8 +91,8 @@ pub(in crate::golang) struct State {
     role: Option<[Option<i64>; 2]>,
     /// The value that stands for its own vote, in a solution that hides this.
     own_vote: Option<i64>,
-    /// The term in which it had such a vote when it crashed, until its state is first read.
-    pub(in crate::golang) own_vote_before_crash: Option<Term>,
+    /// Such a vote that it had when it crashed, until its state is first read.
+    pub(in crate::golang) own_vote_before_crash: Option<VoteBeforeCrash>,
     /// When its election timer ends, if that is known.
     pub(in crate::golang) deadline: Option<Instant>,
     pub(in crate::golang) base: LogBase,
@@ -218,7 +233,8 @@ impl Layout {
             let follows = self.role.as_ref().is_some_and(|(_, follower)| role == Some(*follower));
             let is_unchanged = (state.inspection.current_term, state.own_vote) == (current_term, stored);
             // A candidate restarts as a follower, and its value must not be taken for the number of another server.
-            let is_restored = state.own_vote_before_crash.take() == Some(current_term);
+            let is_restored =
+                state.own_vote_before_crash.take().is_some_and(|own| own.is_restored(current_term, voted_for));
             state.own_vote = stored.filter(|_| !follows || is_unchanged || is_restored);
             voted_for = state.own_vote.map(|_| at.me).or(voted_for);
         }

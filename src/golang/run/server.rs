@@ -23,7 +23,7 @@ use crate::api::{ApplyMsg, Blocked, Boot, Command, Inspect, ServerState, Snapsho
 use crate::base::{Index, Instant, Party, ServerId, Term};
 use crate::cluster::TesterSettings;
 use crate::golang::inspect::CommandTypes;
-use crate::golang::inspect::{Facts, LogBase, State, Whereabouts};
+use crate::golang::inspect::{Facts, LogBase, State, VoteBeforeCrash, Whereabouts};
 use crate::net::{OutgoingReply, Request, Responder};
 use crate::sim::Place;
 use crate::trace::{EntryOrigin, Inspection, Progress, Role, SavedState, Variables};
@@ -168,7 +168,11 @@ impl Server {
         let server = environment.server().map(|life| life.server);
         let own_vote = own_votes.borrow_mut().entry(server).or_default().clone();
         let instance = Instance::new(program, environment, whereabouts);
-        instance.guest.open().state.own_vote_before_crash = own_vote.get();
+        if let Some(term) = own_vote.get() {
+            let form = instance.program.glass.saved.as_ref().filter(|form| !form.unknown().has(Variables::SAVED_VOTE));
+            let saved = form.and_then(|form| form.read_at_boot(&boot.persister.state(), boot.peers.len()));
+            instance.guest.open().state.own_vote_before_crash = Some(VoteBeforeCrash { term, saved });
+        }
         let has_snapshot = !boot.persister.snapshot().is_empty();
         instance.guest.open().has_snapshot = has_snapshot;
         Rc::new(Server {
@@ -231,10 +235,8 @@ impl Server {
     /// Returns the term that earlier lives have saved.
     fn saved_term(&self) -> Term {
         let (form, servers) = (self.instance.program.glass.saved.as_ref(), self.boot.peers.len());
-        let saved = form.and_then(|form| {
-            form.read(&self.boot.persister.state(), &[LogBase::default()], (None, servers), &mut None)
-        });
-        saved.map_or(0, |(saved, _)| saved.current_term)
+        let saved = form.and_then(|form| form.read_at_boot(&self.boot.persister.state(), servers));
+        saved.map_or(0, |saved| saved.current_term)
     }
 
     /// Returns the snapshots that the tester of its edition makes.
