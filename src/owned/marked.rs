@@ -45,14 +45,6 @@ pub(crate) fn mark(folder: &Path) -> io::Result<()> {
     open_lock(&folder.join(MARK)).map(drop)
 }
 
-/// Waits until no other process has locked a folder with the mark, and locks it until the result is dropped.
-pub(crate) fn lock_marked(folder: &Path) -> io::Result<fs::File> {
-    let lock = open_lock(&folder.join(MARK))?;
-    // Some file systems have no locks.
-    let _ = lock.lock();
-    Ok(lock)
-}
-
 /// Removes a folder with the mark, if it exists.
 pub(crate) fn remove_marked(folder: &Path) -> io::Result<()> {
     check_marked(folder)?;

@@ -23,8 +23,6 @@ mod refusal;
 
 pub(crate) use atomic::{append, remove_unfinished, replace, unfinished_in, write_new};
 pub(crate) use list::{LIST, OwnFiles, files_below};
-pub(crate) use marked::{
-    MARK, NATIVE, check_marked, is_marked, lock_marked, mark, native_code, remove_marked, take_marked,
-};
+pub(crate) use marked::{MARK, NATIVE, check_marked, is_marked, mark, native_code, remove_marked, take_marked};
 pub(crate) use named::check_named;
-pub(crate) use refusal::{InTheWay, check_folder, create_folder, open_lock};
+pub(crate) use refusal::{InTheWay, check_folder, create_folder, lock, open_lock};

@@ -59,3 +59,11 @@ pub(crate) fn open_lock(path: &Path) -> io::Result<File> {
     // NFS only gives an exclusive lock to a writer, and a shared one to a reader.
     File::options().read(true).write(true).create(true).truncate(false).open(path)
 }
+
+/// Waits until no other process has locked a file, and locks it until the result is dropped.
+pub(crate) fn lock(path: &Path) -> io::Result<File> {
+    let file = open_lock(path)?;
+    // Some file systems have no locks.
+    let _ = file.lock();
+    Ok(file)
+}

@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::overlay::{hash, write_once};
+use crate::owned;
 
 fn seal_of(file: &Path) -> PathBuf {
     file.with_added_extension("seal")
@@ -26,8 +27,6 @@ pub(super) fn is_sound(file: &Path) -> bool {
 
 /// Waits until no other process builds in a folder, and locks it until the result is dropped.
 pub(super) fn lock(folder: &Path) -> io::Result<fs::File> {
-    let lock = fs::create_dir_all(folder).and_then(|()| fs::File::create(folder.join("lock")))?;
-    // Some file systems have no locks.
-    let _ = lock.lock();
-    Ok(lock)
+    fs::create_dir_all(folder)?;
+    owned::lock(&folder.join("lock"))
 }

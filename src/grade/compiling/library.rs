@@ -50,7 +50,7 @@ pub fn library(raftlab: &Raftlab, more: &[String], cache: &Path) -> Result<Libra
     let cannot_write = |error: io::Error| format!("cannot write to {}: {error}", package.display());
     take(&package).map_err(cannot_write)?;
     // Another command with this cache would otherwise rewrite the package while cargo reads it.
-    let _lock = owned::lock_marked(&package).map_err(cannot_write)?;
+    let _lock = owned::lock(&package.join(owned::MARK)).map_err(cannot_write)?;
     write(&package, raftlab, more).map_err(cannot_write)?;
     let chosen = std::env::var_os("RUSTC").filter(|compiler| !compiler.is_empty()).map(PathBuf::from);
     let rustc = chosen.as_deref().unwrap_or(Path::new("rustc"));

@@ -57,9 +57,7 @@ impl RecordFile {
             runs::prepare()?;
         }
         let folder = found.as_deref().and_then(Path::parent).unwrap_or(Path::new(RUNS));
-        let lock = owned::open_lock(&folder.join(LOCK))?;
-        // Some file systems have no locks.
-        let _ = lock.lock();
+        let _lock = owned::lock(&folder.join(LOCK))?;
         let path = self.path_in(folder);
         if let Some(found) = &found
             && fs::symlink_metadata(&path).is_err()

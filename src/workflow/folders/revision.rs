@@ -50,9 +50,7 @@ fn why_missing(revision: &str, top: &Path) -> String {
 
 /// Returns the folder in `entry` with all files of a commit. It only gets its name once it is complete.
 fn export(commit: &str, top: &Path, entry: &Path) -> io::Result<PathBuf> {
-    let lock = owned::open_lock(&entry.join("lock"))?;
-    // Some file systems have no locks.
-    let _ = lock.lock();
+    let _lock = owned::lock(&entry.join("lock"))?;
     let files = entry.join("files");
     if files.is_dir() {
         return Ok(files);
