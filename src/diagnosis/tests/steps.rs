@@ -156,6 +156,9 @@ stories! { check;
         deposed(story).vote(None).role(Follower).on(0).sends(1, late_heartbeat(2, if wrong { 1 } else { 0 }))
     };
     describes_log, DescribeLog: |story, wrong| story.start().appends(1, (1, if wrong { 1 } else { 2 }), 0, 0);
+    asks_with_its_log_from_the_middle_of_a_step, DescribeLog: |story, wrong| {
+        story.campaign(0, 2).log(&[1]).asks(1).log(if wrong { &[] } else { &[1, 2] })
+    };
     asks_for_itself, AskForItself: |story, wrong| {
         let candidate = ServerId::new(if wrong { 2 } else { 0 });
         story.campaign(0, 2).sends(1, Description::RequestVote { term: 2, candidate, last_log_index: 0, last_log_term: 0 })
