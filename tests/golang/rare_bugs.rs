@@ -51,3 +51,15 @@ fn late_snapshot_arises_with_a_leader_that_waits_for_each_reply() {
     let ended = solution.run(&["test", "late-snapshot", "-n", "3", "-v", "--verdict-only", "--traces", "none"]);
     ended.says(0, &["aimed situations: 2 of 2 arose"]);
 }
+
+#[test]
+fn outage_that_the_time_limit_cuts_short_is_not_repeated() {
+    let solution = Solution::new().with_services();
+    let test = "[[test]]\nname = 'short'\nservice = 'kvraft'\nservers = 3\nsteps = 'chain faults for 1 s'\n";
+    solution.0.write("short.toml", &format!("time_limit_s = 39\n{test}"));
+    let played = solution.run(&["test", "short.toml", "-n", "1", "-v", "--traces", "all"]);
+    played.says(0, &["never arose: ", "all servers are down for seconds"]);
+    let found = solution.run(&["grep", "aims at: all servers are down"]);
+    let tries = String::from_utf8_lossy(&found.stdout);
+    assert_eq!(tries.lines().count(), 1, "{tries}");
+}
