@@ -10,13 +10,15 @@ use crate::ROOT;
 const UPDATE: &str = "UPDATE_SNAPSHOTS";
 
 /// What depends on the machine, on real time, or on details of the simulation, and what stands in its place.
-const VARIABLE: [(&str, &str); 10] = [
+const VARIABLE: [(&str, &str); 11] = [
     // Before the title, a cold cache reports its builds.
     (r"(?s)\A.*?, 1\s+worker\n", ""),
     (r"(?s)\A.*?\n(error: the solution does not compile)", "$1"),
     // A slow machine explains a failure early, and a search plays on while it explains one.
     (r"(?s)\A.*\n\n(\d[A-Z]? (to \w+)? )", "$1"),
     (r"(?s)\A.*\nA new problem after \d+ runs?", "A new problem"),
+    // A slow machine has time for fewer runs with the reference Raft.
+    (r"correct Raft \((1 of 1|2 of 2|3 of 3)\)", "correct Raft (ALL RUNS)"),
     (r"\S*/raftlab ", "raftlab "),
     (r"go1\.\d+\.\d+", "GO"),
     (r"0x[0-9a-f]+|digest [0-9a-f]+", "HEX"),
