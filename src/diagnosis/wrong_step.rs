@@ -43,6 +43,8 @@ pub(super) enum Selector {
     Skipped(Index),
     /// The one that has set this variable after the saved state was read.
     SetAtStart(Variable),
+    /// The one in `Make` that has replaced the restored value of this variable, without reading it.
+    Overwritten(Variable),
     Saved,
     /// The last one that has encoded a value for that.
     Encoded,

@@ -181,3 +181,17 @@ fn panic_sends_no_command_to_github() {
     );
     assert_eq!(ended.text().lines().filter(|line| !line.starts_with("::error title=")).count(), 0, "{}", ended.text());
 }
+
+#[test]
+fn lost_state_points_at_make_only_if_that_has_overwritten_it() {
+    let first_function = |solution: Solution, added: &str| {
+        let solution = solution.with("raft/raft.go", "rf.restore()", &format!("rf.restore()\n\t{added}"));
+        let ended = solution.line("test persist1 -n 1 --rules wrong-step --traces none");
+        ended.says(0, &["votedFor did not come back"]);
+        let place = ended.stderr.lines().find(|line| line.contains("--> ")).expect("the report has a line");
+        place.split(", ").nth(1).expect("it names its function").to_owned()
+    };
+    assert_eq!(first_function(Solution::new(), "println(rf.votedFor)\n\trf.votedFor = -1"), "in Make");
+    let forgets = Solution::new().with("raft/persist.go", "&rf.votedFor", "new(int)");
+    assert_eq!(first_function(forgets, "vote := rf.votedFor\n\trf.votedFor = max(vote, -1)"), "in restore");
+}

@@ -115,6 +115,8 @@ pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let wrong =
         WrongStep { is_certain: last.is_whole && was_saved(variable, before, member.last_save.as_deref()), ..wrong }
             .row(&name, format!("before the crash: {old}    after it: {new}"))
+            // `Make` may compute the base from a log that is already wrong.
+            .at((variable != Base).then_some(Selector::Overwritten(variable)))
             .at([Selector::Restored, Selector::Function("Make")])
             .also_at(member.last_save.as_ref(), [Selector::Saved])
             .using([Datum::Saved(server, variable)])

@@ -157,6 +157,12 @@ impl Journal {
         self.at.root = root;
         self.last_write = None;
         self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
+        // `Make` may have overwritten what it had restored, and no later step need use that variable.
+        for watched in &self.watched[0] {
+            if matches!(watched.variable, Variable::Term | Variable::Vote | Variable::Log) {
+                self.path.name_writes(&watched.addresses[0], watched.variable);
+            }
+        }
     }
 
     /// Begins to follow the variables of a library.
