@@ -108,9 +108,12 @@ fn interrupted_grading_can_be_resumed() {
 fn time_budget_leads_to_partial_grades() {
     let school = school();
     let how = "alice --test 2A/initial-election --test 2B/basic-agree -n 1000000 -j 2";
-    // The time budget includes compiling.
+    // A slow machine can use up any budget before its first run. So the first runs come from an earlier command.
+    let mut child = school.start(&format!("{how} --time-budget 1h"), "alice", 200);
+    child.kill().and_then(|()| child.wait()).expect("the process is running");
+    school.assert_all_processes_end("raftlab-grades");
     school
-        .graded(&format!("{how} --time-budget 8s --gradescope results.json"))
+        .graded(&format!("{how} --resume --time-budget 2s --gradescope results.json"))
         .says(0, &["the time budget is used up"]);
     let graded = school.submission("raftlab-grades", "alice");
     assert_eq!((&graded["state"], &graded["ending"]), (&"partial".into(), &"time-budget".into()));
