@@ -2,8 +2,8 @@
 # Runs the checks that come after `cargo test`.
 #
 #   ci/check.sh           The unit tests with all features, and a dozen programs in Go. It fetches Go if that is missing, and needs no root.
-#   ci/check.sh --full    Nearly all other tests, the cases in tests/cases, and the lints. ci/tools.sh fetches what they need.
-#   ci/check.sh --slow    The slowest tests and cases, the oldest Go, the lints of the adapters in Rust, and the build of the package.
+#   ci/check.sh --full    Most other tests, the quick cases in tests/cases, and the lints. ci/tools.sh fetches what they need.
+#   ci/check.sh --slow    The slowest tests, all cases, the oldest Go, the lints of the adapters in Rust, and the build of the package.
 #                         ci/night.sh runs this.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -29,9 +29,11 @@ first=(
     go_class::course_tests_alone_can_decide
 )
 
-# The tests that belong to the last command. Each takes from ten seconds to minutes. Only these compile the crate of `raftlab new`.
+# The tests that belong to the last command. Each takes from ten seconds to minutes. Only these compile the crate of `raftlab new`,
+# grade the hostile class in Rust, and follow the guides for students and teachers.
 slowest=(
     a_server_may_pause_before_it_restores_its_state
+    a_server_may_wait_for_the_controller_before_it_starts
     adapters::adapter_in_the_manual_passes
     adapters::hashicorp_passes_without_late_messages_and_stalls_in_its_own_code
     both_compilers_play_the_same_runs
@@ -41,15 +43,27 @@ slowest=(
     explained::wrong_result_leads_to_the_first_missing_link
     garbage_collection_takes_no_virtual_time
     going_back::check_ends_at_a_problem_that_is_still_there_and_confirms_its_fix_first
+    going_back::fix_of_a_later_problem_is_named_although_the_check_ends_early
+    going_back::mistake_is_not_fixed_if_only_its_symptom_is_gone
+    going_back::problem_in_a_lab_that_no_longer_compiles_stays_open
+    going_back::two_mistakes_with_one_rule_have_their_own_answers
+    going_back::wrong_step_is_only_judged_by_runs_whose_steps_are_compared
     hangs::check_ends_a_hang_without_a_verdict_and_replay_repeats_that
+    hangs::run_that_takes_far_longer_than_usual_is_put_off_and_still_gets_its_verdict
     hangs::test_goes_on_to_the_time_limit
     hundreds_of_goroutines_may_poll
+    lab_may_require_servers_to_show_their_state
     library::one_process_tests_twenty_solutions
+    manual::guide_for_students_can_be_followed
     planted_bugs_are_caught
     prints::failure_is_replayed_with_prints_and_searched_after_other_edits
+    prints::replay_says_when_a_problem_is_gone
     rare_bugs::chained_faults_find_a_wrong_answer_and_a_lost_shard
+    same_seed_gives_the_same_run_of_a_service
+    server_may_work_for_seconds_while_it_saves
     servers_cannot_exchange_data_as_names_of_types
     servers_share_their_registered_types
+    services::class_is_graded
     services::diagram_opens_at_the_failure
     services::mistake_in_the_raft_of_a_group_has_its_line
     services::planted_bugs_are_caught
@@ -65,12 +79,21 @@ slowest=(
     watch::terminal::bug_is_shown_and_its_repair_confirmed
     autograder::crate_is_found_in_a_subfolder
     changes::class_that_is_killed_twice_gets_the_same_files
+    class::every_submission_is_graded
+    class::hostile_submissions_do_not_affect_honest_grades
+    class::hostile_submissions_get_the_expected_grades
+    class::hostile_submissions_leave_no_files_or_processes
     class::huge_configurations_end_the_run
     class::runs_of_a_submission_share_a_time_quota
+    class::unusual_files_are_ignored_and_huge_ones_rejected
     fairness::repairing_a_mistake_never_lowers_the_score
     go_slices::gnu_parallel_grades_a_class
     interrupted::full_disk_is_reported_with_the_file
+    interrupted::interrupted_grading_can_be_resumed
     interrupted::killed_and_resumed_grading_gives_the_same_grades
+    interrupted::only_changed_submissions_are_graded_again
+    manual::guide_for_teachers_can_be_followed
+    rules::secret_determines_the_secret_runs
     same_runs::graded_runs_equal_those_of_students
     campaigns::resume::killed_campaign_can_be_resumed
     directed::directed_tests_reach_their_situations
@@ -174,8 +197,8 @@ slow() {
     tests --test golang -- --exact toolchains::busy_waiting_and_files_work_with_every_toolchain | tee "$work/oldest"
     expect_passes "$work/oldest" 1
 
-    step "the slowest cases"
-    cases --ignored
+    step "all cases"
+    cases --include-ignored
 
     main_job 20
 
@@ -205,12 +228,12 @@ full() {
     step "tests"
     failed=0
     skipped=(--exact "${first[@]/#/--skip=}" "${slowest[@]/#/--skip=}")
-    # Each version of Go needs its own compiler and library, which take minutes to build.
-    TEST_GOROOTS=$newest tests --test golang -- "${skipped[@]}" || failed=1
-    # The next tests often wait for a single compiler, so the lints run beside them.
+    # The lints often use one core, so they run beside the longest program of tests.
     # The tests need the lock of cargo's folder for a moment. Those that start later may have to wait for the lints.
     { sleep 5; inspect; } >"$work/inspection" 2>&1 &
     inspection=$!
+    # Each version of Go needs its own compiler and library, which take minutes to build.
+    TEST_GOROOTS=$newest tests --test golang -- "${skipped[@]}" || failed=1
     step "grading, scripts, and the slow tests of the suite"
     tests --test grade --test scripts -- "${skipped[@]}" || failed=1
     tests --test suite -- --ignored "${skipped[@]}" || failed=1
@@ -218,7 +241,8 @@ full() {
     commands >"$work/commands" 2>&1 &
     # The cases come last, because they are short and keep all cores busy until the end.
     step "cases"
-    cases || failed=1
+    mapfile -t slow_cases < <(grep -v '^#' ci/slow-cases.txt)
+    cases --exact "${slow_cases[@]/#/--skip=}" || failed=1
     wait $! || failed=1
     wait $inspection || failed=1
     cat "$work/commands" "$work/inspection"
