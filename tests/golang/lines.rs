@@ -189,6 +189,8 @@ fn lost_state_points_at_make_only_if_that_has_overwritten_it() {
         let ended = solution.line("test persist1 -n 1 --rules wrong-step --traces none");
         ended.says(0, &["votedFor did not come back"]);
         let place = ended.stderr.lines().find(|line| line.contains("--> ")).expect("the report has a line");
+        let blames_make = ended.stderr.contains("overwrote votedFor here, after it had read its saved state");
+        assert_eq!(blames_make, place.contains(", in Make, "), "{}", ended.stderr);
         place.split(", ").nth(1).expect("it names its function").to_owned()
     };
     assert_eq!(first_function(Solution::new(), "println(rf.votedFor)\n\trf.votedFor = -1"), "in Make");
