@@ -74,39 +74,11 @@ impl Explainer<'_> {
         Some((boot, Choice { says, ..found }))
     }
 
-    /// Most accesses in `Make` do not name their variable, so this also searches the later steps.
-    fn address_of(&self, boot: &Step, variable: Variable) -> Option<u32> {
-        let mut accesses = self.steps.iter().filter(|step| step.server == boot.server).flat_map(|step| &step.accesses);
-        Some(accesses.find(|access| access.is_to(variable))?.address)
-    }
-
-    /// Chooses the line of `Make` that has replaced a variable after another function had restored the state.
-    pub(super) fn overwritten(&self, boot: &Step, variable: Variable) -> Option<Choice> {
-        let address = self.address_of(boot, variable)?;
-        let restore = boot.statements.iter().find(|one| matches!(one.act.effect, Effect::Restores))?;
-        // If `Make` decodes the values itself, or gets them from the call, its assignments are what restores them.
-        let [_, .., call] = &restore.act.stack[..] else { return None };
-        if !self.callees(boot, call).is_empty() {
-            return None;
-        }
-        let end = boot.accesses.iter().rposition(|access| access.stack.last() == Some(call))?;
-        let next = boot.accesses[end + 1..].iter().find(|access| {
-            access.goroutine == boot.accesses[end].goroutine
-                && address.wrapping_sub(access.address) < access.size
-                && !access.stack.iter().any(|place| self.line_is(place, Line::is_incidental))
-        })?;
-        // After a read, a write may only pass on a value that was already lost.
-        if next.usage != Usage::Writes {
-            return None;
-        }
-        let name = name(variable, self.terms);
-        let says = format!("{} overwrote {name} here, after it had read its saved state", boot.server);
-        choice(&next.stack[next.stack.len() - 1..], says)
-    }
-
-    /// Chooses the statement that has set a variable after the saved state was read.
+    /// Chooses the statement that has set a variable after the saved state was read. raftlab only knows the variables once `Make` has
+    /// returned, so later steps tell the address.
     pub(super) fn set_at_start(&self, boot: &Step, variable: Variable) -> Option<Choice> {
-        let address = self.address_of(boot, variable)?;
+        let mut accesses = self.steps.iter().filter(|step| step.server == boot.server).flat_map(|step| &step.accesses);
+        let address = accesses.find(|access| access.is_to(variable))?.address;
         let restore =
             boot.statements.iter().find(|one| matches!(one.act.effect, Effect::Restores))?.act.stack.last()?;
         let later = &boot.accesses[boot.accesses.iter().position(|access| access.stack.last() == Some(restore))?..];
