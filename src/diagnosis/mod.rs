@@ -37,6 +37,7 @@ mod path;
 mod problems;
 mod record;
 mod replay;
+mod restore;
 mod selectors;
 mod services;
 #[cfg(test)]

@@ -146,7 +146,8 @@ impl Explainer<'_> {
             // `follow` finds these in earlier steps.
             Selector::Stored(_) | Selector::Skipped(_) => None,
             Selector::SetAtStart(variable) => self.set_at_start(step, variable),
-            Selector::Overwritten(variable) => self.overwritten(step, variable),
+            Selector::Overwritten(variable, value) => self.overwritten(step, variable, value),
+            Selector::Decoded(variable) => self.decoded(step, variable),
             Selector::Ends(goroutine) => {
                 let last = step.accesses.iter().rfind(|access| access.goroutine == goroutine)?;
                 let says = format!("a sender of {} came as far as this line, and sent nothing", step.server);

@@ -43,8 +43,10 @@ pub(super) enum Selector {
     Skipped(Index),
     /// The one that has set this variable after the saved state was read.
     SetAtStart(Variable),
-    /// The one in `Make` that has replaced the restored value of this variable, without reading it.
-    Overwritten(Variable),
+    /// The one that has replaced this value of a variable during `Make`. For the log, the value is the number of lost entries.
+    Overwritten(Variable, u64),
+    /// The first `Decode` of the function that should restore this variable.
+    Decoded(Variable),
     Saved,
     /// The last one that has encoded a value for that.
     Encoded,

@@ -182,18 +182,45 @@ fn panic_sends_no_command_to_github() {
     assert_eq!(ended.text().lines().filter(|line| !line.starts_with("::error title=")).count(), 0, "{}", ended.text());
 }
 
+/// Replaces the call of `restore` in `Make`, and asserts where the report of a lost variable begins, and what it says there.
+fn assert_lost_at(code: &str, variable: &str, line: &str, says: &str) {
+    let helpers = "
+func (rf *Raft) read(values ...interface{}) {
+	decoder := labgob.NewDecoder(bytes.NewBuffer(rf.persister.ReadRaftState()))
+	for _, value := range values {
+		decoder.Decode(value)
+	}
+}
+
+func (rf *Raft) readTermAsVote() {
+	var vote int
+	if labgob.NewDecoder(bytes.NewBuffer(rf.persister.ReadRaftState())).Decode(&vote) == nil {
+		rf.votedFor = -vote
+	}
+}
+
+// persist saves";
+    let solution =
+        Solution::new().with("raft/raft.go", "rf.restore()", code).with("raft/persist.go", "// persist saves", helpers);
+    let ended = solution.line("test persist1 -n 1 --rules wrong-step --traces none");
+    let (report, _) = ended.stderr.split_once(&format!("{variable} did not come back")).expect(&ended.stderr);
+    let first_place: String = report.rsplit_once("--> ").expect(report).1.lines().take(3).collect();
+    assert!(first_place.contains(line) && first_place.contains(says), "{code}\n{}", ended.stderr);
+}
+
 #[test]
-fn lost_state_points_at_make_only_if_that_has_overwritten_it() {
-    let first_function = |solution: Solution, added: &str| {
-        let solution = solution.with("raft/raft.go", "rf.restore()", &format!("rf.restore()\n\t{added}"));
-        let ended = solution.line("test persist1 -n 1 --rules wrong-step --traces none");
-        ended.says(0, &["votedFor did not come back"]);
-        let place = ended.stderr.lines().find(|line| line.contains("--> ")).expect("the report has a line");
-        let blames_make = ended.stderr.contains("overwrote votedFor here, after it had read its saved state");
-        assert_eq!(blames_make, place.contains(", in Make, "), "{}", ended.stderr);
-        place.split(", ").nth(1).expect("it names its function").to_owned()
-    };
-    assert_eq!(first_function(Solution::new(), "println(rf.votedFor)\n\trf.votedFor = -1"), "in Make");
-    let forgets = Solution::new().with("raft/persist.go", "&rf.votedFor", "new(int)");
-    assert_eq!(first_function(forgets, "vote := rf.votedFor\n\trf.votedFor = max(vote, -1)"), "in restore");
+fn lost_state_points_at_the_line_that_has_overwritten_it() {
+    for (variable, line) in [("votedFor", "rf.votedFor, rf.role = -1, Follower"), ("log", "rf.log = newLog()")] {
+        assert_lost_at(&format!("rf.restore()\n\t{line}"), variable, line, "here, after it had read its saved state");
+    }
+}
+
+#[test]
+fn state_that_never_came_back_points_at_its_decode() {
+    let two_calls = "rf.read(&rf.currentTerm, new(int), &rf.log)\n\trf.readTermAsVote()";
+    assert_lost_at(two_calls, "votedFor", "Decode(&vote)", "read its saved state here");
+    let assigns_later = "vote := -1\n\trf.read(&rf.currentTerm, new(int), &rf.log)\n\trf.votedFor = vote";
+    assert_lost_at(assigns_later, "votedFor", "Decode(value)", "read its saved state here");
+    let copies = "rf.read(&rf.currentTerm, &rf.votedFor)\n\trf.log.Entries = append([]LogEntry{}, rf.log.Entries...)";
+    assert_lost_at(copies, "log", "Decode(value)", "read its saved state here");
 }

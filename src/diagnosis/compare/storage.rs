@@ -91,6 +91,20 @@ fn was_saved(variable: Variable, state: &State, last_save: Option<&Step>) -> boo
     }
 }
 
+/// Returns the term or the vote before the crash, or the number of entries that the restart has lost.
+fn lost_value(variable: Variable, before: &State, after: &State, group: &Group) -> Option<u64> {
+    match variable {
+        Term => Some(before.term),
+        Vote => {
+            // The code numbers the servers within their group.
+            let candidate = before.vote.flatten()?;
+            Some(group.members.keys().position(|server| *server == candidate)? as u64)
+        }
+        Log => before.last_index()?.checked_sub(after.last_index()?).filter(|lost| *lost > 0),
+        _ => None,
+    }
+}
+
 pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let member = group.member(step);
     let last = member.last.as_ref().filter(|_| step.boots())?;
@@ -115,8 +129,8 @@ pub(super) fn restores(step: &Arc<Step>, group: &Group) -> Option<WrongStep> {
     let wrong =
         WrongStep { is_certain: last.is_whole && was_saved(variable, before, member.last_save.as_deref()), ..wrong }
             .row(&name, format!("before the crash: {old}    after it: {new}"))
-            // `Make` may compute the base from a log that is already wrong.
-            .at((variable != Base).then_some(Selector::Overwritten(variable)))
+            .at(lost_value(variable, before, after, group).map(|value| Selector::Overwritten(variable, value)))
+            .at((variable != Base).then_some(Selector::Decoded(variable)))
             .at([Selector::Restored, Selector::Function("Make")])
             .also_at(member.last_save.as_ref(), [Selector::Saved])
             .using([Datum::Saved(server, variable)])

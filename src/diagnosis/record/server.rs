@@ -67,6 +67,7 @@ impl Server {
             outputs: Outputs::default(),
             statements: vec![],
             accesses: vec![],
+            restore: vec![],
             is_whole: false,
         });
         step.end = at;
@@ -174,10 +175,16 @@ impl Server {
             Effect::Writes { variable: Variable::Applied, values: [_, after] } => self.now.applied = after,
             _ => {}
         }
-        let Step { server, statements, accesses, .. } = self.step(at);
+        let Step { server, statements, accesses, restore, .. } = self.step(at);
         match &act.effect {
             Effect::Runs(path) if accesses.len() < CAPACITY => {
-                accesses.extend(path.iter().filter(|access| access.usage != Usage::Returns).cloned());
+                for access in path.iter() {
+                    match access.usage {
+                        Usage::Returns => {}
+                        Usage::Decodes | Usage::Replaces(_) => restore.push(access.clone()),
+                        _ => accesses.push(access.clone()),
+                    }
+                }
             }
             Effect::Runs(_) | Effect::Sets(_) | Effect::Settles => {}
             _ if statements.len() < CAPACITY => {

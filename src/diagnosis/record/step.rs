@@ -203,6 +203,8 @@ pub(in crate::diagnosis) struct Step {
     pub(in crate::diagnosis) outputs: Outputs,
     pub(in crate::diagnosis) statements: Vec<Statement>,
     pub(in crate::diagnosis) accesses: Vec<Access>,
+    /// The calls of `Decode` during `Make`, and its later writes to the persistent variables.
+    pub(in crate::diagnosis) restore: Vec<Access>,
     /// Whether it has ended by itself, and not through a crash, the end of the run or a long wait.
     pub(in crate::diagnosis) is_whole: bool,
 }

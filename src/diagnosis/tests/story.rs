@@ -83,6 +83,7 @@ impl Story {
             outputs: Outputs { has_saved: true, ..Outputs::default() },
             statements: vec![],
             accesses: vec![],
+            restore: vec![],
             is_whole: true,
         });
         self

@@ -11,6 +11,7 @@ use rustc_hash::FxHashMap;
 use super::goroutine::{Id, Operation};
 use super::interfaces::Interfaces;
 use super::path::Accesses;
+use super::restore::Restore;
 use super::stack::Stack;
 use super::symbols::{Line, Symbols};
 use super::waits::Waits;
@@ -73,6 +74,7 @@ pub(in crate::golang) struct Journal {
     /// The sends to the apply channel that nobody has taken yet.
     offers: VecDeque<(trace::Stack, History)>,
     has_restored: bool,
+    restore: Restore,
     path: Accesses,
     pub(in crate::golang) waits: Waits,
     pub(in crate::golang) interfaces: Interfaces,
@@ -126,6 +128,7 @@ impl Journal {
             channel: 0,
             offers: VecDeque::new(),
             has_restored: false,
+            restore: Restore::default(),
             path: Accesses::default(),
             waits: Waits::default(),
             interfaces: Interfaces::default(),
@@ -157,11 +160,8 @@ impl Journal {
         self.at.root = root;
         self.last_write = None;
         self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
-        // `Make` may have overwritten what it had restored, and no later step need use that variable.
-        for watched in &self.watched[0] {
-            if matches!(watched.variable, Variable::Term | Variable::Vote | Variable::Log) {
-                self.path.name_writes(&watched.addresses[0], watched.variable);
-            }
+        for access in std::mem::take(&mut self.restore).finish(&self.watched[0]) {
+            self.path.add(access);
         }
     }
 
@@ -220,6 +220,10 @@ impl Journal {
         let history = self.history(stack.goroutine);
         self.path.write(address, self.at.root);
         self.note_access(stack, size, &places, Usage::Writes, self.variable_at(address));
+        if self.restore.wants_writes() {
+            let write = Access { address, size, ..self.access(stack, &places, Usage::Writes, None) };
+            self.restore.writes(write, stack.memory);
+        }
         self.note_source(address, &places, &history);
         self.last_write = Some(Write { stack: places, history, address, polls: POLLS });
     }
@@ -346,8 +350,14 @@ impl Journal {
         let (goroutine, places) = (stack.goroutine, self.places(stack, symbols));
         match stack.argument(0) {
             RETURNING => self.goroutines.entry(goroutine).or_default().returned = places,
-            DECODING if self.at.root == 0 && !std::mem::replace(&mut self.has_restored, true) => {
-                self.acts.push(Act { effect: Effect::Restores, stack: places, history: History::default() });
+            DECODING if self.at.root == 0 => {
+                // A service can decode its snapshot before it calls `Make` with the apply channel.
+                if self.channel != 0 {
+                    self.restore.decodes(self.access(stack, &places, Usage::Decodes, None));
+                }
+                if !std::mem::replace(&mut self.has_restored, true) {
+                    self.acts.push(Act { effect: Effect::Restores, stack: places, history: History::default() });
+                }
             }
             DECODING => {}
             IGNORING => _ = self.offers.pop_front(),

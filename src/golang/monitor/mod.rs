@@ -33,6 +33,7 @@ mod misuse;
 mod names;
 mod path;
 mod races;
+mod restore;
 mod service;
 mod shadow;
 mod stack;

@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 use std::mem::{Discriminant, discriminant};
-use std::ops::Range;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -76,15 +75,6 @@ impl Accesses {
         let variable = access.variable.as_ref().map(discriminant);
         let key = (access.stack.as_ptr().addr(), access.goroutine, access.usage, variable, access.work);
         self.accesses.insert(key, Access { number: self.count, ..access });
-    }
-
-    /// Notes that the writes so far to these addresses were to a variable.
-    pub(super) fn name_writes(&mut self, addresses: &Range<u32>, variable: Variable) {
-        for access in self.accesses.values_mut() {
-            if access.usage == Usage::Writes && addresses.contains(&access.address) {
-                access.variable = Some(variable);
-            }
-        }
     }
 
     /// Returns the accesses so far, and begins again.
