@@ -41,6 +41,10 @@ impl Explainer<'_> {
         if earlier.any(|write| self.decode_beside(boot, &write.stack[0]).is_some()) {
             return true;
         }
+        // If such a function returns the values, its caller's assignments are what restores them.
+        if decodes(&boot.restore).any(|decode| self.line_is(&decode.stack[0], |line| line.owner.returns_value)) {
+            return false;
+        }
         let mut places = boot.restore[position].stack.iter();
         decodes(&boot.restore[position..]).next().is_none()
             && places.all(|place| self.decode_beside(boot, place).is_none())

@@ -224,3 +224,21 @@ fn state_that_never_came_back_points_at_its_decode() {
     let copies = "rf.read(&rf.currentTerm, &rf.votedFor)\n\trf.log.Entries = append([]LogEntry{}, rf.log.Entries...)";
     assert_lost_at(copies, "log", "Decode(value)", "read its saved state here");
 }
+
+#[test]
+fn overwritten_vote_has_its_line_if_zero_stands_for_no_vote() {
+    let solution = Solution::new()
+        .with("raft/election.go", "= rf.me, Candidate", "= rf.me+1, Candidate")
+        .with("raft/election.go", "|| rf.votedFor != args.CandidateId", "|| rf.votedFor != args.CandidateId+1")
+        .with("raft/election.go", "rf.votedFor = args.CandidateId", "rf.votedFor = args.CandidateId + 1")
+        .with(
+            "raft/election.go",
+            "!= -1 && rf.votedFor != args.CandidateId",
+            "!= 0 && rf.votedFor != args.CandidateId+1",
+        )
+        .with("raft/raft.go", "votedFor: -1, ", "")
+        .with("raft/raft.go", "= term, -1, Follower", "= term, 0, Follower")
+        .with("raft/raft.go", "rf.restore()", "rf.restore()\n\trf.votedFor = 0");
+    let ended = solution.line("test persist1 -n 1 --rules wrong-step --traces none");
+    ended.says(0, &["rf.votedFor = 0", "set votedFor here, after it had read its saved state"]);
+}

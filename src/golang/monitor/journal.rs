@@ -160,7 +160,11 @@ impl Journal {
         self.at.root = root;
         self.last_write = None;
         self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
-        for access in std::mem::take(&mut self.restore).finish(&self.watched[0]) {
+        let vote_offset = match &self.glass.layout {
+            Some(layout) => layout.vote_offset(),
+            None => 0,
+        };
+        for access in std::mem::take(&mut self.restore).finish(&self.watched[0], vote_offset) {
             self.path.add(access);
         }
     }

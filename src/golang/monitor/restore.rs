@@ -36,7 +36,7 @@ impl Restore {
     }
 
     /// Returns the calls of `Decode` and the writes to the persistent variables, in their order.
-    pub(super) fn finish(self, variables: &[Watched]) -> Vec<Access> {
+    pub(super) fn finish(self, variables: &[Watched], vote_offset: i64) -> Vec<Access> {
         let mut found = vec![];
         if self.accesses.len() >= CAPACITY {
             return found;
@@ -45,7 +45,9 @@ impl Restore {
             if access.usage == Usage::Decodes {
                 found.push(access);
             } else {
-                found.extend(variables.iter().filter_map(|watched| replacement(&access, &replaced, watched)));
+                found.extend(
+                    variables.iter().filter_map(|watched| replacement(&access, &replaced, watched, vote_offset)),
+                );
             }
         }
         found
@@ -53,14 +55,15 @@ impl Restore {
 }
 
 /// Returns a write with the variable's old value, if it was to that variable or to a struct around it.
-fn replacement(write: &Access, replaced: &[u8], watched: &Watched) -> Option<Access> {
+fn replacement(write: &Access, replaced: &[u8], watched: &Watched, vote_offset: i64) -> Option<Access> {
     let address = watched.addresses[0].start;
     if !write.covers(address) {
         return None;
     }
     let bytes = replaced.get(address.wrapping_sub(write.address) as usize..)?;
     let old = match watched.variable {
-        Variable::Term | Variable::Vote => word(bytes, 0).ok()?,
+        Variable::Term => word(bytes, 0).ok()?,
+        Variable::Vote => word(bytes, 0).ok()?.wrapping_add_signed(i32::try_from(vote_offset).ok()?),
         // The length of a slice follows its pointer. The difference is the same with and without a placeholder at its start.
         Variable::Log => word(bytes, 8).ok()?.saturating_sub(u32::try_from(watched.value?).ok()?),
         _ => return None,
