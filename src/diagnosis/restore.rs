@@ -14,7 +14,7 @@ fn decodes(accesses: &[Access]) -> impl Iterator<Item = &Access> {
 impl Explainer<'_> {
     /// Chooses the last line that has written a variable while that was as before the crash.
     pub(super) fn overwritten(&self, boot: &Step, variable: Variable, value: u64) -> Option<Choice> {
-        let usage = Usage::Replaces(u32::try_from(value).ok()?);
+        let usage = Usage::Replaces(Some(u32::try_from(value).ok()?));
         let position = boot.restore.iter().rposition(|access| access.is_to(variable) && access.usage == usage)?;
         let write = &boot.restore[position];
 

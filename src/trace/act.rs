@@ -141,7 +141,7 @@ pub(crate) enum Usage {
     Decodes,
     /// It writes the term, the vote or the log during `Make`, after a `Decode`. This is the old value. For the log, it is how
     /// many more entries that had than at the end of `Make`.
-    Replaces(u32),
+    Replaces(Option<u32>),
 }
 
 /// A change of a number, a text or another single value in a service.

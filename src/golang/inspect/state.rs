@@ -171,11 +171,6 @@ pub(in crate::golang) struct Watched {
 }
 
 impl Layout {
-    /// Returns what has to be added to the stored vote to get the number of the server.
-    pub(in crate::golang) fn vote_offset(&self) -> i64 {
-        self.vote.as_ref().map_or(0, |vote| vote.offset)
-    }
-
     /// Returns what the rules cannot rely on. `has_compacted` tells whether the server has saved a snapshot.
     pub(super) fn unknown(&self, has_compacted: bool) -> Variables {
         let has_log = self.log.as_ref().is_some_and(|log| !has_compacted || log.start.is_some());

@@ -156,15 +156,16 @@ impl Journal {
     }
 
     /// Begins to follow the variables, once `Make` has returned.
-    pub(in crate::golang) fn begin(&mut self, memory: &[u8], root: u32) {
+    pub(in crate::golang) fn begin(&mut self, memory: &mut [u8], root: u32) {
         self.at.root = root;
         self.last_write = None;
-        self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
-        let vote_offset = match &self.glass.layout {
-            Some(layout) => layout.vote_offset(),
-            None => 0,
+        let read = |memory: &[u8]| {
+            let mut variables = vec![];
+            self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut variables));
+            variables
         };
-        for access in std::mem::take(&mut self.restore).finish(&self.watched[0], vote_offset) {
+        self.glass.layout.iter().for_each(|layout| layout.watch(memory, &self.at, &mut self.watched[0]));
+        for access in std::mem::take(&mut self.restore).finish(memory, read) {
             self.path.add(access);
         }
     }

@@ -3,7 +3,7 @@
 //! Their addresses are only known once `Make` has returned. Until then, this keeps the bytes that each write has replaced.
 
 use crate::golang::inspect::Watched;
-use crate::golang::memory::{slice, word};
+use crate::golang::memory::slice;
 use crate::trace::internal::{Access, Usage, Variable};
 
 /// Maximum number of calls and writes. With more, the last write of a variable is unknown.
@@ -35,19 +35,24 @@ impl Restore {
         self.accesses.push((write, replaced.unwrap_or_default().to_vec()));
     }
 
-    /// Returns the calls of `Decode` and the writes to the persistent variables, in their order.
-    pub(super) fn finish(self, variables: &[Watched], vote_offset: i64) -> Vec<Access> {
+    /// Returns the calls of `Decode` and the writes to the persistent variables, in their order. `read` reads all variables from the
+    /// memory, which is unchanged afterwards.
+    pub(super) fn finish(self, memory: &mut [u8], read: impl Fn(&[u8]) -> Vec<Watched>) -> Vec<Access> {
         let mut found = vec![];
         if self.accesses.len() >= CAPACITY {
             return found;
         }
-        for (access, replaced) in self.accesses {
+        let variables = read(memory);
+        for (access, mut replaced) in self.accesses {
             if access.usage == Usage::Decodes {
                 found.push(access);
-            } else {
-                found.extend(
-                    variables.iter().filter_map(|watched| replacement(&access, &replaced, watched, vote_offset)),
-                );
+            } else if !replaced.is_empty() && variables.iter().any(|now| access.covers(now.addresses[0].start)) {
+                // With the old bytes in their place, `read` understands any form of a variable, such as a map or a vote with an offset.
+                let range = access.address as usize..access.address as usize + replaced.len();
+                memory[range.clone()].swap_with_slice(&mut replaced);
+                let earlier = read(memory);
+                memory[range].swap_with_slice(&mut replaced);
+                found.extend(earlier.iter().zip(&variables).filter_map(|(old, now)| replacement(&access, old, now)));
             }
         }
         found
@@ -55,18 +60,16 @@ impl Restore {
 }
 
 /// Returns a write with the variable's old value, if it was to that variable or to a struct around it.
-fn replacement(write: &Access, replaced: &[u8], watched: &Watched, vote_offset: i64) -> Option<Access> {
-    let address = watched.addresses[0].start;
-    if !write.covers(address) {
+fn replacement(write: &Access, old: &Watched, now: &Watched) -> Option<Access> {
+    if !write.covers(now.addresses[0].start) {
         return None;
     }
-    let bytes = replaced.get(address.wrapping_sub(write.address) as usize..)?;
-    let old = match watched.variable {
-        Variable::Term => word(bytes, 0).ok()?,
-        Variable::Vote => word(bytes, 0).ok()?.wrapping_add_signed(i32::try_from(vote_offset).ok()?),
-        // The length of a slice follows its pointer. The difference is the same with and without a placeholder at its start.
-        Variable::Log => word(bytes, 8).ok()?.saturating_sub(u32::try_from(watched.value?).ok()?),
+    let value = match now.variable {
+        Variable::Term | Variable::Vote => old.value,
+        // The difference is the same with and without a placeholder at the start of the log.
+        Variable::Log => old.value?.checked_sub(now.value?),
         _ => return None,
     };
-    Some(Access { usage: Usage::Replaces(old), variable: Some(watched.variable), ..write.clone() })
+    let usage = Usage::Replaces(value.and_then(|value| u32::try_from(value).ok()));
+    Some(Access { usage, variable: Some(now.variable), ..write.clone() })
 }
