@@ -48,7 +48,7 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<La
     }
     let result = &problem.lead().result;
     args.seed = Some(result.seed);
-    args.end_hangs |= result.run.findings().any(Finding::is_ended_hang);
+    args.end_hangs |= result.needs_end_of_hangs();
     output::note(&format!(
         "problem {number} of {} in {folder}: `{} --seed {}`",
         problems.len(),

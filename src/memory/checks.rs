@@ -25,7 +25,9 @@ impl Checks {
         let run = &result.run;
         // Without rules, there is no slow machine, and no run ends early.
         let needs_rules = finding.is_of_slow_machine() || finding.has_ended_run();
-        if needs_rules && self.rules.is_empty() || finding.is_ended_hang() && !self.mode.looks_for_problems() {
+        let lacks_rules = needs_rules && self.rules.is_empty();
+        let lacks_search = finding.needs_end_of_hangs(&result.wording.terms) && !self.mode.looks_for_problems();
+        if lacks_rules || lacks_search {
             return false;
         }
         if finding.rule == DETERMINISM {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::base::{Seed, Shell};
-use crate::runner::internal::{Finding, Outcome, RunResult};
+use crate::runner::internal::{Outcome, RunResult};
 
 /// The parts that the commands for all runs share.
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ impl ReplayCommand {
 }
 
 fn hang_option(result: &RunResult) -> &'static str {
-    if result.run.findings().any(Finding::is_ended_hang) { " --end-hangs" } else { "" }
+    if result.needs_end_of_hangs() { " --end-hangs" } else { "" }
 }
 
 /// Returns what the user typed to start this program.

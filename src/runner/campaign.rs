@@ -63,3 +63,10 @@ pub(crate) struct RunResult {
     /// How reports speak about it.
     pub(crate) wording: Wording,
 }
+
+impl RunResult {
+    /// Returns whether a replay needs `--end-hangs` to give the same findings.
+    pub(crate) fn needs_end_of_hangs(&self) -> bool {
+        self.run.findings().any(|finding| finding.needs_end_of_hangs(&self.wording.terms))
+    }
+}

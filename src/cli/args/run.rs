@@ -25,7 +25,7 @@ pub(in crate::cli) struct RunArgs {
     #[command(flatten)]
     pub(in crate::cli) rules: RulesArgs,
 
-    /// End the run when nothing has been new for a long time, as `raftlab check` does.
+    /// End the run at a storm of requests, or when nothing has been new for a long time, as `raftlab check` does.
     #[arg(long)]
     pub(in crate::cli) end_hangs: bool,
 

@@ -221,7 +221,10 @@ impl RunParts {
             },
             End::OverLimit(Limit::VirtualTime, _) => {
                 let mut finding = self.failed(&self.members()[0].cluster.out_of_time(test.time_limit));
-                finding.evidence.extend(self.nothing_new());
+                // In Rust, only searches notice hangs, and a run that they do not end must be the same in every command.
+                if self.predicts_go_test {
+                    finding.evidence.extend(self.nothing_new());
+                }
                 self.or_deadlock(Outcome::Failed, finding)
             }
             End::Deadlocked => {

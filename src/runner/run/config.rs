@@ -18,7 +18,7 @@ pub struct RunConfig {
     pub(super) field_budget: u64,
     /// Whether a test of the course runs on the machine that its seed names.
     pub(super) has_machines: bool,
-    /// Whether a run in Go ends at a storm of requests or goroutines, although its test might still pass.
+    /// Whether a run ends at a storm of requests or goroutines, although its test might still pass.
     pub(super) ends_storms: bool,
     /// The same for a run in which nothing has been new for a long time.
     pub(super) ends_hangs: bool,
@@ -50,9 +50,10 @@ impl RunConfig {
         }
     }
 
-    /// Sets whether hangs end a run, where storms do.
-    pub(crate) fn ending_hangs(self, ends_hangs: bool) -> RunConfig {
-        RunConfig { ends_hangs: ends_hangs && self.ends_storms, ..self }
+    /// Sets whether storms and hangs end the run of a student's solution. In Go, storms do that anyway.
+    pub(crate) fn ending_hangs(self, is_wanted: bool) -> RunConfig {
+        let ends_hangs = is_wanted && self.factory.profile().has_course_interface && !self.rules.watching.is_empty();
+        RunConfig { ends_hangs, ends_storms: self.ends_storms || ends_hangs, ..self }
     }
 
     /// Returns a text that changes with everything here that can change a result, apart from the programs.

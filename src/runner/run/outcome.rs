@@ -2,6 +2,7 @@
 
 use crate::base::{Incarnation, Instant, ServerId};
 use crate::cluster::{Check, Circumstances, Demand, RunLimit};
+use crate::fact::Terms;
 use crate::fact::internal::{Fact, References};
 use crate::lab::TestInfo;
 use crate::oracle::internal::{Rank, Severity, Stage, Subject, Violation, properties, rule_named};
@@ -129,6 +130,12 @@ impl Finding {
     /// Returns whether raftlab has ended the run, although its test might still have passed.
     pub(crate) fn has_ended_run(&self) -> bool {
         self.is_ended_hang() || self.evidence.contains(&Fact::StormEndedRun {})
+    }
+
+    /// Returns whether a run in this language only has this finding if hangs end it, as in a check.
+    pub(crate) fn needs_end_of_hangs(&self, terms: &Terms) -> bool {
+        let is_storm_in_rust = *terms == Terms::Rust && self.is_request_storm();
+        self.is_ended_hang() || is_storm_in_rust
     }
 
     pub(crate) fn is_request_storm(&self) -> bool {

@@ -1,4 +1,4 @@
-//! The work that a run in Go may still do after raftlab has noticed a storm of requests or a hang.
+//! The work that a run may still do after raftlab has noticed a storm of requests or a hang.
 //!
 //! Wasteful or slow code can pass its test, so the run goes on at first. Work is counted in requests, so that neither the
 //! machine nor a print moves the end of the run.

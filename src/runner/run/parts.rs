@@ -36,6 +36,7 @@ pub(super) struct RunParts {
     pub(super) history: Option<Rc<RefCell<CourseHistory>>>,
     pub(super) storm: Option<Rc<RefCell<RequestStorm>>>,
     pub(super) hang: Option<Rc<RefCell<HangWatch>>>,
+    pub(super) predicts_go_test: bool,
     /// The group of the task that plays the test's script.
     pub(super) script_group: Rc<OnceCell<GroupId>>,
     pub(super) step_watch: Option<Rc<RefCell<dyn StepWatch>>>,
@@ -76,13 +77,15 @@ impl RunParts {
         }
         sim.shared::<RefCell<Omissions>>().replace(test.omissions());
         sim.shared::<Concurrency>().ends_storms.set(config.ends_storms);
-        let storm = config.ends_storms.then(|| Rc::new(RefCell::new(RequestStorm::new(sim.clone()))));
+        let predicts_go_test = config.factory.predicts_go_test();
+        let storm = config.ends_storms.then(|| Rc::new(RefCell::new(RequestStorm::new(sim.clone(), predicts_go_test))));
         let mut listeners: Vec<Listener> =
             listener.into_iter().chain(replicas.clone().map(|states| states as Listener)).collect();
         listeners.extend(storm.clone().map(|storm| storm as Listener));
         let (members, script_group) = (Rc::new(RefCell::new(Vec::new())), Rc::<OnceCell<GroupId>>::default());
         let ends_hangs = config.ends_hangs;
-        let hang = (config.factory.predicts_go_test() && lab != LabKind::Raft).then(|| {
+        let notices_hangs = ends_hangs || predicts_go_test;
+        let hang = (notices_hangs && lab != LabKind::Raft).then(|| {
             let (sim, script_group, members) = (sim.clone(), script_group.clone(), Rc::downgrade(&members));
             let tasks = TesterTasks { sim, script_group, members, ends_hangs };
             Rc::new(RefCell::new(HangWatch::new(test, Box::new(tasks))))
@@ -127,6 +130,7 @@ impl RunParts {
             history,
             storm,
             hang,
+            predicts_go_test,
             script_group,
             step_watch,
             tester,
