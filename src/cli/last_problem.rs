@@ -29,7 +29,7 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<La
             "this solution has no results yet: run `raftlab check` first, or name a test and its --seed",
         ));
     };
-    let summary = campaign.read_progress().map_err(Failed::usage)?.summary;
+    let summary = campaign.read_summary().map_err(Failed::usage)?;
     let (problems, folder) = (summary.problems(), campaign.folder.display());
     let Some(problem) = number.checked_sub(1).and_then(|place| problems.get(place)) else {
         return Err(Failed::usage(format!(
@@ -48,7 +48,8 @@ pub(super) fn find(number: usize, args: &mut RunArgs, own: Own<'_>) -> Result<La
     }
     let result = &problem.lead().result;
     args.seed = Some(result.seed);
-    args.end_hangs |= result.needs_end_of_hangs();
+    // The user may have interrupted the campaign because this run would not end.
+    args.end_hangs |= result.needs_end_of_hangs() || summary.has_interrupted_runs;
     output::note(&format!(
         "problem {number} of {} in {folder}: `{} --seed {}`",
         problems.len(),

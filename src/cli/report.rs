@@ -24,7 +24,7 @@ const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 pub(super) fn run(args: &ReportArgs) -> Result<Exit, Failed> {
     outputs::check(args.reports.files())?;
     let stored = StoredCampaign::open(&args.folder).map_err(crate::workflow::error::wrong)?;
-    let summary = stored.read_progress().map_err(crate::workflow::error::wrong)?.summary;
+    let summary = stored.read_summary().map_err(crate::workflow::error::wrong)?;
     let mut baseline = args.baseline.as_deref();
     if let Some(baseline) = baseline.take_if(|_| summary.is_incomplete()) {
         output::warning(&format!("not compared with {}: the campaign is incomplete", baseline.display()));

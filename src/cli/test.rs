@@ -50,6 +50,7 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     reporter.show_plan();
 
     let mut finished = campaign.run(progress, reporter.human.bar(), &mut reporter)?;
+    reporter.keep_interrupted(&mut finished.summary);
     reporter.store(|results| results.set_ending(&finished.summary));
     campaign.locate(&mut finished.summary, reporter.early.take().unwrap_or_default().found);
     reporter.store(|results| results.add_locations(&finished.summary));
@@ -167,6 +168,8 @@ struct Reporter<'a> {
     pending: Option<String>,
     /// Whether `--until-new` has reached its goal.
     has_found_new: bool,
+    /// The runs that Ctrl-C has stopped after an error.
+    interrupted: Vec<RunResult>,
     human: Human,
     json: Option<Json<io::Stdout>>,
     /// Whether a trace, a result or a report could not be written.
@@ -214,6 +217,7 @@ impl<'a> Reporter<'a> {
             explains_failed_test,
             pending: None,
             has_found_new: false,
+            interrupted: Vec::new(),
             human,
             json,
             lost_something: false,
@@ -254,6 +258,15 @@ impl<'a> Reporter<'a> {
         self.revisit.as_ref().is_some_and(Revisit::ends_check)
     }
 
+    fn keep_interrupted(&mut self, summary: &mut Summary) {
+        let runs = std::mem::take(&mut self.interrupted);
+        for result in &runs {
+            summary.add_interrupted(result);
+            self.tracker.add(result);
+        }
+        self.store(|results| results.set_interrupted(&runs));
+    }
+
     /// Adds the campaign to the solution's record, and returns what has become of its problems.
     fn remember(&mut self, memory: &mut Memory, summary: &Summary) -> Changes {
         self.human.bar().finish_and_clear();
@@ -273,7 +286,9 @@ impl<'a> Reporter<'a> {
 
     fn show_findings(&mut self, Finished { summary, elapsed, coverage, .. }: &mut Finished) {
         let Campaign { plan, traces, .. } = self.campaign;
-        if let (Some(most), Some(first)) = (plan.output.prints, summary.problems().first()) {
+        if let (Some(most), Some(first)) = (plan.output.prints, summary.problems().first())
+            && !summary.has_interrupted_runs
+        {
             self.human.line(&prints_before(plan, first.lead(), most));
         }
         if self.shows_details {
@@ -441,6 +456,10 @@ impl Listener for Reporter<'_> {
         if (is_first_error || is_first_failed_test) && self.goes_on(summary) {
             self.show_early(result);
         }
+    }
+
+    fn run_interrupted(&mut self, result: RunResult) {
+        self.interrupted.push(result);
     }
 
     fn has_found_failure(&self) -> bool {

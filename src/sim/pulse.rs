@@ -121,7 +121,7 @@ impl Pulse {
         self.judged.load(Ordering::Relaxed)
     }
 
-    /// Stops the simulation at its next instant, and all later ones with this pulse. Their results mean nothing.
+    /// Stops the simulation at its next instant, and all later ones with this pulse. Their runs have no verdict.
     pub(crate) fn cancel(&self) {
         self.cancelled.store(true, Ordering::Relaxed);
     }

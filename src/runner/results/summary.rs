@@ -48,6 +48,8 @@ pub(crate) struct Summary {
     pub(crate) skipped: BTreeMap<usize, Skip>,
     /// The runs that Ctrl-C has stopped.
     pub(crate) unfinished: Vec<UnfinishedRun>,
+    /// Whether it counts some of these, because they had an error already.
+    pub(crate) has_interrupted_runs: bool,
     /// How the runs earn points, if they are those of a graded submission.
     #[cfg(feature = "grade")]
     pub(crate) scoring: Option<crate::runner::Scoring>,
@@ -129,6 +131,7 @@ impl Summary {
             symptoms: Symptoms::default(),
             skipped: BTreeMap::new(),
             unfinished: Vec::new(),
+            has_interrupted_runs: false,
             #[cfg(feature = "grade")]
             scoring: None,
         }
@@ -139,6 +142,13 @@ impl Summary {
         let place = self.place_of(result);
         self.count(place, result);
         self.symptoms.add(place, result, result, 0);
+    }
+
+    /// Adds a run that Ctrl-C has stopped after an error. The campaign stays incomplete, even if this was its last run.
+    pub(crate) fn add_interrupted(&mut self, result: &RunResult) {
+        assert!(!result.run.outcome.passed(), "a run without an end never passes");
+        self.has_interrupted_runs = true;
+        self.add(result);
     }
 
     /// Adds a run of a graded submission. It counts as passed if it earns points.
@@ -246,6 +256,7 @@ impl Summary {
     /// without a limit is only incomplete if the user interrupted it.
     pub(crate) fn is_incomplete(&self) -> bool {
         match (self.ending, self.planned()) {
+            _ if self.has_interrupted_runs => true,
             (Some(Ending::TimeBudget), _) => false,
             (ending, None) => ending == Some(Ending::Interrupted),
             (_, Some(planned)) => self.played() < planned,

@@ -55,12 +55,15 @@ impl PreparedRun<'_> {
         };
         // Rounded as in the results file, so that a result that is read back is equal.
         let cpu = Duration::from_micros(u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX));
+        if self.pulse.is_cancelled() {
+            return Played { run, cpu, trace: None, error: None };
+        }
         if twice() {
             run = determinism::confirm(self.test, self.config, self.seed, run, &self.pulse, self.suspects);
         }
         if !run.outcome.passed() && recording == Recording::Failed {
             let (again, recorded) = self.play_recorded();
-            if again.digest != run.digest {
+            if again.digest != run.digest && !self.pulse.is_cancelled() {
                 run = determinism::differing(self.test, self.config, self.seed, run, &self.pulse, self.suspects);
             }
             trace = recorded;

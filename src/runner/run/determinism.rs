@@ -32,7 +32,8 @@ pub(crate) fn confirm(
 ) -> Run {
     let config = &config.into();
     let second = play(test, config, seed, None, Some(pulse.clone()));
-    if second.digest == first.digest {
+    // Ctrl-C ends a play at any instant.
+    if second.digest == first.digest || pulse.is_cancelled() {
         return first;
     }
     differing(test, config, seed, first, pulse, suspects)

@@ -69,6 +69,16 @@ impl Run {
         Run { outcome: Outcome::Violated(finding.clone()), also, ..self.clone() }
     }
 
+    /// Returns what is certain about a run that Ctrl-C has stopped. Returns none if it had no error until then.
+    pub(in crate::runner) fn until_interruption(mut self) -> Option<Run> {
+        // Some rules judge the end of a run, and this one has not reached its end.
+        let end = Instant::START + self.figures.virtual_time;
+        let has_verdict = self.checks_met.is_some();
+        let is_certain = |finding: &Finding| has_verdict || finding.at.is_some_and(|at| at < end);
+        self.also.retain(is_certain);
+        self.outcome.finding().is_some_and(is_certain).then_some(self)
+    }
+
     /// The result of a run that had to be aborted. Only its outcome is known.
     pub(crate) fn without_end(outcome: Outcome) -> Run {
         Run {

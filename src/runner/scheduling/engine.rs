@@ -85,7 +85,7 @@ impl<R: Send + 'static> Workers<R> {
         Workers { patience: Some(patience), ..self }
     }
 
-    /// Stops all runs in this process. Their workers must not report them. Returns each with the instant that it has reached.
+    /// Stops all runs in this process. Their workers must not report them as finished. Returns each with the instant that it has reached.
     pub(in crate::runner) fn cancel(&self) -> Vec<(Next, crate::base::Instant)> {
         self.board.cancel()
     }

@@ -96,6 +96,8 @@ pub(crate) trait Listener {
     fn planned(&mut self, _summary: &Summary) {}
     /// A run of such a campaign takes so long that it waits for others.
     fn put_off(&mut self, _test: &Test) {}
+    /// Ctrl-C has stopped a run that had an error already. The summary does not contain it.
+    fn run_interrupted(&mut self, _result: RunResult) {}
     /// A trace could not be stored. No more traces will be written.
     fn trace_failed(&mut self, error: &io::Error);
     /// Returns whether the runs so far have shown the failure that the campaign searches.
@@ -108,8 +110,15 @@ pub(crate) trait Listener {
 
 /// What a worker reports.
 enum Report {
-    Finished { result: Box<RunResult>, work: Work, is_cached: bool, trace_error: Option<io::Error> },
+    Finished {
+        result: Box<RunResult>,
+        work: Work,
+        is_cached: bool,
+        trace_error: Option<io::Error>,
+    },
     PutOff,
+    /// Ctrl-C has stopped a run that had an error already.
+    Interrupted(Box<RunResult>),
 }
 
 /// What has become of a run.
@@ -220,6 +229,10 @@ impl Session {
                     listener.put_off(&self.campaign.tests[next.list].test);
                     continue;
                 }
+                Event::Report((_, Report::Interrupted(result))) => {
+                    listener.run_interrupted(*result);
+                    continue;
+                }
                 Event::Stuck(next, run) => (next, self.counted(self.result(next, *run, patience)), Work::MAX),
                 Event::Idle => {
                     listener.tick();
@@ -262,6 +275,12 @@ impl Session {
         let (is_cached, mut trace_error) = (cached.is_some(), None);
         let finished = cached.or_else(|| self.play_anew(next, key, allowance, worker, &mut trace_error));
         if worker.pulse().is_cancelled() {
+            if let Some(FinishedRun { result, .. }) = finished
+                && let Some(run) = result.run.until_interruption()
+                && worker.finish()
+            {
+                worker.report((next, Report::Interrupted(Box::new(RunResult { run, ..result }))));
+            }
             return false;
         }
         let Some(finished) = finished.filter(|finished| finished.cost.instructions <= allowance) else {

@@ -37,6 +37,10 @@ const LOCATIONS: &str = "locations.json";
 /// The file with the solution's files that its servers have used. Only a campaign that has some has it.
 const USED_FILES: &str = "used-files.json";
 
+/// The file with the runs that Ctrl-C has stopped after an error. They are not among the results, because they depend on more
+/// than their seeds: no gate may compare them, and `--resume` has to repeat them.
+const INTERRUPTED: &str = "interrupted.jsonl";
+
 const FILES: [&str; 3] = [MANIFEST, RESULTS, LOCATIONS];
 
 /// Why a campaign's folder cannot be used.
@@ -173,7 +177,7 @@ impl Store {
         Store::check_free(folder)?;
         remove_unfinished(folder);
         // What is known of an earlier implementation must not appear with the new results. Usually there is nothing.
-        for name in [LOCATIONS, USED_FILES] {
+        for name in [LOCATIONS, USED_FILES, INTERRUPTED] {
             campaign_files(folder).remove(name).map_err(at(folder))?;
         }
         let results = open_results(folder, Some(0))?;
@@ -201,6 +205,7 @@ impl Store {
         let lock = lock(folder)?;
         remove_unfinished(folder);
         let stored = StoredCampaign::open(folder)?;
+        campaign_files(folder).remove(INTERRUPTED).map_err(at(folder))?;
         let is_missing = !folder.join(RESULTS).exists();
         let results = open_results(folder, Some(if is_missing { 0 } else { stored.read_runs(&mut each)? }))?;
         let used_files = stored.used_files()?;
@@ -265,9 +270,23 @@ impl Store {
     /// # Errors
     /// Those of the file system. Part of the line may have been written, so do not append anything after an error.
     pub(crate) fn add_run(&mut self, result: &RunResult) -> io::Result<()> {
+        let line = self.line_of(result)?;
+        self.results.write_all(&line)
+    }
+
+    /// Stores the runs that Ctrl-C has stopped after an error.
+    pub(crate) fn set_interrupted(&self, results: &[RunResult]) -> io::Result<()> {
+        let mut lines = Vec::new();
+        for result in results {
+            lines.extend(self.line_of(result)?);
+        }
+        campaign_files(&self.folder).write(INTERRUPTED, &lines)
+    }
+
+    fn line_of(&self, result: &RunResult) -> io::Result<Vec<u8>> {
         let mut line = serde_json::to_vec(&Record::within(&self.folder, result)).map_err(io::Error::other)?;
         line.push(b'\n');
-        self.results.write_all(&line)
+        Ok(line)
     }
 
     /// Adds files that servers have used. Call this before their runs are added, because raftlab can be killed at any time.
@@ -316,7 +335,7 @@ impl Store {
         // The results can be larger than the memory, and are replaced as a whole.
         let mut kept = io::BufWriter::new(owned::unfinished_in(&self.folder).map_err(at(&path))?);
         let mut written = Ok(());
-        stored.read_lines(|line, result| {
+        stored.read_lines(RESULTS, |line, result| {
             if keep(result) && written.is_ok() {
                 written = kept.write_all(line);
             }
@@ -403,12 +422,12 @@ impl StoredCampaign {
     /// # Errors
     /// If the file cannot be read, or a complete line is not a valid result.
     pub(crate) fn read_runs(&self, mut each: impl FnMut(RunResult)) -> Result<u64, StoreError> {
-        self.read_lines(|_, result| each(result))
+        self.read_lines(RESULTS, |_, result| each(result))
     }
 
-    /// Like [`StoredCampaign::read_runs`], but also passes the line of each run.
-    fn read_lines(&self, mut each: impl FnMut(&[u8], RunResult)) -> Result<u64, StoreError> {
-        let path = self.folder.join(RESULTS);
+    /// Like [`StoredCampaign::read_runs`], but reads the file with this name, and also passes the line of each run.
+    fn read_lines(&self, name: &str, mut each: impl FnMut(&[u8], RunResult)) -> Result<u64, StoreError> {
+        let path = self.folder.join(name);
         let mut reader = BufReader::new(File::open(&path).map_err(at(&path))?);
         let wording = self.manifest.wording();
         let (mut whole, mut line, mut number) = (0, Vec::new(), 0);
@@ -439,6 +458,21 @@ impl StoredCampaign {
         })?;
         progress.summary.set_locations(self.locations());
         Ok(progress)
+    }
+
+    /// Returns the summary that the campaign has shown at its end, which includes the findings of interrupted runs.
+    pub(crate) fn read_summary(&self) -> Result<Summary, StoreError> {
+        let mut summary = self.read_progress()?.summary;
+        let is_own = campaign_files(&self.folder).all().is_ok_and(|own| own.contains(Path::new(INTERRUPTED)));
+        if is_own && self.folder.join(INTERRUPTED).is_file() {
+            self.read_lines(INTERRUPTED, |_, result| {
+                if !result.run.outcome.passed() {
+                    summary.add_interrupted(&result);
+                }
+            })?;
+            summary.set_locations(self.locations());
+        }
+        Ok(summary)
     }
 
     fn result(&self, line: &[u8], wording: Wording) -> Result<RunResult, String> {

@@ -116,7 +116,7 @@ impl Memory {
             let added = self.record.add_old_file(&text, code, &campaign.manifest.program);
             added.map_err(|error| format!("{OLD_FILE}: {error}"))?;
         }
-        let summary = campaign.read_progress().map_err(|error| error.to_string())?.summary;
+        let summary = campaign.read_summary().map_err(|error| error.to_string())?;
         // Release 0.1.4 has passed the open problems on to its newest campaign.
         if is_newest || campaign.mode().is_some() || summary.symptoms.all().next().is_none() {
             self.record.add_campaign(&summary, code, Checks::of(&campaign.manifest, summary.mode));

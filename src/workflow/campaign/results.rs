@@ -65,6 +65,11 @@ impl Results {
         ))
     }
 
+    pub(crate) fn set_interrupted(&self, results: &[RunResult]) -> Result<(), String> {
+        let Some(store) = self.store.as_ref().filter(|_| !results.is_empty()) else { return Ok(()) };
+        store.set_interrupted(results).map_err(|error| format!("cannot store the findings of unfinished runs: {error}"))
+    }
+
     pub(crate) fn set_iterations(&mut self, summary: &Summary) -> Result<(), String> {
         let Some(store) = &mut self.store else { return Ok(()) };
         store.set_iterations(summary).map_err(|error| format!("cannot store the number of runs: {error}"))
