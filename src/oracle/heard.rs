@@ -151,6 +151,7 @@ impl Heard {
             | Event::Step { .. }
             | Event::StepBegan { .. }
             | Event::RuleBroken { .. }
+            | Event::Elected { .. }
             | Event::RunFailed { .. }
             | Event::NetworkChanged { .. }
             | Event::Fault { .. }

@@ -1,7 +1,38 @@
 //! The worst timings of one run or of many, and other figures that the course's tester does not count.
 
+use crate::base::Instant;
 use crate::trace::aims::Aims;
 use crate::trace::pairs::Pairs;
+
+/// The first and the last instant of something in a run.
+pub(crate) type Period = [Instant; 2];
+
+/// When a single run has had its worst timings.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct WorstPeriods {
+    pub(crate) heartbeats: Option<Period>,
+    pub(crate) limited_election: Option<Period>,
+    /// The longest election, whether or not the limit applied to it.
+    pub(crate) election: Option<Period>,
+}
+
+impl WorstPeriods {
+    fn is_empty(&self) -> bool {
+        *self == WorstPeriods::default()
+    }
+
+    /// Returns those of a run whose groups have these figures.
+    pub(crate) fn of_groups(groups: &[Measured]) -> WorstPeriods {
+        let most_heartbeats = groups.iter().max_by_key(|group| group.heartbeats_per_second);
+        let longest_limited = groups.iter().max_by_key(|group| group.limited_election_us);
+        let elections = groups.iter().filter_map(|group| group.worst_us.election);
+        WorstPeriods {
+            heartbeats: most_heartbeats.and_then(|group| group.worst_us.heartbeats),
+            limited_election: longest_limited.and_then(|group| group.worst_us.limited_election),
+            election: elections.max_by_key(|[first, last]| last.since(*first)),
+        }
+    }
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Measured {
@@ -11,6 +42,8 @@ pub(crate) struct Measured {
     /// The longest time without a leader to which the five-second limit applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) limited_election_us: Option<u64>,
+    #[serde(default, skip_serializing_if = "WorstPeriods::is_empty")]
+    pub(crate) worst_us: WorstPeriods,
     /// What aimed faults have reached.
     #[serde(default, skip_serializing_if = "Pairs::is_empty")]
     pub(crate) pairs: Pairs,
@@ -43,6 +76,7 @@ impl Measured {
         Measured {
             heartbeats_per_second: self.heartbeats_per_second.max(other.heartbeats_per_second),
             limited_election_us: self.limited_election_us.max(other.limited_election_us),
+            worst_us: WorstPeriods::default(),
             pairs: self.pairs.or(other.pairs),
             aims: self.aims.or(other.aims),
             type_bytes: None,

@@ -89,6 +89,7 @@ pub use crate::compat::oracle::*;
 
 /// This module with the harness's own types instead of their released views.
 pub(crate) mod internal {
+    pub(crate) use super::measured::{Period, WorstPeriods};
     pub(crate) use super::shown::Shown;
     pub(crate) use super::violation::Violation;
     pub(crate) use super::watch::Watch;

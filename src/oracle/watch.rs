@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::findings::Findings;
-use super::internal::{Judged, Measured, RuleSet, Severity, Shown, Stage, Violation, World};
+use super::internal::{Judged, Measured, RuleSet, Severity, Shown, Stage, Violation, World, WorstPeriods};
 use super::recovery::Recovery;
 use super::rules::Rules;
 use super::tracking::apply_times::ApplyTimes;
@@ -87,6 +87,11 @@ impl Watch {
         Measured {
             heartbeats_per_second: self.rules.heartbeats.oracle.most(),
             limited_election_us,
+            worst_us: WorstPeriods {
+                heartbeats: self.rules.heartbeats.oracle.worst_second(),
+                limited_election: self.rules.reelection.oracle.longest_period(),
+                election: self.rules.reelection.oracle.longest_election(),
+            },
             // A library sends all kinds of messages with one method.
             unread_appends: if self.world.profile.has_course_interface { self.occasions.unread_appends } else { 0 },
             ..Measured::default()
@@ -145,7 +150,11 @@ impl Sink for Watch {
         // at which a rule checks its clock.
         if matches!(
             event,
-            Event::Log { .. } | Event::Executed { .. } | Event::Crossed { .. } | Event::RequestSubmitted { .. }
+            Event::Log { .. }
+                | Event::Elected { .. }
+                | Event::Executed { .. }
+                | Event::Crossed { .. }
+                | Event::RequestSubmitted { .. }
         ) {
             return;
         }

@@ -79,7 +79,7 @@ impl Account<'_> {
     pub(super) fn remarks(&self) -> Vec<String> {
         let rules = self.manifest.rule_set().unwrap_or(RuleSet::ALL);
         let reason = Vec::from_iter(self.reason().map(str::to_owned));
-        [reason, course_failures(self.summary), limits(self.summary, rules), disabled_rules(self.summary, rules)]
+        [reason, course_failures(self.summary), limits(self.summary, rules, None), disabled_rules(self.summary, rules)]
             .concat()
     }
 

@@ -164,7 +164,8 @@ impl Human {
         let problems = if self.verbose {
             full_text(summary, explain, &self.replay)
         } else {
-            let taken = OTHER_LINES + vet.lines().count() + self.sums(summary, "").lines().count();
+            // The commands for the worst runs are not worth a line of a problem.
+            let taken = OTHER_LINES + vet.lines().count() + self.sums(summary, "", None).lines().count();
             short_text(summary, PAGE.saturating_sub(taken), &self.replay)
         };
         if let Some(text) = (problems + &vet).strip_suffix('\n') {
@@ -181,17 +182,18 @@ impl Human {
     /// Shows the summary of a finished campaign. `before` is the number of runs that had been played before this
     /// process started. The others took `elapsed` of real time.
     pub(crate) fn show_summary(&self, summary: &Summary, before: u64, elapsed: Duration, traces: &TraceFolder) {
-        self.line(&self.sums(summary, &pace(summary.played(), before, elapsed)));
+        self.line(&self.sums(summary, &pace(summary.played(), before, elapsed), Some(&self.replay)));
         self.traces(traces, summary);
     }
 
     /// Shows a campaign that was merged from slices.
     pub(crate) fn show_merged(&self, summary: &Summary) {
         self.problems(summary, |_| None);
-        self.line(&self.sums(summary, ""));
+        self.line(&self.sums(summary, "", Some(&self.replay)));
     }
 
-    fn sums(&self, summary: &Summary, time: &str) -> String {
+    /// With `replay`, the limits lead to their worst runs.
+    fn sums(&self, summary: &Summary, time: &str, replay: Option<&ReplayCommand>) -> String {
         if self.quiet {
             let tested = self.tested.as_ref().map(|name| format!(" · tested {name}"));
             return coloured_verdict(summary, time) + &tested.unwrap_or_default();
@@ -206,7 +208,7 @@ impl Human {
             lines.extend(verdicts(summary));
         }
         lines.extend(course_failures(summary).iter().map(|line| line.red().to_string()));
-        lines.extend(limits(summary, self.rules));
+        lines.extend(limits(summary, self.rules, replay));
         lines.extend(rates(summary));
         if self.verbose {
             lines.extend(pairs_table(summary.measured.pairs));

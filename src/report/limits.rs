@@ -1,13 +1,19 @@
 //! Says what the rules have checked: the worst values of the handout's two limits, and which rules were disabled.
 
 use super::blindness::blind_rules;
+use super::replay::ReplayCommand;
 use super::units::count;
 use crate::cluster::library::ELECTION_TIMEOUT;
 use crate::oracle::{ELECTION_BOUND, HEARTBEAT_BOUND, HEARTBEAT_RATE, REELECTION, RuleSet, rules};
-use crate::runner::internal::{NOT_WRITTEN, Summary};
+use crate::runner::internal::{NOT_WRITTEN, Summary, WorstRun};
 
-/// Returns one line for each limit that was measured, and one for the checks that did not apply.
-pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
+/// Returns one line for each limit that was measured, and one for the checks that did not apply. With `replay`, each
+/// limit is followed by the command that shows its worst run.
+pub(super) fn limits(summary: &Summary, chosen: RuleSet, replay: Option<&ReplayCommand>) -> Vec<String> {
+    let command = |label: &str, worst: Option<WorstRun>| {
+        let worst = worst?;
+        Some(format!("  {label}: {}", replay?.of_worst(&summary.tests[worst.test].test.path(), &worst)))
+    };
     let state = |is_broken: bool, rule: &str| match (is_broken, chosen.has(rule)) {
         (false, _) => "",
         (true, true) => ": broken",
@@ -21,24 +27,29 @@ pub(super) fn limits(summary: &Summary, chosen: RuleSet) -> Vec<String> {
     } else if let Some(most) = summary.measured.heartbeats_per_second {
         let state = state(most > HEARTBEAT_BOUND, HEARTBEAT_RATE);
         lines.push(format!("heartbeats per second: at worst {most}, limit {HEARTBEAT_BOUND}{state}"));
+        lines.extend(command(&format!("{most} in a second"), summary.worst.heartbeats));
     }
     let bound = ELECTION_BOUND.as_millis() as u64;
-    let longest = summary.tests.iter().filter_map(|test| test.reelections.percentile(100)).max();
+    let longest = summary.worst.election.map(|worst| worst.value / 1000);
     let limited = summary.measured.limited_election_us.map(|micros| micros / 1000);
     if lines.is_empty() && limited.is_some() {
         lines.push(format!("heartbeats per second: unknown, because none was recognised; limit {HEARTBEAT_BOUND}"));
     }
     let mut parts = Vec::new();
+    let mut commands = Vec::new();
     if let Some(limited) = limited {
         parts.push(format!("at worst {limited} ms, limit {bound} ms{}", state(limited >= bound, REELECTION)));
+        commands.extend(command(&format!("{limited} ms"), summary.worst.limited_election));
     }
     // Campaigns of earlier releases lack both values, so nothing is known about their longest election.
     let is_measured = limited.is_some() || !lines.is_empty();
     if let Some(longest) = longest.filter(|longest| is_measured && *longest > limited.unwrap_or(0).max(bound)) {
         parts.push(format!("up to {longest} ms with an unreliable network or stalls, where the limit does not apply"));
+        commands.extend(command(&format!("{longest} ms"), summary.worst.election));
     }
     if !parts.is_empty() {
         lines.push(format!("re-election: {}", parts.join("; ")));
+        lines.extend(commands);
     }
     if summary.measured.slow_runs > 0 {
         let runs = count(summary.measured.slow_runs, "run");

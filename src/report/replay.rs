@@ -3,7 +3,9 @@
 use std::path::Path;
 
 use crate::base::{Seed, Shell};
-use crate::runner::internal::{Outcome, RunResult};
+use crate::runner::internal::{Outcome, RunResult, WorstRun};
+
+const END_HANGS: &str = " --end-hangs";
 
 /// The parts that the commands for all runs share.
 #[derive(Clone, Debug)]
@@ -39,6 +41,22 @@ impl ReplayCommand {
         self.subcommand("replay", test, seed) + options
     }
 
+    /// Returns the command that prints the lines in which a run of this test has its worst value.
+    pub(super) fn of_worst(&self, test: &str, worst: &WorstRun) -> String {
+        let mut command = self.subcommand("replay", test, worst.seed);
+        if worst.needs_end_of_hangs {
+            command += END_HANGS;
+        }
+        if let Some([first, last]) = worst.period {
+            // Whole milliseconds around the period keep the command short.
+            let seconds = |millis: u64| format!("{}.{:03}", millis / 1_000, millis % 1_000);
+            let from = seconds(first.as_micros() / 1_000);
+            let to = seconds(last.as_micros().div_ceil(1_000));
+            command += &format!(" --from {from} --to {to}");
+        }
+        command
+    }
+
     /// Returns the command that draws a run as a diagram.
     pub(crate) fn view_of_run(&self, result: &RunResult) -> String {
         self.subcommand("view", &result.test.path(), result.seed) + hang_option(result)
@@ -50,7 +68,7 @@ impl ReplayCommand {
 }
 
 fn hang_option(result: &RunResult) -> &'static str {
-    if result.needs_end_of_hangs() { " --end-hangs" } else { "" }
+    if result.needs_end_of_hangs() { END_HANGS } else { "" }
 }
 
 /// Returns what the user typed to start this program.

@@ -44,6 +44,7 @@ pub(crate) use results::piece::Piece;
 pub use results::rate::{failure_rate_upper_95, runs_to_confirm};
 pub(crate) use results::summary::Skip;
 pub(crate) use results::symptoms::Symptom;
+pub(crate) use results::worst::WorstRun;
 pub(crate) use run::attempt::PreparedRun;
 pub use run::config::RunConfig;
 pub use run::determinism::Pulse;

@@ -244,6 +244,8 @@ pub(crate) enum Event<'a> {
     /// A rule was broken, but the run continues. Not part of the digest, because the digest must not depend on the
     /// rules that watch.
     RuleBroken { severity: &'a str, text: &'a str },
+    /// A majority has a leader again, after this time without one. Not part of the digest, because a rule measures it.
+    Elected { server: Incarnation, after: std::time::Duration },
     /// The run has failed. This is its last event.
     RunFailed {
         /// The explanation. Not part of the digest, so that it can be reworded.
@@ -508,6 +510,7 @@ impl Event<'_> {
             Event::NetworkChanged { .. } | Event::Fault { .. } | Event::RequestSubmitted { .. } => {}
             Event::SavedInspected { .. } | Event::ShardsShown { .. } | Event::Log { .. } => {}
             Event::Stalled { .. }
+            | Event::Elected { .. }
             | Event::StallEnded { .. }
             | Event::Unread { .. }
             | Event::Unconfirmed { .. }

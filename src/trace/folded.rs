@@ -53,8 +53,12 @@ impl<S: Sink> Folded<S> {
     #[cold]
     fn omit(&mut self, at: Instant, event: &Event<'_>) {
         // Later lines need the terms, and findings about goroutines are log lines.
-        if matches!(event, Event::StateChanged { .. } | Event::Log { level: log::Level::Error | log::Level::Warn, .. })
-        {
+        if matches!(
+            event,
+            Event::StateChanged { .. }
+                | Event::Elected { .. }
+                | Event::Log { level: log::Level::Error | log::Level::Warn, .. }
+        ) {
             return self.sink.event(at, event);
         }
         if self.omitted == 0 {

@@ -82,6 +82,7 @@ impl Sink for Forward {
             | Event::SavedInspected { .. }
             | Event::ShardsShown { .. }
             | Event::RuleBroken { .. }
+            | Event::Elected { .. }
             | Event::Fault { .. }
             | Event::RequestSubmitted { .. }
             | Event::Log { .. } => self.to.annotate(event),

@@ -40,6 +40,7 @@ impl Event<'_> {
     pub(super) fn server_mut(&mut self) -> Option<(&mut ServerId, bool)> {
         match self {
             Event::StateChanged { server, .. }
+            | Event::Elected { server, .. }
             | Event::CommandAccepted { server, .. }
             | Event::Applied { server, .. }
             | Event::SnapshotTaken { server, .. }

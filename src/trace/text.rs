@@ -455,6 +455,11 @@ impl<D: Destination> Sink for TextSink<D> {
                 }
             }
             Event::StateChanged { server, term, is_leader } => self.state_changed(at, server, term, is_leader),
+            Event::Elected { server, after } => {
+                self.server(at, Topic::Lead, server);
+                self.line.field("elected after ", after.as_millis() as u64);
+                self.line.text(" ms");
+            }
             Event::Log { server, target, level, text } => {
                 self.log(at, server, Topic::of_log_line(target, level), text);
             }

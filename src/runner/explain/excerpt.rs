@@ -75,7 +75,7 @@ fn keep_last(lines: &mut VecDeque<Numbered>, most: usize, line: &Numbered) {
 impl Sink for Excerpt {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         // The report below the lines says what is wrong.
-        if at > self.until || matches!(event, Event::Log { .. } | Event::RunFailed { .. }) {
+        if at > self.until || matches!(event, Event::Log { .. } | Event::Elected { .. } | Event::RunFailed { .. }) {
             return;
         }
         let is_cited = self.cited.len() < CITED && is_cited(&self.references, at, event);

@@ -186,7 +186,9 @@ impl Sink for Witness {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         self.scene.event(at, event);
         // The finding already contains what is wrong.
-        if at > self.until || matches!(event, Event::RuleBroken { .. } | Event::RunFailed { .. }) {
+        if at > self.until
+            || matches!(event, Event::RuleBroken { .. } | Event::Elected { .. } | Event::RunFailed { .. })
+        {
             return;
         }
         let (subject, is_heartbeat) = (event.subject(), self.heartbeats.is_about_one(event));

@@ -205,9 +205,9 @@ impl Continuations<'_> {
     }
 }
 
-/// Returns whether an event only reports what is wrong.
+/// Returns whether an event only reports what is wrong, or what a rule has measured.
 fn is_verdict(event: &Event<'_>) -> bool {
-    matches!(event, Event::RuleBroken { .. } | Event::RunFailed { .. })
+    matches!(event, Event::RuleBroken { .. } | Event::Elected { .. } | Event::RunFailed { .. })
 }
 
 /// Counts the events up to an instant.

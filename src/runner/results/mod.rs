@@ -6,6 +6,7 @@
 //! | `rate` | the confidence bound of a failure rate |
 //! | `histogram` | a compact histogram |
 //! | `summary` | sums up all runs of a campaign |
+//! | `worst` | the runs with the most heartbeats and the longest elections |
 //! | `symptoms` | counts the findings of a campaign by kind |
 //! | `diagnosis` | what is known about the cause of a finding, and how a campaign keeps it |
 //! | `duty` | what a step has to do |
@@ -29,3 +30,4 @@ pub(super) mod rate;
 pub(super) mod scoring;
 pub(super) mod summary;
 pub(super) mod symptoms;
+pub(super) mod worst;

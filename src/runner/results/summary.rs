@@ -9,6 +9,7 @@ use super::histogram::Histogram;
 use super::location::Location;
 use super::rate::failure_rate_upper_95;
 use super::symptoms::Symptoms;
+use super::worst::WorstRuns;
 use crate::base::{Instant, Profile, Seed};
 use crate::fact::Terms;
 use crate::lab::TestInfo;
@@ -33,6 +34,7 @@ pub(crate) struct Summary {
     pub(crate) shown: Shown,
     pub(crate) judged: Judged,
     pub(crate) measured: Measured,
+    pub(crate) worst: WorstRuns,
     pub(crate) profile: Profile,
     pub(crate) terms: Terms,
     /// Why the campaign ended, or none if that is unknown.
@@ -122,6 +124,7 @@ impl Summary {
             shown: Shown::default(),
             judged: Judged::default(),
             measured: Measured::default(),
+            worst: WorstRuns::default(),
             profile: Profile::COURSE,
             terms: Terms::Rust,
             ending: None,
@@ -191,6 +194,7 @@ impl Summary {
         self.judged.add_run(&result.run.judged);
         self.terms = result.wording.terms.clone();
         self.measured = self.measured.or(result.run.measured);
+        self.worst.add(place, result);
         self.tests[place].add(result);
     }
 

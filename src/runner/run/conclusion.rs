@@ -16,7 +16,7 @@ use crate::cluster::{Circumstances, Concurrency, Deadlocked, Failure, Figures, L
 use crate::fact::internal::Fact;
 use crate::lab::Test;
 use crate::oracle::goroutines::REQUEST_STORM;
-use crate::oracle::internal::{Judged, Measured, REPLICA_STATE, Shown, Subject, Watch, properties};
+use crate::oracle::internal::{Judged, Measured, REPLICA_STATE, Shown, Subject, Watch, WorstPeriods, properties};
 use crate::sim::{End, Limit, Place, Pulse, TaskStatus};
 use crate::trace::internal::{Event, Trace};
 
@@ -88,7 +88,9 @@ pub(super) fn conclude(parts: &RunParts, test: &Test, ended: Result<End, Panic>,
     let shown = watches()
         .fold(of_clients, |shown, watch| shown.or(watch.shown(), profile))
         .in_groups(parts.deployment.lab == LabKind::Sharded);
-    let mut measured = watches().fold(Measured::default(), |all, watch| all.or(watch.measured()));
+    let of_groups: Vec<Measured> = watches().map(|watch| watch.measured()).collect();
+    let mut measured = of_groups.iter().copied().fold(Measured::default(), Measured::or);
+    measured.worst_us = WorstPeriods::of_groups(&of_groups);
     measured.pairs = parts.deployment.pairs.take();
     measured.aims = parts.deployment.aims.take();
     measured.type_bytes = members.iter().map(|member| member.cluster.type_bytes()).sum();

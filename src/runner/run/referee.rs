@@ -1,6 +1,7 @@
-//! Decides what happens when a rule is broken: the run ends, or continues with a note in its trace.
+//! Decides what happens when a rule is broken: the run ends, or continues with a note in its trace. It also notes there how
+//! long each election has taken.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::fmt;
 use std::rc::{Rc, Weak};
 
@@ -70,6 +71,10 @@ impl fmt::Display for Rules {
     }
 }
 
+/// Whether a rule has failed the run so far. All groups of a run share this.
+#[derive(Default)]
+pub(super) struct HasError(pub(super) Cell<bool>);
+
 /// Passes every event to the rules, and acts on what they find.
 pub(super) struct Referee {
     rules: Rules,
@@ -99,13 +104,24 @@ impl Sink for Referee {
     fn event(&mut self, at: Instant, event: &Event<'_>) {
         // The rules are borrowed while their own findings go to the trace.
         let Ok(mut watch) = self.watch.try_borrow_mut() else { return };
+        let elections = watch.reelections().len();
         watch.event(at, event);
+        if let Event::StateChanged { server, is_leader: true, .. } = *event
+            && let Some(&after) = watch.reelections().get(elections)
+            && let Some(trace) = self.notes.trace().filter(|trace| trace.wants_log_lines())
+        {
+            self.sim.after_step(move || trace.annotate(&Event::Elected { server, after }));
+        }
         let found = watch.found();
         if found == self.known {
             return;
         }
         self.known = found;
-        if !self.rules.keep_going && watch.has_found(self.rules.failing()) {
+        let has_error = watch.has_found(self.rules.failing());
+        if has_error {
+            self.sim.shared::<HasError>().0.set(true);
+        }
+        if has_error && !self.rules.keep_going {
             // Stop at once, because the first evidence is the clearest.
             return self.sim.stop();
         }
@@ -124,6 +140,11 @@ impl Notes {
 
     pub(super) fn watch_over(&self, cluster: &Rc<Cluster>, trace: &Rc<Trace>) {
         let _ = self.scene.set((Rc::downgrade(cluster), Rc::downgrade(trace)));
+    }
+
+    fn trace(&self) -> Option<Rc<Trace>> {
+        let (_, trace) = self.scene.get()?;
+        trace.upgrade()
     }
 
     /// Stores the circumstances of new violations, and writes them to the trace.

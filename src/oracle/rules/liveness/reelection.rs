@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::base::{Instant, ServerId, Term};
 use crate::fact::internal::Fact;
-use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::internal::{Heard, Needs, Oracle, Period, Rule, Severity, Violation, World};
 use crate::oracle::tracking::members::{Change, Members};
 use crate::trace::internal::Event;
 
@@ -31,8 +31,10 @@ pub(in crate::oracle) struct Reelection {
     /// whenever `vacancy` or the state of the network changes.
     deadline: Instant,
     durations: Vec<Duration>,
-    /// The longest time that has counted against the limit.
-    longest: Option<Duration>,
+    /// The longest time that has counted against the limit, and when that was.
+    longest: Option<(Duration, Period)>,
+    /// When the longest of the `durations` was.
+    longest_election: Option<Period>,
 }
 
 /// A majority without a serving leader.
@@ -60,7 +62,7 @@ const NEVER: Instant = Instant::from_micros(u64::MAX);
 
 impl Default for Reelection {
     fn default() -> Reelection {
-        Reelection { vacancy: None, deadline: NEVER, durations: Vec::new(), longest: None }
+        Reelection { vacancy: None, deadline: NEVER, durations: Vec::new(), longest: None, longest_election: None }
     }
 }
 
@@ -73,14 +75,27 @@ impl Reelection {
 
     /// Returns the longest time that has counted against the limit.
     pub(in crate::oracle) fn longest(&self) -> Option<Duration> {
-        self.longest
+        self.longest.map(|(time, _)| time)
+    }
+
+    /// Returns when that was.
+    pub(in crate::oracle) fn longest_period(&self) -> Option<Period> {
+        self.longest.map(|(_, period)| period)
+    }
+
+    /// Returns when the longest election was, whether or not the limit applied to it.
+    pub(in crate::oracle) fn longest_election(&self) -> Option<Period> {
+        self.longest_election
     }
 
     /// Notes how long the current vacancy has lasted, if the limit applies to it.
     pub(in crate::oracle) fn measure(&mut self, world: &World, at: Instant) {
         if let Some(vacancy) = self.vacancy.filter(|_| self.deadline != NEVER) {
             let now = world.stalls().cluster.read(at).max(vacancy.reading);
-            self.longest = self.longest.max(Some(now.since(vacancy.reading)));
+            let time = now.since(vacancy.reading);
+            if Some(time) > self.longest() {
+                self.longest = Some((time, [vacancy.since, at]));
+            }
         }
     }
 
@@ -93,7 +108,11 @@ impl Reelection {
                 self.begin_if_vacant(world, at, Cause::Reported(server, term));
             }
             Some(vacancy) if !is_vacant(members) => {
-                self.durations.push(at.since(vacancy.since));
+                let duration = at.since(vacancy.since);
+                if self.longest_election.is_none_or(|[first, last]| duration > last.since(first)) {
+                    self.longest_election = Some([vacancy.since, at]);
+                }
+                self.durations.push(duration);
                 self.vacancy = None;
             }
             Some(_) => {}

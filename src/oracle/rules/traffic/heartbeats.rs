@@ -27,7 +27,7 @@ use std::time::Duration;
 
 use crate::base::{Incarnation, Index, Instant, PerServer, ServerId, Term};
 use crate::fact::internal::Fact;
-use crate::oracle::internal::{Heard, Needs, Oracle, Rule, Severity, Violation, World};
+use crate::oracle::internal::{Heard, Needs, Oracle, Period, Rule, Severity, Violation, World};
 use crate::oracle::tracking::excuses::Excuses;
 use crate::oracle::tracking::window::{LIMIT, Window};
 use crate::trace::internal::{Call, Computed, Description, Event, Loss, ReplyDescription, RpcKind};
@@ -44,8 +44,8 @@ pub(in crate::oracle) struct HeartbeatRate {
     tenures: PerServer<Tenure>,
     /// When a server last resumed after a pause or a stall.
     resumed: Option<Instant>,
-    /// The most heartbeats to one peer in a second.
-    most: Option<usize>,
+    /// The most heartbeats to one peer in a second, and when the first such second has ended.
+    most: Option<(usize, Instant)>,
 }
 
 /// One life of a server as the leader of one term.
@@ -173,7 +173,13 @@ type Sent = (Instant, Computed);
 impl HeartbeatRate {
     /// Returns the most heartbeats that a leader has sent to one peer in a second.
     pub(in crate::oracle) fn most(&self) -> Option<usize> {
-        self.most
+        self.most.map(|(count, _)| count)
+    }
+
+    /// Returns that second.
+    pub(in crate::oracle) fn worst_second(&self) -> Option<Period> {
+        let (_, end) = self.most?;
+        Some([Instant::from_micros(end.as_micros().saturating_sub(999_999)), end])
     }
 
     fn tenure(&mut self, server: ServerId) -> &mut Tenure {
@@ -227,7 +233,9 @@ impl HeartbeatRate {
             return Ok(());
         }
         let count = if first.is_some() { window.count() } else { window.count().min(LIMIT) };
-        self.most = self.most.max(Some(count));
+        if self.most.is_none_or(|(most, _)| count > most) {
+            self.most = Some((count, at));
+        }
         match first {
             Some(first) => Err(too_many(at, call, (term, first), (prev_log_index, tenure.accepted))),
             None => Ok(()),
