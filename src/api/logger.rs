@@ -1,4 +1,4 @@
-//! Writes the implementation's own `log::debug!` lines to the run's trace.
+//! Writes the implementation's own `log::debug!` lines and prints to the run's trace.
 //!
 //! The `log` crate has one logger per process. Therefore each thread records which run and which server its log lines
 //! belong to while the server's code runs. If the trace does not want log lines, they are not even formatted.
@@ -13,6 +13,8 @@ use crate::trace::internal::{Event, Trace};
 
 thread_local! {
     static SCOPES: RefCell<Vec<(Rc<Trace>, Incarnation)>> = const { RefCell::new(Vec::new()) };
+    /// For each [`RunScope`], the trace that wants prints.
+    static RUNS: RefCell<Vec<Option<Rc<Trace>>>> = const { RefCell::new(Vec::new()) };
 }
 
 struct TraceLogger;
@@ -38,6 +40,35 @@ impl Log for TraceLogger {
 /// The run and the server whose code this thread executes. None outside of such code, and while the thread ends.
 fn current() -> Option<(Rc<Trace>, Incarnation)> {
     SCOPES.try_with(|scopes| scopes.borrow().last().cloned()).ok().flatten()
+}
+
+/// Writes the lines of a text to the trace, if that wants any. Returns false if this thread executes no run.
+pub(super) fn print_in_run(text: &str) -> bool {
+    let Ok(Some(of_run)) = RUNS.try_with(|runs| runs.borrow().last().cloned()) else { return false };
+    let Some(of_run) = of_run else { return true };
+    // A clerk belongs to no server.
+    let (trace, server) = current().map_or((of_run, None), |(trace, server)| (trace, Some(server)));
+    for line in text.lines() {
+        trace.annotate(&Event::Log { server, target: "", level: log::Level::Info, text: format_args!("{line}") });
+    }
+    true
+}
+
+/// Keeps the prints of this thread from the terminal, until it is dropped.
+pub(crate) struct RunScope(());
+
+impl RunScope {
+    /// Without a trace that wants them, prints are discarded.
+    pub(crate) fn enter(trace: Option<Rc<Trace>>) -> RunScope {
+        RUNS.with_borrow_mut(|runs| runs.push(trace.filter(|trace| trace.wants_log_lines())));
+        RunScope(())
+    }
+}
+
+impl Drop for RunScope {
+    fn drop(&mut self) {
+        RUNS.with_borrow_mut(Vec::pop);
+    }
 }
 
 /// Returns whether somebody reads the log lines of the code that this thread executes.

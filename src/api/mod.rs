@@ -84,6 +84,7 @@
 //! | Queues between tasks | [`channel`] makes an unbounded queue with a [`Sender`] and a [`Receiver`] |
 //! | Random numbers | [`Ctx::random`] draws from any range that implements [`Draw`] |
 //! | The same with the `rand` crate | [`Ctx::rng`] returns an [`Rng`] |
+//! | Your own lines in the trace | [`trace_println!`](crate::trace_println), [`trace_dbg!`](crate::trace_dbg), and the `log` crate |
 //! | Data that survives a crash | [`Persister`] saves [`Bytes`], or [`Parts`] that need no copying |
 //! | Applying commands | [`ApplySender`] delivers each [`ApplyMsg`] to the service |
 //! | Your own key/value service | [`Submission`] registers it, [`MakeKvServer`] makes a [`KvServer`] |
@@ -116,6 +117,7 @@ mod life;
 #[cfg(not(target_family = "wasm"))]
 mod logger;
 mod peers;
+mod prints;
 mod raft;
 mod rng;
 mod rpc;
@@ -151,10 +153,14 @@ pub use kv::{
 #[cfg(not(target_family = "wasm"))]
 pub use life::Life;
 #[cfg(not(target_family = "wasm"))]
+pub(crate) use logger::RunScope;
+#[cfg(not(target_family = "wasm"))]
 pub use logger::{LogScope, install_logger};
 #[cfg(feature = "grade")]
 pub(crate) use logger::{is_logging, log_line};
 pub use peers::{Peer, Peers};
+#[doc(hidden)]
+pub use prints::print_to_trace;
 pub use raft::{MakeRaft, Raft, ServerState, SnapshotFormat, Started, Submitted};
 pub use rng::Rng;
 pub use rpc::Rpc;

@@ -110,6 +110,7 @@ pub(super) fn run(args: &mut ReplayArgs, own: Own<'_>, color: ColorChoice) -> Re
         // The note is an addition, and the explanation says the same.
         let _ = inevitable.note_in(trace);
     }
+    single.subject.warn_of_untraced_prints();
     let mut verdict = Verdict::of_runs(&summary);
     let is_wanted = |symptom: &Symptom| Some(&symptom.finding) == wanted;
     match verdict.problems.iter().position(|problem| problem.all_symptoms().any(is_wanted)) {

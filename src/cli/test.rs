@@ -56,6 +56,7 @@ pub(super) fn run(plan: Plan) -> Result<Exit, Failed> {
     reporter.store(|results| results.add_locations(&finished.summary));
     let changes = reporter.remember(&mut memory, &finished.summary);
 
+    plan.subject.warn_of_untraced_prints();
     reporter.show_findings(&mut finished);
     let Finished { manifest, summary, failed_build, .. } = &finished;
     let comparison = reporter.compare(summary, &memory);
@@ -171,7 +172,7 @@ struct Reporter<'a> {
     /// The runs that Ctrl-C has stopped after an error.
     interrupted: Vec<RunResult>,
     human: Human,
-    json: Option<Json<io::Stdout>>,
+    json: Option<Json<Box<dyn io::Write>>>,
     /// Whether a trace, a result or a report could not be written.
     lost_something: bool,
 }
@@ -197,7 +198,7 @@ impl<'a> Reporter<'a> {
         if has_answer {
             human = human.with_checklist();
         }
-        let json = plan.output.json.then(|| Json::new(io::stdout(), plan.output.replay.clone()));
+        let json = plan.output.json.then(|| Json::new(output::reserved_stdout(), plan.output.replay.clone()));
         let explains_early = plan.is_followed()
             && !plan.schedule.until_new
             && !plan.output.quiet

@@ -16,6 +16,7 @@
 //! | `tests_only` | Recognises code that is only compiled for tests |
 //! | `walk` | Walks a syntax tree |
 //! | `search` | The search |
+//! | `prints` | Finds prints that no trace gets |
 //! | `used_files` | The other files of a solution that its servers have used |
 //!
 //! The search parses the sources, so it ignores comments and strings. It also ignores code that is only compiled for
@@ -27,6 +28,7 @@ mod line;
 mod listing;
 mod manifest;
 mod package;
+mod prints;
 mod rust_syntax;
 mod search;
 mod signs;
@@ -43,6 +45,7 @@ pub use listing::Listing;
 pub(crate) use manifest::OVERRIDES;
 pub use manifest::{PROFILE, Raftlab, dependencies, is_dependency, package_manifest};
 pub use package::{Package, Source};
+pub(crate) use prints::untraced_prints;
 pub use search::{Sighting, search};
 pub use signs::{ACCESS, Form, NONDETERMINISM, Sign};
 pub(crate) use syntax::{Declaration, Syntax};

@@ -35,6 +35,27 @@ pub(crate) fn print(bytes: &[u8]) -> Result<Exit, Failed> {
     to_stdout(stdout.write_all(bytes).and_then(|()| stdout.flush()))
 }
 
+/// Returns stdout for lines that a program reads. A solution in Rust shares this process, so from the first call on, all
+/// else that is written to stdout goes to stderr.
+pub(crate) fn reserved_stdout() -> Box<dyn io::Write> {
+    #[cfg(unix)]
+    {
+        use std::fs::File;
+        use std::os::fd::AsFd as _;
+        use std::sync::LazyLock;
+
+        static RESERVED: LazyLock<io::Result<File>> = LazyLock::new(|| {
+            let original = io::stdout().as_fd().try_clone_to_owned()?;
+            rustix::stdio::dup2_stdout(io::stderr())?;
+            Ok(original.into())
+        });
+        if let Ok(file) = &*RESERVED {
+            return Box::new(io::LineWriter::new(file));
+        }
+    }
+    Box::new(io::stdout())
+}
+
 /// Converts the result of writing to stdout. A closed pipe is not an error: its reader needs no more output.
 pub(crate) fn to_stdout(written: io::Result<()>) -> Result<Exit, Failed> {
     match written {

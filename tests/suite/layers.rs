@@ -66,10 +66,14 @@ const WITHOUT_CIRCLES: &[&str] = &[
     "runner/storage/",
     "trace/",
     "workflow/campaign/",
+    "workflow/cargo/",
 ];
 
-/// The files and folders in `src` that may print.
-const PRINTERS: [&str; 3] = ["report/", "cli/", "workflow/output.rs"];
+/// The files and folders in `src` that may print. The macros of `api` do so in their callers.
+const PRINTERS: [&str; 4] = ["report/", "cli/", "workflow/output.rs", "api/prints.rs"];
+
+/// These belong to `api`, but Rust puts exported macros into the root of the crate.
+const MACROS: [&str; 2] = ["trace_println", "trace_dbg"];
 
 /// Parsing takes most of the time, so all tests share it.
 static RAFTLAB: LazyLock<Sources> = LazyLock::new(|| parse("src"));
@@ -116,7 +120,7 @@ fn binary_and_labs_only_use_the_public_api() {
     const MAINS: [[&str; 2]; 3] = [["cli", "main"], ["cli", "main_of"], ["cli", "main_of_raftlab"]];
     for mention in all_mentions().filter(|mention| mention.path.len() > 1 && mention.path[0] == "raftlab") {
         let is_main = mention.file == "main.rs" && MAINS.iter().any(|main| mention.path[1..] == *main);
-        assert!(mention.path[1] == "api" || is_main, "{mention}");
+        assert!(mention.path[1] == "api" || MACROS.contains(&&*mention.path[1]) || is_main, "{mention}");
     }
 }
 
@@ -187,6 +191,7 @@ fn layer_of(module: &str) -> Option<u32> {
 fn upward_imports(sources: &Sources) -> impl Iterator<Item = &Mention> {
     sources.mentions.iter().filter(|mention| {
         let (Some(own), Some(other)) = (mention.module.first(), mention.name_in_root()) else { return false };
+        let other = if MACROS.contains(&other.as_str()) { "api" } else { other };
         let is_lower = layer_of(other).is_some() && layer_of(other) < layer_of(own);
         // The head of a module gives the adapters for earlier releases their old paths.
         let is_old_path = other == "compat" && mention.kind == Kind::Export && mention.file.ends_with("mod.rs");

@@ -1,5 +1,8 @@
 //! Runs a Raft library under raftlab. raftlab's docs/reference/adapters.md describes the interface.
 
+#[macro_use]
+mod prints;
+
 use std::process::ExitCode;
 use std::time::Duration;
 

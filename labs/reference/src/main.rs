@@ -1,5 +1,8 @@
 //! raftlab's reference implementation as a submission, with raftlab's command line.
 
+#[macro_use]
+mod prints;
+
 mod controller;
 mod kv;
 mod raft;

@@ -1,5 +1,8 @@
 //! A Raft and services on top of it, with raftlab's command line.
 
+#[macro_use]
+mod prints;
+
 mod controller;
 mod kv;
 mod raft;

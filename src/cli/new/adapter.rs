@@ -7,8 +7,9 @@ use crate::report::quoted;
 use crate::workflow::error::{Exit, Failed};
 use crate::workflow::output;
 
-pub(super) const IN_RUST: [(&str, &str); 2] = [
+pub(super) const IN_RUST: [(&str, &str); 3] = [
     (".gitignore", "/target\n/raftlab-runs\n"),
+    ("src/prints.rs", include_str!("../../../labs/libraries/empty/prints.rs")),
     ("src/main.rs", include_str!("../../../labs/libraries/empty/main.rs")),
 ];
 

@@ -12,6 +12,7 @@ use super::parts::RunParts;
 use super::run_result::Run;
 use super::unsupported::excuse;
 use super::{goroutines, panics};
+use crate::api::RunScope;
 use crate::base::{Clock, Gid, Instant, Seed, SourcePlace, Streams, Turn};
 use crate::cluster::library::{Offer, Options};
 use crate::cluster::{Concurrency, Recorded, Wait};
@@ -128,6 +129,8 @@ fn perform(
     pulse: Option<Arc<Pulse>>,
     variation: Variation,
 ) -> Played {
+    // Destructors can still print after the last line of the trace.
+    let _discards_prints = RunScope::enter(None);
     let machine = Machine::of(test, config, seed);
     let test = &*on_machine(test, config, seed);
     let stalling = goroutines::stalling(test, machine);
@@ -150,7 +153,10 @@ fn perform(
     }
 
     let script_group = *parts.script_group.get_or_init(|| sim.group("scenario"));
-    let ended = panics::catch(|| simulation.run(script_group, parts.scenario(test, variation.records)));
+    let ended = panics::catch(|| {
+        let _traces_prints = RunScope::enter(Some(parts.deployment.trace()));
+        simulation.run(script_group, parts.scenario(test, variation.records))
+    });
     let Panic { lacks, callers, .. } = ended.as_ref().err().cloned().unwrap_or_default();
     let mut run = conclude(&parts, test, ended, pulse.as_deref());
     if let Some(lacks) = lacks {

@@ -26,7 +26,7 @@ use crate::golang::{Loader, Programs, Toolchain, Trouble, debugger::LineProbe};
 use crate::lab::{Edition, Lab, LabTexts, Part, SelectError, Services, Test, Year};
 use crate::memory::Code;
 use crate::runner::{Builder, Cache, Location, Planned, RunConfig, StoredCampaign, this_program};
-use crate::sources::{Listing, Package, UsedFiles};
+use crate::sources::{Listing, Package, UsedFiles, untraced_prints};
 use crate::workflow::error::Failed;
 #[cfg(feature = "go")]
 use crate::workflow::folders::cache::{self, Lease};
@@ -202,6 +202,19 @@ impl Subject {
         }
         let package = Package::of_this_program().filter(|_| self.program.is_none());
         package.map(|package| Listing::of_rust(&package.folder, package.sources())).unwrap_or_default()
+    }
+
+    /// Warns if a crate prints to the terminal. Call this after the runs, whose prints would bury the warning.
+    pub(crate) fn warn_of_untraced_prints(&self) {
+        let Some(package) = Package::of_this_program().filter(|_| self.program.is_none()) else { return };
+        let Some(prints) = untraced_prints(&package.sources()) else { return };
+        let has_library = package.folder.join("src/lib.rs").is_file();
+        let root = if has_library && !prints.place.starts_with("src/main.rs") { "src/lib.rs" } else { "src/main.rs" };
+        crate::workflow::output::warning(&format!(
+            "traces lack your prints, such as that at {}. To send them there, add this line to {root}, above its first `mod` or `use`:",
+            prints.place
+        ));
+        crate::workflow::output::say(&format!("    {}", prints.remedy));
     }
 
     fn lab(&self, args: &LabArgs) -> Result<Lab, Failed> {

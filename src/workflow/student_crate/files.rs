@@ -12,7 +12,7 @@ macro_rules! files {
 /// Settings that every new crate gets.
 const SETTINGS: [(&str, &str); 3] = files!("skeleton": ".gitignore", "clippy.toml", "rustfmt.toml");
 
-const SKELETON: [(&str, &str); 32] = files!("skeleton":
+const SKELETON: [(&str, &str); 33] = files!("skeleton":
     "README.md",
     "src/controller/balance.rs",
     "src/controller/clerk.rs",
@@ -28,6 +28,7 @@ const SKELETON: [(&str, &str); 32] = files!("skeleton":
     "src/kv/state.rs",
     "src/kv/waiting.rs",
     "src/main.rs",
+    "src/prints.rs",
     "src/raft/apply.rs",
     "src/raft/election.rs",
     "src/raft/inspect.rs",
@@ -47,7 +48,7 @@ const SKELETON: [(&str, &str); 32] = files!("skeleton":
     "tests/parts.rs",
 );
 
-const REFERENCE: [(&str, &str); 34] = files!("reference":
+const REFERENCE: [(&str, &str); 35] = files!("reference":
     "README.md",
     "src/controller/balance.rs",
     "src/controller/clerk.rs",
@@ -64,6 +65,7 @@ const REFERENCE: [(&str, &str); 34] = files!("reference":
     "src/kv/state.rs",
     "src/kv/waiting.rs",
     "src/main.rs",
+    "src/prints.rs",
     "src/raft/apply.rs",
     "src/raft/election.rs",
     "src/raft/encoded_log.rs",
